@@ -3,19 +3,25 @@
  * the same time: nothing, a save, a full sync, a rewrite of the append only file. It also shows how long that
  * work takes, and how much processor time the main thread needs. A replica would take the second processor,
  * so the full sync goes to a socket that reads the payload and discards it.
+ *
+ * Each round starts new servers, so BGSAVE is the first snapshot of its process. All figures are medians of
+ * the rounds. If the host steals more than 1 % of the time, p99 shows the host and not the server.
  */
 
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { encodeRequest } from '../support/raw-client.ts'
+import { encodeRequest, type RawClient } from '../support/raw-client.ts'
+import { plain } from '../support/reply.ts'
 import type { ServerProcess } from '../support/server-process.ts'
-import { startBoth, stopBoth, untilInfo } from './contestants.ts'
+import { inTurn, startBoth, stopBoth } from './contestants.ts'
 import type { Options } from './options.ts'
-import { mainThreadTimes } from './process-usage.ts'
-import { keyOf, scheduledLoad, textOf } from './scheduled-load.ts'
-import type { Row } from './table.ts'
+import { mainThreadTimes, stolenMs } from './process-usage.ts'
+import { type During, keyOf, textOf, underLoad } from './scheduled-load.ts'
+import { median, type Row, ratioGoal } from './table.ts'
 
 const targetMs = 5
+const busyTarget = 0.15
+const pollMs = 100
 const quietMs = 3000
 const patienceMs = 120_000
 /** The payload ends with the mark that its first line contains. */
@@ -26,6 +32,8 @@ interface Seen {
   seconds: number
   /** Processor time of the main thread, as a share of one processor. */
   busy: number
+  /** Time that the host has stolen, likewise. */
+  stolen: number
 }
 
 async function fill(server: ServerProcess, keys: number): Promise<void> {
@@ -41,20 +49,14 @@ async function fill(server: ServerProcess, keys: number): Promise<void> {
   client.close()
 }
 
-async function ask(server: ServerProcess, ...words: string[]): Promise<void> {
-  const client = await server.connect()
+/** Sends a command that begins a save or a rewrite, and waits until that has ended. */
+async function complete(client: RawClient, ...words: string[]): Promise<void> {
   await client.send(...words)
-  client.close()
-}
-
-async function save(server: ServerProcess): Promise<void> {
-  await ask(server, 'BGSAVE')
-  await untilInfo(server, 'rdb_bgsave_in_progress', running => running === 0, patienceMs)
-}
-
-async function rewrite(server: ServerProcess): Promise<void> {
-  await ask(server, 'BGREWRITEAOF')
-  await untilInfo(server, 'aof_rewrite_in_progress', running => running === 0, patienceMs)
+  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += pollMs) {
+    await sleep(pollMs)
+    if (!String(plain(await client.send('INFO', 'persistence'))).includes('_in_progress:1')) return
+  }
+  throw new Error(`${words.join(' ')} did not end`)
 }
 
 /** Receives a full sync like a replica, and discards it. */
@@ -63,19 +65,21 @@ function fullSync(server: ServerProcess): Promise<void> {
     let mark = ''
     let head = ''
     let tail = ''
-    const socket = connect(server.port, '127.0.0.1')
-    const late = setTimeout(() => socket.destroy(new Error('the full sync did not end')), patienceMs)
-    socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
-    // Redis refuses PSYNC to a client that has not read all replies.
-    socket.once('data', () => socket.write(encodeRequest(['PSYNC', '?', '-1'])))
-    socket.on('data', chunk => {
+    const buffer = Buffer.allocUnsafeSlow(256 * 1024)
+    const callback = (bytes: number): boolean => {
+      // Redis refuses PSYNC to a client that has not read all replies.
+      if (head === '') socket.write(encodeRequest(['PSYNC', '?', '-1']))
       if (mark === '') {
-        head += chunk.toString('latin1', 0, 4096)
+        head += buffer.latin1Slice(0, Math.min(bytes, 4096))
         mark = /\$EOF:([0-9a-f]{40})\r\n/.exec(head)?.[1] ?? ''
       }
-      tail = (tail + chunk.toString('latin1', Math.max(0, chunk.length - markBytes))).slice(-markBytes)
+      tail = (tail + buffer.latin1Slice(Math.max(0, bytes - markBytes), bytes)).slice(-markBytes)
       if (mark !== '' && tail === mark) socket.destroy()
-    })
+      return true
+    }
+    const socket = connect({ port: server.port, host: '127.0.0.1', onread: { buffer, callback } })
+    const late = setTimeout(() => socket.destroy(new Error('the full sync did not end')), patienceMs)
+    socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
     socket.on('error', reject)
     socket.on('close', () => {
       clearTimeout(late)
@@ -84,46 +88,33 @@ function fullSync(server: ServerProcess): Promise<void> {
   })
 }
 
-async function during(
-  server: ServerProcess,
-  keys: number,
-  work: (server: ServerProcess) => Promise<void>,
-): Promise<Seen> {
-  let [seconds, ran] = [0, 0]
-  const times = await scheduledLoad(server, keys, async () => {
-    await sleep(500)
-    const before = mainThreadTimes(server.pid)
-    const start = performance.now()
-    await work(server)
-    seconds = (performance.now() - start) / 1000
-    ran = mainThreadTimes(server.pid).ran - before.ran
-    await sleep(200)
-  })
-  // Requests before the work are not counted, since the load's code was still being compiled.
-  return { times: times.slice(450), seconds, busy: ran / 1000 / seconds }
+async function watch(server: ServerProcess, during: During, work: () => Promise<void>): Promise<Seen> {
+  await sleep(500)
+  const before = { ran: mainThreadTimes(server.pid).ran, stolen: stolenMs(), at: performance.now() }
+  const times = await during(work)
+  const ms = performance.now() - before.at
+  const busy = (mainThreadTimes(server.pid).ran - before.ran) / ms
+  return { times, seconds: ms / 1000, busy, stolen: (stolenMs() - before.stolen) / ms }
 }
 
-const works = {
-  'nothing else': () => sleep(quietMs),
-  BGSAVE: save,
-  'a full sync': fullSync,
-  BGREWRITEAOF: rewrite,
-} as const
-type Work = keyof typeof works
+const works = ['nothing else', 'BGSAVE', 'a full sync', 'BGREWRITEAOF'] as const
+type Work = (typeof works)[number]
+type Course = Record<Work, Seen>
 
-async function course(server: ServerProcess, keys: number): Promise<Record<Work, Seen>> {
+async function course(server: ServerProcess, keys: number): Promise<Course> {
   await fill(server, keys)
-  const seen: Partial<Record<Work, Seen>> = {}
-  for (const work of Object.keys(works) as Work[]) {
+  const client = await server.connect()
+  const seen = await underLoad(server.port, keys, async during => {
+    const quiet = await watch(server, during, () => sleep(quietMs))
+    const save = await watch(server, during, () => complete(client, 'BGSAVE'))
+    const sync = await watch(server, during, () => fullSync(server))
     // People rewrite a file that already exists.
-    if (work === 'BGREWRITEAOF') {
-      await ask(server, 'CONFIG', 'SET', 'appendonly', 'yes')
-      await untilInfo(server, 'aof_rewrite_in_progress', running => running === 0, patienceMs)
-    }
-    seen[work] = await during(server, keys, works[work])
-    await sleep(500)
-  }
-  return seen as Record<Work, Seen>
+    await complete(client, 'CONFIG', 'SET', 'appendonly', 'yes')
+    const rewrite = await watch(server, during, () => complete(client, 'BGREWRITEAOF'))
+    return { 'nothing else': quiet, BGSAVE: save, 'a full sync': sync, BGREWRITEAOF: rewrite }
+  })
+  client.close()
+  return seen
 }
 
 /** The times that these percentages of the requests do not exceed. */
@@ -132,39 +123,70 @@ export function percentiles(times: readonly number[], percents: readonly number[
   return percents.map(percent => sorted[Math.max(0, Math.ceil((sorted.length * percent) / 100) - 1)]!)
 }
 
-const shares = [50, 99, 99.9, 100]
-
-export async function openLoad({ quick }: Options): Promise<Row[]> {
-  const keys = quick ? 500_000 : 3_000_000
-  const both = await startBoth(['--repl-diskless-sync-delay', '0'])
-  const rows: Row[] = []
-  const [theirs, ours] = [await course(both.redis, keys), await course(both.holdfast, keys)]
-  await stopBoth(both)
-  for (const work of Object.keys(works) as Work[]) {
-    const line = ({ times }: Seen) =>
-      percentiles(times, shares)
-        .map(ms => ms.toFixed(2))
-        .join(' / ')
-    const met = percentiles(ours[work].times, [99])[0]! <= targetMs
-    rows.push(
-      {
-        what: `GET p50/p99/p99.9/max during ${work}, ${keys / 1e6}M keys, open load`,
-        redis: `${line(theirs[work])} ms`,
-        holdfast: `${line(ours[work])} ms`,
-        target: `p99 <= ${targetMs} ms`,
-        met,
-      },
-      {
-        what: `${work}: time taken, main thread's share`,
-        redis: spent(theirs[work]),
-        holdfast: spent(ours[work]),
-        target: '',
-      },
-    )
+/** The medians of the rounds. */
+function summary(courses: readonly Course[], work: Work) {
+  const of = (figure: (seen: Seen) => number): number => median(courses.map(each => figure(each[work])))
+  const waits = [50, 99, 99.9, 100].map(percent => of(({ times }) => percentiles(times, [percent])[0]!))
+  const [seconds, busy, stolen] = [of(seen => seen.seconds), of(seen => seen.busy), of(seen => seen.stolen)]
+  return {
+    p99: waits[1]!,
+    max: waits[3]!,
+    busy,
+    waited: `${waits.map(ms => ms.toFixed(2)).join(' / ')} ms`,
+    spent: `${seconds.toFixed(1)} s, ${(busy * 100).toFixed(0)} %, ${(stolen * 100).toFixed(1)} %`,
   }
-  return rows
 }
 
-function spent({ seconds, busy }: Seen): string {
-  return `${seconds.toFixed(1)} s, ${(busy * 100).toFixed(0)} %`
+function rowsOf(work: Work, keys: number, redis: readonly Course[], holdfast: readonly Course[]): Row[] {
+  const [theirs, ours] = [summary(redis, work), summary(holdfast, work)]
+  const waited = {
+    what: `GET p50/p99/p99.9/max during ${work}, ${keys / 1e6}M keys, open load`,
+    redis: theirs.waited,
+    holdfast: ours.waited,
+    target: `p99 <= ${targetMs} ms`,
+    met: ours.p99 <= targetMs,
+  }
+  const what = `${work}: time taken, main thread's share, stolen by the host`
+  const spent = { what, redis: theirs.spent, holdfast: ours.spent, target: '' }
+  if (work === 'nothing else' || work === 'BGREWRITEAOF') return [waited, spent]
+  const [theirQuiet, ourQuiet] = [summary(redis, 'nothing else'), summary(holdfast, 'nothing else')]
+  const atMost = (name: string, their: number, our: number, limit: number, unit: string): Row => ({
+    what: `${work}: ${name}`,
+    redis: `${their.toFixed(1)}${unit}`,
+    holdfast: `${our.toFixed(1)}${unit}`,
+    target: `<= ${limit}${unit}`,
+    met: our <= limit,
+  })
+  return [
+    waited,
+    {
+      what: `${work}: p99 beside Redis's`,
+      redis: '',
+      holdfast: '',
+      ...ratioGoal(ours.p99 / theirs.p99, '<= 1x'),
+    },
+    atMost('p99 beside that without it', theirs.p99 / theirQuiet.p99, ours.p99 / ourQuiet.p99, 1.5, 'x'),
+    atMost(
+      'max above that without it',
+      theirs.max - theirQuiet.max,
+      ours.max - ourQuiet.max,
+      targetMs,
+      ' ms',
+    ),
+    { ...spent, target: `share <= ${busyTarget * 100} %`, met: ours.busy <= busyTarget },
+  ]
+}
+
+export async function openLoad({ quick, rounds }: Options): Promise<Row[]> {
+  const keys = quick ? 500_000 : 3_000_000
+  const [redis, holdfast]: [Course[], Course[]] = [[], []]
+  for (let round = 0; round < rounds; round++) {
+    const both = await startBoth(['--repl-diskless-sync-delay', '0'])
+    for (const server of inTurn(both, round)) {
+      const courses = server === both.redis ? redis : holdfast
+      courses.push(await course(server, keys))
+    }
+    await stopBoth(both)
+  }
+  return works.flatMap(work => rowsOf(work, keys, redis, holdfast))
 }

@@ -1,16 +1,16 @@
 /*
- * An open load (see `scheduled-load.ts`) of mixed requests, 5,000 per second, on servers that have just been
+ * An open load (`schedule.ts`) of mixed requests, 5,000 per second, on servers that have just been
  * started: it shows what their first clients wait for. All requests use one connection, so the replies arrive
  * in order; the length of each kind of reply is known.
  *
- * The threads that send and receive would be slow at first themselves, so they first work with another
- * server.
+ * The load would be slow at first itself, so it first works with another server.
  */
 import { once } from 'node:events'
 import { parentPort, Worker, workerData } from 'node:worker_threads'
-import { encodeRequest } from '../support/raw-client.ts'
+import { encodeRequest, RawClient } from '../support/raw-client.ts'
 import type { ServerProcess } from '../support/server-process.ts'
-import { nowMs, open, patienceMs, sleepUntil, textOf, writeAll } from './scheduled-load.ts'
+import { follow, type Schedule } from './schedule.ts'
+import { textOf } from './scheduled-load.ts'
 
 const perMs = 5
 export const perSecond: number = 1000 * perMs
@@ -52,20 +52,14 @@ const first: readonly (string | number)[][] = [
   ['ZADD', 'z:first', 1, 'm'],
   ['RPUSH', 'l:first', value, value, value],
 ]
-const firstReply = '+OK\r\n'.length + 4 * integer
 
 interface Run {
   port: number
   seconds: number
 }
-interface ReceiverTask {
+interface Task {
   paced: readonly Run[]
 }
-interface SenderTask {
-  sendPaced: { fd: number; startMs: number; count: number; words: SharedArrayBuffer }
-}
-
-const dueMs = (startMs: number, at: number): number => startMs + at / perMs
 
 /**
  * How long each request took, in milliseconds from when it was due, in the order in which they were due.
@@ -80,61 +74,32 @@ export async function pacedLoad(
     { port: rehearsal.port, seconds: rehearsalSeconds },
     { port: server.port, seconds },
   ]
-  const worker = new Worker(new URL(import.meta.url), { workerData: { paced } satisfies ReceiverTask })
+  const worker = new Worker(new URL(import.meta.url), { workerData: { paced } satisfies Task })
   const failed = new Promise<never>((_, reject) => worker.once('error', reject))
   const [times] = (await Promise.race([once(worker, 'message'), failed])) as [Float64Array]
   return times
 }
 
-async function receive({ port, seconds }: Run): Promise<Float64Array> {
-  const count = seconds * 1000 * perMs
-  const times = new Float64Array(count)
-  const words = new SharedArrayBuffer(8)
-  let startMs = Number.POSITIVE_INFINITY
-  let bytes = -firstReply
-  let at = 0
-  let [ready, done] = [() => {}, () => {}]
-  const begun = new Promise<void>(resolve => (ready = resolve))
-  const ended = new Promise<void>(resolve => (done = resolve))
-  const { socket, fd } = await open(port, n => {
-    const now = nowMs()
-    bytes += n
-    if (startMs === Number.POSITIVE_INFINITY && bytes === 0) return ready()
-    for (; at < count && bytes >= kinds[at % kinds.length]!.reply; at++) {
-      bytes -= kinds[at % kinds.length]!.reply
-      times[at] = now - dueMs(startMs, at)
-    }
-    if (at === count) done()
-  })
-  socket.write(Buffer.concat(first.map(encodeRequest)))
-  await begun
-  startMs = nowMs() + 100
-  const sendPaced = { fd, startMs, count, words }
-  const sender = new Worker(new URL(import.meta.url), { workerData: { sendPaced } satisfies SenderTask })
-  const late = setTimeout(
-    () => socket.destroy(new Error(`${at} of ${count} replies came`)),
-    seconds * 1000 + patienceMs,
-  )
-  const broken = once(socket, 'error').then(([error]) => Promise.reject(error))
-  await Promise.race([ended, broken, once(sender, 'error').then(([error]) => Promise.reject(error))])
-  clearTimeout(late)
-  socket.destroy()
+async function run({ port, seconds }: Run): Promise<Float64Array> {
+  const client = await RawClient.connect({ port })
+  for (const words of first) await client.send(...words)
+  client.close()
+  const times = new Float64Array(seconds * perSecond)
+  const schedule: Schedule = {
+    dueMs: at => (at < times.length ? at / perMs : Number.POSITIVE_INFINITY),
+    request: at => encodeRequest(kinds[at % kinds.length]!.words(at)),
+    replyBytes: at => kinds[at % kinds.length]!.reply,
+    answered(at, ms) {
+      times[at] = ms
+    },
+  }
+  await follow(port, [schedule])
   return times
 }
 
-function send({ fd, startMs, count, words }: SenderTask['sendPaced']): void {
-  const wait = new Int32Array(words)
-  for (let at = 0; at < count; at++) {
-    const request = encodeRequest(kinds[at % kinds.length]!.words(at))
-    sleepUntil(wait, dueMs(startMs, at))
-    writeAll(wait, fd, request)
-  }
-}
-
-const task = workerData as Partial<ReceiverTask & SenderTask> | null
+const task = workerData as Partial<Task> | null
 if (task?.paced) {
-  let times = new Float64Array(0)
-  for (const run of task.paced) times = (await receive(run)) as Float64Array<ArrayBuffer>
+  let times: Float64Array | undefined
+  for (const each of task.paced) times = await run(each)
   parentPort!.postMessage(times)
 }
-if (task?.sendPaced) send(task.sendPaced)

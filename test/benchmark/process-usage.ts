@@ -13,6 +13,11 @@ export function cpuUs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * tickUs
 }
 
+/** How long the host has kept this virtual machine's processors waiting so far, in milliseconds. */
+export function stolenMs(): number {
+  return (Number(readFileSync('/proc/stat', 'latin1').split(/ +/, 9)[8]) * tickUs) / 1000
+}
+
 /** What the scheduler reports about a thread so far, in milliseconds. */
 export interface ThreadTimes {
   ran: number

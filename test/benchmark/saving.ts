@@ -172,8 +172,8 @@ export async function saving({ quick }: Options): Promise<Row[]> {
       what: `memory growth while ${of} are saved under load`,
       redis: percent(theirs.growth),
       holdfast: percent(ours.growth),
-      target: '<= 10 %',
-      met: ours.growth <= 0.1,
+      target: '<= 5 %',
+      met: ours.growth <= 0.05,
     },
     {
       what: `writes and growth while ${of} are saved, as fast as it takes them`,
