@@ -26,8 +26,9 @@ export const COMMANDS: readonly Fact<Subject>[] = [
   }),
 ]
 
-const timed = ({ context }: Subject): CommandEntry[] => {
-  return [...context.commands.entries()].filter(({ latency }) => latency !== null)
+/** Checks each command only when its turn comes: CONFIG RESETSTAT may run during a scrape. */
+function* timed({ context }: Subject): Generator<CommandEntry> {
+  for (const entry of context.commands.entries()) if (entry.latency !== null) yield entry
 }
 
 /**

@@ -34,7 +34,7 @@ interface ControlOptions {
   health: () => Health
   readiness: () => Readiness
   /** Returns the metrics in Prometheus's text format. */
-  metrics: () => Promise<string>
+  metrics: () => Promise<string | Buffer>
   access: Access
   /** Creates the server for requests below /api/ and /ui/. */
   api: () => Promise<FastifyInstance>
@@ -81,7 +81,7 @@ const ROLE_WORDS = Object.values(ROLES).flat()
 interface Answer {
   readonly status: number
   readonly type: string
-  readonly body: string
+  readonly body: string | Buffer
   readonly headers?: Readonly<Record<string, string>>
 }
 

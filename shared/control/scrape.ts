@@ -4,7 +4,7 @@
  */
 import { setImmediate as nextRound } from 'node:timers/promises'
 import type { Registry } from 'prom-client'
-import { exposition } from '../facts/exposition.ts'
+import { familyLines, sampleLine } from '../facts/exposition.ts'
 import type { Section } from '../facts/info.ts'
 
 /** After this time, the serving thread returns to its clients. */
@@ -15,11 +15,15 @@ export async function scrape<Subject>(
   sections: readonly Section<Subject>[],
   subject: Subject,
   registry: Registry,
-): Promise<string> {
+): Promise<Buffer> {
+  const pieces: Buffer[] = []
   let text = ''
   let since = 0
   const isDue = (): boolean => performance.now() - since >= SLICE_MS
   const serveClients = async (): Promise<void> => {
+    // As a string, the text is thousands of objects, which a garbage collection would have to move.
+    pieces.push(Buffer.from(text))
+    text = ''
     await nextRound()
     since = performance.now()
   }
@@ -29,8 +33,11 @@ export async function scrape<Subject>(
   await serveClients()
   for (const { facts } of sections) {
     for (const family of facts.flatMap(fact => fact.families)) {
-      text += exposition(family, subject)
-      if (isDue()) await serveClients()
+      text += familyLines(family)
+      for (const sample of family.samples(subject)) {
+        text += sampleLine(family.name, sample)
+        if (isDue()) await serveClients()
+      }
     }
   }
   for (const { name } of registry.getMetricsAsArray()) {
@@ -38,5 +45,5 @@ export async function scrape<Subject>(
     if (isDue()) await serveClients()
   }
   await serveClients()
-  return text
+  return Buffer.concat(pieces)
 }

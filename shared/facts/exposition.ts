@@ -1,16 +1,16 @@
 /** Writes facts in the text format that Prometheus scrapes (version 0.0.4). */
-import type { Family, Labels } from './fact.ts'
+import type { Family, Labels, Sample } from './fact.ts'
 
-/** Lines with their line ends; a family without samples still has its HELP and TYPE. */
-export function exposition<Subject>(
-  { type, name, help, samples }: Family<Subject>,
-  subject: Subject,
-): string {
-  let text = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`
-  for (const { labels, value, part = '' } of samples(subject)) {
-    text += `${name}${part}${formatLabels(labels)} ${value}\n`
-  }
-  return text
+const SPECIAL = /["\\\n]/
+
+/** The HELP and TYPE lines, which a family has even without samples. */
+export function familyLines<Subject>({ type, name, help }: Family<Subject>): string {
+  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`
+}
+
+/** The line of a sample of the family `name`. */
+export function sampleLine(name: string, { labels, value, part = '' }: Sample): string {
+  return `${name}${part}${formatLabels(labels)} ${value}\n`
 }
 
 function formatLabels(labels: Labels): string {
@@ -20,5 +20,5 @@ function formatLabels(labels: Labels): string {
 }
 
 function escaped(value: string): string {
-  return /["\\\n]/.test(value) ? value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n') : value
+  return SPECIAL.test(value) ? value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n') : value
 }

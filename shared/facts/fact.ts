@@ -30,7 +30,8 @@ export interface Family<Subject> {
   readonly type: 'gauge' | 'counter' | 'histogram' | 'summary'
   readonly name: string
   readonly help: string
-  readonly samples: (subject: Subject) => readonly Sample[]
+  /** Commands may run between two steps of the iteration. */
+  readonly samples: (subject: Subject) => Iterable<Sample>
 }
 
 export interface Fact<Subject> {

@@ -1,5 +1,6 @@
 /** The metrics that /metrics exports: valid text, the names that dashboards use, totals that never fall. */
 import { afterAll, expect, test } from 'vitest'
+import { LATENCIES } from '../../../server/facts/calls.ts'
 import { Subject } from '../../../server/facts/subject.ts'
 import type { Control } from '../../../shared/control/control.ts'
 import { type Exposition, parseExposition } from './exposition.ts'
@@ -182,6 +183,20 @@ test('totals never fall between scrapes, and grow with what happens', async () =
   expect(totals(before).length).toBeGreaterThan(50)
   for (const [key, value] of totals(before)) expect(after.samples.get(key), key).toBeGreaterThanOrEqual(value)
   expect(after.samples.get('redis_commands_total{cmd="set"}')).toBe(4)
+})
+
+test('statistics may be reset in the middle of a scrape, which then omits the other commands', () => {
+  for (const { samples } of LATENCIES[0]!.families) {
+    const { primary } = replicatedPair()
+    primary.ask('SET c 1', 'GET c')
+    const commands = new Set<string>()
+    for (const { labels } of samples(new Subject(primary.engine.ctx))) {
+      commands.add(labels.cmd!)
+      primary.ask('CONFIG RESETSTAT')
+    }
+    commands.delete('config|resetstat')
+    expect(commands.size).toBe(1)
+  }
 })
 
 test('a sentinel exports the values under the names and labels of the Redis exporter', async () => {
