@@ -50,7 +50,6 @@ import { luaWorld } from './io/lua-module.ts'
 import { SystemMigrationWorld } from './io/migration-world.ts'
 import { OomScore } from './io/oom-score.ts'
 import { type Given, readConfiguration } from './io/read-config.ts'
-import { Reaper } from './io/reaper.ts'
 import { rehearse } from './io/rehearse.ts'
 import { waitForReplicas } from './io/replica-duty.ts'
 import { ReplicationLinks } from './io/replication-links.ts'
@@ -59,6 +58,7 @@ import { ScriptSteps } from './io/script-steps.ts'
 import { Sessions } from './io/sessions.ts'
 import { Turns } from './io/turns.ts'
 import { tellOfUnloaded } from './io/unloaded-data.ts'
+import { workers } from './io/worker/workers.ts'
 import { SystemWorld } from './io/world.ts'
 import { limitYoungHeap } from './io/young-heap.ts'
 import { Migrations } from './migration/migrations.ts'
@@ -223,9 +223,9 @@ async function serve(
   const turns = new Turns(engine)
   const upkeep = new Upkeep(server)
   const background = new Background(turns, loadMeters(server))
-  const reaper = new Reaper(!descriptors.tight)
+  workers.keepsOne = !descriptors.tight
   const { pool } = server.keyspace.arena
-  pool.letGo = reaper.take
+  pool.letGo = workers.free
   const heart: Heart = new Heart(engine, new Cron(server, engine), upkeep, turns, background)
   const links = new ReplicationLinks(turns, store, tls, background, replication)
   replication.attach(engine, gates, links)
@@ -250,7 +250,7 @@ async function serve(
   heart.listeners.push(reportLink(supervision, replication))
   heart.listeners.push(() => persistence.cron())
   heart.listeners.push(() => aof.tick())
-  heart.listeners.push(() => reaper.watch(pool.size()))
+  heart.listeners.push(() => workers.watch(pool.size()))
   heart.listeners.push(limitYoungHeap())
   const sessions = new Sessions(server, engine, turns, client => aof.held.of(client), users, descriptors)
   sessions.onClosed = client => replication.disconnected(client)

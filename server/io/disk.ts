@@ -17,14 +17,14 @@ import {
   write,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { withView } from '../../shared/bytes/view.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
 import { FileNow, SYNC_EVERY } from '../../shared/io/file-now.ts'
 import type { Disk, NewFile, WorkerFile } from '../persistence/disk.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
-import { hasWorkers } from './image-thread.ts'
-import { type FileEvents, SnapshotFile } from './snapshot-file.ts'
 import type { Turns } from './turns.ts'
+import { type FileEvents, SnapshotFile } from './worker/snapshot-file.ts'
+import { workers } from './worker/workers.ts'
 
 /** Size of one write in bytes. */
 const PIECE = 256 * 1024
@@ -71,7 +71,7 @@ export class SystemDisk implements Disk {
   }
 
   createByWorker(temporary: string, name: string, onRoom: () => void, order: ImageOrder): WorkerFile | null {
-    if (!hasWorkers()) return null
+    if (!workers.areUseful) return null
     const { promise, resolve: over } = Promise.withResolvers<void>()
     const place = { temporary: here(temporary), name: here(name), syncsEarly: this.syncsEarly() }
     let file: SnapshotFile
@@ -100,7 +100,7 @@ export class SystemDisk implements Disk {
     let fd = -1
     try {
       fd = openSync(name, 'r')
-      const piece = withView(Buffer.allocUnsafeSlow(PIECE))
+      const piece = viewedBuffer(PIECE)
       for (let n = readSync(fd, piece); n > 0; n = readSync(fd, piece)) take(piece, n)
       return null
     } catch (error) {
@@ -194,7 +194,7 @@ class GrowingFile implements NewFile {
   }
 
   private piece(): Uint8Array {
-    return this.spare.pop() ?? withView(Buffer.allocUnsafeSlow(PIECE))
+    return this.spare.pop() ?? viewedBuffer(PIECE)
   }
 
   private enqueue(): void {

@@ -4,9 +4,9 @@
  */
 import type { FileHandle } from 'node:fs/promises'
 import type { Worker } from 'node:worker_threads'
-import { type Viewed, withView } from '../../shared/bytes/view.ts'
+import { type Viewed, viewedBuffer, withView } from '../../shared/bytes/view.ts'
 import { startWorker } from '../../shared/io/typescript-modules.ts'
-import { hasWorkers } from './image-thread.ts'
+import { workers } from './worker/workers.ts'
 
 /** The checksum is computed after each block of this many bytes. */
 export const STEP = 64 * 1024
@@ -48,7 +48,7 @@ export interface FilePieces {
 }
 
 export function piecesOf(file: FileHandle, size: number): FilePieces {
-  return size >= LARGE && hasWorkers() ? new SummedPieces(file) : new PlainPieces(file, 0)
+  return size >= LARGE && workers.areUseful ? new SummedPieces(file) : new PlainPieces(file, 0)
 }
 
 class PlainPieces implements FilePieces {
@@ -60,7 +60,7 @@ class PlainPieces implements FilePieces {
   constructor(file: FileHandle, position: number) {
     this.file = file
     this.position = position
-    this.buffers = [withView(Buffer.allocUnsafeSlow(PIECE)), withView(Buffer.allocUnsafeSlow(PIECE))]
+    this.buffers = [viewedBuffer(PIECE), viewedBuffer(PIECE)]
     this.coming = this.read()
   }
 

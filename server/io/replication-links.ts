@@ -8,7 +8,7 @@
 import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { getSystemErrorMessage } from 'node:util'
-import { withView } from '../../shared/bytes/view.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Connection } from '../../shared/io/connection.ts'
 import type { Peer } from '../../shared/io/conversation.ts'
@@ -21,11 +21,11 @@ import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { LinkEvents, ReplicationWorld } from '../replication/wiring.ts'
 import type { Background } from './background.ts'
-import { hasWorkers } from './image-thread.ts'
-import { SnapshotStream } from './snapshot-stream.ts'
 import type { Turns } from './turns.ts'
+import { SnapshotStream } from './worker/snapshot-stream.ts'
+import { workers } from './worker/workers.ts'
 
-const READ_BUFFER = withView(Buffer.allocUnsafeSlow(65536))
+const READ_BUFFER = viewedBuffer(65536)
 /** Smaller reads of a payload cost too little to pause afterwards, in bytes. */
 const PACED_READ = 8192
 /** The longest delay of a timer, ms. */
@@ -101,7 +101,9 @@ export class ReplicationLinks implements ReplicationWorld {
 
   imageStream(order: ImageOrder, to: readonly Transport[], events: StreamEvents): WorkerStream | null {
     try {
-      return hasWorkers() ? new SnapshotStream(this.turns, order, to as readonly Connection[], events) : null
+      return workers.areUseful
+        ? new SnapshotStream(this.turns, order, to as readonly Connection[], events)
+        : null
     } catch {
       return null
     }

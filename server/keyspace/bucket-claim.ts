@@ -1,15 +1,38 @@
 /**
- * Decides which thread writes a bucket's records into the running snapshot: the one that brings the bucket's
- * version up to the table's, once per snapshot. Word 3 of a bucket holds an overflow count (12 bits) and the
- * version (20 bits). docs/snapshots.md proves that nothing else is needed.
+ * Decides which thread writes a record into the running snapshot: the one that claims its slot, once per
+ * snapshot. docs/snapshots.md proves that nothing else is needed. Word 3 of a bucket, its state, holds:
+ *
+ *   bits 0-11    the overflow count
+ *   bits 12-23   one bit for each slot that has been claimed
+ *   bits 24-31   the version of the snapshot in which they were claimed
  */
 export const OVERFLOW_MASK = 0xfff
-export const VERSION_SHIFT = 12
+export const ALL_SLOTS = 0xfff
+export const VERSION_MASK = 0xff
+const SLOTS_SHIFT = 12
+const VERSION_SHIFT = 24
 
-/** Claims the bucket at word `w`; false when the other thread has claimed it, or it has just changed. */
-export function claimBucket(words: Int32Array, w: number, version: number): boolean {
-  const state = Atomics.load(words, w + 3)
-  if (state >>> VERSION_SHIFT === version) return false
-  const claimed = (state & OVERFLOW_MASK) | (version << VERSION_SHIFT)
-  return Atomics.compareExchange(words, w + 3, state, claimed) === state
+/** The slots that no thread has claimed in the snapshot with this version, one bit each. */
+export function openSlots(state: number, version: number): number {
+  const open = ~(state >>> SLOTS_SHIFT) & ALL_SLOTS
+  return state >>> VERSION_SHIFT === version ? open : ALL_SLOTS
+}
+
+/** The state after `slots` have been claimed too. */
+export function withClaim(state: number, version: number, slots: number): number {
+  const claimed = (openSlots(state, version) ^ ALL_SLOTS) | slots
+  return (state & OVERFLOW_MASK) | (claimed << SLOTS_SHIFT) | (version << VERSION_SHIFT)
+}
+
+/** Claims `slots` of the bucket at word `w`; false when its state is no longer `seen`. */
+export function claim(words: Int32Array, w: number, seen: number, version: number, slots: number): boolean {
+  return Atomics.compareExchange(words, w + 3, seen, withClaim(seen, version, slots)) === seen
+}
+
+/** Claims those of `slots` that are open for the main thread, and returns them. */
+export function claimOpen(words: Int32Array, w: number, version: number, slots: number): number {
+  const seen = Atomics.load(words, w + 3)
+  const open = openSlots(seen, version) & slots
+  // The claim fails only if the worker has just claimed all open slots.
+  return open !== 0 && claim(words, w, seen, version, open) ? open : 0
 }

@@ -1,6 +1,9 @@
-/** Called with each record of a bucket, before the bucket first changes after the snapshot began. */
+/**
+ * Called with each record of a table, at the latest before it first changes or moves after the snapshot
+ * began.
+ */
 export interface BucketVisitor {
   visit(ref: number): void
-  /** Called before this record, whose bucket was visited, changes or is deleted. */
+  /** Called before this record, which has been visited, changes or is deleted. */
   changing(ref: number): void
 }

@@ -33,6 +33,10 @@ export class CollectionCopies {
     this.blocks.clear()
   }
 
+  free(): void {
+    this.blocks.free()
+  }
+
   /** Copies the LARGE value of the loaded record; returns its index here, or -1 when it cannot be copied. */
   add({ meta, valueBytes, valueAt }: Records): number {
     const { blocks } = this

@@ -1,7 +1,7 @@
 /**
  * The forkless snapshot: writes the whole keyspace in its state at one moment, as RDB or as commands, while
  * other commands run. Beginning it costs a few assignments per database: every table gets a new version, and
- * from then on a bucket with an older version is written before it changes. `step` walks the buckets that
+ * from then on a record is written before its first change. `step` walks the buckets for the records that
  * have not changed. So each record is written once, in its original state, and only data that changes before
  * the walk reaches it is copied.
  *
@@ -13,7 +13,7 @@
  * before a command changes it.
  *
  * While one value is incomplete in the stream, everything else that must be written goes to a separate
- * buffer, which follows when the value is complete. So a record waits only between the visit of its bucket
+ * buffer, which follows when the value is complete. So a record waits only between the visit of its slot
  * and its own change, and `changing` is called before it moves.
  *
  * Records are therefore not sorted by database: SELECTDB is repeated at each change of database, which the
@@ -270,6 +270,7 @@ export class Snapshot {
       while (this.unfinished !== 0) this.goOn()
       return
     }
+    if (this.waiting.size === 0) return
     const db = this.waiting.get(ref)
     if (db === undefined) return
     this.waiting.delete(ref)

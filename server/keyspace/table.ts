@@ -3,11 +3,10 @@
  * bits, of segments that are split one at a time, so growing never stalls (Redis rehashes gradually between
  * two tables instead). A segment has up to 256 buckets (`memory/buckets.ts`). Word 3 of a bucket has an
  * overflow count (12 bits), the number of keys from this bucket or earlier ones that are stored further on;
- * and a version (20 bits).
+ * and the claims of a snapshot (`bucket-claim.ts`).
  *
  * The low eight bits of the hash choose a key's home bucket. A full bucket overflows into the next one of its
- * segment, and a search continues only if the overflow count requires it. The version tells whether a running
- * snapshot has already visited the bucket.
+ * segment, and a search continues only if the overflow count requires it.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Arena } from '../memory/arena.ts'
@@ -15,6 +14,7 @@ import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import {
   BUCKET_BYTES,
   BUCKET_WORDS,
+  emptySlot,
   lowestSlot,
   MAX_BITS,
   matchTags,
@@ -24,14 +24,14 @@ import {
   tagsOf,
   vacate,
 } from '../memory/buckets.ts'
-import { claimBucket, OVERFLOW_MASK, VERSION_SHIFT } from './bucket-claim.ts'
+import { ALL_SLOTS, claimOpen, OVERFLOW_MASK, openSlots, VERSION_MASK, withClaim } from './bucket-claim.ts'
 import type { TableMap } from './bucket-reader.ts'
 import type { BucketVisitor } from './bucket-visitor.ts'
 import { Directory } from './directory.ts'
 import { hashOfKey, sameKey, touchRecords } from './record-key.ts'
+import { countFill, eachRecord, eraseClaims } from './table-segments.ts'
 
 const MIN_BITS = 1
-const VERSION_MASK = 0xfffff
 const TWO32 = 4294967296
 /** The fill of segments that `reserve` plans for: few segments then have to split. */
 const RESERVED_FILL = 0.83
@@ -169,15 +169,19 @@ export class Table {
     const base = (this.directory.segments[i]! & SEGMENT_MASK) << 1
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (let at = base + (bucket << 4); at !== w; at = base + (bucket << 4)) {
-      // During a snapshot another thread may be claiming this bucket.
-      if (this.visitor === null) words[at + 3]!--
-      else Atomics.sub(words, at + 3, 1)
+      this.countOverflow(words, at, -1)
       bucket = (bucket + 1) & this.mask
     }
     this.count--
     const first = this.directory.first(i)
     this.directory.counts[first]!--
     if (this.directory.counts[first]! < this.limit() >>> 3) this.shrink(first)
+  }
+
+  private countOverflow(words: Int32Array, w: number, change: number): void {
+    // During a snapshot another thread may be claiming this bucket.
+    if (this.visitor === null) words[w + 3]! += change
+    else Atomics.add(words, w + 3, change)
   }
 
   /** The hash of a record's key. */
@@ -225,32 +229,13 @@ export class Table {
   /** How many buckets hold how many records: the index is the number of records. */
   fill(): Int32Array {
     const counts = new Int32Array(SLOTS + 1)
-    for (const segment of this.segments()) {
-      const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-      const base = (segment & SEGMENT_MASK) << 1
-      for (let w = base, end = base + (BUCKET_WORDS << this.bits); w < end; w += BUCKET_WORDS) {
-        let n = 0
-        for (let slot = REFS; slot < BUCKET_WORDS; slot++) if (words[w + slot] !== 0) n++
-        counts[n]!++
-      }
-    }
+    for (const segment of this.segments()) countFill(this.arena, segment, this.bits, counts)
     return counts
   }
 
   /** Calls `visit` for every record; the table must not change meanwhile. */
   each(visit: (ref: number) => void): void {
-    for (const segment of this.segments()) this.eachOf(segment, visit)
-  }
-
-  private eachOf(segment: number, visit: (ref: number) => void): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
-    for (let w = base, end = base + (BUCKET_WORDS << this.bits); w < end; w += BUCKET_WORDS) {
-      for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-        const ref = words[w + slot]!
-        if (ref !== 0) visit(ref)
-      }
-    }
+    for (const segment of this.segments()) eachRecord(this.arena, segment, this.bits, visit)
   }
 
   /** A random record, nearly uniform for random `a` and `b` in [0, 2^32); 0 only when the table is empty. */
@@ -293,8 +278,10 @@ export class Table {
     this.version = (this.version + 1) & VERSION_MASK
   }
 
+  /** No other thread may be reading any more. */
   endSnapshot(): void {
     this.visitor = null
+    eraseClaims(this.arena, this.directory.segments, this.version & this.mask)
   }
 
   /** What another thread needs to visit the buckets of the snapshot that has begun: see `BucketReader`. */
@@ -305,23 +292,25 @@ export class Table {
   /** Must be called before the record that `find` found changes in any way. */
   beforeChange(): void {
     if (this.visitor === null) return
-    this.visitBucket(this.foundWords, this.foundBucket)
+    this.visitSlots(this.foundWords, this.foundBucket, 1 << this.foundSlot)
     this.visitor.changing(this.foundWords[this.foundBucket + REFS + this.foundSlot]!)
   }
 
   /**
-   * Visits the bucket at `cursor` if no thread has; returns the next cursor, 0 at the end. A cursor is a
-   * position in the hash space and a low byte of hash. It stays valid while the table grows and shrinks,
+   * Visits the segment's next open bucket from `cursor` on; returns the next cursor, 0 at the end. A cursor
+   * is a position in the hash space and a low byte of hash. It stays valid while the table grows and shrinks,
    * because records are visited before they move. Visits at most twelve records: one slice of a snapshot.
    */
   visitNext(cursor: number): number {
     const at = Math.floor(cursor / 256)
     const i = this.directory.depth === 0 ? 0 : at >>> (32 - this.directory.depth)
-    const bucket = (cursor % 256) >>> (MAX_BITS - this.bits)
+    let bucket = (cursor % 256) >>> (MAX_BITS - this.bits)
     const segment = this.directory.segments[i]!
     if (segment !== 0) {
       const base = (segment & SEGMENT_MASK) << 1
-      this.visitBucket(this.arena.words[segment >>> SEGMENT_SHIFT]!, base + (bucket << 4))
+      const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
+      while (bucket < this.mask && openSlots(words[base + (bucket << 4) + 3]!, this.version) === 0) bucket++
+      this.visitSlots(words, base + (bucket << 4), ALL_SLOTS)
     }
     const nextLow = (bucket + 1) << (MAX_BITS - this.bits)
     if (nextLow < 256) return at * 256 + nextLow
@@ -332,13 +321,14 @@ export class Table {
   private visitAll(segment: number): void {
     const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
     const base = (segment & SEGMENT_MASK) << 1
-    for (let bucket = 0; bucket <= this.mask; bucket++) this.visitBucket(words, base + (bucket << 4))
+    for (let bucket = 0; bucket <= this.mask; bucket++)
+      this.visitSlots(words, base + (bucket << 4), ALL_SLOTS)
   }
 
-  private visitBucket(words: Int32Array, w: number): void {
-    if (!claimBucket(words, w, this.version)) return
-    for (let slot = 0; slot < SLOTS; slot++) {
-      const ref = words[w + REFS + slot]!
+  /** Claims those of `slots` that are open, and visits their records. */
+  private visitSlots(words: Int32Array, w: number, slots: number): void {
+    for (let rest = claimOpen(words, w, this.version, slots); rest !== 0; rest &= rest - 1) {
+      const ref = words[w + REFS + 31 - Math.clz32(rest & -rest)]!
       if (ref !== 0) this.visitor!.visit(ref)
     }
   }
@@ -358,7 +348,7 @@ export class Table {
       return true
     }
     const segment = this.directory.segments[i]!
-    this.eachOf(segment, free)
+    eachRecord(this.arena, segment, this.bits, free)
     this.count -= this.directory.counts[this.directory.first(i)]!
     this.directory.segments.fill(0, this.directory.first(i), this.directory.rangeEnd(i))
     this.arena.free(segment, BUCKET_BYTES << this.bits)
@@ -379,9 +369,8 @@ export class Table {
     const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
     const base = (ref & SEGMENT_MASK) << 1
     words.fill(0, base, base + (BUCKET_WORDS << this.bits))
-    for (let bucket = 0; bucket <= this.mask; bucket++) {
-      words[base + (bucket << 4) + 3] = this.version << VERSION_SHIFT
-    }
+    const state = withClaim(0, this.version, this.visitor === null ? 0 : ALL_SLOTS)
+    for (let bucket = 0; bucket <= this.mask; bucket++) words[base + (bucket << 4) + 3] = state
     return ref
   }
 
@@ -391,7 +380,7 @@ export class Table {
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
-      if (this.visitor !== null) this.visitBucket(words, w)
+      if (this.visitor !== null) this.visitSlots(words, w, emptySlot(words, w))
       const slot = occupy(words, w, hash, ref)
       if (slot >= 0) {
         this.foundWords = words
@@ -399,7 +388,7 @@ export class Table {
         this.foundSlot = slot
         return
       }
-      words[w + 3]!++
+      this.countOverflow(words, w, 1)
       bucket = (bucket + 1) & this.mask
     }
   }

@@ -6,7 +6,7 @@
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { digits, writeInteger } from '../../shared/bytes/integer.ts'
 import { writeLatin1 } from '../../shared/bytes/text.ts'
-import { withView } from '../../shared/bytes/view.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Args } from '../../shared/resp/args.ts'
 
 /** Bytes of memory that `clear` keeps. */
@@ -33,7 +33,7 @@ export class CommandBuffer {
 
   constructor() {
     this.count = 0
-    this.kept = withView(Buffer.allocUnsafeSlow(KEPT))
+    this.kept = viewedBuffer(KEPT)
     this.memory = this.kept
     this.used = 0
     this.argcAt = 0
@@ -154,7 +154,7 @@ export class CommandBuffer {
 
   private grow(needed: number): void {
     // The short arguments after a long value must not cause another copy of it.
-    const larger = withView(Buffer.allocUnsafeSlow(Math.max(needed + KEPT, 2 * this.memory.length)))
+    const larger = viewedBuffer(Math.max(needed + KEPT, 2 * this.memory.length))
     this.memory.copy(larger, 0, 0, this.used)
     this.memory = larger
   }

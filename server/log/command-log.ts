@@ -5,7 +5,7 @@
  * waiting for them; as long as one is, replicas can continue from its offset too, however small the backlog.
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
-import { withView } from '../../shared/bytes/view.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 
 const BLOCK = 256 * 1024
 
@@ -133,7 +133,7 @@ export class CommandLog {
       const at = this.end - this.base
       const index = Math.floor(at / BLOCK)
       if (index === this.blocks.length) {
-        this.blocks.push(withView(Buffer.allocUnsafeSlow(BLOCK)))
+        this.blocks.push(viewedBuffer(BLOCK))
         this.trim()
         continue
       }

@@ -10,7 +10,7 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
-import { type ArenaMap, mapOf } from './arena-map.ts'
+import type { ArenaMap } from './arena-map.ts'
 import { ChunkPool } from './chunk-pool.ts'
 import {
   blockSize,
@@ -163,9 +163,8 @@ export class Arena {
 
   /** Another thread is about to read the current contents; `ArenaMap` tells it where they are. */
   beginReading(): ArenaMap {
-    const chunks = this.pool.beginReading()
     this.retired = []
-    return mapOf(this.bytes, chunks)
+    return this.pool.beginReading()
   }
 
   endReading(): void {
@@ -380,7 +379,7 @@ export class Arena {
   private install(segment: number, size: number): void {
     // Buffers instead of plain Uint8Arrays: all byte sources then have one hidden class, and Buffer's fast
     // copies.
-    this.lay(segment, withView(this.pool.take(size)))
+    this.lay(segment, withView(this.pool.take(size, size === SEGMENT_BYTES ? segment : 0)))
     this.reserved += size
   }
 

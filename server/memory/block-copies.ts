@@ -48,6 +48,11 @@ export class BlockCopies {
     this.at = SEGMENT_BYTES
   }
 
+  /** Frees the memory of the copies at once; no more can be made. */
+  free(): void {
+    for (const { buffer } of this.arena.bytes.splice(1)) (buffer as ArrayBuffer).transfer(0)
+  }
+
   /** The word `at` of a block of the other thread; 0 where no memory is known. */
   word(ref: number, at: number): number {
     return this.source.words[ref >>> SEGMENT_SHIFT]?.[((ref & SEGMENT_MASK) << 1) + at] ?? 0

@@ -62,6 +62,12 @@ export function occupy(words: Int32Array, w: number, hash: number, ref: number):
   return -1
 }
 
+/** The slot that `occupy` would fill, as a bit; 0 when the bucket is full. */
+export function emptySlot(words: Int32Array, w: number): number {
+  for (let slot = 0; slot < SLOTS; slot++) if (words[w + REFS + slot] === 0) return 1 << slot
+  return 0
+}
+
 /** Empties a slot of the bucket at word `w`. */
 export function vacate(words: Int32Array, w: number, slot: number): void {
   words[w + (slot >> 2)]! &= ~(0xff << ((slot & 3) << 3))

@@ -10,9 +10,9 @@
  * per MiB: `letGo` may pass that to another thread.
  */
 import { assert } from '../../shared/bytes/assert.ts'
-import { PAGE_BYTES } from './size-classes.ts'
+import type { ArenaMap } from './arena-map.ts'
+import { CHUNK_PAGES, PAGE_BYTES } from './size-classes.ts'
 
-const CHUNK_PAGES = 33 * 16
 export const CHUNK_BYTES: number = CHUNK_PAGES * PAGE_BYTES
 /** Empty chunks that are kept until the pool has been idle for a while. */
 const SPARE = 2
@@ -24,12 +24,15 @@ const ALONE = 32 << 20
 class Chunk {
   readonly memory: ArrayBuffer
   free: number
+  /** This chunk's part of `ArenaMap.pages`. */
+  readonly segments: Uint16Array
   /** Whether each page is allocated. */
   private readonly taken: Uint8Array
 
   constructor() {
     this.memory = new ArrayBuffer(CHUNK_BYTES)
     this.free = CHUNK_PAGES
+    this.segments = new Uint16Array(CHUNK_PAGES)
     this.taken = new Uint8Array(CHUNK_PAGES)
   }
 
@@ -43,7 +46,8 @@ class Chunk {
     return -1
   }
 
-  mark(page: number, count: number, taken: boolean): void {
+  mark(page: number, count: number, taken: boolean, segment = 0): void {
+    this.segments[page] = segment
     this.taken.fill(taken ? 1 : 0, page, page + count)
     this.free += taken ? -count : count
   }
@@ -72,10 +76,16 @@ export class ChunkPool {
    * Another thread is about to read the chunks in use, which are returned: until `endReading` they keep their
    * addresses and none is returned to the system.
    */
-  beginReading(): ArrayBuffer[] {
+  beginReading(): ArenaMap {
     assert(this.leaving === null, 'one other thread reads at a time')
     this.leaving = []
-    return Array.from(this.chunks.values(), ({ memory }) => memory)
+    const chunks: ArrayBuffer[] = []
+    const pages = new Uint16Array(this.chunks.size * CHUNK_PAGES)
+    for (const { memory, segments } of this.chunks.values()) {
+      pages.set(segments, chunks.length * CHUNK_PAGES)
+      chunks.push(memory)
+    }
+    return { chunks, pages }
   }
 
   endReading(): void {
@@ -89,7 +99,7 @@ export class ChunkPool {
     else this.leaving.push(memory)
   }
 
-  /** Bytes of all chunks. */
+  /** Number of chunks. */
   size(): number {
     return this.chunks.size + this.empty.length
   }
@@ -119,19 +129,19 @@ export class ChunkPool {
 
   /**
    * Allocates `bytes` of memory, a multiple of PAGE_BYTES, with undefined contents: from the oldest chunk
-   * that has room, so that younger chunks can become empty.
+   * that has room, so that younger chunks can become empty. Another thread will know it as `segment`.
    */
-  take(bytes: number): Buffer {
+  take(bytes: number, segment = 0): Buffer {
     if (bytes > ALONE) return Buffer.from(new ArrayBuffer(bytes))
     const count = bytes / PAGE_BYTES
     for (const chunk of this.chunks.values()) {
       const page = chunk.free < count ? -1 : chunk.find(count)
-      if (page >= 0) return slice(chunk, page, count)
+      if (page >= 0) return slice(chunk, page, count, segment)
     }
     const chunk = this.empty.pop() ?? new Chunk()
     this.rests = 0
     this.chunks.set(chunk.memory, chunk)
-    return slice(chunk, 0, count)
+    return slice(chunk, 0, count, segment)
   }
 
   /** Takes back what `take` returned; nothing may read it any more. */
@@ -149,7 +159,7 @@ export class ChunkPool {
   }
 }
 
-function slice(chunk: Chunk, page: number, count: number): Buffer {
-  chunk.mark(page, count, true)
+function slice(chunk: Chunk, page: number, count: number, segment: number): Buffer {
+  chunk.mark(page, count, true, segment)
   return Buffer.from(chunk.memory, page * PAGE_BYTES, count * PAGE_BYTES)
 }

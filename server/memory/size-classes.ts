@@ -6,6 +6,8 @@
 export const PAGE_BYTES = 65536
 /** Size of the arena's segments; a larger block gets a segment of its own size. */
 export const SEGMENT_BYTES: number = 1 << 20
+/** Pages in a chunk of 33 MiB; see `chunk-pool.ts`. */
+export const CHUNK_PAGES: number = 33 * 16
 /** A block of more bytes than this takes a run of whole pages. */
 export const SMALL_MAX = 32768
 

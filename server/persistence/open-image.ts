@@ -18,7 +18,7 @@ type Opening = (sink: ImageSink) => OpenImage
 /** An image in RDB; if a worker makes it, the worker writes what follows the entries. */
 export function rdbImage(server: Server, { place, aofBase = false }: RdbPlace, byWorker = false): Opening {
   return sink => {
-    const writer = openRdb(server, sink, place, aofBase)
+    const writer = openRdb(server, sink, place, { aofBase, byWorker })
     return {
       form: rdbForm(writer),
       get bytesWritten() {

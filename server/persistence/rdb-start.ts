@@ -40,15 +40,16 @@ export function rdbOptions({ store }: Server): RdbWriterOptions {
 
 /**
  * Writes the beginning of a stream, including its auxiliary fields. `place` is null when there is no history.
+ * `byWorker`: the bytes go to a worker, which computes the checksum and writes the end.
  */
 export function openRdb(
   server: Server,
   sink: RdbSink,
   place: StreamPlace | null,
-  aofBase = false,
+  { aofBase = false, byWorker = false } = {},
 ): RdbWriter {
   const { keyspace } = server
-  const writer = new RdbWriter(sink, rdbOptions(server))
+  const writer = new RdbWriter(sink, { ...rdbOptions(server), ...(byWorker && { checksum: false }) })
   const timed = keyspace.databases.some(db => db.timedHashes.count > 0)
   writer.header(timed ? VERSION_FIELD_EXPIRY : VERSION_WRITTEN)
   writer.aux('redis-ver', REDIS_VERSION)

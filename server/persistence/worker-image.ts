@@ -4,7 +4,7 @@
  * image, large values). Such bytes may end in the middle of an entry. Output of the other sources then has to
  * wait, unless the rest of the entry is so short that it is held back instead.
  */
-import { BucketReader, COPIES_BYTES, type TableMap } from '../keyspace/bucket-reader.ts'
+import { BucketReader, COPIES_BYTES, ENOUGH_BYTES, type TableMap } from '../keyspace/bucket-reader.ts'
 import { CollectionCopies } from '../keyspace/collection-copies.ts'
 import { EntryStream, Uses } from '../keyspace/entry-stream.ts'
 import { KeyspaceState } from '../keyspace/keyspace-state.ts'
@@ -91,6 +91,7 @@ export class WorkerImage {
     const arena = new Arena()
     eachSegment(map, (segment, bytes) => arena.show(segment, bytes))
     const entrance = new Gate(gate)
+    this.collections?.free()
     this.collections = new CollectionCopies(arena, () => !entrance.isClosing)
     this.reader = new BucketReader(arena, tables, this.collections)
     this.gate = entrance
@@ -117,7 +118,6 @@ export class WorkerImage {
     }
     this.write(read)
     this.found += read.count
-    if (!more) this.reader = null
     return more
   }
 
@@ -178,19 +178,35 @@ export class WorkerImage {
 
   /** Writes copied records. */
   write(copies: RecordCopies): void {
+    for (let at = 0; at < copies.used; ) at = this.writeSome(copies, at)
+  }
+
+  /**
+   * Writes the copied records from byte `from` on, about as many as `walk`; returns where the rest begins.
+   */
+  writeSome(copies: RecordCopies, from: number): number {
     const { collections, record, stream } = this
-    for (let at = 0; at < copies.used; ) {
+    const until = Math.min(copies.used, from + ENOUGH_BYTES)
+    let at = from
+    while (at < until) {
       at = record.load(copies, at)
       stream.head(record.db, record)
       if (hasStructure(record))
         collections!.write(stream.image, record, readRoot(record.valueBytes, record.valueAt))
       else stream.image.write(record)
     }
+    return at
   }
 
   /** All sources have ended: writes the end. */
   finish(): void {
     this.writeEnd()
+  }
+
+  /** Frees the large buffers without waiting for the garbage collector. Nothing may be written afterwards. */
+  free(): void {
+    this.collections?.free()
+    if (!this.read.memory.detached) this.read.memory.transfer(0)
   }
 }
 

@@ -5,6 +5,7 @@
  */
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Home } from '../values/home.ts'
 import type { Values } from '../values/values.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
@@ -17,7 +18,7 @@ import { rdbType, rdbVersion, ValueWriter } from './write-value.ts'
 export const FOOTER = 10
 
 /** Used for one payload after the other: a new buffer costs many times as much as a small payload. */
-const buffer = new Uint8Array(BUFFER_SIZE)
+const buffer = viewedBuffer(BUFFER_SIZE)
 
 /** Makes a payload of that version; `write` writes the value, beginning with its type byte. */
 export function dumpPayload(

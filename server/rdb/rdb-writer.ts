@@ -16,6 +16,7 @@ import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { parseSafeInteger } from '../../shared/bytes/integer.ts'
 import { lzfCompress } from '../../shared/bytes/lzf.ts'
 import { writeLatin1 } from '../../shared/bytes/text.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import {
   ENCODED,
   ENCODING_INT8,
@@ -57,6 +58,7 @@ const INTEGER_TEXT_MAX = 11
 const LZF_MIN_LENGTH = 21
 /** The most bytes that a single primitive adds to the buffer without checking for room. */
 const PRIMITIVE_MAX = 16
+const NO_BYTES = viewedBuffer(0)
 
 export class RdbWriter {
   private readonly sink: RdbSink
@@ -71,7 +73,7 @@ export class RdbWriter {
   private packed: Uint8Array
 
   /** `buf` has BUFFER_SIZE bytes and memory of its own; a caller that makes many short streams reuses one. */
-  constructor(sink: RdbSink, options: RdbWriterOptions = {}, buf: Uint8Array = new Uint8Array(BUFFER_SIZE)) {
+  constructor(sink: RdbSink, options: RdbWriterOptions = {}, buf: Uint8Array = viewedBuffer(BUFFER_SIZE)) {
     this.sink = sink
     this.compression = options.compression ?? true
     this.checksum = options.checksum ?? true
@@ -81,7 +83,7 @@ export class RdbWriter {
     this.pos = 0
     this.flushed = 0
     this.crc = new Crc64()
-    this.packed = new Uint8Array(0)
+    this.packed = NO_BYTES
   }
 
   /** A writer with the same options, for a part of the stream that is buffered elsewhere first. */
@@ -250,7 +252,7 @@ export class RdbWriter {
 
   /** Writes a latin1 text as a string. */
   text(text: string): void {
-    const bytes = new Uint8Array(text.length)
+    const bytes = viewedBuffer(text.length)
     writeLatin1(bytes, 0, text)
     this.string(bytes, 0, bytes.length)
   }
@@ -280,11 +282,11 @@ export class RdbWriter {
 
   /** Writes the string compressed; false, and writes nothing, if that saves less than 4 bytes. */
   private compressedString(bytes: Uint8Array, off: number, len: number): boolean {
-    if (this.packed.length < len) this.packed = new Uint8Array(Math.max(len, 4096))
+    if (this.packed.length < len) this.packed = viewedBuffer(Math.max(len, 4096))
     const packedLength = lzfCompress(bytes, off, len, this.packed, len - 4)
     if (packedLength === 0) return false
     this.packedString(this.packed, 0, packedLength, len)
-    if (this.packed.length > 4 * BUFFER_SIZE) this.packed = new Uint8Array(0)
+    if (this.packed.length > 4 * BUFFER_SIZE) this.packed = NO_BYTES
     return true
   }
 

@@ -114,7 +114,7 @@ export class FullSync {
     this.startedAt = this.wiring.now()
     const worker = this.startWorker()
     this.worker = worker
-    this.writer = this.open(worker === null ? this.collect : (chunk, length) => worker.write(chunk, length))
+    this.writer = worker === null ? this.open(this.collect) : this.open(worker.write.bind(worker), true)
     this.snapshot = beginSnapshot(server, rdbForm(this.writer), worker)
   }
 
@@ -157,9 +157,14 @@ export class FullSync {
     for (const peer of [...this.attached]) this.drop(peer)
   }
 
-  private open(sink: RdbSink): RdbWriter {
+  private open(sink: RdbSink, byWorker = false): RdbWriter {
     const { server, history } = this.wiring
-    return openRdb(server, sink, { db: this.streamDb(), id: history.id, offset: server.log.end })
+    return openRdb(
+      server,
+      sink,
+      { db: this.streamDb(), id: history.id, offset: server.log.end },
+      { byWorker },
+    )
   }
 
   /** Sends a payload without keys to a replica that asked for that. */

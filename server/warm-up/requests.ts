@@ -6,6 +6,8 @@
 
 /** V8 optimises functions after some hundred calls, and all commands share most of their path. */
 const COMMON_ROUNDS = 200
+/** One of this many rounds runs during a snapshot. */
+const SNAPSHOT_EVERY = 80
 /** Rounds of the other requests: more would gain less than they cost. */
 const ROUNDS = 4
 
@@ -96,9 +98,18 @@ function shortRequests(round: number): readonly Words[] {
   ]
 }
 
-/** The whole rehearsal, the most frequent requests first: it may be cut short by real ones. */
-export function* rehearsal(): Generator<Words, undefined> {
+/**
+ * The whole rehearsal, the most frequent requests first: it may be cut short by real ones.
+ * @param snapshot begins a snapshot, and returns a function that completes it
+ */
+export function* rehearsal(snapshot: () => () => void): Generator<Words, undefined> {
   yield* greetings
-  for (let round = 0; round < COMMON_ROUNDS; round++) yield* commonRequests
+  for (let round = 0; round < COMMON_ROUNDS; round++) {
+    const complete = round % SNAPSHOT_EVERY === 0 ? snapshot() : null
+    yield* commonRequests
+    if (complete === null) continue
+    yield ['SET', `new:${round}`, VALUE]
+    complete()
+  }
   for (let round = 0; round < ROUNDS; round++) yield* shortRequests(round)
 }

@@ -6,7 +6,7 @@
  */
 
 import { Users } from '../../shared/acl/users.ts'
-import { type Viewed, withView } from '../../shared/bytes/view.ts'
+import { type Viewed, viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { Command } from '../../shared/command/command.ts'
 import { CommandTable } from '../../shared/command/table.ts'
@@ -20,6 +20,7 @@ import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { ServerHost } from '../engine/host.ts'
 import { Server, type World } from '../engine/server.ts'
+import { rehearseSnapshot } from './rehearsed-snapshot.ts'
 import { rehearsal, type Words } from './requests.ts'
 
 interface WarmUpParts {
@@ -53,8 +54,8 @@ export class WarmUp {
     this.server = this.engine.server
     const place = '127.0.0.1:0'
     this.client = this.server.clients.add(new Nobody(), place, place, false, parts.clock.wallMs())
-    this.received = withView(Buffer.allocUnsafeSlow(BUFFER_BYTES))
-    this.requests = rehearsal()
+    this.received = viewedBuffer(BUFFER_BYTES)
+    this.requests = rehearsal(() => rehearseSnapshot(this.server))
   }
 
   /** Serves requests for about `budgetUs`; true when there are more. */

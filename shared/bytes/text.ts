@@ -37,7 +37,7 @@ export function writeLatin1(target: Uint8Array, off: number, text: string): numb
 }
 
 /** A copy of `bytes[off, off + len)` with its own memory; `slice` of a Buffer is only a view. */
-export function copyOf(bytes: Uint8Array, off: number, len: number): Uint8Array {
+export function copyOf(bytes: Uint8Array, off: number, len: number): Uint8Array<ArrayBuffer> {
   return Uint8Array.prototype.slice.call(bytes, off, off + len)
 }
 

@@ -16,6 +16,11 @@ export function withView<Bytes extends Uint8Array>(bytes: Bytes): Bytes & { view
   return viewed
 }
 
+/** A buffer of its own memory, not cleared, with a view: the type for which V8 has optimized `copyBytes`. */
+export function viewedBuffer(bytes: number): Buffer & { view: DataView } {
+  return withView(Buffer.allocUnsafeSlow(bytes))
+}
+
 /** The view of a buffer; if it has none, a new one. */
 export function viewOf(bytes: Viewed): DataView {
   return bytes.view ?? new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -5,7 +5,7 @@
  * accessible, `data` events are used instead.
  */
 import { Socket } from 'node:net'
-import { withView } from '../bytes/view.ts'
+import { viewedBuffer } from '../bytes/view.ts'
 import type { Hold, Keeper, Transport } from '../ports/transport.ts'
 
 /** The events of a connection. */
@@ -16,7 +16,7 @@ interface ConnectionEvents {
   closed(): void
 }
 
-const READ_BUFFER = withView(Buffer.allocUnsafeSlow(65536))
+const READ_BUFFER = viewedBuffer(65536)
 const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 
 type WithHandle = { _handle: { fd?: number } | null }

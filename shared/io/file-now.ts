@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { systemReason } from './config-files.ts'
+import { dropCache } from './libc.ts'
 
 /** A growing file is synced after this many bytes, as in Redis. */
 export const SYNC_EVERY: number = 4 * 1024 * 1024
@@ -63,6 +64,8 @@ export class FileNow {
       if (!this.syncsEarly || this.unsynced < SYNC_EVERY) return
       this.unsynced = 0
       fdatasyncSync(this.fd)
+      // As in Redis 7.2: the cache would grow by the size of the file, which counts as a container's memory.
+      dropCache(this.fd)
     })
   }
 

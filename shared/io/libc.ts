@@ -1,8 +1,8 @@
 /**
  * The few functions of the C library for which Node has no equivalent: a datagram to a unix socket (used by
  * sd_notify), a higher limit on open files, a lock on a directory, a duplicate of a descriptor, disk space
- * reserved for a file, and returning memory to the system. If Node cannot call them, the callers use an
- * alternative or report it.
+ * reserved for a file, returning memory and cached pages to the system, and yielding the processor. If Node
+ * cannot call them, the callers use an alternative or report it.
  */
 import type { DynamicLibrary } from 'node:ffi'
 import { loadFfi } from './ffi.ts'
@@ -29,6 +29,7 @@ const DEFINITIONS = {
   flock: { return: 'i32', arguments: ['i32', 'i32'] },
   dup: { return: 'i32', arguments: ['i32'] },
   madvise: { return: 'i32', arguments: ['pointer', 'u64', 'i32'] },
+  sched_yield: { return: 'i32', arguments: [] },
   [ERRNO]: { return: 'pointer', arguments: [] },
 } as const
 
@@ -39,6 +40,7 @@ type Calls = {
   setrlimit(resource: number, limit: Uint8Array): number
   flock(fd: number, operation: number): number
   dup(fd: number): number
+  sched_yield(): number
   madvise(memory: Uint8Array, bytes: bigint, advice: number): number
 }
 
@@ -122,6 +124,21 @@ export function returnPages(memory: Uint8Array): void {
   if (LINUX) calls()?.madvise(memory, BigInt(memory.length), MADV_DONTNEED)
 }
 
+/** Lets another thread that is ready run on this processor; returns at once if there is none. */
+export function yieldProcessor(): void {
+  calls()?.sched_yield()
+}
+
+type Fadvise = (fd: number, from: bigint, length: bigint, advice: number) => number
+let fadvise: Fadvise | null | undefined
+const POSIX_FADV_DONTNEED = 4
+
+/** Removes the pages of an open file from the system's cache, as far as they are on disk. Only on Linux. */
+export function dropCache(fd: number): void {
+  fadvise ??= findInLinux('posix_fadvise', ['i32', 'i64', 'i64', 'i32'])
+  fadvise?.(fd, 0n, 0n, POSIX_FADV_DONTNEED)
+}
+
 type Fallocate = (fd: number, mode: number, from: bigint, length: bigint) => number
 let fallocate: Fallocate | null | undefined
 /** Allocates blocks beyond the end of the file, whose size stays as it is. */
@@ -134,17 +151,18 @@ const NO_ROOM = [28, 122, 27]
  * says why there is no room; -1 if the system or the file system cannot reserve any.
  */
 export function reserveSpace(fd: number, from: number, length: number): number {
-  fallocate ??= LINUX && calls() !== null ? findFallocate() : null
+  fallocate ??= findInLinux<Fallocate>('fallocate', ['i32', 'i32', 'i64', 'i64'])
   if (fallocate === null) return -1
   if (fallocate(fd, FALLOC_FL_KEEP_SIZE, BigInt(from), BigInt(length)) === 0) return 0
   const errno = opened!.errno()
   return NO_ROOM.includes(errno) ? errno : -1
 }
 
-function findFallocate(): Fallocate | null {
+/** A function that returns an int and that other systems lack; null there. */
+function findInLinux<Call>(name: string, types: ('i32' | 'i64')[]): Call | null {
+  if (!LINUX || calls() === null) return null
   try {
-    const types = { return: 'i32', arguments: ['i32', 'i32', 'i64', 'i64'] } as const
-    return loadFfi()!.dlopen(null, { fallocate: types }).functions.fallocate as unknown as Fallocate
+    return loadFfi()!.dlopen(null, { [name]: { return: 'i32', arguments: types } }).functions[name] as Call
   } catch {
     return null
   }

@@ -9,7 +9,7 @@
 import { copyBytes } from '../bytes/copy.ts'
 import { DOUBLE_TEXT_MAX, writeDouble } from '../bytes/double.ts'
 import { digits, writeInteger } from '../bytes/integer.ts'
-import { type Viewed, viewOf, withView } from '../bytes/view.ts'
+import { type Viewed, viewedBuffer, viewOf, withView } from '../bytes/view.ts'
 import { bulkHeads, headBytes, LINE_END, SHORT_BULK } from './short-bulk.ts'
 
 /** The destination of replies. */
@@ -31,7 +31,7 @@ export const REPLY_BUFFER = 256 * 1024
 
 /** A buffer for a writer, at the beginning or to replace one that its sink has kept. */
 export function replyBuffer(): Viewed {
-  return withView(Buffer.allocUnsafeSlow(REPLY_BUFFER))
+  return viewedBuffer(REPLY_BUFFER)
 }
 
 /** The most bytes that frame a short bulk string. */

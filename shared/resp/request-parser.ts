@@ -6,7 +6,7 @@
  */
 import { parseInt64 } from '../bytes/integer.ts'
 import { latin1 } from '../bytes/text.ts'
-import { withView } from '../bytes/view.ts'
+import { viewedBuffer } from '../bytes/view.ts'
 import { splitArgs } from '../config/split-args.ts'
 import { Args } from './args.ts'
 
@@ -377,7 +377,7 @@ export class RequestParser {
       this.bulk > 0 ? Math.max(needed, Math.min(this.bulk + 64 + needed - this.held, needed * 2)) : needed
     if (want <= this.hold.length) return
     const room = Math.max(want, needed, Math.min(this.hold.length * 2, 1 << 30), 1024)
-    const next = withView(Buffer.allocUnsafeSlow(room))
+    const next = viewedBuffer(room)
     next.set(this.hold.subarray(0, this.held))
     discard(this.hold)
     this.hold = next

@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { workers } from '../../server/io/worker/workers.ts'
 import { Storm } from '../support/snapshot-storm.ts'
 
 let folder: string
 let storm: Storm
-/** The thread that was started last. */
-let thread: Worker
-const note = (worker: Worker) => {
-  thread = worker
-}
+/** All threads that were started. */
+const threads: Worker[] = []
+const note = (worker: Worker) => threads.push(worker)
+const killAll = () => Promise.all(threads.map(thread => thread.terminate()))
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-storm-'))
@@ -32,6 +32,15 @@ test('a save is what was there when it began, whatever happens meanwhile', async
   expect(Math.min(storm.found, storm.copied)).toBeGreaterThan(1000)
 })
 
+test('one thread makes all saves and frees memory; if it dies meanwhile, another takes its place', async () => {
+  const memory = new ArrayBuffer(1024)
+  workers.free(memory)
+  expect([memory.detached, threads.length]).toEqual([true, 1])
+  await killAll()
+  expect(await storm.save()).toBeNull()
+  expect(threads).toHaveLength(2)
+})
+
 test('one that is given up leaves no file, and the data to the next one', async () => {
   const save = storm.begin('given-up')
   await storm.during(save, () => save.image.found > 500)
@@ -44,7 +53,7 @@ test('one that is given up leaves no file, and the data to the next one', async 
 test('one whose worker dies fails, and the data is as it was', async () => {
   const save = storm.begin('dead')
   await storm.during(save, () => save.image.found > 500)
-  void thread.terminate()
+  void killAll()
   await storm.during(save)
   expect(await save.ended).toBe('the thread that writes it has ended')
   expect(await storm.save()).toBeNull()
@@ -59,17 +68,18 @@ test('one that the disk does not take fails with its reason', async () => {
 })
 
 test('a worker that cannot start is not tried again', async () => {
+  await killAll()
   const save = storm.begin('never.rdb')
   await round()
-  void thread.terminate()
+  void killAll()
   await storm.during(save)
   expect([await save.ended, save.image.forsaken]).toEqual(['the thread that writes it has ended', true])
-  const last = thread
+  const started = threads.length
   const slices = storm.begin('slices.rdb')
   while (!slices.image.done) {
     slices.image.slice(1e6)
     await round()
   }
   expect([await slices.ended, slices.image.found]).toEqual([null, 0])
-  expect(thread).toBe(last)
+  expect(threads).toHaveLength(started)
 })

@@ -1,6 +1,6 @@
 /** The members that a search found, with their scores and distances, in the order of the search or sorted. */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { type Viewed, withView } from '../../../shared/bytes/view.ts'
+import { type Viewed, viewedBuffer } from '../../../shared/bytes/view.ts'
 import { areasOf } from '../../values/geo/areas.ts'
 import { Position } from '../../values/geo/position.ts'
 import type { Shape } from '../../values/geo/shape.ts'
@@ -11,7 +11,7 @@ const KEPT_MAX = 4096
 const KEPT_BYTES_MAX = 1 << 20
 
 function room(bytes: number): Viewed {
-  return withView(Buffer.allocUnsafeSlow(bytes))
+  return viewedBuffer(bytes)
 }
 
 export class FoundMembers {

@@ -6,6 +6,7 @@ import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { writeDouble } from '../../../shared/bytes/double.ts'
 import { writeInteger } from '../../../shared/bytes/integer.ts'
 import { writeLatin1 } from '../../../shared/bytes/text.ts'
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { ImageSink } from '../../rdb/image.ts'
 
 const BUFFER_SIZE = 64 * 1024
@@ -26,7 +27,7 @@ export class CommandWriter {
 
   constructor(sink: ImageSink) {
     this.sink = sink
-    this.buf = Buffer.alloc(BUFFER_SIZE)
+    this.buf = viewedBuffer(BUFFER_SIZE)
     this.digits = Buffer.alloc(NUMBER_MAX)
     this.pos = 0
     this.flushed = 0

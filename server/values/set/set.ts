@@ -8,7 +8,7 @@
  * looked up, as long as the set itself does not change.
  */
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
-import { withView } from '../../../shared/bytes/view.ts'
+import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { ENCODING, type Home, LARGE, readRoot, VARIANT, writeRoot } from '../home.ts'
@@ -174,7 +174,7 @@ export class Sets {
 
   private encode(buf: Uint8Array, off: number, len: number): number {
     const room = len + LP_OVERHEAD
-    if (this.encoded.length < room) this.encoded = withView(Buffer.allocUnsafeSlow(2 * room))
+    if (this.encoded.length < room) this.encoded = viewedBuffer(2 * room)
     return lpEncode(this.encoded, 0, buf, off, len)
   }
 

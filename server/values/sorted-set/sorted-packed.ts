@@ -5,7 +5,7 @@
  */
 import { parseDouble, writeDouble } from '../../../shared/bytes/double.ts'
 import { compareBytes } from '../../../shared/bytes/text.ts'
-import { withView } from '../../../shared/bytes/view.ts'
+import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import type { Home } from '../home.ts'
 import {
   INT64_TEXT_MAX,
@@ -145,7 +145,7 @@ export class PackedSortedSets {
 
   private makeRoom(len: number): void {
     const room = len + LP_OVERHEAD + SCORE_ROOM
-    if (room > this.encoded.length) this.encoded = withView(Buffer.allocUnsafeSlow(room * 2))
+    if (room > this.encoded.length) this.encoded = viewedBuffer(room * 2)
   }
 
   /** Inserts the `size` encoded bytes of an item at a position. */

@@ -1,9 +1,10 @@
 /*
- * Two threads at one bucket: the worker copies and claims it; the main thread claims, copies and changes it.
+ * Two threads at one bucket: the worker copies and claims its open slots; the main thread claims, copies and changes one.
  * First a model of both runs through every interleaving. Then the real code runs: one of the threads runs
  * completely at each point where the other one reads memory. docs/snapshots.md has the proof.
  */
 import { describe, expect, test } from 'vitest'
+import { claim, openSlots, VERSION_MASK } from '../../../server/keyspace/bucket-claim.ts'
 import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/bucket-reader.ts'
 import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
@@ -16,55 +17,54 @@ import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { borrowsNothing, interrupt } from './interrupt.ts'
 
-/** A bucket of two records, each of two words that must be read together; `state` is its claimed word. */
+/** A bucket of two records, each of two words that must be read together; word 3 is its state. */
 interface Memory {
-  state: { claimed: boolean; overflow: number }
+  words: Int32Array
   slots: number[]
   records: [number, number][]
 }
 
 type Thread = (memory: Memory, out: string[]) => Generator<void, void, void>
 
+const VERSION = 200
+
 /** Each `yield` ends an access to memory that nothing can interrupt. */
-const worker: Thread = function* ({ slots, records, ...memory }, out) {
-  const seen = memory.state
-  const before = seen.overflow
+const worker: Thread = function* ({ words, slots, records }, out) {
+  const seen = words[3]!
+  const open = openSlots(seen, VERSION)
   yield
-  if (seen.claimed) return
   const copies: string[] = []
   for (let slot = 0; slot < slots.length; slot++) {
     const record = slots[slot]!
+    if (record < 0 || (open & (1 << slot)) === 0) continue
     yield
-    if (record < 0) continue
     const first = records[record]![0]
     yield
     copies.push(`${first} ${records[record]![1]}`)
     yield
   }
-  if (seen.claimed || seen.overflow !== before) return
-  seen.claimed = true
-  out.push(...copies)
+  if (claim(words, 0, seen, VERSION, open)) out.push(...copies)
 }
 
-function* claim({ state, slots, records }: Memory, out: string[]): Generator<void, void, void> {
-  const { claimed } = state
+function* visit({ words, slots, records }: Memory, slot: number, out: string[]): Generator<void, void, void> {
+  const seen = words[3]!
+  const open = openSlots(seen, VERSION) & (1 << slot)
   yield
-  if (claimed || state.claimed) return
-  state.claimed = true
-  yield
-  for (const record of slots) if (record >= 0) out.push(records[record]!.join(' '))
+  if (open === 0 || !claim(words, 0, seen, VERSION, open)) return
+  // Only this thread writes records, so their copy needs no steps.
+  if (slots[slot]! >= 0) out.push(records[slots[slot]!]!.join(' '))
   yield
 }
 
 const changes: Record<string, Thread> = {
   *'in place'(memory, out) {
-    yield* claim(memory, out)
+    yield* visit(memory, 0, out)
     memory.records[0]![0] = 7
     yield
     memory.records[0]![1] = 7
   },
   *'removed, its memory used again'(memory, out) {
-    yield* claim(memory, out)
+    yield* visit(memory, 1, out)
     memory.slots[1] = -1
     yield
     memory.records[1]![0] = 8
@@ -72,16 +72,21 @@ const changes: Record<string, Thread> = {
     memory.records[1]![1] = 9
   },
   *'another put in its place'(memory, out) {
-    yield* claim(memory, out)
+    yield* visit(memory, 0, out)
     memory.records[2] = [5, 5]
     yield
     memory.slots[0] = 2
     yield
     memory.records[0]![1] = 9
   },
+  *'a new key'(memory, out) {
+    yield* visit(memory, 2, out)
+    memory.records[3] = [6, 6]
+    memory.slots[2] = 3
+  },
   // Deletes a key that belongs to this bucket but is stored in the next one; this does not claim this bucket.
-  *'an overflow less'({ state }) {
-    state.overflow--
+  *'an overflow less'({ words }) {
+    words[3]!--
     yield
   },
 }
@@ -92,8 +97,8 @@ function explore(threads: Thread[], check: (memory: Memory, out: string[]) => vo
   const open: number[][] = [[]]
   for (let prefix = open.pop(); prefix !== undefined; prefix = open.pop()) {
     const memory: Memory = {
-      state: { claimed: false, overflow: 1 },
-      slots: [0, 1],
+      words: Int32Array.of(0, 0, 0, 2),
+      slots: [0, 1, -1],
       records: [
         [1, 1],
         [2, 2],
@@ -112,7 +117,7 @@ function explore(threads: Thread[], check: (memory: Memory, out: string[]) => vo
     }
     runs++
     // The main thread's walk writes what the worker has left.
-    for (const _ of claim(memory, out));
+    for (const slot of memory.slots.keys()) for (const _ of visit(memory, slot, out));
     check(memory, out)
   }
   return runs
@@ -247,6 +252,28 @@ describe('the real code', () => {
     acts[name]!(scene)
     return scene.live()
   }
+
+  test('a write copies only the record that it changes, and a new key none', () => {
+    const scene = new Scene()
+    scene.set('k0', 'changed')
+    scene.set('k0', 'changed again')
+    scene.set('new', 'value')
+    expect(scene.out).toEqual(['k0value 0  -1'])
+  })
+
+  test.each([KEYS, 10_000])('claims on %i keys are gone when their version returns', keys => {
+    const scene = new Scene()
+    scene.finish()
+    for (let n = KEYS; n < keys; n++) scene.set(`k${n}`, 'value')
+    const begin = () => new Snapshot(scene.keyspace, rdbForm(new RdbWriter(() => {})), 'noeviction')
+    for (let round = 0; round < 2; round++) {
+      // A full disk makes one attempt after the other fail.
+      for (let n = 0; n < VERSION_MASK; n++) begin().stop()
+      const snapshot = begin()
+      while (snapshot.step());
+      expect(snapshot.written).toBe(keys)
+    }
+  })
 
   test.each(Object.keys(acts))('the worker at work, and at every point of it: %s', name => {
     const expected = after(name)

@@ -92,7 +92,9 @@ function entries(rdb: Uint8Array): string[] {
 
 class Writing {
   readonly chunks: Uint8Array[] = []
-  readonly writer = new RdbWriter((chunk, length) => this.chunks.push(chunk.slice(0, length)))
+  readonly writer = new RdbWriter((chunk, length) =>
+    this.chunks.push(new Uint8Array(chunk.subarray(0, length))),
+  )
 
   constructor() {
     this.writer.header()

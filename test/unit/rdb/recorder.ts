@@ -46,7 +46,10 @@ export class Recorder implements RdbHandler {
 /** The bytes that a writer produces. */
 export function written(write: (writer: RdbWriter) => void, options?: RdbWriterOptions): Buffer {
   const chunks: Uint8Array[] = []
-  const writer = new RdbWriter((chunk, length) => chunks.push(chunk.slice(0, length)), options)
+  const writer = new RdbWriter(
+    (chunk, length) => chunks.push(new Uint8Array(chunk.subarray(0, length))),
+    options,
+  )
   write(writer)
   writer.flush()
   return Buffer.concat(chunks)

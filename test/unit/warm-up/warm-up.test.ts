@@ -18,6 +18,7 @@ test('every request is served without an error but for the wrong ones, and nothi
   while (warmUp.slice(500));
   expect(stats.commands).toBeGreaterThan(300)
   expect([...stats.errors.keys()]).toEqual(['ERR'])
+  expect([stats.totalForks, keyspace.snapshotRunning]).toEqual([3, false])
   expect(clients.byId.size).toBe(1)
   expect([keyspace.keys(), keyspace.pendingFree(), keyspace.arena.pool.size()]).toEqual([0, 0, 0])
 })

@@ -183,7 +183,7 @@ test('an RDB image may stand before the commands, in whatever pieces; a damaged 
     new ServerRoom().server,
     (chunk, n) => chunks.push(Buffer.from(chunk.subarray(0, n))),
     null,
-    true,
+    { aofBase: true },
   )
   writer.eof()
   const image = Buffer.concat(chunks).latin1Slice()

@@ -3,7 +3,8 @@
  * addresses, but V8 copies to and from one element by element (64 KiB in 26 us instead of 0.7), and returns
  * its memory to the system only when the garbage collector finds it.
  */
-import { loadFfi } from '../../shared/io/ffi.ts'
+import { loadFfi } from '../../../shared/io/ffi.ts'
+import { CHUNK_BYTES } from '../../memory/chunk-pool.ts'
 
 /** Whether memory can be shared in this way; false if Node has no `node:ffi`. */
 export function canShare(): boolean {
@@ -16,7 +17,12 @@ export function addressesOf(buffers: readonly ArrayBuffer[]): BigInt64Array {
   return BigInt64Array.from(buffers, getRawPointer)
 }
 
-/** The memory at an address. It must stay allocated as long as the result is used. */
-export function memoryAt(address: bigint, bytes: number): ArrayBuffer {
-  return loadFfi()!.toArrayBuffer(address, bytes, false)
+/** V8 counts each new buffer as allocated memory, and would collect all garbage for every few chunks. */
+let known = new Map<bigint, ArrayBuffer>()
+
+/** The arena's chunks at these addresses. They must stay allocated as long as the result is used. */
+export function chunksAt(addresses: BigInt64Array): ArrayBuffer[] {
+  const { toArrayBuffer } = loadFfi()!
+  known = new Map(Array.from(addresses, at => [at, known.get(at) ?? toArrayBuffer(at, CHUNK_BYTES, false)]))
+  return [...known.values()]
 }

@@ -1,10 +1,10 @@
 /** A snapshot file that a worker writes. */
 import { unlink } from 'node:fs'
-import type { WorkerFile } from '../persistence/disk.ts'
-import type { ImageOrder } from '../persistence/worker-image.ts'
+import type { WorkerFile } from '../../persistence/disk.ts'
+import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Turns } from '../turns.ts'
 import { ImageThread } from './image-thread.ts'
-import type { FilePlace, ToWorker } from './snapshot-messages.ts'
-import type { Turns } from './turns.ts'
+import type { FilePlace, ToWorker } from './messages.ts'
 
 /** Callbacks for the progress of the file. */
 export interface FileEvents {
@@ -36,10 +36,10 @@ export class SnapshotFile extends ImageThread implements WorkerFile {
 
   /** Allows the worker to create the file. */
   open(): void {
-    const { order } = this
+    const { order, counters } = this
     const early = this.early!
     this.early = null
-    this.post({ kind: 'file', order, ...this.place })
+    this.post({ kind: 'file', order, counters, ...this.place })
     for (const [message, transfer] of early) this.post(message, ...transfer)
   }
 

@@ -1,33 +1,26 @@
 /**
  * The main thread's side of a snapshot's worker, whatever the image is used for: `snapshot-file.ts` and
- * `snapshot-stream.ts` are the two uses, and `snapshot-thread.ts` is the worker's program. A worker starts
- * for one snapshot and ends with it.
+ * `snapshot-stream.ts` are the two uses, and `snapshot-job.ts` is the worker's side.
  */
-import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
-import { copyOf } from '../../shared/bytes/text.ts'
-import { startWorker } from '../../shared/io/typescript-modules.ts'
-import type { TableMap } from '../keyspace/bucket-reader.ts'
-import { RecordCopies } from '../keyspace/record-copies.ts'
-import type { Records } from '../keyspace/records.ts'
-import type { ArenaMap } from '../memory/arena-map.ts'
-import { Gate } from '../memory/gate.ts'
-import type { ImageWorker } from '../persistence/image-worker.ts'
-import type { ImageOrder } from '../persistence/worker-image.ts'
-import type { Shape } from '../rdb/image.ts'
-import { addressesOf, canShare } from './shared-memory.ts'
-import { COUNTERS, Counter, claimBatch, type FromWorker, type ToWorker } from './snapshot-messages.ts'
-import type { Turns } from './turns.ts'
+import { copyOf } from '../../../shared/bytes/text.ts'
+import type { TableMap } from '../../keyspace/bucket-reader.ts'
+import { RecordCopies } from '../../keyspace/record-copies.ts'
+import type { Records } from '../../keyspace/records.ts'
+import type { ArenaMap } from '../../memory/arena-map.ts'
+import { Gate } from '../../memory/gate.ts'
+import type { ImageWorker } from '../../persistence/image-worker.ts'
+import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Shape } from '../../rdb/image.ts'
+import type { Turns } from '../turns.ts'
+import { COUNTERS, Counter, claimBatch, type FromWorker, PIECES_MAX, type ToWorker } from './messages.ts'
+import { addressesOf } from './shared-memory.ts'
+import { type WorkerUser, workers } from './workers.ts'
 
 /** Copies are sent to the worker in buffers of this many bytes, and this many buffers are kept for reuse. */
 const PIECE = 256 * 1024
 const SPARE = 8
-/**
- * When more buffers than this are under way (8 MiB), the main thread waits until one is written, which takes
- * 2 ms: that bounds the memory at any rate of writes. The wait itself is bounded, so that a disk that hangs
- * does not block the server.
- */
-const PIECES_MAX = 32
+/** Bounds the wait at `PIECES_MAX`, so that a disk that hangs does not block the server. */
 const PATIENCE_MS = 4
 /**
  * How many waiting bytes a batch of entries counts as: enough to pause everything else until it is written.
@@ -35,15 +28,7 @@ const PATIENCE_MS = 4
 const BATCH = 4 * 1024 * 1024
 const NOTHING = new Uint8Array(0)
 
-/** False after a worker could not be started. */
-let able = true
-
-/** Whether a second thread can be started and is of use. */
-export function hasWorkers(): boolean {
-  return able && availableParallelism() > 1 && canShare()
-}
-
-export abstract class ImageThread implements ImageWorker {
+export abstract class ImageThread implements ImageWorker, WorkerUser {
   /** In the form of commands, elements are counted before they are sent. */
   readonly borrows: boolean
   waiting: number
@@ -53,7 +38,8 @@ export abstract class ImageThread implements ImageWorker {
   /** No further messages are expected. */
   protected over: boolean
   private readonly turns: Turns
-  private readonly thread: Worker
+  /** Null once the job has ended there. */
+  private thread: Worker | null
   protected readonly counters: Int32Array
   private gate: Gate | null
   private copies: RecordCopies
@@ -83,32 +69,18 @@ export abstract class ImageThread implements ImageWorker {
     this.batches = 0
     this.position = 0
     this.db = -1
-    const program = new URL('./snapshot-thread.ts', import.meta.url)
-    const resourceLimits = { maxYoungGenerationSizeMb: 4 }
-    this.thread = startWorker(program, {
-      name: 'snapshot',
-      env: {},
-      workerData: this.counters,
-      resourceLimits,
-    })
-    this.thread.unref()
-    this.thread.on('message', (message: FromWorker) => this.hear(message))
-    this.thread.on('error', (error: Error) => this.fail(`the thread that writes it failed: ${error.message}`))
-    this.thread.on('exit', () => {
-      this.fail('the thread that writes it has ended')
-      this.gone()
-    })
+    this.thread = workers.acquire(this)
   }
 
   /** Called when `waiting` is 0 again, or the walk has ended. */
   protected abstract room(): void
   /** Called when the image is complete and in its place, or with the reason why it never will be. */
   protected abstract ended(error: string | null): void
-  /** Called when the thread has ended. */
+  /** Called when the thread has finished with the job, in whatever way. */
   protected abstract gone(): void
 
   protected post(message: ToWorker, ...transfer: ArrayBuffer[]): void {
-    this.thread.postMessage(message, transfer)
+    this.thread?.postMessage(message, transfer)
   }
 
   begin(tables: readonly TableMap[], { chunks, pages }: ArenaMap): void {
@@ -164,7 +136,7 @@ export abstract class ImageThread implements ImageWorker {
   write(chunk: Uint8Array, length: number): void {
     const bytes = copyOf(chunk, 0, length)
     this.waiting += length
-    this.post({ kind: 'bytes', bytes, whole: this.position, db: this.db }, bytes.buffer as ArrayBuffer)
+    this.post({ kind: 'bytes', bytes, whole: this.position, db: this.db }, bytes.buffer)
   }
 
   finish(): void {
@@ -178,8 +150,13 @@ export abstract class ImageThread implements ImageWorker {
     this.post({ kind: 'abandon' })
   }
 
-  protected hear(message: FromWorker): void {
+  hear(message: FromWorker): void {
     this.started = true
+    if (message.kind === 'ended') {
+      workers.release(this.thread!)
+      this.size = message.size
+      this.close(message.error)
+    }
     if (this.over) return
     this.turns.begin()
     switch (message.kind) {
@@ -196,14 +173,6 @@ export abstract class ImageThread implements ImageWorker {
       case 'walked':
         this.walking = false
         this.room()
-        break
-      case 'failed':
-        this.fail(message.error)
-        break
-      case 'ended':
-        this.over = true
-        this.size = message.size
-        this.ended(message.error)
     }
   }
 
@@ -212,9 +181,14 @@ export abstract class ImageThread implements ImageWorker {
     if (this.waiting === 0) this.room()
   }
 
-  private fail(error: string): void {
+  lost(error: Error | null): void {
+    this.close(`the thread that writes it ${error === null ? 'has ended' : `failed: ${error.message}`}`)
+  }
+
+  private close(error: string | null): void {
+    this.thread = null
+    this.gone()
     if (this.over) return
-    if (!this.started) able = false
     this.over = true
     this.turns.begin()
     this.ended(error)

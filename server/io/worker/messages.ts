@@ -1,7 +1,7 @@
-/** The messages between the main thread and the worker of a snapshot. */
+/** The messages between the main thread and the worker thread. */
 
-import type { ImageOrder, WalkOrder } from '../persistence/worker-image.ts'
-import type { Shape } from '../rdb/image.ts'
+import type { ImageOrder, WalkOrder } from '../../persistence/worker-image.ts'
+import type { Shape } from '../../rdb/image.ts'
 
 /** Words in shared memory that both threads can read at any time. */
 export const Counter = {
@@ -21,6 +21,12 @@ export const Counter = {
 } as const
 export const COUNTERS = 5
 
+/**
+ * When more buffers of copies than this are under way (8 MiB), the main thread waits until one is written,
+ * which takes 2 ms: that bounds the memory at any rate of writes.
+ */
+export const PIECES_MAX = 32
+
 export interface FilePlace {
   readonly temporary: string
   readonly name: string
@@ -28,13 +34,17 @@ export interface FilePlace {
   readonly syncsEarly: boolean
 }
 
-/** The first message is `file` or `stream`. */
-export type ToWorker =
-  | ({ kind: 'file'; order: ImageOrder } & FilePlace)
-  /** To these sockets; without any, in pieces to the main thread. */
-  | { kind: 'stream'; order: ImageOrder; sockets: readonly number[] }
-  | ({ kind: 'walk'; addresses: BigInt64Array; pages: Int32Array } & Omit<WalkOrder, 'arena'>)
-  | { kind: 'bytes'; bytes: Uint8Array; whole: number; db: number }
+export type ToWorker = JobOrder | ToJob | { kind: 'free'; memory: ArrayBuffer }
+
+/** Begins a job. A stream goes to the given sockets; without any, in pieces to the main thread. */
+export type JobOrder = { order: ImageOrder; counters: Int32Array } & (
+  | ({ kind: 'file' } & FilePlace)
+  | { kind: 'stream'; sockets: readonly number[] }
+)
+
+export type ToJob =
+  | ({ kind: 'walk'; addresses: BigInt64Array; pages: Uint16Array } & Omit<WalkOrder, 'arena'>)
+  | { kind: 'bytes'; bytes: Uint8Array<ArrayBuffer>; whole: number; db: number }
   /** Entries of a large collection; the bytes sent so far end in the middle of it. */
   | { kind: 'lent'; shape: Shape; refs: Int32Array; number: number }
   | { kind: 'copies'; memory: ArrayBuffer; used: number; count: number }
@@ -46,6 +56,8 @@ export type ToWorker =
   | { kind: 'abandon' }
 
 export type FromWorker =
+  /** The first message of a thread. */
+  | { kind: 'started' }
   | { kind: 'taken'; bytes: number }
   | { kind: 'written'; memory: ArrayBuffer }
   | { kind: 'piece'; bytes: Uint8Array }
@@ -54,7 +66,7 @@ export type FromWorker =
   /** The worker has finished with the entries it was lent. */
   | { kind: 'returned' }
   | { kind: 'walked' }
-  | { kind: 'failed'; error: string }
+  /** The last message of every job, also of an abandoned one. */
   | { kind: 'ended'; error: string | null; size: number }
 
 /** Claims the batch with this number, which only one thread can do; false when the other thread has it. */

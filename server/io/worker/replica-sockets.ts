@@ -4,7 +4,7 @@
  * fails, the worker forgets it; the main thread notices by itself.
  */
 import { Socket } from 'node:net'
-import { BUFFER_SIZE } from '../rdb/rdb-writer.ts'
+import { BUFFER_SIZE } from '../../rdb/rdb-writer.ts'
 
 /** The most bytes that may wait for the slowest replica. */
 const BEHIND_MAX = 256 * 1024
@@ -13,7 +13,7 @@ const REPORT_MS = 50
 
 export class ReplicaSockets {
   private readonly sockets: Map<number, Socket>
-  private readonly spare: Buffer[]
+  private readonly spare: Buffer<ArrayBuffer>[]
   private readonly sent: (bytes: number) => void
   private readonly room: () => void
   /** Bytes that some socket has not accepted yet; bytes that all have accepted since the last report. */
@@ -96,6 +96,7 @@ export class ReplicaSockets {
   }
 
   abandon(): void {
+    for (const { buffer } of this.spare.splice(0)) buffer.transfer(0)
     for (const descriptor of [...this.sockets.keys()]) this.leave(descriptor)
   }
 }

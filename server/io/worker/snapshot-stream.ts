@@ -4,14 +4,14 @@
  * connection uses TLS, or already has bytes waiting, the image comes back in pieces instead.
  */
 import { closeSync } from 'node:fs'
-import type { Connection } from '../../shared/io/connection.ts'
-import { duplicate } from '../../shared/io/libc.ts'
-import type { Transport } from '../../shared/ports/transport.ts'
-import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
-import type { ImageOrder } from '../persistence/worker-image.ts'
+import type { Connection } from '../../../shared/io/connection.ts'
+import { duplicate } from '../../../shared/io/libc.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
+import type { StreamEvents, WorkerStream } from '../../persistence/image-worker.ts'
+import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Turns } from '../turns.ts'
 import { ImageThread } from './image-thread.ts'
-import { Counter, type FromWorker } from './snapshot-messages.ts'
-import type { Turns } from './turns.ts'
+import { Counter, type FromWorker } from './messages.ts'
 
 export class SnapshotStream extends ImageThread implements WorkerStream {
   private readonly events: StreamEvents
@@ -27,7 +27,7 @@ export class SnapshotStream extends ImageThread implements WorkerStream {
     this.received = 0
     this.sockets = new Map()
     if (to.every(connection => connection.isPlain && connection.pending() === 0)) this.share(to)
-    this.post({ kind: 'stream', order, sockets: [...this.sockets.values()] })
+    this.post({ kind: 'stream', order, counters: this.counters, sockets: [...this.sockets.values()] })
   }
 
   private share(to: readonly Connection[]): void {
@@ -46,7 +46,7 @@ export class SnapshotStream extends ImageThread implements WorkerStream {
     this.sockets.clear()
   }
 
-  protected override hear(message: FromWorker): void {
+  override hear(message: FromWorker): void {
     super.hear(message)
     if (this.over) return
     if (message.kind === 'sent') this.events.sent(message.bytes)

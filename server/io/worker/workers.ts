@@ -1,0 +1,109 @@
+/**
+ * Starts and keeps the worker thread (`worker-thread.ts`), which makes snapshots and returns memory to the
+ * system. The thread costs 10 to 20 MB. Its start and the compilation of its code take 0.2 s of processor
+ * time, which clients notice on a small machine. So it stays once it has started: when the server holds so
+ * much memory that this hardly matters, or else when it is first needed.
+ *
+ * A snapshot has a thread to itself. If the previous one still waits for its disk, a second thread starts,
+ * and only one of them stays.
+ */
+import { availableParallelism } from 'node:os'
+import type { Worker } from 'node:worker_threads'
+import { startWorker } from '../../../shared/io/typescript-modules.ts'
+import type { FromWorker, ToWorker } from './messages.ts'
+import { canShare } from './shared-memory.ts'
+
+/** From this many chunks of 33 MiB on, the thread is worth its memory. */
+const CHUNKS_MIN = 8
+const OPTIONS = { name: 'worker', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 2 } }
+
+/** The main thread's side of a job. */
+export interface WorkerUser {
+  hear(message: FromWorker): void
+  /** The thread has ended before it was released; `error` is what it threw, if anything. */
+  lost(error: Error | null): void
+}
+
+class Workers {
+  /** False when there are too few descriptors for a thread that has no snapshot to make. */
+  keepsOne = true
+  /** False after a thread could not start. */
+  private able = true
+  private readonly users = new Map<Worker, WorkerUser>()
+  private idle: Worker | null = null
+
+  /** Whether a second thread can be started and would shorten a save or a load. */
+  get areUseful(): boolean {
+    return this.able && availableParallelism() > 1 && canShare()
+  }
+
+  /** Called periodically with the number of chunks that the server holds. */
+  watch(chunks: number): void {
+    if (chunks >= CHUNKS_MIN) this.any()
+  }
+
+  /**
+   * Frees unused memory; the buffer is detached at once. Unmapping 33 MiB takes 2 to 3 ms, passing it to the
+   * thread 0.02 ms.
+   */
+  readonly free = (memory: ArrayBuffer): void => {
+    const thread = this.any()
+    if (thread === null) memory.transfer(0)
+    else thread.postMessage({ kind: 'free', memory } satisfies ToWorker, [memory])
+  }
+
+  /**
+   * Returns a thread whose messages go to `user` until `release`.
+   * @throws when no thread can be started
+   */
+  acquire(user: WorkerUser): Worker {
+    const thread = this.idle ?? this.start()
+    this.idle = null
+    this.users.set(thread, user)
+    return thread
+  }
+
+  /** Takes back a thread that has ended its job. */
+  release(thread: Worker): void {
+    this.users.delete(thread)
+    if (this.keepsOne && this.idle === null) this.idle = thread
+    else void thread.terminate()
+  }
+
+  /** The idle thread, or else a busy one, or else a new one; null when none may be started. */
+  private any(): Worker | null {
+    const running = this.idle ?? [...this.users.keys()].at(-1)
+    if (running !== undefined) return running
+    try {
+      if (this.able && this.keepsOne) this.idle = this.start()
+    } catch {
+      // The system has no thread to spare at the moment.
+    }
+    return this.idle
+  }
+
+  private start(): Worker {
+    const thread = startWorker(new URL('./worker-thread.ts', import.meta.url), OPTIONS)
+    let started = false
+    let failure: Error | null = null
+    thread.on('message', (message: FromWorker) => {
+      if (message.kind === 'started') started = true
+      else this.users.get(thread)?.hear(message)
+    })
+    thread.on('error', (error: Error) => {
+      failure = error
+    })
+    thread.on('exit', () => {
+      if (!started) this.able = false
+      if (this.idle === thread) this.idle = null
+      const user = this.users.get(thread)
+      this.users.delete(thread)
+      user?.lost(failure)
+    })
+    thread.unref()
+    return thread
+  }
+}
+
+/** The threads of this process. */
+export const workers: Workers = new Workers()

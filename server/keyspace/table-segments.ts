@@ -1,0 +1,40 @@
+/** Passes over the segments of a table (`table.ts`) that need no hash. A segment has 2^`bits` buckets. */
+import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
+import { BUCKET_WORDS, REFS } from '../memory/buckets.ts'
+import { OVERFLOW_MASK } from './bucket-claim.ts'
+
+/** Calls `visit` for every record of a segment. */
+export function eachRecord(arena: Arena, segment: number, bits: number, visit: (ref: number) => void): void {
+  const words = arena.words[segment >>> SEGMENT_SHIFT]!
+  const base = (segment & SEGMENT_MASK) << 1
+  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
+    for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
+      const ref = words[w + slot]!
+      if (ref !== 0) visit(ref)
+    }
+  }
+}
+
+/** Counts each bucket of a segment in `counts`, whose index is the number of the bucket's records. */
+export function countFill(arena: Arena, segment: number, bits: number, counts: Int32Array): void {
+  const words = arena.words[segment >>> SEGMENT_SHIFT]!
+  const base = (segment & SEGMENT_MASK) << 1
+  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
+    let n = 0
+    for (let slot = REFS; slot < BUCKET_WORDS; slot++) if (words[w + slot] !== 0) n++
+    counts[n]!++
+  }
+}
+
+/**
+ * Erases the claims of one bucket in every segment. Versions repeat, and abandoned snapshots leave old
+ * claims. So the end of each snapshot erases those of the next bucket: no claim lasts until its version
+ * returns.
+ */
+export function eraseClaims(arena: Arena, segments: Int32Array, bucket: number): void {
+  for (const segment of segments) {
+    if (segment === 0) continue
+    const w = ((segment & SEGMENT_MASK) << 1) + bucket * BUCKET_WORDS
+    arena.words[segment >>> SEGMENT_SHIFT]![w + 3]! &= OVERFLOW_MASK
+  }
+}
