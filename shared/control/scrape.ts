@@ -2,13 +2,15 @@
  * Writes the facts and the measured metrics of a process in Prometheus's text format, in pieces so small that
  * no client waits for long.
  */
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
 import type { Registry } from 'prom-client'
 import { familyLines, sampleLine } from '../facts/exposition.ts'
 import type { Section } from '../facts/info.ts'
 
 /** After this time, the serving thread returns to its clients. */
 const SLICE_MS = 0.25
+/** After this many slices it sleeps: a client on this machine may need our processor to read its reply. */
+const SLEEP_EVERY = 2
 
 /** `subject` is a single look, so that a measurement is the same in all pieces. */
 export async function scrape<Subject>(
@@ -24,7 +26,7 @@ export async function scrape<Subject>(
     // As a string, the text is thousands of objects, which a garbage collection would have to move.
     pieces.push(Buffer.from(text))
     text = ''
-    await nextRound()
+    await (pieces.length % SLEEP_EVERY === 1 ? sleep(1) : nextRound())
     since = performance.now()
   }
   // Reading the request was a piece of its own, and so is sending the response. The first immediate runs
