@@ -26,7 +26,7 @@ export interface Options {
   only: readonly Part[]
   /** The commands whose throughput is measured; all by default. */
   commands?: readonly string[]
-  /** Rounds of throughput and open load, and runs of failover and handover; the results are medians over these. */
+  /** Rounds of the measurements that are repeated; their results are medians over these. */
   rounds: number
 }
 

@@ -15,7 +15,7 @@ import { fill } from './load.ts'
 import type { Options } from './options.ts'
 import { probe, type Wait, type Waits } from './probe.ts'
 import { rssBytes } from './process-usage.ts'
-import { type Row, ratioGoal } from './table.ts'
+import { median, type Row, ratioGoal } from './table.ts'
 
 const targetMs = 5
 const startTargetMs = 1
@@ -41,11 +41,10 @@ interface Course {
   loadSeconds: number
 }
 
-/** Under the highest load: the growth in bytes, and writes per second during the save and before it. */
+/** Under the highest load: the growth in bytes, and the rate of writes relative to that before. */
 interface Flooded {
   growth: number
-  during: number
-  before: number
+  kept: number
 }
 
 async function ask(server: ServerProcess, ...words: string[]): Promise<void> {
@@ -93,16 +92,20 @@ async function writesPerSecond(server: ServerProcess, work: () => Promise<unknow
   return ((await info(server, 'total_commands_processed')) - before) / seconds
 }
 
-/** A save while keys are overwritten as fast as the server allows. */
-async function saveFlooded(server: ServerProcess, keys: number): Promise<Flooded> {
+/** Saves while keys are overwritten as fast as the server allows: the largest growth, the median rate. */
+async function saveFlooded(server: ServerProcess, keys: number, rounds: number): Promise<Flooded> {
   const range = ['-r', String(keys), '-n', '1000000000']
   const args = ['-p', String(server.port), '-t', 'set', '-P', '16', '-d', '16', '-q', ...range]
   const flood = spawn('redis-benchmark', args, { stdio: 'ignore' })
   try {
     await sleep(500)
-    const before = await writesPerSecond(server, () => sleep(2000))
-    const { result, growth } = await growing(server, () => writesPerSecond(server, () => save(server)))
-    return { growth, during: result, before }
+    const saves: Flooded[] = []
+    for (let round = 0; round < rounds; round++) {
+      const before = await writesPerSecond(server, () => sleep(2000))
+      const { result, growth } = await growing(server, () => writesPerSecond(server, () => save(server)))
+      saves.push({ growth, kept: result / before })
+    }
+    return { growth: Math.max(...saves.map(each => each.growth)), kept: median(saves.map(each => each.kept)) }
   } finally {
     flood.kill()
     await once(flood, 'exit')
@@ -117,12 +120,13 @@ async function load(server: ServerProcess): Promise<number> {
   return Number(/DB loaded from disk: ([\d.]+) seconds/.exec(server.takeNews())?.[1])
 }
 
-async function course(server: ServerProcess, keys: number): Promise<Course> {
+async function course(server: ServerProcess, keys: number, rounds: number): Promise<Course> {
   await fill(server.port, keys)
-  const saveSeconds = await save(server)
+  // The first save of a process has the longest pause and the largest growth.
   const { waits, growth } = await saveUnderLoad(server, keys)
   const pauseMs = (await info(server, 'latest_fork_usec')) / 1000
-  const flooded = await saveFlooded(server, keys)
+  const saveSeconds = await save(server)
+  const flooded = await saveFlooded(server, keys, rounds)
   return {
     saveSeconds,
     waits,
@@ -135,15 +139,15 @@ async function course(server: ServerProcess, keys: number): Promise<Course> {
 
 const longest = (waits: Waits): Wait => waits.reduce((most, wait) => (wait.time > most.time ? wait : most))
 
-export async function saving({ quick }: Options): Promise<Row[]> {
+export async function saving({ quick, rounds }: Options): Promise<Row[]> {
   const keys = quick ? 500_000 : 5_000_000
   const both = await startBoth()
-  const [theirs, ours] = [await course(both.redis, keys), await course(both.holdfast, keys)]
+  const [theirs, ours] = [await course(both.redis, keys, rounds), await course(both.holdfast, keys, rounds)]
   await stopBoth(both)
   const of = `${keys / 1e6}M keys`
   const waited = ({ waits }: Course) =>
     `${longest(waits).time.toFixed(1)} ms (ran ${longest(waits).ran.toFixed(1)})`
-  const kept = ({ flooded }: Course) => flooded.during / flooded.before
+  const kept = ({ flooded }: Course) => flooded.kept
   const drowned = (course: Course) => `${kept(course).toFixed(2)}x, ${mib(course.flooded.growth)}`
   const seconds = (n: number) => `${n.toFixed(2)} s`
   const percent = (n: number) => `${(n * 100).toFixed(0)} %`
