@@ -14,7 +14,7 @@ import { askForReset } from './reset.ts'
 import { NOT_SAVED } from './saving.ts'
 import { selectReplica } from './selection.ts'
 import { configSet, debugSet, OK, setMaster } from './settings.ts'
-import { addMaster, allInstances, sameAddress } from './state.ts'
+import { addMaster, allInstances, findReplica, sameAddress } from './state.ts'
 import type { Answer, CoreCommand, Master } from './types.ts'
 
 const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
@@ -118,18 +118,21 @@ function failover(step: Step, args: readonly string[]): Answer {
   const master = step.state.masters.get(args[0]!)
   if (master === undefined) return NO_SUCH_MASTER
   const option = args[1]?.toLowerCase()
-  if (option !== undefined && option !== 'coordinated') {
+  const named = option === 'to' && args.length === 4
+  if (option !== undefined && option !== 'coordinated' && !named) {
     return { error: 'ERR Unknown failover option specified' }
   }
   const handover = planHandover(master, option !== undefined)
   if (handover === null) return { error: 'NOGOODPRIMARY Primary does not support FAILOVER command' }
   if (master.failoverState !== 'none') return { error: 'INPROG Failover already in progress' }
-  if (selectReplica(step.state, master, step.now) === null) {
+  const successor = named ? findReplica(step.state, master, args[2]!, Number(args[3])) : null
+  if (successor === undefined || selectReplica(step.state, master, step.now, successor) === null) {
     return { error: 'NOGOODSLAVE No suitable replica to promote' }
   }
   step.log('notice', `Executing user requested FAILOVER of '${master.name}'`)
   startFailover(step, master, true)
   master.handover = handover
+  master.successor = successor
   advanceFailover(step, master)
   return OK
 }

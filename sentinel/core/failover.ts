@@ -108,7 +108,7 @@ function select(step: Step, master: Master): void {
       if (stale && !replica.sdown && replica.priority !== 0) return
     }
   }
-  const chosen = selectReplica(state, master, now)
+  const chosen = selectReplica(state, master, now, master.successor)
   if (chosen === null) {
     const wait = Math.min(
       NO_REPLICA_RETRY_MAX_MS,
@@ -203,15 +203,22 @@ export function confirmPromotion(step: Step, master: Master, inst: Instance): bo
   master.configEpoch = master.failoverEpoch
   master.configIsOurs = true
   enter(step, master, 'reconf_slaves')
+  // Clients are paused, so a handover does not wait for the disk. Its epoch was saved with the vote; if this
+  // sentinel crashes now, it learns the configuration from the others.
+  if (master.handover !== 'no') announcePromotion(step, master, inst)
   step.persist()
   step.event('warning', '+promoted-slave', master, inst)
   if (step.state.crashAfterPromotion) crash(step)
   step.event('warning', '+failover-state-reconf-slaves', master, old)
   queueReconfScript(step, master, 'leader', old, inst.host, inst.port)
+  if (master.handover === 'no') announcePromotion(step, master, inst)
+  return true
+}
+
+function announcePromotion(step: Step, master: Master, inst: Instance): void {
   greetAtOnce(master)
   // Inform the other sentinels before the old primary's clients ask them.
   for (const peer of master.sentinels.values()) sendHello(step, master, peer)
   if (master.handover === 'no') demotePredecessor(step, master, inst)
   else settleHandover(step, master, inst)
-  return true
 }

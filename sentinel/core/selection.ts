@@ -21,9 +21,15 @@ const LINK_DOWN_FACTOR = 10
 /** For so long, ms, after the primary went down other servers may still be starting. */
 const STARTING_MS = 30_000
 
-/** null: no replica is fit. */
-export function selectReplica(state: SentinelState, master: Master, now: number): Instance | null {
+/** null: no replica is fit. With `only`, no other replica is considered. */
+export function selectReplica(
+  state: SentinelState,
+  master: Master,
+  now: number,
+  only: Instance | null = null,
+): Instance | null {
   const fit = [...master.replicas.values()].filter(replica => {
+    if (only !== null && replica !== only) return false
     return isFit(state, master, replica, now) && !isBlank(master, replica, now)
   })
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))

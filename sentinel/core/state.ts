@@ -195,6 +195,7 @@ function createMaster(
     failoverEpoch: 0,
     failoverForced: false,
     handover: 'no',
+    successor: null,
     failoverStartTime: 0,
     failoverStateTime: 0,
     failoverNotBefore: 0,

@@ -16,6 +16,7 @@ export function clearFailover(step: Step, master: Master): void {
   master.failoverStateTime = step.now
   master.failoverForced = false
   master.handover = 'no'
+  master.successor = null
   master.failoverScheduledAt = 0
   master.promoted = null
   for (const replica of master.replicas.values()) replica.reconf = 'none'

@@ -117,7 +117,7 @@ export type Event =
 export type CoreCommand =
   | 'config-set' // args: name value [name value ...] of SENTINEL CONFIG SET
   | 'debug' // args: parameter value [...] (without any, the shell answers from queries.debugParameters)
-  | 'failover' // args: master [COORDINATED]
+  | 'failover' // args: master [COORDINATED | TO host port]
   | 'flushconfig'
   | 'is-master-down-by-addr' // args: ip port current-epoch runid|*
   | 'monitor' // args: name ip port quorum
@@ -367,6 +367,8 @@ export interface Master {
   failoverEpoch: number
   failoverForced: boolean
   handover: Handover
+  /** The only replica that this failover may promote; null: the best one. */
+  successor: Instance | null
   failoverStartTime: number
   failoverStateTime: number
   /** No automatic failover starts before this time. */

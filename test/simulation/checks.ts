@@ -32,8 +32,14 @@ export class SafetyChecks {
 
   stepped(node: SentinelNode, event: Event, actions: readonly Action[]): void {
     this.checks++
+    // The step that confirms a handover announces the configuration before saving it; its epoch is on disk.
+    const early =
+      actions.some(({ type }) => type === 'persist') &&
+      [...node.state.masters.values()].some(
+        ({ handover, configEpoch }) => handover !== 'no' && configEpoch !== this.held.get(node.host)?.config,
+      )
     for (const action of actions) {
-      if (action.type === 'send') for (const command of action.commands) this.sent(node, command)
+      if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
       else if (action.type === 'answer') this.answered(node, event, action.reply)
       else if (action.type === 'publish' && action.name === '+elected-leader') this.elected(node)
     }
@@ -84,11 +90,11 @@ export class SafetyChecks {
     shown.config = Math.max(shown.config, config)
   }
 
-  private sent(node: SentinelNode, command: readonly string[]): void {
+  private sent(node: SentinelNode, command: readonly string[], early: boolean): void {
     if (command[0] === 'PUBLISH') {
       const fields = command[2]!.split(',')
       const [epoch, master, host, port, config] = fields.slice(3) as [string, string, string, string, string]
-      this.show(node, Number(epoch), Number(config))
+      this.show(node, Number(epoch), early ? 0 : Number(config))
       if (!this.forced.has(Number(config)))
         this.once(this.configs, `${master} ${config}`, `${host}:${port}`, 'config')
     } else if (command[1] === 'is-master-down-by-addr' && command[5] !== '*') {

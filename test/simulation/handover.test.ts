@@ -99,3 +99,20 @@ test('COORDINATED is refused where the primary cannot, and no other option is kn
     error: 'NOGOODPRIMARY Primary does not support FAILOVER command',
   })
 })
+
+test.each([1, 2])('TO promotes replica %i and no other', at => {
+  const cluster = settled(1)
+  expect(loses(cluster, 'TO', serverHost(at), '6379')).toBe(false)
+  expect(cluster.primary().host).toBe(serverHost(at))
+})
+
+test('TO is refused for the primary, a replica that is down, and an unknown server', () => {
+  const cluster = settled(1)
+  const [node] = cluster.sentinels as [SentinelNode]
+  cluster.servers[1]!.pause(9000)
+  cluster.run(6000)
+  const asked = [0, 1, 9].map(at => node.command('failover', 'm', 'to', serverHost(at), '6379'))
+  cluster.run(100)
+  const refusal = { error: 'NOGOODSLAVE No suitable replica to promote' }
+  expect(asked.map(id => node.answers.get(id))).toEqual([refusal, refusal, refusal])
+})

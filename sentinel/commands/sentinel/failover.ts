@@ -1,6 +1,6 @@
 /**
  * SENTINEL FAILOVER: starts a failover without the agreement of other sentinels; core/handover.ts explains
- * COORDINATED.
+ * COORDINATED. TO is our own: a coordinated failover to that replica and no other.
  */
 import { command } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
@@ -12,10 +12,10 @@ export const sentinelFailover = command<SentinelContext>({
   since: '2.8.4',
   arity: -3,
   summary: 'Force a failover',
-  syntax: 'master-name [COORDINATED]@9.0.0',
+  syntax: 'master-name [COORDINATED]@9.0.0 [target=TO (host port:integer)]',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {
-    if (args.argc > 4) {
+    if (args.argc > 4 && (args.argc !== 6 || args.text(3).toLowerCase() !== 'to')) {
       ctx.reply.error(wrongArity('sentinel|failover'))
       return
     }

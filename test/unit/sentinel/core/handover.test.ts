@@ -1,6 +1,7 @@
 /* How a sentinel reacts when a primary refuses to hand over. */
 import { beforeEach, expect, test } from 'vitest'
 import type { Reply } from '../../../../sentinel/core/types.ts'
+import { ROLE_CHANGED } from '../../../../shared/replication/hello.ts'
 import { Core } from './harness.ts'
 
 const info = ['run_id:x', 'holdfast_version:1.0.0', 'role:master', 'master_failover_state:no-failover']
@@ -50,4 +51,12 @@ test('where it refuses just now, it stays the primary and its clients write on',
   expect(core.sent()).toContain('CLIENT UNPAUSE')
   expect(core.told()).toEqual(['-failover-abort-master-timeout master m 10.0.0.1 6379'])
   expect(core.master.failoverState).toBe('none')
+})
+
+test('paused clients do not wait until the new configuration is on disk', () => {
+  core.event({ type: 'hello', link: core.master.promoted!.pubsub.id, text: ROLE_CHANGED })
+  answer('ROLE', ['master', 1, []])
+  const sent = core.actions.flatMap(action => (action.type === 'send' ? action.commands : []))
+  expect(sent).toContainEqual(['CLIENT', 'UNPAUSE'])
+  expect(core.actions.map(({ type }) => type)).toContain('persist')
 })
