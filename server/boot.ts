@@ -49,6 +49,7 @@ import { loadData } from './io/load-data.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { SystemMigrationWorld } from './io/migration-world.ts'
 import { OomScore } from './io/oom-score.ts'
+import { PrimaryPort } from './io/primary-port.ts'
 import { type Given, readConfiguration } from './io/read-config.ts'
 import { rehearse } from './io/rehearse.ts'
 import { waitForReplicas } from './io/replica-duty.ts'
@@ -254,7 +255,8 @@ async function serve(
   heart.listeners.push(limitYoungHeap())
   const sessions = new Sessions(server, engine, turns, client => aof.held.of(client), users, descriptors)
   sessions.onClosed = client => replication.disconnected(client)
-  const listeners = new Listeners(store, log, tls, (connection, path) => sessions.accept(connection, path))
+  const primaryPort = new PrimaryPort(replication, socket => sessions.admits(socket))
+  const listeners = new Listeners(store, log, tls, primaryPort, sessions.accept.bind(sessions))
   const ending = new Ending(server, log, listeners, turns, supervision)
   const freeSnapshot = (): void => {
     aof.abortRewrite()

@@ -8,17 +8,18 @@
  * FAILOVER; as soon as the sentinel names another primary, this server follows it and closes its clients. If
  * no sentinel is known, the server hands over by itself, like FAILOVER. If no replica takes over within
  * shutdown-timeout, the process ends as without the option.
+ *
+ * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, clientState } from '../../shared/client/client.ts'
-import { Conversation } from '../../shared/io/conversation.ts'
+import { type Answer, Conversation } from '../../shared/io/conversation.ts'
 import type { Tls } from '../../shared/io/tls.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { LastDuty } from './ending.ts'
 import type { Listeners } from './listeners.ts'
-import { tellLeaving, tellRole } from './role-channel.ts'
 import type { Turns } from './turns.ts'
 
 const LOOK_EVERY_MS = 2
@@ -35,12 +36,13 @@ export function handOver(replication: Replication, turns: Turns, listeners: List
   const { server } = replication
   const sentinels = watchSentinels(server.pubsub, Date.now)
   return async ({ failover }, abandoned) => {
+    // It may have been the primary a moment ago.
+    if (failover && replication.isReplica()) await listeners.primaryPort.drain()
     if (!failover || replication.isReplica() || !hasOnlineReplica(replication)) return true
     const startedAt = Date.now()
     const deadline = startedAt + server.store.number('shutdown-timeout') * 1000
     const over = () => abandoned() || replication.isReplica() || Date.now() >= deadline
     server.notice.notice('Handing over to a replica before shutting down.')
-    tellLeaving()
     const attempt = new Attempt(replication, turns, tls, deadline, over)
     const known = sentinels()
     if (known.length === 0) await attempt.alone()
@@ -49,13 +51,14 @@ export function handOver(replication: Replication, turns: Turns, listeners: List
     if (replication.isReplica()) {
       // A sentinel that does not know of the failover yet would send clients here, where they would get
       // READONLY errors.
-      listeners.close()
+      const closed = listeners.closeAfterRelaying()
       closeClients(replication)
       const { host: to, port } = replication.link
       server.notice.notice(`Handed over to ${to}:${port} in ${Date.now() - startedAt} ms.`)
+      await closed
+      turns.begin()
     } else {
       server.notice.warning('Nobody took over in time.')
-      tellRole(replication)
     }
     // The pause lasts until the process ends, unless the process goes on or has become a replica.
     if (abandoned() || replication.isReplica()) server.pauses.end('shutdown')
@@ -78,6 +81,8 @@ class Attempt {
   /** Wall-clock ms. */
   private readonly deadline: number
   private readonly over: () => boolean
+  /** `host:port`; '' for none, and after a failover to it was begun. */
+  private successor: string
 
   constructor(replication: Replication, turns: Turns, tls: Tls, deadline: number, over: () => boolean) {
     this.replication = replication
@@ -85,6 +90,7 @@ class Attempt {
     this.tls = tls
     this.deadline = deadline
     this.over = over
+    this.successor = replication.server.store.text('shutdown-successor')
   }
 
   /** Like FAILOVER, hands over to the first replica that is ready. */
@@ -124,7 +130,7 @@ class Attempt {
     try {
       conversation = await this.open(sentinel)
       const { masterName } = sentinel
-      const answer = await conversation.ask('SENTINEL', 'FAILOVER', masterName, 'COORDINATED')
+      const answer = await this.askForFailover(conversation, masterName)
       if (!(answer instanceof Error) || answer.message.startsWith('INPROG')) await this.takenOver()
       else if (answer.message.startsWith('NOGOODSLAVE')) throw answer
       else await this.replacedBy(conversation, masterName)
@@ -136,6 +142,18 @@ class Attempt {
     } finally {
       conversation?.close()
     }
+  }
+
+  /** Asks for a failover to the successor; if that is not possible, to any replica. */
+  private async askForFailover(conversation: Conversation, masterName: string): Promise<Answer> {
+    const ask = (...words: string[]) => conversation.ask('SENTINEL', 'FAILOVER', masterName, ...words)
+    const peer = [...this.replication.primary.peers].find(
+      ({ ip, port }) => `${ip}:${port}` === this.successor,
+    )
+    const begun = peer?.state === 'online' && (await ask('TO', peer.ip, String(peer.port))) === 'OK'
+    if (!begun) return ask('COORDINATED')
+    this.successor = ''
+    return 'OK'
   }
 
   /** Waits for the sentinel to make this server hand over; the sentinel also closes the clients. */

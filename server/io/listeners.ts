@@ -1,10 +1,10 @@
 /**
- * The sockets on which the server accepts connections: one per `bind` address for `port` and `tls-port`, and
- * the unix socket. CONFIG SET moves them while the server runs: the new ones are opened first, so a failure
- * leaves the old ones as they were. Departs from Redis: CONFIG SET bind refuses host names except localhost,
- * because resolving them would block.
+ * The sockets on which the server accepts connections: one per `bind` address for `port`, `tls-port` and
+ * `primary-port`, and the unix socket. CONFIG SET moves them while the server runs: the new ones are opened
+ * first, so a failure leaves the old ones as they were. Departs from Redis: CONFIG SET bind refuses host
+ * names except localhost, because resolving them would block.
  */
-import type { Server as NetServer } from 'node:net'
+import type { AddressInfo, Server as NetServer } from 'node:net'
 import { isIP } from 'node:net'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { type BindAddress, mayMiss, readBindAddress } from '../../shared/io/bind-address.ts'
@@ -13,11 +13,13 @@ import type { Connection } from '../../shared/io/connection.ts'
 import { listen, listenNow } from '../../shared/io/listener.ts'
 import type { Tls } from '../../shared/io/tls.ts'
 import type { Log } from '../../shared/ports/log.ts'
+import type { PrimaryPort } from './primary-port.ts'
 
 export class Listeners {
   private readonly store: ConfigStore
   private readonly log: Log
   private readonly tls: Tls
+  readonly primaryPort: PrimaryPort
   private readonly accept: (connection: Connection, unixPath: string | null) => void
   private tcp: NetServer[]
   private unix: NetServer | null
@@ -26,11 +28,13 @@ export class Listeners {
     store: ConfigStore,
     log: Log,
     tls: Tls,
+    primaryPort: PrimaryPort,
     accept: (connection: Connection, unixPath: string | null) => void,
   ) {
     this.store = store
     this.log = log
     this.tls = tls
+    this.primaryPort = primaryPort
     this.accept = accept
     this.tcp = []
     this.unix = null
@@ -41,6 +45,8 @@ export class Listeners {
     const doors = [
       { port: this.store.number('port'), tls: null },
       { port: this.store.number('tls-port'), tls: this.tls },
+      // Relayed bytes arrive at the port that replication uses.
+      { port: this.primaryPort.port, tls: this.store.bool('tls-replication') ? this.tls : null },
     ]
     return doors.filter(({ port }) => port > 0)
   }
@@ -55,7 +61,7 @@ export class Listeners {
       const failure = `Failed listening on port ${port} (${tls === null ? 'tcp' : 'tls'}), aborting.`
       for (const address of addresses) {
         try {
-          this.tcp.push(await listen({ host: address.host, port }, backlog, accept, tls))
+          this.tcp.push(this.prepared(await listen({ host: address.host, port }, backlog, accept, tls)))
         } catch (error) {
           if (!mayMiss(address, port, error, this.log)) return failure
         }
@@ -86,7 +92,7 @@ export class Listeners {
     for (const { port, tls } of this.doors()) {
       for (const address of this.addresses()) {
         try {
-          opened.push(this.openNow(address, port, tls))
+          opened.push(this.prepared(this.openNow(address, port, tls)))
         } catch (error) {
           if (mayMiss(address, port, error, this.log)) continue
           for (const server of opened) server.close()
@@ -112,6 +118,24 @@ export class Listeners {
     this.tcp = []
     this.unix?.close()
     this.unix = null
+  }
+
+  /** Like `close`, but `primary-port` stays open until load balancers have followed a failover. */
+  async closeAfterRelaying(): Promise<void> {
+    const relaying = this.tcp.filter(server => this.isPrimaryPort(server))
+    this.tcp = this.tcp.filter(server => !relaying.includes(server))
+    this.close()
+    await this.primaryPort.drain()
+    for (const server of relaying) server.close()
+  }
+
+  private isPrimaryPort(server: NetServer): boolean {
+    return (server.address() as AddressInfo | null)?.port === this.primaryPort.port
+  }
+
+  private prepared(server: NetServer): NetServer {
+    if (this.isPrimaryPort(server)) this.primaryPort.intercept(server)
+    return server
   }
 
   private openNow(address: BindAddress, port: number, tls: Tls | null): NetServer {

@@ -33,11 +33,6 @@ export function tellRole(replication: Replication): void {
   else tell({ role: 'primary', follows: null })
 }
 
-/** Announces that this primary is about to hand over. */
-export function tellLeaving(): void {
-  tell({ role: 'leaving', follows: null })
-}
-
 function tell(news: RoleNews): void {
   if (roles.hasSubscribers) roles.publish(news)
 }

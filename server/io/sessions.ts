@@ -2,10 +2,11 @@
  * Turns accepted sockets into clients: decides which connections are allowed (maxclients, protected mode, a
  * password) and passes their bytes to the engine.
  */
+import type { Socket } from 'node:net'
 import { logOut } from '../../shared/acl/log-in.ts'
 import type { Users } from '../../shared/acl/users.ts'
 import type { Client } from '../../shared/client/client.ts'
-import type { Connection } from '../../shared/io/connection.ts'
+import { type Connection, descriptorOf } from '../../shared/io/connection.ts'
 import type { Descriptors } from '../../shared/io/descriptors.ts'
 import type { Hold } from '../../shared/ports/transport.ts'
 import type { Engine } from '../engine/engine.ts'
@@ -94,6 +95,11 @@ export class Sessions {
     const keepalive = server.settings.tcpKeepaliveSeconds
     if (unixPath === null && keepalive > 0) socket.setKeepAlive(true, keepalive * 1000)
     this.open(client, connection)
+  }
+
+  /** Whether `accept` would allow a TCP connection. */
+  admits(socket: Socket): boolean {
+    return this.refusal(descriptorOf(socket), false, socket.remoteAddress) === null
   }
 
   private open(client: Client, connection: Connection): void {

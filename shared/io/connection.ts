@@ -21,6 +21,11 @@ const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 
 type WithHandle = { _handle: { fd?: number } | null }
 
+/** -1 where the platform hides it. */
+export function descriptorOf(socket: Socket): number {
+  return (socket as unknown as WithHandle)._handle?.fd ?? -1
+}
+
 export class Connection implements Transport, Keeper {
   readonly socket: Socket
   /** The file descriptor, or -1 where the platform hides it. */

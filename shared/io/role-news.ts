@@ -5,8 +5,7 @@ import type { Peer } from './conversation.ts'
 export const ROLE_CHANNEL = 'holdfast.role'
 
 export interface RoleNews {
-  /** `leaving`: a primary is about to hand over; if that fails, it remains one (`primary` follows). */
-  readonly role: 'primary' | 'replica' | 'leaving'
+  readonly role: 'primary' | 'replica'
   /** The primary that a replica follows; null for the others. */
   readonly follows: Peer | null
 }

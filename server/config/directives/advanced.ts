@@ -81,6 +81,8 @@ export const holdfast = [
    * sentinels can fail over; then it resynchronises. 0 turns this off: the replica resynchronises at once, as
    * in Redis. See server/replication/lineage-guard.ts.
    */
+  directive({ name: 'primary-port', kind: integer(0, 65535), default: '0', flags: ['immutable'] }),
+  directive({ name: 'shutdown-successor', kind: text(), default: '' }),
   directive({ name: 'replica-lineage-guard-seconds', kind: integer(0), default: '20' }),
   /**
    * Whether an idle server rehearses the common commands once it is ready, so that their code is compiled

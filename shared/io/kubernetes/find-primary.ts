@@ -9,7 +9,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Conversation, type Peer } from '../conversation.ts'
-import type { Pod } from './pod.ts'
+import type { Pod, Sentinels } from './pod.ts'
 
 export interface NamedPrimary extends Peer {
   readonly epoch: number
@@ -24,7 +24,7 @@ const RETRY_MS = 100
 const REPORT_MS = 5000
 
 /** The primary according to one sentinel. Rejects when it does not name one. */
-export async function askSentinel(pod: Pod, sentinel: Peer): Promise<NamedPrimary> {
+export async function askSentinel(pod: Sentinels, sentinel: Peer): Promise<NamedPrimary> {
   const conversation = await Conversation.open(sentinel, ANSWER_WITHIN_MS, ['', pod.password], pod.secure)
   try {
     // Between the promotion and the end of a failover, this command returns the new primary, and SENTINEL
@@ -50,7 +50,7 @@ export async function askSentinel(pod: Pod, sentinel: Peer): Promise<NamedPrimar
  * The replies of the sentinels if a majority replies, the latest configuration first; otherwise which did not
  * reply, and why.
  */
-export async function askMajority(pod: Pod): Promise<NamedPrimary[] | string> {
+export async function askMajority(pod: Sentinels): Promise<NamedPrimary[] | string> {
   const answers = await Promise.allSettled(pod.sentinels.map(sentinel => askSentinel(pod, sentinel)))
   const named = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   if (named.length > pod.sentinels.length / 2) return named.sort((a, b) => b.epoch - a.epoch)

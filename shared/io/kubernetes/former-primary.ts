@@ -11,6 +11,7 @@ import type { ConnectionOptions } from 'node:tls'
 import { Conversation, type Peer } from '../conversation.ts'
 import type { RoleNews } from '../role-news.ts'
 import type { Pod } from './pod.ts'
+import { LABEL_AFTER_MS } from './role-label.ts'
 
 const ANSWER_WITHIN_MS = 1000
 const RETRY_MS = 1000
@@ -51,8 +52,13 @@ export class FormerPrimary {
     const { takeLabel, answers, sleep, log } = this.options
     const name = server.host.slice(0, -this.domain.length)
     const { changes } = this
+    // This pod sets its own label first, so that the Service is never without a pod.
+    const labelled = sleep(LABEL_AFTER_MS.replica)
+    await sleep(LABEL_AFTER_MS.primary)
     for (let tries = 0; tries < TRIES; tries++) {
-      if ((await answers(server)) || this.changes !== changes) return
+      if (await answers(server)) return
+      await labelled
+      if (this.changes !== changes) return
       const failure = await takeLabel(name)
       if (failure === null)
         log(`${name}, the primary before this one, does not answer: its label is taken off`)

@@ -1,6 +1,6 @@
 /**
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
- * `main.ts password` changes the password of a running set.
+ * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -17,9 +17,9 @@ import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer }
 import { firstPrimary } from './first-view.ts'
 import { answers, FormerPrimary } from './former-primary.ts'
 import { primaryNotes, showingNote } from './last-primary.ts'
-import { closeLateClients } from './late-clients.ts'
 import { changePassword } from './password.ts'
-import { type Pod, readPod, readServers, required } from './pod.ts'
+import { type Pod, readPod, readServers } from './pod.ts'
+import { makePrimaryLast } from './primary-last.ts'
 import { renderSentinel, renderServer } from './render.ts'
 import { RoleLabel } from './role-label.ts'
 import { forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
@@ -49,15 +49,17 @@ async function startServer(): Promise<void> {
       return other
     }
   })
-  await become('server/main', config)
+  // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
+  // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
+  await become('server/main', '--include', config)
 }
 
 /** Sentinels that do not answer may be waiting for this pod's note. */
 async function awaitPrimary(pod: Pod): Promise<NamedPrimary> {
   const named = await askMajority(pod)
   if (typeof named !== 'string') return named[0]!
-  const wait = () => findPrimary(pod, log)
-  return process.env.POD_IP ? showingNote(pod, process.env.POD_IP, wait) : wait()
+  // Compose has no variable with the address, but there a container can resolve its own name at once.
+  return showingNote(pod, process.env.POD_IP || pod.host, () => findPrimary(pod, log))
 }
 
 async function startSentinel(): Promise<void> {
@@ -73,12 +75,10 @@ async function startSentinel(): Promise<void> {
 }
 
 function keepLabel(pod: Pod, label: string): void {
-  const self = { host: required(process.env, 'POD_IP'), port: pod.port }
   const setLabel = podLabels(process.env, pod.namespace)
   const keeper = new RoleLabel({
     label,
     setLabel: (name, value) => setLabel(pod.name, name, value),
-    closeClients: since => closeLateClients(self, pod, since),
     sleep,
     log,
   })
@@ -99,9 +99,9 @@ function keepLabel(pod: Pod, label: string): void {
  * Runs an entry point as if this process had been started with it; the path of its file has the same ending
  * as this one's.
  */
-async function become(entry: string, config: string): Promise<void> {
+async function become(entry: string, ...args: string[]): Promise<void> {
   const path = join(root, entry + extname(import.meta.filename))
-  process.argv = [process.execPath, path, config]
+  process.argv = [process.execPath, path, ...args]
   await import(path)
 }
 
@@ -123,10 +123,11 @@ async function run(role = ''): Promise<void> {
   if (role === 'server') await startServer()
   else if (role === 'sentinel') await startSentinel()
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
+  else if (role === 'primary-last') log(await makePrimaryLast(process.env))
   else if (role === 'password') {
     await changePassword(readPod(process.env), await text(process.stdin))
     log('All take the new password, and the old one still counts')
-  } else throw new Error(`say server, sentinel, check or password, not '${role}'`)
+  } else throw new Error(`say server, sentinel, check, primary-last or password, not '${role}'`)
 }
 
 run(process.argv[2]).catch((error: Error) => {

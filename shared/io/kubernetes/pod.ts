@@ -40,6 +40,9 @@ export interface Pod {
   readonly sentinels: readonly Peer[]
 }
 
+/** What is needed to talk to the sentinels of a set. */
+export type Sentinels = Pick<Pod, 'password' | 'secure' | 'primaryName' | 'sentinels'>
+
 /** @throws an Error that names the variable when one is missing or invalid */
 export function readPod(env: NodeJS.ProcessEnv): Pod {
   const name = required(env, 'POD_NAME')
@@ -51,11 +54,17 @@ export function readPod(env: NodeJS.ProcessEnv): Pod {
     bind: required(env, 'HOLDFAST_BIND'),
     configPath: required(env, 'HOLDFAST_CONFIG'),
     dataFolder: required(env, 'HOLDFAST_DATA'),
-    password: readSecret(env, 'HOLDFAST_PASSWORD_FILE'),
     tlsFolder: env.HOLDFAST_TLS_FOLDER ?? '',
-    secure: readSecure(env),
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
     users: readUsers(env.HOLDFAST_USERS_FILE ?? ''),
+    ...readSentinels(env),
+  }
+}
+
+export function readSentinels(env: NodeJS.ProcessEnv): Sentinels {
+  return {
+    password: readSecret(env, 'HOLDFAST_PASSWORD_FILE'),
+    secure: readSecure(env),
     primaryName: required(env, 'HOLDFAST_PRIMARY_NAME'),
     sentinels: required(env, 'HOLDFAST_SENTINELS')
       .split(',')

@@ -1,31 +1,32 @@
 /**
  * Keeps the label by which the Services select their pods in step with this server's role. Each pod labels
- * only itself, as soon as its own role changes; so there is no delay by polling, and no decision is based on
+ * only itself, when its own role changes; so there is no delay by polling, and no decision is based on
  * an outdated view of another pod.
  *
- * A pod that is no longer the primary first removes the label, and then closes the clients that still
- * connected through the Service: connection tracking would keep them with this pod as long as they live.
- * Clients that were connected at the demotion were closed then.
+ * A pod that is no longer the primary keeps the label until its successor has had the time to set it, and
+ * relays the Service's clients meanwhile (server/io/primary-port.ts). If kube-proxy saw the Service without a
+ * pod for a moment, it would refuse connections for a second.
  *
  * If the API is slow or unavailable, the label is set when it responds again, and nothing waits for that. The
  * label is set again once a minute, because a tool or an operator may have changed it.
  */
 import type { RoleNews } from '../role-news.ts'
 
-type Label = 'primary' | 'replica'
+type Label = RoleNews['role']
 
 const RETRY_MS = 100
 const RETRY_MAX_MS = 5000
 const RENEW_MS = 60_000
-/** For this long, until all nodes have updated the Service, clients may still connect through it. */
-const FOLLOWED_AFTER_MS = 1000
+/**
+ * The time from a change of role to the change of the label. A new primary first serves the clients that are
+ * waiting for it: the handshake with the API would delay them.
+ */
+export const LABEL_AFTER_MS = { primary: 100, replica: 1000 } as const
 
 interface RoleLabelOptions {
   readonly label: string
   /** Sets a label of this pod; returns null, or an error text. */
   readonly setLabel: (name: string, value: string) => Promise<string | null>
-  /** Closes connections of applications to this server that began after `since`, wall-clock ms. */
-  readonly closeClients: (since: number) => Promise<void>
   readonly sleep: (ms: number) => Promise<unknown>
   readonly log: (text: string) => void
 }
@@ -38,7 +39,7 @@ export class RoleLabel {
    * set.
    */
   private current: Label | null
-  private demotedAt: number
+  private change: NodeJS.Timeout | undefined
   private working: boolean
   private renewal: NodeJS.Timeout | undefined
   /** The last label that was logged. */
@@ -48,16 +49,19 @@ export class RoleLabel {
     this.options = options
     this.wanted = null
     this.current = null
-    this.demotedAt = 0
     this.working = false
     this.told = null
   }
 
   /** Called when the server's role has changed. */
-  hear(role: RoleNews['role']): void {
-    const wanted = role === 'primary' ? 'primary' : 'replica'
-    if (wanted === 'replica' && this.wanted === 'primary') this.demotedAt = Date.now()
-    this.wanted = wanted
+  hear(role: Label): void {
+    clearTimeout(this.change)
+    if (this.wanted === null) this.want(role)
+    else this.change = setTimeout(() => this.want(role), LABEL_AFTER_MS[role])
+  }
+
+  private want(role: Label): void {
+    this.wanted = role
     if (!this.working) void this.work()
   }
 
@@ -74,10 +78,6 @@ export class RoleLabel {
         this.current = value
         if (value !== this.told) log(`This pod is labelled ${label}=${value}`)
         this.told = value
-        if (value === 'replica' && this.demotedAt > 0) {
-          void this.closeLateClients(this.demotedAt)
-          this.demotedAt = 0
-        }
         continue
       }
       // A request without a response may have succeeded.
@@ -91,13 +91,5 @@ export class RoleLabel {
       this.current = null
       void this.work()
     }, RENEW_MS).unref()
-  }
-
-  private async closeLateClients(since: number): Promise<void> {
-    for (const pause of [0, FOLLOWED_AFTER_MS]) {
-      await this.options.sleep(pause)
-      if (this.current !== 'replica') return
-      await this.options.closeClients(since).catch(() => {})
-    }
   }
 }

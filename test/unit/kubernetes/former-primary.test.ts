@@ -56,7 +56,7 @@ test('a primary that is one no more takes no label', async () => {
   const { asked, become } = scene({ api: ['500'] })
   become('replica', former)
   become('primary')
-  await vi.advanceTimersByTimeAsync(10)
+  await vi.advanceTimersByTimeAsync(1010)
   become('replica', { host: `cache-2${domain}`, port: 6379 })
   await vi.runAllTimersAsync()
   expect(asked).toEqual(['cache-0'])

@@ -1,0 +1,64 @@
+/**
+ * `main.ts primary-last`, the chart's hook before an upgrade or a rollback. Kubernetes replaces the pods of a
+ * StatefulSet from the highest number down, so the primary is last if it is pod 0. This moves the role there
+ * by a planned failover.
+ *
+ * It never fails, because the upgrade may be the repair of a broken set. If the role stays where it is, the
+ * primary hands over when its own pod is replaced.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Conversation, type Peer } from '../conversation.ts'
+import { askMajority, samePeer } from './find-primary.ts'
+import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'
+
+const ANSWER_WITHIN_MS = 3000
+const LOOK_EVERY_MS = 250
+/** A network policy may admit a new pod only after some seconds. */
+const REACHED_WITHIN_MS = 5000
+/** Longer than a sentinel waits for a promotion. */
+const MOVED_WITHIN_MS = 10_000
+
+/** Returns the outcome, as a line for the log. */
+export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
+  try {
+    const set = readSentinels(env)
+    const last = peerOf(required(env, 'HOLDFAST_LAST_SERVER'), 'HOLDFAST_LAST_SERVER')
+    if (!samePeer(await settledPrimary(set, null, REACHED_WITHIN_MS), last)) {
+      await requestFailover(set, last)
+      await settledPrimary(set, last, MOVED_WITHIN_MS)
+    }
+    return `The primary is ${last.host}, which is updated last`
+  } catch (error) {
+    return `The upgrade goes on, although the primary may not be last: ${(error as Error).message}`
+  }
+}
+
+/** Waits until the sentinels agree on a healthy primary (`wanted`, unless null) and run no failover. */
+async function settledPrimary(set: Sentinels, wanted: Peer | null, withinMs: number): Promise<Peer> {
+  const deadline = performance.now() + withinMs
+  for (;;) {
+    const named = await askMajority(set)
+    if (typeof named !== 'string') {
+      const primary = wanted ?? named[0]!
+      if (named.every(each => samePeer(each, primary) && each.flags === 'master')) return primary
+    }
+    if (performance.now() > deadline) {
+      if (typeof named === 'string') throw new Error(named)
+      throw new Error(`the sentinels name ${named.map(({ host, flags }) => `${host} (${flags})`).join(', ')}`)
+    }
+    await sleep(LOOK_EVERY_MS)
+  }
+}
+
+/** Asks the sentinels in turn until one accepts; rejects with the last refusal. */
+async function requestFailover(set: Sentinels, { host, port }: Peer): Promise<void> {
+  const request = ['SENTINEL', 'FAILOVER', set.primaryName, 'TO', host, String(port)]
+  let answer: unknown
+  for (const sentinel of set.sentinels) {
+    answer = await Conversation.open(sentinel, ANSWER_WITHIN_MS, ['', set.password], set.secure)
+      .then(conversation => conversation.ask(...request).finally(() => conversation.close()))
+      .catch((error: Error) => error)
+    if (answer === 'OK') return
+  }
+  throw answer
+}
