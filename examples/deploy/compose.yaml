@@ -41,12 +41,16 @@ x-server-environment: &server-environment
 x-sentinel: &sentinel
   <<: *container
   command: [/app/kubernetes/main.js, sentinel]
-  configs: [{source: sentinel, target: /etc/holdfast/sentinel.conf}]
+  configs:
+    - {source: sentinel, target: /etc/holdfast/sentinel.conf}
+    - {source: servers, target: /etc/holdfast/servers}
 
 x-sentinel-environment: &sentinel-environment
   <<: *environment
   HOLDFAST_PORT: "26379"
   HOLDFAST_CONFIG: /etc/holdfast/sentinel.conf
+  # A sentinel without state asks these servers who is the primary.
+  HOLDFAST_SERVERS_FILE: /etc/holdfast/servers
 
 services:
   server-1:
@@ -86,6 +90,7 @@ services:
 configs:
   server: {file: ./compose-server.conf}
   sentinel: {file: ./compose-sentinel.conf}
+  servers: {file: ./compose-servers.txt}
 
 secrets:
   password: {file: ../../password.txt}

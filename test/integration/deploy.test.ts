@@ -50,7 +50,7 @@ interface Compose {
   configs: Record<string, { file: string }>
 }
 
-test('compose.yaml: one primary, and another one when that is stopped', async () => {
+test('compose.yaml: a stopped primary is replaced, also for sentinels that lose their state', async () => {
   const text = readFileSync(join(offered, 'compose.yaml'), 'utf8')
   const { services, configs } = parse(text, { merge: true }) as Compose
   const names = Object.keys(services)
@@ -66,15 +66,15 @@ test('compose.yaml: one primary, and another one when that is stopped', async ()
     expect(volumes).toEqual([`${name}:/data`])
     const own = join(folder, name)
     mkdirSync(own, { recursive: true })
-    const [{ source, target }] = wanted as [Service['configs'][0]]
-    // For a read-only container, Compose refuses every other source.
-    expect(Object.keys(configs[source]!)).toEqual(['file'])
-    writeFileSync(join(own, 'mounted.conf'), readFileSync(join(offered, configs[source]!.file)))
     const here: Record<string, string> = {
       '*': address(name),
       '/data': own,
       '/run/secrets/password': join(folder, 'password'),
-      [target]: join(own, 'mounted.conf'),
+    }
+    for (const { source, target } of wanted) {
+      // For a read-only container, Compose refuses every other source.
+      expect(Object.keys(configs[source]!)).toEqual(['file'])
+      here[target] = join(offered, configs[source]!.file)
     }
     const env = Object.entries(environment).map(([key, value]) => [key, here[value] ?? value])
     return start(
@@ -113,9 +113,19 @@ test('compose.yaml: one primary, and another one when that is stopped', async ()
     () => ask('sentinel-1', 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'),
     /^server-[23]\.holdfast,/,
   )
-  run('server-1')
+  const named = await ask('sentinel-1', 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster')
+  const second = String(named).split('.')[0]!
+  expect(await ask(second, 'SET', 'late', 'write')).toBe('OK')
+  const note = (name: string) => async () => readFileSync(join(folder, name, 'last-primary'), 'utf8')
+  for (const name of ['server-2', 'server-3']) await until(note(name), new RegExp(`^${second}`))
+  for (const name of names.slice(1).reverse()) {
+    processes.get(name)!.kill('SIGKILL')
+    await once(processes.get(name)!, 'exit')
+    if (name.startsWith('sentinel')) rmSync(join(folder, name), { recursive: true })
+  }
+  for (const name of names) run(name)
   await until(() => ask('server-1', 'INFO', 'replication'), /role:slave[\s\S]*master_link_status:up/)
-  expect(await ask('server-1', 'GET', 'k')).toBe('v')
+  expect(await ask('server-1', 'MGET', 'k', 'late')).toEqual(['v', 'write'])
 })
 
 test.each(['holdfast', 'holdfast-sentinel'])('%s.service starts what it says', async name => {
