@@ -1,5 +1,5 @@
 # The chart's values. A line that begins with "# --" describes the value below it; README.md is made of these
-# (node helm/readme.ts), and values.schema.json checks what you set.
+# (npm run chart), and values.schema.json checks what you set.
 
 # -- Replaces the chart's name in the names of objects.
 nameOverride: ""
@@ -62,6 +62,8 @@ server:
   replicas: 3
   # -- Port that clients use.
   port: 6379
+  # -- Port of the pods to which the primary's Service leads. A replica relays it to the primary.
+  primaryPort: 6378
   # -- Port of probes and metrics.
   controlPort: 9379
   # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB of runtime,
@@ -74,8 +76,10 @@ server:
   config: {}
   # -- How long a primary that is told to end may take to hand over, seconds (shutdown-timeout).
   handoverSeconds: 10
-  # -- RollingUpdate goes by the pods' numbers; with OnDelete you choose the order, such as the primary last.
+  # -- RollingUpdate replaces the replicas first and the primary last; with OnDelete you delete the pods yourself.
   updateStrategy: RollingUpdate
+  # -- Whether a hook moves the role of primary to pod 0 before an upgrade or a rollback; see "Upgrades".
+  primaryLastHook: true
   # -- How long an updated server must be ready before the next one is updated, seconds. Keep it above the time for
   # which the cluster caches names (30 s in CoreDNS), so that the sentinels have found the pod at its new address.
   minReadySeconds: 35
@@ -161,6 +165,8 @@ sentinel:
   failoverTimeoutMilliseconds: 60000
   # -- How many replicas turn to a new primary at a time.
   parallelSyncs: 1
+  # -- As for servers: the others must have found an updated sentinel at its new address before the next one is updated.
+  minReadySeconds: 35
   # -- Further directives of sentinel.conf, by name.
   config: {}
   # -- Processor and memory of each sentinel.

@@ -434,3 +434,51 @@ priorityClassName: {{ . }}
   readOnly: true
 {{- end }}
 {{- end -}}
+
+{{- /* Pod 0, which a rolling update replaces last, as host:port. */ -}}
+{{- define "holdfast.firstServer" -}}
+{{ include "holdfast.fullname" . }}-0.{{ include "holdfast.dataDomain" . }}:{{ int .Values.server.port }}
+{{- end -}}
+
+{{- /* The spec of a pod that runs one task and ends. It may run wherever a sentinel may. */ -}}
+{{- define "holdfast.taskPod" -}}
+restartPolicy: Never
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  {{- include "holdfast.podSecurityContext" . | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+{{- include "holdfast.placement" (dict "root" . "component" "task" "part" (pick .Values.sentinel "nodeSelector" "tolerations" "priorityClassName" | merge (dict "antiAffinity" "none"))) }}
+{{- end -}}
+
+{{- /* Its container. The environment comes last, so that more variables can follow. */ -}}
+{{- define "holdfast.taskContainer" -}}
+image: {{ include "holdfast.image" . | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources:
+  {{- toYaml .Values.sentinel.resources | nindent 2 }}
+securityContext:
+  {{- toYaml .Values.securityContext | nindent 2 }}
+{{- with include "holdfast.authMount" . }}
+volumeMounts:
+  {{- trim . | nindent 2 }}
+{{- end }}
+env:
+  - name: HOLDFAST_PRIMARY_NAME
+    value: {{ .Values.primaryName | quote }}
+  - name: HOLDFAST_SENTINELS
+    value: {{ include "holdfast.sentinels" . | quote }}
+  {{- if .Values.tls.enabled }}
+  - name: HOLDFAST_TLS_FOLDER
+    value: /etc/holdfast/tls
+  {{- end }}
+  {{- if .Values.auth.enabled }}
+  - name: HOLDFAST_PASSWORD_FILE
+    value: /etc/holdfast/auth/password
+  {{- end }}
+{{- end -}}

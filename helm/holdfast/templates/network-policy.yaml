@@ -26,11 +26,19 @@ spec:
       ports:
         - protocol: TCP
           port: {{ $part.port }}
+        {{- with $part.primaryPort }}
+        - protocol: TCP
+          port: {{ . }}
+        {{- end }}
         - protocol: TCP
           port: {{ $part.controlPort }}
     - ports:
         - protocol: TCP
           port: {{ $part.port }}
+        {{- with $part.primaryPort }}
+        - protocol: TCP
+          port: {{ . }}
+        {{- end }}
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}

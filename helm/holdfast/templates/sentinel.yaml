@@ -14,8 +14,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # A sentinel that begins anew has found the others before the next one goes.
-  minReadySeconds: 5
+  minReadySeconds: {{ int $sentinel.minReadySeconds }}
   {{- if $sentinel.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain

@@ -10,6 +10,10 @@ metadata:
 data:
   server.conf: |
     {{- include "holdfast.ports" (dict "root" . "part" "server" "port" .Values.server.port "control" .Values.server.controlPort) | nindent 4 }}
+    {{- if has (int .Values.server.primaryPort) (list (int .Values.server.port) (int .Values.server.controlPort)) }}
+    {{- include "holdfast.refuse" (printf "server.primaryPort: %d is another port of the server, too" (int .Values.server.primaryPort)) }}
+    {{- end }}
+    primary-port {{ .Values.server.primaryPort }}
     control-port {{ .Values.server.controlPort }}
     control-anonymous-reads {{ ternary "yes" "no" .Values.metrics.anonymousReads }}
     {{- if not .Values.auth.enabled }}
@@ -22,4 +26,5 @@ data:
     repl-diskless-sync-delay 0
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover
+    shutdown-successor {{ include "holdfast.firstServer" . }}
     {{- include "holdfast.directives" .Values.server.config | nindent 4 | trimSuffix "\n    " }}

@@ -74,6 +74,8 @@ spec:
           ports:
             - name: redis
               containerPort: {{ $server.port }}
+            - name: primary
+              containerPort: {{ $server.primaryPort }}
             - name: control
               containerPort: {{ $server.controlPort }}
           # Loading, and the wait for the sentinels before it, is no reason to begin again.

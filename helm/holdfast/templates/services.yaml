@@ -53,7 +53,7 @@ spec:
   ports:
     - name: redis
       port: {{ $service.port }}
-      targetPort: redis
+      targetPort: {{ eq $role "primary" | ternary "primary" "redis" }}
       {{- if and $service.nodePort (ne $service.type "ClusterIP") }}
       nodePort: {{ $service.nodePort }}
       {{- end }}

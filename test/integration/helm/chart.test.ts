@@ -213,6 +213,23 @@ describe('helm', () => {
     for (const object of manifest) validate(object)
   })
 
+  test('an update waits longer than names are cached, so that a majority of sentinels stays reachable', () => {
+    for (const { kind, spec } of render(known)) {
+      if (kind === 'StatefulSet') expect(spec).toMatchObject({ minReadySeconds: 35 })
+    }
+  })
+
+  test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', () => {
+    const tolerations = [{ key: 'data', operator: 'Exists' }]
+    const manifest = render({ ...known, 'sentinel.tolerations': tolerations, 'tls.enabled': true })
+    const optional = { secret: { optional: true } }
+    expect(find(manifest, 'Pod', 'holdfast-check').spec).toMatchObject({ tolerations })
+    expect(find(manifest, 'Pod', 'holdfast-primary-last').spec).toMatchObject({
+      tolerations,
+      volumes: [optional, optional],
+    })
+  })
+
   test('renders what it rendered before', async () => {
     const manifest = render(known).filter(({ metadata }) => !metadata.name.includes('-dashboard-'))
     await expect(stringify(manifest)).toMatchFileSnapshot('golden/default.yaml')
@@ -273,6 +290,7 @@ test.each<[Values, string]>([
   ],
   [{ 'metrics.podMonitor.enabled': true, 'metrics.serviceMonitor.enabled': true }, 'scraped twice'],
   [{ 'server.port': 9379 }, 'server.controlPort: 9379 is the port of clients, too'],
+  [{ 'server.primaryPort': 6379 }, 'server.primaryPort: 6379 is another port'],
   [{ 'sentinel.controlPort': 26379 }, 'sentinel.controlPort: 26379 is'],
 ])('values that do not go together are refused: %j', (values, reason) => {
   const { code, text } = helm('template', 'holdfast', chartFolder, ...valueArgs(values))

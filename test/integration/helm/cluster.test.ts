@@ -4,7 +4,7 @@
  * application writes through the primary's Service all the time; the test prints how long it waited and what
  * was lost.
  */
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Conversation, type Peer } from '../../../shared/io/conversation.ts'
@@ -36,6 +36,7 @@ async function chooseValues(): Promise<Values> {
     'auth.password': password,
     'auth.usersSecret': 'users',
     'server.port': server,
+    'server.primaryPort': await freePort(),
     'server.controlPort': control,
     'sentinel.port': sentinel,
     'sentinel.controlPort': sentinelControl,
@@ -157,6 +158,15 @@ async function namedPrimary(sentinel: Peer): Promise<Peer> {
   return { host: String(answer[0]), port: Number(answer[1]) }
 }
 
+/** Moves the role of primary to a pod by a planned failover. */
+async function moveTo(name: string): Promise<void> {
+  if ((await settled()).name === name) return
+  const to = [`${name}.holdfast-data.${domain}`, String(values['server.port'])]
+  const request = () => ask(sentinels()[0]!, 'SENTINEL', 'FAILOVER', 'mymaster', 'TO', ...to)
+  await cluster.until('a failover begins', request, reply => reply === 'OK')
+  await cluster.until(`${name} is the primary`, settled, pod => pod.name === name)
+}
+
 /** The number of cluster events that were already checked. */
 let told = 0
 
@@ -179,6 +189,14 @@ async function account(what: string, primary: PodProcess): Promise<number> {
 function forgetGaps(): void {
   load.takeGap()
   informed.takeGap()
+}
+
+/** Rendering blocks this process and its applications, so gaps count only after it. */
+async function upgrade(): Promise<void> {
+  const next = manifest()
+  await Promise.all([load.more(2), informed.more(2)])
+  forgetGaps()
+  await cluster.upgrade(next)
 }
 
 beforeAll(async () => {
@@ -223,7 +241,7 @@ test('all pods at once, from empty volumes: one primary, which the Service leads
   const service = (name: string, port: string) => ({ host: `${name}.${domain}`, port: Number(values[port]) })
   load = new ServiceLoad(async () => service('holdfast-primary', 'services.primary.port'), password, 'k')
   const sentinel = service('holdfast-sentinel', 'services.sentinel.port')
-  informed = new ServiceLoad(() => namedPrimary(sentinel), password, 'i')
+  informed = new ServiceLoad(() => namedPrimary(sentinel), password, 'i', true)
   await informed.more(200)
   await load.more(200)
 })
@@ -274,31 +292,39 @@ test('a node dies with the primary on it: the next primary takes the label off i
   await settled()
 })
 
-test('a rolling update loses nothing, and each primary is handed over', async () => {
+test('a rolling update replaces the replicas first and the primary last, without a loss or an error', async () => {
   const volumes = servers().map(pod => pod.ip)
   await watched()
-  forgetGaps()
-  const errors = [...load.errors.keys(), ...informed.errors.keys()]
+  await moveTo('holdfast-2')
+  const updated: string[] = []
+  cluster.onUpdate = async pod => {
+    updated.push(`${pod.name} ${((await ask(pod, 'ROLE')) as string[])[0]}`)
+    // It contains the passwords, and the failovers have not rewritten it.
+    expect(statSync(join(cluster.volume(pod.name), 'holdfast.conf')).mode & 0o777).toBe(0o600)
+  }
+  const errors = [...load.errors, ...informed.errors]
   values = { ...values, 'server.maxmemoryPolicy': 'allkeys-lru' }
-  await cluster.upgrade(manifest())
+  await upgrade()
   const primary = await settled()
   expect(await ask(primary, 'CONFIG', 'GET', 'maxmemory-policy')).toEqual(['maxmemory-policy', 'allkeys-lru'])
   expect(await account('rolling update', primary)).toBe(0)
-  expect([...load.errors.keys(), ...informed.errors.keys()]).toEqual(errors)
+  expect(updated).toEqual(['holdfast-2 slave', 'holdfast-1 slave', 'holdfast-0 master'])
+  expect([...load.errors, ...informed.errors]).toEqual(errors)
   expect(servers().map(pod => pod.ip)).not.toEqual(volumes)
 })
 
-test('more servers, then fewer: the primary hands over when it is removed', async () => {
-  values = { ...values, 'server.replicas': 4 }
+test('more servers, then fewer: without the hook, a primary that is removed hands over to pod 0', async () => {
+  values = { ...values, 'server.replicas': 4, 'server.primaryLastHook': false }
   await cluster.upgrade(manifest())
   await settled()
   expect(servers()).toHaveLength(4)
   await watched()
-  forgetGaps()
+  await moveTo('holdfast-3')
   cluster.api.delayMs = 100
   values = { ...values, 'server.replicas': 2 }
-  await cluster.upgrade(manifest())
+  await upgrade()
   const primary = await settled()
+  expect(primary.name).toBe('holdfast-0')
   expect(await account('scaled from 4 to 2, by an API that takes 100 ms', primary)).toBe(0)
   cluster.api.delayMs = 0
 })
@@ -352,6 +378,13 @@ test('nobody asked the API for more than the chart allows', () => {
   expect(cluster.api.refused()).toEqual([])
   const bodies = cluster.api.requests.map(({ body }) => Object.keys(JSON.parse(body).metadata.labels).join())
   expect(new Set(bodies)).toEqual(new Set([label]))
+})
+
+test('the hook lets an upgrade go on if it cannot move the primary', async () => {
+  const hook = render({ ...values, 'server.primaryLastHook': true, 'server.port': 1 })
+  const { code, output } = await cluster.runOnce(find(hook, 'Pod', 'holdfast-primary-last'))
+  expect(output).toContain('The upgrade goes on')
+  expect(code).toBe(0)
 })
 
 test('with TLS helm test gets everywhere, and a new password needs no pause', async () => {

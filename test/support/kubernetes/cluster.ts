@@ -16,6 +16,8 @@ import { find, type KubernetesObject, type Manifest } from './manifest.ts'
 import { PodProcess, type PodSpec, type Surroundings } from './pod-process.ts'
 
 const namespace = 'default'
+/** kube-proxy changes its rules at most this often. */
+const PROXY_SYNC_MS = 1000
 const clusters = new Set<Cluster>()
 
 interface StatefulSet {
@@ -45,6 +47,8 @@ export class Cluster {
   private nextAddress: number
   private readonly addresses: Map<string, string>
   private readonly proxies: Server[]
+  /** Called before a rolling update deletes a pod. */
+  onUpdate: (pod: PodProcess) => Promise<void>
 
   constructor(manifest: Manifest) {
     this.pods = new Map()
@@ -58,6 +62,7 @@ export class Cluster {
     this.nextAddress = 1
     this.addresses = new Map()
     this.proxies = []
+    this.onUpdate = async () => {}
     this.api = new ApiServer(() => this.manifest, namespace)
     clusters.add(this)
     this.writeHosts()
@@ -144,10 +149,16 @@ export class Cluster {
   }
 
   /**
-   * Like `helm upgrade`: updates StatefulSets whose pods differ, beginning with the last pod; each waits
-   * until the one before is ready.
+   * Like `helm upgrade`: runs the hooks, then updates StatefulSets whose pods differ, beginning with the last
+   * pod; each waits until the one before is ready.
    */
   async upgrade(manifest: Manifest): Promise<void> {
+    for (const hook of manifest) {
+      if (!hook.metadata.annotations?.['helm.sh/hook']?.includes('pre-upgrade')) continue
+      const { code, output } = await this.runOnce(hook)
+      this.log(output)
+      if (code !== 0) throw new Error(`the hook ${hook.metadata.name} failed: ${output}`)
+    }
     const before = this.manifest
     this.manifest = manifest
     for (const { object, spec } of this.sets()) {
@@ -164,6 +175,7 @@ export class Cluster {
       if (JSON.stringify(old.template) === JSON.stringify(spec.template)) continue
       for (let at = Math.min(old.replicas, spec.replicas) - 1; at >= 0; at--) {
         this.log(`${object.metadata.name}-${at} is updated`)
+        await this.onUpdate(this.pod(`${object.metadata.name}-${at}`))
         await this.replace(`${object.metadata.name}-${at}`)
         await this.untilReady(object.metadata.name)
       }
@@ -210,15 +222,17 @@ export class Cluster {
     return { ...pod.labels, ...this.api.labels.get(pod.name) }
   }
 
-  /** The pods that a Service selects now. */
+  /** The pods that a Service selects now; terminating ones only if there is no other. */
   endpoints(service: string): PodProcess[] {
     const { selector, publishNotReadyAddresses } = find(this.manifest, 'Service', service)
       .spec as unknown as ServiceSpec
-    return [...this.pods.values()].filter(pod => {
+    const serving = [...this.pods.values()].filter(pod => {
       const labels = this.labelsOf(pod)
       const chosen = Object.entries(selector).every(([name, value]) => labels[name] === value)
-      return chosen && (publishNotReadyAddresses || (pod.ready && !pod.terminating))
+      return chosen && (publishNotReadyAddresses || pod.ready)
     })
+    const staying = serving.filter(pod => !pod.terminating)
+    return staying.length > 0 ? staying : serving
   }
 
   /** Opens a Service's address, whose connections are forwarded to its pods; open ones keep their pod. */
@@ -229,15 +243,17 @@ export class Cluster {
     const ip = `${this.net}.${this.nextAddress++}`
     this.addresses.set(`${metadata.name}.${namespace}.svc.cluster.local`, ip)
     for (const { port, targetPort } of spec.ports) {
-      const proxy = createServer(client => this.pass(client, metadata.name, targetPort))
+      let pods: PodProcess[] = []
+      const sync = setInterval(() => (pods = this.endpoints(metadata.name)), PROXY_SYNC_MS).unref()
+      const proxy = createServer(client => this.pass(client, pods, targetPort))
+      proxy.on('close', () => clearInterval(sync))
       proxy.listen(port, ip)
       this.proxies.push(proxy)
     }
     this.writeHosts()
   }
 
-  private pass(client: Socket, service: string, port: string): void {
-    const pods = this.endpoints(service)
+  private pass(client: Socket, pods: readonly PodProcess[], port: string): void {
     const pod = pods[Math.floor(Math.random() * pods.length)]
     client.on('error', () => {})
     if (pod === undefined) {

@@ -17,14 +17,19 @@ export class ServiceLoad {
   private readonly find: () => Promise<Peer>
   private readonly password: string
   private readonly prefix: string
+  private readonly checksRole: boolean
   private running: boolean
   private done: Promise<void>
   private readonly missed: Set<number>
   private lastAt: number
   private longestMs: number
 
-  /** @param find returns the address to write to; called for each connection */
-  constructor(find: () => Promise<Peer>, password: string, prefix: string) {
+  /**
+   * @param find returns the address to write to; called for each connection
+   * @param checksRole whether to leave a replica before writing, as clients of sentinels must
+   */
+  constructor(find: () => Promise<Peer>, password: string, prefix: string, checksRole = false) {
+    this.checksRole = checksRole
     this.acknowledged = 0
     this.errors = new Map()
     this.connections = 0
@@ -90,7 +95,8 @@ export class ServiceLoad {
       try {
         conversation = await Conversation.open(await this.find(), ANSWER_WITHIN_MS, ['', this.password])
         this.connections++
-        while (this.running) {
+        const usable = !this.checksRole || String(await conversation.ask('ROLE')).startsWith('master')
+        while (usable && this.running) {
           const answer = await conversation.ask('SET', this.key(this.acknowledged), String(this.acknowledged))
           if (answer instanceof Error) {
             const text = answer.message.split(' ')[0]!

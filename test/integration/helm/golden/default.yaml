@@ -29,10 +29,14 @@
           - protocol: TCP
             port: 6379
           - protocol: TCP
+            port: 6378
+          - protocol: TCP
             port: 9379
       - ports:
           - protocol: TCP
             port: 6379
+          - protocol: TCP
+            port: 6378
       - ports:
           - protocol: TCP
             port: 9379
@@ -271,6 +275,7 @@
   data:
     server.conf: |
       port 6379
+      primary-port 6378
       control-port 9379
       control-anonymous-reads no
       maxmemory 704643072
@@ -280,6 +285,7 @@
       repl-diskless-sync-delay 0
       shutdown-timeout 10
       shutdown-on-sigterm failover
+      shutdown-successor holdfast-0.holdfast-data.default.svc.cluster.local:6379
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
   metadata:
@@ -401,7 +407,7 @@
     ports:
       - name: redis
         port: 6379
-        targetPort: redis
+        targetPort: primary
 - apiVersion: v1
   kind: Service
   metadata:
@@ -465,7 +471,7 @@
     podManagementPolicy: Parallel
     updateStrategy:
       type: RollingUpdate
-    minReadySeconds: 5
+    minReadySeconds: 35
     persistentVolumeClaimRetentionPolicy:
       whenDeleted: Retain
       whenScaled: Delete
@@ -672,7 +678,7 @@
           app.kubernetes.io/version: 0.1.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: 388d0ed33f12b807b7c93863f9d6f1673892a96e4a6eaded76429312a5f0ae7f
+          checksum/config: 460fe15d58cedd1f5e87c634b8c1a55e122f0edf6cc1f849af3f0b1d642dd35c
       spec:
         serviceAccountName: holdfast
         automountServiceAccountToken: false
@@ -752,6 +758,8 @@
             ports:
               - name: redis
                 containerPort: 6379
+              - name: primary
+                containerPort: 6378
               - name: control
                 containerPort: 9379
             startupProbe:
@@ -848,6 +856,80 @@
 - apiVersion: v1
   kind: Pod
   metadata:
+    name: holdfast-primary-last
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.1.0
+      app.kubernetes.io/component: primary-last
+      sidecar.istio.io/inject: "false"
+    annotations:
+      linkerd.io/inject: disabled
+      helm.sh/hook: pre-upgrade,pre-rollback
+      helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  spec:
+    restartPolicy: Never
+    automountServiceAccountToken: false
+    enableServiceLinks: false
+    securityContext:
+      fsGroup: 65532
+      fsGroupChangePolicy: OnRootMismatch
+      runAsGroup: 65532
+      runAsNonRoot: true
+      runAsUser: 65532
+      seccompProfile:
+        type: RuntimeDefault
+    containers:
+      - name: primary-last
+        command:
+          - node
+          - /app/kubernetes/main.js
+          - primary-last
+        image: holdfast:0.1.0
+        imagePullPolicy: IfNotPresent
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 50m
+            memory: 128Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+              - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+        volumeMounts:
+          - name: auth
+            mountPath: /etc/holdfast/auth
+            readOnly: true
+        env:
+          - name: HOLDFAST_PRIMARY_NAME
+            value: mymaster
+          - name: HOLDFAST_SENTINELS
+            value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+          - name: HOLDFAST_PASSWORD_FILE
+            value: /etc/holdfast/auth/password
+          - name: HOLDFAST_LAST_SERVER
+            value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
+    volumes:
+      - name: auth
+        secret:
+          defaultMode: 288
+          items:
+            - key: password
+              path: password
+            - key: control-token
+              path: control-token
+          optional: true
+          secretName: holdfast-auth
+- apiVersion: v1
+  kind: Pod
+  metadata:
     name: holdfast-check
     namespace: default
     labels:
@@ -874,33 +956,18 @@
         type: RuntimeDefault
     containers:
       - name: check
-        image: holdfast:0.1.0
-        imagePullPolicy: IfNotPresent
         command:
           - node
           - /app/kubernetes/main.js
           - check
-        env:
-          - name: HOLDFAST_PRIMARY_NAME
-            value: mymaster
-          - name: HOLDFAST_PRIMARY_SERVICE
-            value: holdfast-primary.default.svc.cluster.local:6379
-          - name: HOLDFAST_REPLICA_SERVICE
-            value: holdfast-replica.default.svc.cluster.local:6379
-          - name: HOLDFAST_SENTINELS
-            value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-          - name: HOLDFAST_CONTROL
-            value: holdfast-0.holdfast-data.default.svc.cluster.local:9379
-          - name: HOLDFAST_PASSWORD_FILE
-            value: /etc/holdfast/auth/password
-          - name: HOLDFAST_CONTROL_TOKEN_FILE
-            value: /etc/holdfast/auth/control-token
+        image: holdfast:0.1.0
+        imagePullPolicy: IfNotPresent
         resources:
-          requests:
-            cpu: 50m
-            memory: 64Mi
           limits:
             memory: 256Mi
+          requests:
+            cpu: 50m
+            memory: 128Mi
         securityContext:
           allowPrivilegeEscalation: false
           capabilities:
@@ -912,6 +979,21 @@
           - name: auth
             mountPath: /etc/holdfast/auth
             readOnly: true
+        env:
+          - name: HOLDFAST_PRIMARY_NAME
+            value: mymaster
+          - name: HOLDFAST_SENTINELS
+            value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+          - name: HOLDFAST_PASSWORD_FILE
+            value: /etc/holdfast/auth/password
+          - name: HOLDFAST_PRIMARY_SERVICE
+            value: holdfast-primary.default.svc.cluster.local:6379
+          - name: HOLDFAST_REPLICA_SERVICE
+            value: holdfast-replica.default.svc.cluster.local:6379
+          - name: HOLDFAST_CONTROL
+            value: holdfast-0.holdfast-data.default.svc.cluster.local:9379
+          - name: HOLDFAST_CONTROL_TOKEN_FILE
+            value: /etc/holdfast/auth/control-token
     volumes:
       - name: auth
         secret:
