@@ -76,13 +76,15 @@ export const holdfast = [
   directive({ name: 'control-tls', kind: bool(), default: 'no', flags: ['immutable'] }),
   /** Whether clients without the token may read from the control plane, although there is one. */
   directive({ name: 'control-anonymous-reads', kind: bool(), default: 'no' }),
+  /** A port that a primary serves and a replica relays to its primary; 0 for none. */
+  directive({ name: 'primary-port', kind: integer(0, 65535), default: '0', flags: ['immutable'] }),
+  /** The replica, as host:port, to which `shutdown-on-sigterm failover` hands over if it can. */
+  directive({ name: 'shutdown-successor', kind: text(), default: '' }),
   /**
    * If its primary restarts without the data set, a replica keeps its own for this many seconds, so that
    * sentinels can fail over; then it resynchronises. 0 turns this off: the replica resynchronises at once, as
    * in Redis. See server/replication/lineage-guard.ts.
    */
-  directive({ name: 'primary-port', kind: integer(0, 65535), default: '0', flags: ['immutable'] }),
-  directive({ name: 'shutdown-successor', kind: text(), default: '' }),
   directive({ name: 'replica-lineage-guard-seconds', kind: integer(0), default: '20' }),
   /**
    * Whether an idle server rehearses the common commands once it is ready, so that their code is compiled
