@@ -2,7 +2,7 @@
 // does not.
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Crc64 } from '../../shared/bytes/crc64.ts'
@@ -25,11 +25,16 @@ beforeAll(async () => {
     const value = createHash('shake256', { outputLength: stringBytes }).update(String(at)).digest()
     await client.send('SET', `key:${at}`, value)
   }
-  client.close()
+  return () => client.close()
 })
 afterAll(() => primary.stop())
 
-const descriptors = () => readdirSync(`/proc/${primary.pid}/fd`).length
+/** Only sockets count: the worker thread stays, with the descriptors of its event loop. */
+function descriptors(): number {
+  const folder = `/proc/${primary.pid}/fd`
+  return readdirSync(folder).filter(fd => statSync(`${folder}/${fd}`, { throwIfNoEntry: false })?.isSocket())
+    .length
+}
 
 /** Requests a full sync; resolves with what has arrived when the payload is about to follow. */
 async function replica(): Promise<Socket> {
