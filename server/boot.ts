@@ -225,6 +225,7 @@ async function serve(
   const upkeep = new Upkeep(server)
   const background = new Background(turns, loadMeters(server))
   workers.keepsOne = !descriptors.tight
+  workers.warn = text => log.warning(text)
   const { pool } = server.keyspace.arena
   pool.letGo = workers.free
   const heart: Heart = new Heart(engine, new Cron(server, engine), upkeep, turns, background)

@@ -1,10 +1,11 @@
 /* Saves by a worker while the main thread changes everything: real threads, a real file. */
+import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { workers } from '../../server/io/worker/workers.ts'
 import { Storm } from '../support/snapshot-storm.ts'
 
@@ -41,6 +42,15 @@ test('one thread makes all saves and frees memory; if it dies meanwhile, another
   expect(threads).toHaveLength(2)
 })
 
+test('memory to free does not wait behind a save: another thread takes it', async () => {
+  const save = storm.begin()
+  const other = once(process, 'worker').then(([thread]) => once(thread, 'message'))
+  workers.free(new ArrayBuffer(1024))
+  expect(await other).toEqual([{ kind: 'started' }])
+  await storm.during(save)
+  expect(await save.ended).toBeNull()
+})
+
 test('one that is given up leaves no file, and the data to the next one', async () => {
   const save = storm.begin('given-up')
   await storm.during(save, () => save.image.found > 500)
@@ -67,8 +77,10 @@ test('one that the disk does not take fails with its reason', async () => {
   expect(storm.keyspace.snapshotRunning).toBe(false)
 })
 
-test('a worker that cannot start is not tried again', async () => {
+test('a worker that cannot start is reported, and tried again only after a minute', async () => {
   await killAll()
+  const warnings: string[] = []
+  workers.warn = text => warnings.push(text)
   const save = storm.begin('never.rdb')
   await round()
   void killAll()
@@ -82,4 +94,7 @@ test('a worker that cannot start is not tried again', async () => {
   }
   expect([await slices.ended, slices.image.found]).toEqual([null, 0])
   expect(threads).toHaveLength(started)
+  expect(warnings).toEqual([expect.stringContaining('it did not start')])
+  using _later = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000)
+  expect(workers.areUseful).toBe(true)
 })

@@ -4,8 +4,8 @@
  * time, which clients notice on a small machine. So it stays once it has started: when the server holds so
  * much memory that this hardly matters, or else when it is first needed.
  *
- * A snapshot has a thread to itself. If the previous one still waits for its disk, a second thread starts,
- * and only one of them stays.
+ * A snapshot has a thread to itself, because it may wait long for its disk. Other work starts other threads
+ * meanwhile, and only one stays.
  */
 import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
@@ -15,6 +15,8 @@ import { canShare } from './shared-memory.ts'
 
 /** From this many chunks of 33 MiB on, the thread is worth its memory. */
 const CHUNKS_MIN = 8
+/** After a thread has failed, the main thread does its work for this long. */
+const RETRY_MS = 60_000
 const OPTIONS = { name: 'worker', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 2 } }
 
 /** The main thread's side of a job. */
@@ -27,10 +29,16 @@ export interface WorkerUser {
 class Workers {
   /** False when there are too few descriptors for a thread that has no snapshot to make. */
   keepsOne = true
-  /** False after a thread could not start. */
-  private able = true
+  /** Reports a failed thread. */
+  warn: (text: string) => void = () => {}
+  /** By `performance.now`. */
+  private retryAt = 0
   private readonly users = new Map<Worker, WorkerUser>()
   private idle: Worker | null = null
+
+  private get able(): boolean {
+    return performance.now() >= this.retryAt
+  }
 
   /** Whether a second thread can be started and would shorten a save or a load. */
   get areUseful(): boolean {
@@ -39,7 +47,7 @@ class Workers {
 
   /** Called periodically with the number of chunks that the server holds. */
   watch(chunks: number): void {
-    if (chunks >= CHUNKS_MIN) this.any()
+    if (chunks >= CHUNKS_MIN && this.users.size === 0) this.idleThread()
   }
 
   /**
@@ -47,7 +55,7 @@ class Workers {
    * thread 0.02 ms.
    */
   readonly free = (memory: ArrayBuffer): void => {
-    const thread = this.any()
+    const thread = this.idleThread()
     if (thread === null) memory.transfer(0)
     else thread.postMessage({ kind: 'free', memory } satisfies ToWorker, [memory])
   }
@@ -70,12 +78,10 @@ class Workers {
     else void thread.terminate()
   }
 
-  /** The idle thread, or else a busy one, or else a new one; null when none may be started. */
-  private any(): Worker | null {
-    const running = this.idle ?? [...this.users.keys()].at(-1)
-    if (running !== undefined) return running
+  /** Starts one if necessary; null when none may be started. */
+  private idleThread(): Worker | null {
     try {
-      if (this.able && this.keepsOne) this.idle = this.start()
+      if (this.able && this.keepsOne) this.idle ??= this.start()
     } catch {
       // The system has no thread to spare at the moment.
     }
@@ -94,7 +100,11 @@ class Workers {
       failure = error
     })
     thread.on('exit', () => {
-      if (!started) this.able = false
+      if (!started || failure !== null) {
+        this.retryAt = performance.now() + RETRY_MS
+        const reason = failure?.message ?? 'it did not start'
+        this.warn(`The worker thread failed (${reason}); no other will start for ${RETRY_MS / 1000} seconds`)
+      }
       if (this.idle === thread) this.idle = null
       const user = this.users.get(thread)
       this.users.delete(thread)
