@@ -1,6 +1,6 @@
 /*
- * Replaces typescript-modules.ts in the bundles of dist/: stack traces refer to lines of the sources, and a
- * thread's program is started directly.
+ * Replaces typescript-modules.ts in the bundles of dist/: the stack trace of a crash refers to lines of the
+ * sources, and a thread's program is started directly.
  */
 import { readFileSync } from 'node:fs'
 import type { SourceMap, SourceOrigin } from 'node:module'
@@ -9,7 +9,7 @@ import type { Worker, WorkerOptions } from 'node:worker_threads'
 
 const maps = new Map<string, SourceMap | null>()
 
-/** Read for the first stack trace: a map is as large as its program. */
+/** Takes 0.1 to 0.2 s the first time: a map is as large as its program. */
 function mapOf(file: string): SourceMap | null {
   let map = maps.get(file)
   if (map === undefined) {
@@ -24,22 +24,17 @@ function mapOf(file: string): SourceMap | null {
   return map
 }
 
-/** One line of a stack trace, with the position in the source if it is known. */
-function frame(site: NodeJS.CallSite): string {
-  const text = String(site)
-  const file = site.getFileName() ?? ''
-  const line = site.getLineNumber() ?? 0
-  const column = site.getColumnNumber() ?? 0
-  const origin = (file.startsWith('/') ? mapOf(file)?.findOrigin(line, column) : undefined) as
-    | SourceOrigin
-    | undefined
-  if (origin?.fileName === undefined) return text
-  const source = resolve(dirname(file), origin.fileName)
-  return text.replace(`${file}:${line}:${column}`, `${source}:${origin.lineNumber}:${origin.columnNumber}`)
+/** A position in a bundle as one in the source, if that is known. */
+function inSource(position: string, file: string, line: string, column: string): string {
+  const origin = mapOf(file)?.findOrigin(Number(line), Number(column)) as SourceOrigin | undefined
+  if (origin?.fileName === undefined) return position
+  return `${resolve(dirname(file), origin.fileName)}:${origin.lineNumber}:${origin.columnNumber}`
 }
 
-Error.prepareStackTrace = (error, sites) =>
-  [String(error), ...sites.map(site => `    at ${frame(site)}`)].join('\n')
+// Not for every trace: Node reads that of each socket error, and clients would wait for the map.
+process.on('uncaughtExceptionMonitor', error => {
+  if (error?.stack) error.stack = error.stack.replace(/(?<=[ (])(\/.+\.js):(\d+):(\d+)/g, inSource)
+})
 
 /** @param file URL of the thread's program */
 export function startWorker(file: URL, options: WorkerOptions = {}): Worker {
