@@ -24,16 +24,15 @@ import {
   find,
   helm,
   type KubernetesObject,
+  knownSecrets,
   type Manifest,
+  monitoring,
   parseManifest,
   render,
   tool,
   type Values,
   valueArgs,
 } from '../../support/kubernetes/manifest.ts'
-
-const monitoring = ['--api-versions', 'monitoring.coreos.com/v1']
-const known = { 'auth.password': 'of-the-test', 'auth.controlToken': 'token-of-the-test' }
 
 /** Sets of values that produce different objects. */
 const matrix: Record<string, Values> = {
@@ -191,7 +190,7 @@ describe('helm', () => {
   })
 
   test.each(Object.entries(matrix))('renders objects that Kubernetes takes: %s', (_name, values) => {
-    const manifest = render({ ...known, ...values }, ...monitoring)
+    const manifest = render({ ...knownSecrets, ...values }, ...monitoring)
     for (const object of manifest) validate(object)
     expect(unknownFields(manifest)).toEqual([])
     const ids = manifest.map(({ kind, metadata }) => `${kind} ${metadata.name}`)
@@ -209,19 +208,19 @@ describe('helm', () => {
   })
 
   test.each(readdirSync(join(chartFolder, 'sizes')))('the size %s renders', size => {
-    const manifest = render(known, '-f', join(chartFolder, 'sizes', size))
+    const manifest = render(knownSecrets, '-f', join(chartFolder, 'sizes', size))
     for (const object of manifest) validate(object)
   })
 
   test('an update waits longer than names are cached, so that a majority of sentinels stays reachable', () => {
-    for (const { kind, spec } of render(known)) {
+    for (const { kind, spec } of render(knownSecrets)) {
       if (kind === 'StatefulSet') expect(spec).toMatchObject({ minReadySeconds: 35 })
     }
   })
 
   test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', () => {
     const tolerations = [{ key: 'data', operator: 'Exists' }]
-    const manifest = render({ ...known, 'sentinel.tolerations': tolerations, 'tls.enabled': true })
+    const manifest = render({ ...knownSecrets, 'sentinel.tolerations': tolerations, 'tls.enabled': true })
     const optional = { secret: { optional: true } }
     expect(find(manifest, 'Pod', 'holdfast-check').spec).toMatchObject({ tolerations })
     expect(find(manifest, 'Pod', 'holdfast-primary-last').spec).toMatchObject({
@@ -231,7 +230,7 @@ describe('helm', () => {
   })
 
   test('renders what it rendered before', async () => {
-    const manifest = render(known).filter(({ metadata }) => !metadata.name.includes('-dashboard-'))
+    const manifest = render(knownSecrets).filter(({ metadata }) => !metadata.name.includes('-dashboard-'))
     await expect(stringify(manifest)).toMatchFileSnapshot('golden/default.yaml')
   })
 })
@@ -305,7 +304,15 @@ test.each([
   ['my.cache', 'my-cache-holdfast'],
   ['123', 'r123-holdfast'],
 ])('the release %s in the namespace 2024 has valid names', (release, name) => {
-  const { text } = helm('template', release, chartFolder, '-n', '2024', ...valueArgs(known), ...monitoring)
+  const { text } = helm(
+    'template',
+    release,
+    chartFolder,
+    '-n',
+    '2024',
+    ...valueArgs(knownSecrets),
+    ...monitoring,
+  )
   const manifest = parseManifest(text)
   for (const object of manifest) {
     validate(object)
@@ -318,216 +325,6 @@ test.each([
   expect(text).toContain(`${name}-primary.2024.svc`)
 })
 
-describe('what is rendered', () => {
-  const of = (values: Values, kind: string, name: string) =>
-    find(render({ ...known, ...values }, ...monitoring), kind, name)
-
-  test('pods run without rights, on a root that cannot be written to', () => {
-    for (const object of render(known)) {
-      const template =
-        object.kind === 'Pod' ? object : (object.spec as { template?: KubernetesObject })?.template
-      if (template?.spec === undefined) continue
-      const { containers, securityContext } = template.spec as {
-        containers: { securityContext: unknown; resources: { limits: object }; command: string[] }[]
-        securityContext: unknown
-      }
-      expect(securityContext).toMatchObject({
-        runAsNonRoot: true,
-        seccompProfile: { type: 'RuntimeDefault' },
-      })
-      for (const container of containers) {
-        expect(container.securityContext).toMatchObject({
-          allowPrivilegeEscalation: false,
-          readOnlyRootFilesystem: true,
-          capabilities: { drop: ['ALL'] },
-        })
-        expect(container.resources.limits).toBeDefined()
-        expect(container.command.join(' ')).not.toMatch(/\bsh\b/)
-      }
-    }
-  })
-
-  test('on OpenShift, pods leave the choice of their IDs to it, unless theirs were chosen here', () => {
-    const context = (values: Values, ...args: string[]) => {
-      const { spec } = find(render({ ...known, ...values }, ...args), 'StatefulSet', 'holdfast')
-      return (spec as { template: { spec: { securityContext: object } } }).template.spec.securityContext
-    }
-    const openShift = ['--api-versions', 'security.openshift.io/v1']
-    expect(context({})).toMatchObject({ runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532 })
-    const left = context({}, ...openShift)
-    for (const id of ['runAsUser', 'runAsGroup', 'fsGroup']) expect(left).not.toHaveProperty(id)
-    expect(left).toMatchObject({ runAsNonRoot: true })
-    expect(context({ 'podSecurityContext.runAsUser': 1000 }, ...openShift)).toMatchObject({ runAsUser: 1000 })
-  })
-
-  test('another version of the chart alone restarts no pod', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
-    cpSync(chartFolder, folder, { recursive: true })
-    const chart = readFileSync(join(folder, 'Chart.yaml'), 'utf8')
-    writeFileSync(join(folder, 'Chart.yaml'), chart.replace(/^version: .*$/m, 'version: 9.9.9'))
-    const { text } = helm('template', 'holdfast', folder, ...valueArgs(known))
-    rmSync(folder, { recursive: true })
-    const templates = (manifest: Manifest) =>
-      manifest
-        .filter(({ kind }) => kind === 'StatefulSet')
-        .map(({ spec }) => (spec as { template: object }).template)
-    expect(text).toContain('holdfast-9.9.9')
-    expect(templates(parseManifest(text))).toEqual(templates(render(known)))
-  })
-
-  test('a password is in Secrets only', () => {
-    const others = render(known).filter(({ kind }) => kind !== 'Secret')
-    expect(JSON.stringify(others)).not.toContain('of-the-test')
-    expect(of({ 'auth.existingSecret': 'mine' }, 'Secret', 'holdfast-binding').stringData).toMatchObject({
-      passwordSecret: 'mine',
-    })
-    const made = of({}, 'Secret', 'holdfast-auth')
-    expect(made.metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' })
-  })
-
-  test('the binding holds a URI that is one, whatever the password', () => {
-    const password = 'p@ss/w:rd %?#+"\\ é'
-    const { uri } = of({ 'auth.password': password }, 'Secret', 'holdfast-binding').stringData as {
-      uri: string
-    }
-    expect(decodeURIComponent(new URL(uri).password)).toBe(password)
-  })
-
-  test('maxmemory follows from the limit', () => {
-    const lines = (values: Values) =>
-      (of(values, 'ConfigMap', 'holdfast-server').data as Record<string, string>)['server.conf']
-    const runtime = 128 * 1024 * 1024
-    for (const [limit, bytes] of [
-      ['1Gi', 2 ** 30],
-      ['512Mi', 2 ** 29],
-      ['1.5Gi', 1.5 * 2 ** 30],
-      ['2G', 2e9],
-      ['700M', 7e8],
-      [3_000_000_000, 3e9],
-    ] as const) {
-      const rendered = lines({ 'server.resources.limits.memory': limit })
-      expect([limit, rendered]).toEqual([
-        limit,
-        expect.stringContaining(`maxmemory ${(bytes - runtime) * 0.75}\n`),
-      ])
-    }
-    expect(lines({ 'server.resources.limits.memory': '64Gi' })).toContain(`maxmemory ${30 * 2 ** 30}\n`)
-    expect(lines({ 'server.maxmemory': '800mb' })).toContain('maxmemory 800mb\n')
-    expect(lines({ 'server.maxmemory': 800_000_000 })).toContain('maxmemory 800000000\n')
-    expect(lines({ 'server.resources.limits': null })).toContain('maxmemory 0\n')
-    expect(lines({ 'server.config': { save: '' } })).toContain('save ""\n')
-    expect(lines({ 'server.config': { save: ['900 1', '300 10'], rdbcompression: false, hz: 20 } })).toMatch(
-      /hz 20\nrdbcompression no\nsave 900 1\nsave 300 10\n/,
-    )
-  })
-
-  test('a nodePort is left out where the Service has none', () => {
-    const port = (type: string) => {
-      const values = { 'services.primary.type': type, 'services.primary.nodePort': 30_001 }
-      const { ports } = of(values, 'Service', 'holdfast-primary').spec as { ports: { nodePort?: number }[] }
-      return ports[0]!.nodePort
-    }
-    expect([port('NodePort'), port('ClusterIP')]).toEqual([30_001, undefined])
-  })
-
-  test('the order of an update can be left to the operator', () => {
-    const { spec } = of({ 'server.updateStrategy': 'OnDelete' }, 'StatefulSet', 'holdfast')
-    expect(spec).toMatchObject({ updateStrategy: { type: 'OnDelete' } })
-  })
-
-  test('the grace period covers the handover and the save', () => {
-    const { spec } = of(
-      { 'server.handoverSeconds': 20, 'server.saveSeconds': 100 },
-      'StatefulSet',
-      'holdfast',
-    )
-    const { template } = spec as { template: { spec: { terminationGracePeriodSeconds: number } } }
-    expect(template.spec.terminationGracePeriodSeconds).toBe(130)
-  })
-
-  test('monitoring is there where the cluster knows it', () => {
-    const kinds = (...args: string[]) => render(known, ...args).map(({ kind }) => kind)
-    expect(kinds()).not.toContain('ServiceMonitor')
-    expect(kinds(...monitoring)).toContain('ServiceMonitor')
-  })
-
-  test('a PodMonitor replaces the ServiceMonitor, with the same token and jobs', () => {
-    const values = { 'metrics.podMonitor.enabled': true, 'metrics.podMonitor.interval': '5s' }
-    const manifest = render({ ...known, ...values }, ...monitoring)
-    expect(manifest.map(({ kind }) => kind)).not.toContain('ServiceMonitor')
-    const { selector, podMetricsEndpoints } = find(manifest, 'PodMonitor', 'holdfast').spec as {
-      selector: { matchLabels: object }
-      podMetricsEndpoints: unknown[]
-    }
-    for (const name of ['holdfast', 'holdfast-sentinel']) {
-      const template = { metadata: { labels: selector.matchLabels } }
-      expect(find(manifest, 'StatefulSet', name).spec).toMatchObject({ template })
-    }
-    expect(podMetricsEndpoints).toMatchObject([
-      {
-        port: 'control',
-        interval: '5s',
-        authorization: { credentials: { name: 'holdfast-auth' } },
-        relabelings: [
-          { targetLabel: 'instance' },
-          { regex: 'sentinel', targetLabel: 'job', replacement: 'holdfast-sentinels' },
-          { regex: 'server', targetLabel: 'job', replacement: 'holdfast-data' },
-        ],
-      },
-    ])
-  })
-
-  test('metrics are read with the token, unless everybody may read them', () => {
-    const endpoint = (values: Values) =>
-      (of(values, 'ServiceMonitor', 'holdfast').spec as { endpoints: unknown[] }).endpoints[0]
-    const read = (name: string, key: string) => ({
-      authorization: { type: 'Bearer', credentials: { name, key } },
-    })
-    expect(endpoint({})).toMatchObject(read('holdfast-auth', 'control-token'))
-    // A Secret without a separate token: the password is the token.
-    expect(endpoint({ 'auth.existingSecret': 'mine' })).toMatchObject(read('mine', 'password'))
-    const own = { 'auth.existingSecret': 'mine', 'auth.controlTokenKey': 'token' }
-    expect(endpoint(own)).toMatchObject(read('mine', 'token'))
-    for (const open of [{ 'metrics.anonymousReads': true }, { 'auth.enabled': false }]) {
-      expect(endpoint(open)).not.toHaveProperty('authorization')
-    }
-  })
-
-  test('a pod that gets another address stays the same instance', () => {
-    const region = { targetLabel: 'region', replacement: 'north' }
-    const values = { 'metrics.serviceMonitor.endpoint': { relabelings: [region], scrapeTimeout: '5s' } }
-    const { endpoints } = of(values, 'ServiceMonitor', 'holdfast').spec as { endpoints: unknown[] }
-    const name = { sourceLabels: ['__meta_kubernetes_pod_name'], targetLabel: 'instance' }
-    expect(endpoints[0]).toMatchObject({ relabelings: [name, region], scrapeTimeout: '5s' })
-  })
-
-  test('with TLS the control ports are asked by HTTPS, for a name that the certificate has', () => {
-    const values = { 'tls.enabled': true, 'metrics.prometheusRule.runbook': 'https://wiki.example/runbook' }
-    const { endpoints } = of(values, 'ServiceMonitor', 'holdfast').spec as { endpoints: unknown[] }
-    const name = 'holdfast-primary.default.svc.cluster.local'
-    expect(endpoints[0]).toMatchObject({ scheme: 'https', tlsConfig: { serverName: name } })
-    const pods = JSON.stringify(of(values, 'StatefulSet', 'holdfast'))
-    expect(pods.match(/"scheme":"HTTPS"/g)).toHaveLength(3)
-    const rules = JSON.stringify(of(values, 'PrometheusRule', 'holdfast'))
-    expect(rules).toContain('"runbook_url":"https://wiki.example/runbook#holdfastdown"')
-    expect(rules).not.toContain('docs/runbook.md')
-  })
-
-  test('the notes name what there is', () => {
-    const { code, text } = helm('install', 'holdfast', chartFolder, '--dry-run=client', ...valueArgs(known))
-    expect(code).toBe(0)
-    const notes = text.slice(text.indexOf('NOTES:'))
-    const names = render(known).map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
-    const service = /port-forward.* (service\/\S+) /.exec(notes)?.[1]
-    expect(names).toContain(service)
-    const secrets = [...notes.matchAll(/get secret --namespace default (\S+) .*\.data\.([^}]+)\}/g)]
-    expect(secrets.map(([, , key]) => key)).toEqual(['password', 'control-token'])
-    for (const [, secret, key] of secrets) {
-      expect(find(render(known), 'Secret', secret!).data).toHaveProperty(key!)
-    }
-  })
-})
-
 test('README, dashboards and rules of the chart are fresh (npm run chart)', () => {
   const files = built()
   for (const [path, text] of files) expect(readFileSync(join(chartFolder, path), 'utf8'), path).toBe(text)
@@ -535,7 +332,7 @@ test('README, dashboards and rules of the chart are fresh (npm run chart)', () =
 })
 
 test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () => {
-  const manifest = render(known, ...monitoring)
+  const manifest = render(knownSecrets, ...monitoring)
   const boards = [...built().keys()].filter(path => path.startsWith('files/dashboards/'))
   const configMaps = manifest.filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1')
   expect(configMaps).toHaveLength(boards.length)

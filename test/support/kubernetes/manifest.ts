@@ -130,3 +130,11 @@ export function find(manifest: Manifest, kind: string, name: string): Kubernetes
   if (found === undefined) throw new Error(`there is no ${kind} ${name}`)
   return found
 }
+
+/** Arguments of helm for a cluster that has the Prometheus operator. */
+export const monitoring: string[] = ['--api-versions', 'monitoring.coreos.com/v1']
+/** Without these values the chart draws random secrets. */
+export const knownSecrets: Values = {
+  'auth.password': 'of-the-test',
+  'auth.controlToken': 'token-of-the-test',
+}
