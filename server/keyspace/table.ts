@@ -380,9 +380,10 @@ export class Table {
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
-      if (this.visitor !== null) this.visitSlots(words, w, emptySlot(words, w))
-      const slot = occupy(words, w, hash, ref)
+      const slot = emptySlot(words, w)
       if (slot >= 0) {
+        if (this.visitor !== null) this.visitSlots(words, w, 1 << slot)
+        occupy(words, w, slot, hash, ref)
         this.foundWords = words
         this.foundBucket = w
         this.foundSlot = slot

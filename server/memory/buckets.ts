@@ -45,27 +45,19 @@ export function candidate(words: Int32Array, w: number, hash: number): number {
   return 0
 }
 
-/**
- * Puts a reference in the first empty slot of the bucket at word `w`; returns the slot, or -1 when the bucket
- * is full.
- */
-export function occupy(words: Int32Array, w: number, hash: number, ref: number): number {
+/** The first empty slot of the bucket at word `w`; -1 when the bucket is full. */
+export function emptySlot(words: Int32Array, w: number): number {
   for (let i = 0; i < 3; i++) {
-    const tags = words[w + i]!
-    const empty = ~tags & HIGH_BITS
-    if (empty === 0) continue
-    const byte = lowestSlot(empty)
-    words[w + i] = tags | ((((hash >>> 8) & 0x7f) | 0x80) << (byte << 3))
-    words[w + REFS + (i << 2) + byte] = ref
-    return (i << 2) + byte
+    const empty = ~words[w + i]! & HIGH_BITS
+    if (empty !== 0) return (i << 2) + lowestSlot(empty)
   }
   return -1
 }
 
-/** The slot that `occupy` would fill, as a bit; 0 when the bucket is full. */
-export function emptySlot(words: Int32Array, w: number): number {
-  for (let slot = 0; slot < SLOTS; slot++) if (words[w + REFS + slot] === 0) return 1 << slot
-  return 0
+/** Puts a reference in an empty slot of the bucket at word `w`. */
+export function occupy(words: Int32Array, w: number, slot: number, hash: number, ref: number): void {
+  words[w + (slot >> 2)]! |= (((hash >>> 8) & 0x7f) | 0x80) << ((slot & 3) << 3)
+  words[w + REFS + slot] = ref
 }
 
 /** Empties a slot of the bucket at word `w`. */

@@ -206,7 +206,7 @@ export class WorkerImage {
   /** Frees the large buffers without waiting for the garbage collector. Nothing may be written afterwards. */
   free(): void {
     this.collections?.free()
-    if (!this.read.memory.detached) this.read.memory.transfer(0)
+    this.read.memory.transfer(0)
   }
 }
 

@@ -169,6 +169,7 @@ export class SnapshotJob {
   }
 
   private end(error: string | null): void {
+    if (this.over) return
     this.say({ kind: 'ended', error, size: this.image.bytesWritten })
     this.over = true
     for (const { memory } of this.copies.splice(0)) memory.transfer(0)

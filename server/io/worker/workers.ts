@@ -74,7 +74,9 @@ class Workers {
   /** Takes back a thread that has ended its job. */
   release(thread: Worker): void {
     this.users.delete(thread)
-    if (this.keepsOne && this.idle === null) this.idle = thread
+    // Of two threads, this one has the compiled code.
+    void this.idle?.terminate()
+    if (this.keepsOne) this.idle = thread
     else void thread.terminate()
   }
 
@@ -100,6 +102,7 @@ class Workers {
       failure = error
     })
     thread.on('exit', () => {
+      if (this.idle !== thread && !this.users.has(thread)) return
       if (!started || failure !== null) {
         this.retryAt = performance.now() + RETRY_MS
         const reason = failure?.message ?? 'it did not start'

@@ -13,7 +13,16 @@
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
-import { BUCKET_BYTES, BUCKET_WORDS, MAX_BITS, occupy, REFS, SLOTS, vacate } from '../../memory/buckets.ts'
+import {
+  BUCKET_BYTES,
+  BUCKET_WORDS,
+  emptySlot,
+  MAX_BITS,
+  occupy,
+  REFS,
+  SLOTS,
+  vacate,
+} from '../../memory/buckets.ts'
 import { contentAt, readLength } from './member-entry.ts'
 
 /** Size of the root block without the owner's part. */
@@ -231,8 +240,9 @@ export class MemberSegments {
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
-      const slot = occupy(words, w, hash, ref)
+      const slot = emptySlot(words, w)
       if (slot >= 0) {
+        occupy(words, w, slot, hash, ref)
         this.foundWords = words
         this.foundBucket = w
         this.foundSlot = slot
