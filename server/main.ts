@@ -26,6 +26,9 @@
     // dozen collections, which moved its objects to the old generation, and the first seconds often a full
     // collection. The server bounds the size later (io/young-heap.ts).
     setFlagsFromString('--semi-space-growth-factor=8')
+    // V8 discards the code of a function that has not run during six full collections, and loading 200 MB
+    // causes as many. The warm-up would be lost, and each save and each failover would compile its code anew.
+    setFlagsFromString('--no-flush-bytecode')
     // Compiled code is cached next to the dependencies, where only the installing user can write: this halves
     // the time of a start. If the directory is read-only, Node does without.
     const { enableCompileCache } = process.getBuiltinModule('node:module')
