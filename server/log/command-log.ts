@@ -8,6 +8,8 @@ import { copyBytes } from '../../shared/bytes/copy.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 
 const BLOCK = 256 * 1024
+/** Dropped blocks that are kept for reuse. As garbage, every 10 MB of them caused a full collection. */
+const SPARE_MAX = 4
 
 /**
  * The largest argument in bytes that a log may contain, whether from another server or a file: its writer may
@@ -53,6 +55,10 @@ export class CommandLog {
   private readonly readers: Set<LogReader>
   /** Offset of the slowest reader, when it was last looked; infinite without readers. */
   private slowest: number
+  /** Dropped blocks, the oldest first, with the offset of their end. */
+  private readonly spare: { block: Uint8Array; end: number }[]
+  /** A reader that has left may still be sending bytes before this offset. */
+  private lentUntil: number
 
   constructor() {
     this.end = 0
@@ -69,6 +75,8 @@ export class CommandLog {
     this.blocks = []
     this.base = 0
     this.readers = new Set()
+    this.spare = []
+    this.lentUntil = 0
     this.slowest = Number.POSITIVE_INFINITY
   }
 
@@ -110,6 +118,8 @@ export class CommandLog {
   /** Restarts the log, empty, at an offset. */
   reset(offset: number): void {
     this.blocks.length = 0
+    this.spare.length = 0
+    this.lentUntil = offset
     this.base = offset
     this.start = offset
     this.end = offset
@@ -125,6 +135,8 @@ export class CommandLog {
 
   removeReader(reader: LogReader): void {
     this.readers.delete(reader)
+    this.spare.length = 0
+    this.lentUntil = this.end
     this.trim()
   }
 
@@ -133,7 +145,7 @@ export class CommandLog {
       const at = this.end - this.base
       const index = Math.floor(at / BLOCK)
       if (index === this.blocks.length) {
-        this.blocks.push(viewedBuffer(BLOCK))
+        this.blocks.push(this.nextBlock())
         this.trim()
         continue
       }
@@ -145,6 +157,12 @@ export class CommandLog {
       from += n
     }
     if (this.end - this.start > this.keep) this.shorten()
+  }
+
+  private nextBlock(): Uint8Array {
+    const { spare } = this
+    // A reader whose offset is the end of a block may still be sending it.
+    return spare.length > 0 && spare[0]!.end < this.slowest ? spare.shift()!.block : viewedBuffer(BLOCK)
   }
 
   /** The history begins where the backlog does, or the slowest reader. */
@@ -159,7 +177,7 @@ export class CommandLog {
 
   /**
    * Returns the contiguous bytes from `offset` on, at most `max`, empty at the end. The view is valid until
-   * its block is dropped, which never happens while a registered reader still needs it.
+   * the next `append`; for a registered reader, until its offset is greater than that of the view's end.
    */
   read(offset: number, max: number): Uint8Array {
     const at = offset - this.base
@@ -174,9 +192,10 @@ export class CommandLog {
     this.slowest = Number.POSITIVE_INFINITY
     for (const reader of this.readers) this.slowest = Math.min(this.slowest, reader.offset)
     const drop = Math.floor((Math.min(this.end - this.keep, this.slowest) - this.base) / BLOCK)
-    if (drop > 0) {
-      this.blocks.splice(0, drop)
-      this.base += drop * BLOCK
+    for (const block of this.blocks.splice(0, drop)) {
+      const reusable = this.base >= this.lentUntil && this.spare.length < SPARE_MAX
+      this.base += BLOCK
+      if (reusable) this.spare.push({ block, end: this.base })
     }
     this.shorten()
   }

@@ -33,8 +33,8 @@ export interface ReplicationWorld {
   /** Opens a connection and resolves host names. Returns a function that gives it up without an event. */
   connect(host: string, port: number, events: LinkEvents): { destroy(): void }
   /**
-   * Sends bytes without copying them; they must not be changed afterwards. When the kernel had to delay some
-   * and has now accepted all, a turn begins.
+   * Sends bytes without copying them; they must not be changed while the transport has bytes pending. When
+   * the kernel had to delay some and has now accepted all, a turn begins.
    */
   send(transport: Transport, bytes: Uint8Array): void
   /** Asks for calls of `FullSync.slice`, until one returns false. */

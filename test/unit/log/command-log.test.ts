@@ -37,3 +37,39 @@ test('a new history does not reach into the one before, whoever still reads that
   write(log, 2 * MIB)
   expect(log.length()).toBe(2 * MIB)
 })
+
+test('a steady stream of writes needs no new memory', () => {
+  const log = new CommandLog()
+  const reader = { offset: 0 }
+  const blocks = new Set<ArrayBufferLike>()
+  log.addReader(reader)
+  for (; log.end < 20 * MIB; reader.offset = log.end) {
+    write(log, piece.length)
+    blocks.add(log.read(reader.offset, 1).buffer)
+  }
+  expect(blocks.size).toBeLessThan(8)
+})
+
+test.each(['stays', 'leaves', 'stays through a reset'])(
+  'bytes on their way are kept for a reader that %s',
+  how => {
+    // The middle and the end of a block.
+    for (const length of [1000, MIB / 4]) {
+      const log = new CommandLog()
+      const reader = { offset: 0 }
+      const bytes = Buffer.alloc(length, 'x')
+      log.addReader(reader)
+      log.append(bytes, 0, length)
+      const sending = log.read(0, length)
+      reader.offset = length
+      write(log, 3 * MIB)
+      if (how === 'leaves') log.removeReader(reader)
+      if (how === 'stays through a reset') {
+        log.reset(100 * MIB)
+        reader.offset = log.end
+      }
+      write(log, 3 * MIB)
+      expect(bytes.equals(sending)).toBe(true)
+    }
+  },
+)
