@@ -87,16 +87,10 @@ export class ReplicationLinks implements ReplicationWorld {
 
   send(transport: Transport, bytes: Uint8Array): void {
     const connection = transport as Connection
-    const { socket } = connection
-    if (!socket.writable) return
     // After the bytes that are already waiting. Otherwise the stream never waits for our disk: replicas may
     // be ahead of it.
-    if (connection.keeps) {
-      connection.send(bytes, 0, bytes.length)
-      return
-    }
-    socket.write(bytes, this.taken)
-    if (socket.writableLength > 0) this.behind = true
+    if (connection.keeps) connection.send(bytes, 0, bytes.length)
+    else if (!connection.write(bytes, 0, bytes.length, this.taken)) this.behind = true
   }
 
   imageStream(order: ImageOrder, to: readonly Transport[], events: StreamEvents): WorkerStream | null {

@@ -7,6 +7,7 @@
 import { Socket } from 'node:net'
 import { viewedBuffer } from '../bytes/view.ts'
 import type { Hold, Keeper, Transport } from '../ports/transport.ts'
+import { writeNow } from './write-now.ts'
 
 /** The events of a connection. */
 interface ConnectionEvents {
@@ -30,6 +31,8 @@ export class Connection implements Transport, Keeper {
   readonly socket: Socket
   /** The file descriptor, or -1 where the platform hides it. */
   readonly fd: number
+  /** Whether bytes may be written to the descriptor: there is one, and the connection is not encrypted. */
+  readonly isPlain: boolean
   /** May delay what is sent; null: nothing does. */
   hold: Hold | null
   private events: ConnectionEvents | null
@@ -46,6 +49,7 @@ export class Connection implements Transport, Keeper {
     this.afterKept = []
     const taken = (accepted as unknown as WithHandle)._handle
     this.fd = taken?.fd ?? -1
+    this.isPlain = this.fd >= 0 && !('encrypted' in accepted)
     // The handle of a TLS connection reads encrypted bytes.
     const handle = USE_ONREAD && !('encrypted' in accepted) ? taken : null
     if (handle === null || handle === undefined) {
@@ -71,11 +75,6 @@ export class Connection implements Transport, Keeper {
     this.socket.on('error', () => this.socket.destroy())
     this.socket.on('end', () => setImmediate(() => this.leave()))
     this.socket.on('close', () => this.gone())
-  }
-
-  /** Whether bytes written to the descriptor arrive unencrypted, and after everything that was sent. */
-  get isPlain(): boolean {
-    return this.fd >= 0 && !('encrypted' in this.socket)
   }
 
   private gone(): void {
@@ -116,8 +115,18 @@ export class Connection implements Transport, Keeper {
       })
       return true
     }
-    if (!socket.writable) return true
-    socket.write(buf.subarray(start, end))
+    return this.write(buf, start, end)
+  }
+
+  /**
+   * Sends bytes without copying them and regardless of `hold`. Returns false when some have to wait: the
+   * caller must then not change them until `taken` is called.
+   */
+  write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
+    const { socket } = this
+    const rest = this.isPlain ? start + writeNow(socket, this.fd, buf, start, end) : start
+    if (rest === end || !socket.writable) return true
+    socket.write(buf.subarray(rest, end), taken)
     return socket.writableLength === 0
   }
 

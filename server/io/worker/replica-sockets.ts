@@ -4,6 +4,7 @@
  * fails, the worker forgets it; the main thread notices by itself.
  */
 import { Socket } from 'node:net'
+import { writeNow } from '../../../shared/io/write-now.ts'
 import { BUFFER_SIZE } from '../../rdb/rdb-writer.ts'
 
 /** The most bytes that may wait for the slowest replica. */
@@ -46,19 +47,31 @@ export class ReplicaSockets {
     return this.waiting < BEHIND_MAX
   }
 
-  /** Sends a copy of `chunk[0, length)`, at most `BUFFER_SIZE` bytes. */
+  /** Sends `chunk[0, length)`, at most `BUFFER_SIZE` bytes, which are valid only during the call. */
   write(chunk: Uint8Array, length: number): void {
-    let users = this.sockets.size
-    if (users === 0) return
-    const block = this.spare.pop() ?? Buffer.allocUnsafeSlow(BUFFER_SIZE)
-    block.set(chunk.subarray(0, length))
+    if (this.sockets.size === 0) return
+    const behind: [Socket, number][] = []
+    for (const [fd, socket] of this.sockets) {
+      const accepted = writeNow(socket, fd, chunk, 0, length)
+      if (accepted < length) behind.push([socket, accepted])
+    }
     this.waiting += length
+    if (behind.length === 0) this.took(length)
+    else this.queue(chunk.subarray(0, length), behind)
+  }
+
+  /** Lets a copy of the bytes wait for these sockets, each from the position that it has reached. */
+  private queue(bytes: Uint8Array, behind: readonly [Socket, number][]): void {
+    const { length } = bytes
+    const block = this.spare.pop() ?? Buffer.allocUnsafeSlow(BUFFER_SIZE)
+    block.set(bytes)
+    let users = behind.length
     const taken = (): void => {
       if (--users > 0) return
       this.spare.push(block)
       this.took(length)
     }
-    for (const socket of this.sockets.values()) socket.write(block.subarray(0, length), taken)
+    for (const [socket, from] of behind) socket.write(block.subarray(from, length), taken)
   }
 
   private took(length: number): void {
