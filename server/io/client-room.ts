@@ -5,13 +5,15 @@ import type { Log } from '../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
 const LINK = 1
+/** Worker threads that stay. */
+const WORKERS = 1
 
 /**
  * Lowers `maxclients` if too few descriptors are available, now and at each CONFIG SET. Ends the process if
  * none is left for clients.
  */
 export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
-  const descriptors = new Descriptors(planned(store), store.number('control-port') > 0)
+  const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, WORKERS)
   const wanted = store.number('maxclients')
   const room = descriptors.fit(wanted, log)
   if (room === 0) {

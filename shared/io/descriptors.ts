@@ -17,7 +17,9 @@ const KEPT_MIN = 32
 const SPARE = 6
 /** Reserved for probes and scrapes of the control plane; not available to clients. */
 const PROBES = 2
-/** Below this limit, the five descriptors of a thread's event loop are too expensive. */
+/** Those of a thread's event loop. */
+const THREAD = 6
+/** Below this limit, a thread's descriptors are too expensive. */
 const TIGHT = 1024
 
 export class Descriptors {
@@ -30,11 +32,13 @@ export class Descriptors {
   /**
    * @param planned how many descriptors the process will open besides those of its clients
    * @param controlled whether it has a control plane
+   * @param threads how many threads it will keep, unless descriptors are `tight`
    */
-  constructor(planned: number, controlled: boolean) {
+  constructor(planned: number, controlled: boolean, threads = 0) {
     this.limit = openFilesLimit()
     this.forProbes = controlled ? PROBES : 0
-    this.kept = Math.max(KEPT_MIN, openNow() + planned + this.forProbes + SPARE)
+    const forThreads = this.tight ? 0 : threads * THREAD
+    this.kept = Math.max(KEPT_MIN, openNow() + planned + forThreads + this.forProbes + SPARE)
   }
 
   /** Whether there are so few that optional threads should be avoided. */

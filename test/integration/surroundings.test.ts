@@ -27,7 +27,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 /** Opens connections until one is refused with an error; returns them and the error. */
 async function fill(server: ServerProcess): Promise<{ clients: RawClient[]; refusal: unknown }> {
   const clients: RawClient[] = []
-  for (let i = 0; i < 300; i++) {
+  for (let i = 0; i < 1100; i++) {
     const client = await server.connect()
     const reply = await client.send('PING').catch(error => ({ kind: 'error', text: String(error) }) as const)
     if (reply.kind === 'error') {
@@ -74,6 +74,17 @@ describe('with few descriptors', () => {
     )
     expect(await ask('CONFIG', 'SET', 'maxclients', '10')).toBe('OK')
     expect(await ask('CONFIG', 'SET', 'maxclients', '48')).toBe('OK')
+    for (const client of clients) client.close()
+  })
+
+  test('all of maxclients fit beside the worker thread', async () => {
+    const server = await startHoldfast({ openFiles: 1024 })
+    const first = await server.connect()
+    await first.send('SETRANGE', 'large', '20000000', 'x')
+    await first.send('BGSAVE')
+    await expect.poll(() => server.output, { timeout: 20_000 }).toContain('saving terminated with success')
+    const clients = [first, ...(await fill(server)).clients]
+    expect(server.output).toContain(`maxclients has been reduced to ${clients.length} `)
     for (const client of clients) client.close()
   })
 
