@@ -1,8 +1,4 @@
-/*
- * How long other clients wait while a replica receives a full sync and a large collection in it changes. The
- * replica is a socket that requests the sync and does not read before the changes are complete, so the
- * collection is not in the stream yet when it changes.
- */
+/* Full syncs to a socket that stands in for a replica: a real one would take the second processor. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,6 +9,38 @@ import { addRequest, pour, type Type } from './pour.ts'
 import { probe, type Waits } from './probe.ts'
 
 const changes = 2000
+const patienceMs = 120_000
+/** The payload ends with the mark that its first line contains. */
+const markBytes = 40
+
+/** Receives a full sync like a replica, and discards it. */
+export function fullSync(server: ServerProcess): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let mark = ''
+    let head = ''
+    let tail = ''
+    const buffer = Buffer.allocUnsafeSlow(256 * 1024)
+    const callback = (bytes: number): boolean => {
+      // Redis refuses PSYNC to a client that has not read all replies.
+      if (head === '') socket.write(encodeRequest(['PSYNC', '?', '-1']))
+      if (mark === '') {
+        head += buffer.latin1Slice(0, Math.min(bytes, 4096))
+        mark = /\$EOF:([0-9a-f]{40})\r\n/.exec(head)?.[1] ?? ''
+      }
+      tail = (tail + buffer.latin1Slice(Math.max(0, bytes - markBytes), bytes)).slice(-markBytes)
+      if (mark !== '' && tail === mark) socket.destroy()
+      return true
+    }
+    const socket = connect({ port: server.port, host: '127.0.0.1', onread: { buffer, callback } })
+    const late = setTimeout(() => socket.destroy(new Error('the full sync did not end')), patienceMs)
+    socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
+    socket.on('error', reject)
+    socket.on('close', () => {
+      clearTimeout(late)
+      resolve()
+    })
+  })
+}
 
 /** A request that removes element number `at`, or sets it in a list. */
 function takeRequest(type: Type, at: number): string {
@@ -38,7 +66,10 @@ async function change(server: ServerProcess, type: Type, elements: number): Prom
   client.close()
 }
 
-/** The waiting times while a collection of this many elements changes during a full sync. */
+/**
+ * The waiting times while a collection of this many elements changes during a full sync. The socket does not
+ * read meanwhile, so the collection is not in the stream yet when it changes.
+ */
 export async function whileChanged(server: ServerProcess, type: Type, elements: number): Promise<Waits> {
   await pour(server.port, type, 'big', elements)
   const replica = connect(server.port, '127.0.0.1')

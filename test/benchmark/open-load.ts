@@ -8,12 +8,12 @@
  * the rounds. If the host steals more than 1 % of the time, p99 shows the host and not the server.
  */
 
-import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { encodeRequest, type RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import type { ServerProcess } from '../support/server-process.ts'
 import { inTurn, startBoth, stopBoth } from './contestants.ts'
+import { fullSync } from './full-sync.ts'
 import type { Options } from './options.ts'
 import { mainThreadTimes, stolenMs } from './process-usage.ts'
 import { type During, keyOf, textOf, underLoad } from './scheduled-load.ts'
@@ -24,8 +24,6 @@ const busyTarget = 0.15
 const pollMs = 100
 const quietMs = 3000
 const patienceMs = 120_000
-/** The payload ends with the mark that its first line contains. */
-const markBytes = 40
 
 interface Seen {
   times: number[]
@@ -57,35 +55,6 @@ async function complete(client: RawClient, ...words: string[]): Promise<void> {
     if (!String(plain(await client.send('INFO', 'persistence'))).includes('_in_progress:1')) return
   }
   throw new Error(`${words.join(' ')} did not end`)
-}
-
-/** Receives a full sync like a replica, and discards it. */
-function fullSync(server: ServerProcess): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let mark = ''
-    let head = ''
-    let tail = ''
-    const buffer = Buffer.allocUnsafeSlow(256 * 1024)
-    const callback = (bytes: number): boolean => {
-      // Redis refuses PSYNC to a client that has not read all replies.
-      if (head === '') socket.write(encodeRequest(['PSYNC', '?', '-1']))
-      if (mark === '') {
-        head += buffer.latin1Slice(0, Math.min(bytes, 4096))
-        mark = /\$EOF:([0-9a-f]{40})\r\n/.exec(head)?.[1] ?? ''
-      }
-      tail = (tail + buffer.latin1Slice(Math.max(0, bytes - markBytes), bytes)).slice(-markBytes)
-      if (mark !== '' && tail === mark) socket.destroy()
-      return true
-    }
-    const socket = connect({ port: server.port, host: '127.0.0.1', onread: { buffer, callback } })
-    const late = setTimeout(() => socket.destroy(new Error('the full sync did not end')), patienceMs)
-    socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
-    socket.on('error', reject)
-    socket.on('close', () => {
-      clearTimeout(late)
-      resolve()
-    })
-  })
 }
 
 async function watch(server: ServerProcess, during: During, work: () => Promise<void>): Promise<Seen> {

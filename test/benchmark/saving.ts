@@ -1,8 +1,8 @@
 /*
  * The cost of saving millions of keys and the time to load them: BGSAVE without load; BGSAVE while keys are
  * overwritten (how long other clients wait, how much memory it needs), also at the highest rate that the
- * server accepts; and a start from the file. Redis forks, so the memory that it copies because of the child
- * counts.
+ * server accepts; a full sync; and a start from the file. Redis forks, so the memory that it copies because
+ * of the child counts.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ServerProcess } from '../support/server-process.ts'
 import { info, startBoth, stopBoth, untilInfo } from './contestants.ts'
 import { fillInThread } from './fill-thread.ts'
+import { fullSync } from './full-sync.ts'
 import { mib } from './growth.ts'
 import { fill } from './load.ts'
 import type { Options } from './options.ts'
@@ -30,6 +31,7 @@ const pace = { batchLength: 20, perSecond: 20_000 }
 
 interface Course {
   saveSeconds: number
+  syncSeconds: number
   /**
    * For a save under load: how long others wait, the largest growth of memory in bytes, and the pause at the
    * start in ms.
@@ -127,8 +129,11 @@ async function course(server: ServerProcess, keys: number, rounds: number): Prom
   const pauseMs = (await info(server, 'latest_fork_usec')) / 1000
   const saveSeconds = await save(server)
   const flooded = await saveFlooded(server, keys, rounds)
+  const syncStart = performance.now()
+  await fullSync(server)
   return {
     saveSeconds,
+    syncSeconds: (performance.now() - syncStart) / 1000,
     waits,
     growth: growth / rssBytes(server.pid),
     pauseMs,
@@ -141,7 +146,7 @@ const longest = (waits: Waits): Wait => waits.reduce((most, wait) => (wait.time 
 
 export async function saving({ quick, rounds }: Options): Promise<Row[]> {
   const keys = quick ? 500_000 : 5_000_000
-  const both = await startBoth()
+  const both = await startBoth(['--repl-diskless-sync-delay', '0'])
   const [theirs, ours] = [await course(both.redis, keys, rounds), await course(both.holdfast, keys, rounds)]
   await stopBoth(both)
   const of = `${keys / 1e6}M keys`
@@ -151,13 +156,15 @@ export async function saving({ quick, rounds }: Options): Promise<Row[]> {
   const drowned = (course: Course) => `${kept(course).toFixed(2)}x, ${mib(course.flooded.growth)}`
   const seconds = (n: number) => `${n.toFixed(2)} s`
   const percent = (n: number) => `${(n * 100).toFixed(0)} %`
+  const timed = (what: string, figure: `${'save' | 'sync' | 'load'}Seconds`): Row => ({
+    what: `${what} of ${of}`,
+    redis: seconds(theirs[figure]),
+    holdfast: seconds(ours[figure]),
+    ...ratioGoal(ours[figure] / theirs[figure], '<= 1x'),
+  })
   return [
-    {
-      what: `save of ${of}`,
-      redis: seconds(theirs.saveSeconds),
-      holdfast: seconds(ours.saveSeconds),
-      ...ratioGoal(ours.saveSeconds / theirs.saveSeconds, '<= 1x'),
-    },
+    timed('save', 'saveSeconds'),
+    timed('full sync', 'syncSeconds'),
     {
       what: `pause that starts it under load`,
       redis: `${theirs.pauseMs.toFixed(2)} ms`,
@@ -186,11 +193,6 @@ export async function saving({ quick, rounds }: Options): Promise<Row[]> {
       target: `>= ${keptTarget}x, <= ${floodedMib} MiB`,
       met: kept(ours) >= keptTarget && ours.flooded.growth <= floodedMib * 1024 * 1024,
     },
-    {
-      what: `load of ${of}`,
-      redis: seconds(theirs.loadSeconds),
-      holdfast: seconds(ours.loadSeconds),
-      ...ratioGoal(ours.loadSeconds / theirs.loadSeconds, '<= 1x'),
-    },
+    timed('load', 'loadSeconds'),
   ]
 }
