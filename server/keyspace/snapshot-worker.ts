@@ -10,6 +10,8 @@ import type { Records } from './records.ts'
 export interface SnapshotWorker extends PartWriter {
   /** Whether entries of large collections may be lent to it while it may read the arena. */
   readonly borrows: boolean
+  /** Number of keys that it has found and written itself; may lag behind. */
+  readonly found: number
   /** Lets the worker visit these buckets; it may read the arena until `end`. */
   begin(tables: readonly TableMap[], arena: ArenaMap): void
   /** Stops the worker from reading the arena; when this returns, it no longer does. */

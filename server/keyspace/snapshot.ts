@@ -230,7 +230,7 @@ export class Snapshot {
         return true
       }
       const part = this.parts[this.part]
-      if (part === undefined) {
+      if (part === undefined || this.written + (this.worker?.found ?? 0) === this.keys) {
         this.stop()
         return false
       }

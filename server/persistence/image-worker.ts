@@ -7,8 +7,6 @@ export interface ImageWorker extends SnapshotWorker {
   readonly started: boolean
   /** Whether it is visiting buckets: until that ends, the main thread has nothing to walk. */
   readonly walking: boolean
-  /** Number of keys that it has found and written itself. */
-  readonly found: number
   /** Size of the whole image in bytes, once it is complete. */
   readonly size: number
 }

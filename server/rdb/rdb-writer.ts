@@ -102,11 +102,14 @@ export class RdbWriter {
     this.ascii(MAGIC + String(version).padStart(4, '0'))
   }
 
-  /** Writes an auxiliary field; latin1 texts. */
+  /** Writes an auxiliary field; latin1 texts. They are not compressed: that would load the compressor. */
   aux(name: string, value: string): void {
     this.byte(OPCODE_AUX)
     this.text(name)
-    this.text(value)
+    if (this.compresses(value.length)) {
+      this.length(value.length)
+      this.raw(viewedText(value), 0, value.length)
+    } else this.text(value)
   }
 
   selectDb(db: number): void {
@@ -252,9 +255,7 @@ export class RdbWriter {
 
   /** Writes a latin1 text as a string. */
   text(text: string): void {
-    const bytes = viewedBuffer(text.length)
-    writeLatin1(bytes, 0, text)
-    this.string(bytes, 0, bytes.length)
+    this.string(viewedText(text), 0, text.length)
   }
 
   /** Whether a string of this length is compressed if that saves space. */
@@ -320,4 +321,10 @@ export class RdbWriter {
     this.room(text.length)
     this.pos = writeLatin1(this.buf, this.pos, text)
   }
+}
+
+function viewedText(text: string): Uint8Array {
+  const bytes = viewedBuffer(text.length)
+  writeLatin1(bytes, 0, text)
+  return bytes
 }

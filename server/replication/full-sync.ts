@@ -79,7 +79,11 @@ export class FullSync {
   private goOn(): void {
     if (this.snapshot === null || !this.replicasHaveRoom()) return
     this.worker?.resume()
-    if (this.hasRoom()) this.wiring.world.walk()
+    if (!this.waitsForWorker && this.hasRoom()) this.wiring.world.walk()
+  }
+
+  private get waitsForWorker(): boolean {
+    return this.finishing || this.worker?.walking === true
   }
 
   private due(): boolean {
@@ -202,8 +206,8 @@ export class FullSync {
 
   /** Works for a slice; true when there is more to do at once, not when a replica's queue is full. */
   slice(budgetUs = SLICE_US): boolean {
-    const { snapshot, worker } = this
-    if (snapshot === null || this.finishing || worker?.walking) return false
+    const { snapshot } = this
+    if (snapshot === null || this.waitsForWorker) return false
     const walked = walkSlice(this.wiring.server, snapshot, this.hasRoom, budgetUs)
     if (walked === 'done') this.finish()
     // The queued bytes leave at the end of the turn.

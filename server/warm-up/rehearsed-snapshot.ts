@@ -13,6 +13,7 @@ export function rehearseSnapshot(server: Server): () => void {
   const copies = new RecordCopies(new ArrayBuffer(COPIED_MAX))
   const worker: SnapshotWorker = {
     borrows: false,
+    found: 0,
     begin() {},
     end() {},
     whole() {},

@@ -10,6 +10,7 @@ import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { CopiedRecord, RecordCopies } from '../../../server/keyspace/record-copies.ts'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import type { SnapshotWorker } from '../../../server/keyspace/snapshot-worker.ts'
 import { Arena } from '../../../server/memory/arena.ts'
 import { eachSegment } from '../../../server/memory/arena-map.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
@@ -149,13 +150,15 @@ class Scene {
   readonly keyspace = new Keyspace(1, { below: () => 0, hex: () => '' })
   readonly out: string[] = []
   readonly arena = new Arena()
-  private readonly snapshot: Snapshot
+  readonly snapshot: Snapshot
+  private readonly worker: SnapshotWorker & { found: number }
   private reader: BucketReader | null = null
 
-  constructor() {
-    for (let n = 0; n < KEYS; n++) this.set(`k${n}`, `value ${n} `.repeat(1 + (n % 4) * 50))
+  constructor(keys = KEYS) {
+    for (let n = 0; n < keys; n++) this.set(`k${n}`, `value ${n} `.repeat(1 + (n % 4) * 50))
     const nowhere = rdbForm(new RdbWriter(() => {}))
-    this.snapshot = new Snapshot(this.keyspace, nowhere, 'noeviction', {
+    this.worker = {
+      found: 0,
       begin: (tables, map) => {
         eachSegment(map, (segment, bytes) => this.arena.show(segment, bytes))
         this.reader = new BucketReader(this.arena, tables, new CollectionCopies(this.arena, () => true))
@@ -170,7 +173,8 @@ class Scene {
       },
       whole() {},
       ...borrowsNothing,
-    })
+    }
+    this.snapshot = new Snapshot(this.keyspace, nowhere, 'noeviction', this.worker)
   }
 
   private find(key: string): number {
@@ -201,7 +205,9 @@ class Scene {
     const copies = new RecordCopies(ROOM)
     for (let more = true; more && this.reader !== null; ) {
       copies.used = 0
+      copies.count = 0
       more = this.reader.read(copies)
+      this.worker.found += copies.count
       this.take(copies)
     }
   }
@@ -259,6 +265,13 @@ describe('the real code', () => {
     scene.set('k0', 'changed again')
     scene.set('new', 'value')
     expect(scene.out).toEqual(['k0value 0  -1'])
+  })
+
+  test('the main thread does not walk the table when the worker has left nothing', () => {
+    const scene = new Scene(20_000)
+    scene.remove('k0')
+    scene.read()
+    expect([scene.snapshot.step(), scene.out.length]).toEqual([false, 20_000])
   })
 
   test.each([KEYS, 10_000])('claims on %i keys are gone when their version returns', keys => {

@@ -60,6 +60,7 @@ class Scene {
       },
       copy: () => expect.unreachable('there are no small records'),
       whole() {},
+      found: 0,
       ...borrowsNothing,
     })
   }

@@ -15,6 +15,7 @@ const ROOM = 128 * 1024
 
 export class WorkerWritten implements SnapshotWorker, Result {
   readonly borrows = true
+  readonly found = 0
   readonly worker = this
   readonly form: ReturnType<typeof rdbForm>
   /** The number of batches that it has written. */
