@@ -252,7 +252,7 @@ async function serve(
   heart.listeners.push(reportLink(supervision, replication))
   heart.listeners.push(() => persistence.cron())
   heart.listeners.push(() => aof.tick())
-  heart.listeners.push(() => workers.watch(pool.size()))
+  heart.listeners.push(() => workers.watch(pool))
   heart.listeners.push(limitYoungHeap())
   const sessions = new Sessions(server, engine, turns, client => aof.held.of(client), users, descriptors)
   sessions.onClosed = client => replication.disconnected(client)

@@ -99,6 +99,11 @@ export class ChunkPool {
     else this.leaving.push(memory)
   }
 
+  /** The chunks that have allocated slices. */
+  inUse(): ArrayBuffer[] {
+    return Array.from(this.chunks.values(), chunk => chunk.memory)
+  }
+
   /** Number of chunks. */
   size(): number {
     return this.chunks.size + this.empty.length

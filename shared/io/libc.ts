@@ -59,6 +59,11 @@ function calls(): Calls | null {
   return opened?.functions ?? null
 }
 
+/** Loads the library in advance: that takes 1 to 4 ms, which the first call would otherwise need. */
+export function loadLibc(): void {
+  calls()
+}
+
 function open(): Library | null {
   try {
     const ffi = loadFfi()!

@@ -7,6 +7,7 @@ import { setImmediate as round } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { workers } from '../../server/io/worker/workers.ts'
+import { ChunkPool } from '../../server/memory/chunk-pool.ts'
 import { Storm } from '../support/snapshot-storm.ts'
 
 let folder: string
@@ -49,6 +50,26 @@ test('memory to free does not wait behind a save: another thread takes it', asyn
   expect(await other).toEqual([{ kind: 'started' }])
   await storm.during(save)
   expect(await save.ended).toBeNull()
+})
+
+test('a thread prepares once when a large arena has stopped growing; a save may interrupt that', async () => {
+  await killAll()
+  const pool = new ChunkPool()
+  const grow = () => pool.take(32 * 1024 * 1024)
+  for (let n = 0; n < 8; n++) grow()
+  const started = once(process, 'worker')
+  workers.watch(pool)
+  const [thread] = (await started) as [Worker]
+  using posts = vi.spyOn(thread, 'postMessage')
+  const postsAt = (ms: number): number => {
+    using _clock = vi.spyOn(performance, 'now').mockReturnValue(ms)
+    workers.watch(pool)
+    return posts.mock.calls.length
+  }
+  grow()
+  expect([0, 900, 1100, 5000].map(postsAt)).toEqual([0, 0, 1, 1])
+  expect(await storm.save()).toBeNull()
+  expect(threads.at(-1)).toBe(thread)
 })
 
 test('one that is given up leaves no file, and the data to the next one', async () => {

@@ -34,7 +34,12 @@ export interface FilePlace {
   readonly syncsEarly: boolean
 }
 
-export type ToWorker = JobOrder | ToJob | { kind: 'free'; memory: ArrayBuffer }
+export type ToWorker =
+  | JobOrder
+  | ToJob
+  | { kind: 'free'; memory: ArrayBuffer }
+  /** Between jobs: the next snapshot will probably read the chunks at these addresses. */
+  | { kind: 'prepare'; addresses: BigInt64Array }
 
 /** Begins a job. A stream goes to the given sockets; without any, in pieces to the main thread. */
 export type JobOrder = { order: ImageOrder; counters: Int32Array } & (

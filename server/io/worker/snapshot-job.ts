@@ -16,6 +16,8 @@ import { chunksAt } from './shared-memory.ts'
 
 /** The most bytes of pieces that may be made before the main thread has room for them. */
 const AHEAD_MAX = 256 * 1024
+/** Pieces of work between two looks at the messages: about a millisecond. */
+const ROUND = 8
 /** After others have had its processor, the thread does not yield for this share of their time. */
 const KEPT_SHARE = 0.25
 
@@ -102,27 +104,39 @@ export class SnapshotJob {
     this.say({ kind: 'piece', bytes }, bytes.buffer)
   }
 
+  private get hasRoom(): boolean {
+    return this.sockets?.hasRoom ?? this.ahead < AHEAD_MAX
+  }
+
+  private get hasWork(): boolean {
+    return this.image.isFree && (this.walking || this.copies.length > 0)
+  }
+
   private schedule(): void {
     if (this.over) return
     if (this.file?.error) return this.fail(this.file.error)
-    const hasRoom = this.sockets?.hasRoom ?? this.ahead < AHEAD_MAX
+    const { hasRoom } = this
     Atomics.store(this.counters, Counter.held, hasRoom ? 0 : 1)
     if (this.scheduled || !hasRoom) return
     this.scheduled = true
     setImmediate(SnapshotJob.work, this)
   }
 
-  /** Does one piece of work; messages are received in between. */
+  /** Does one round of work; messages are received in between. */
   private static work(job: SnapshotJob): void {
     job.scheduled = false
     if (job.over) return
-    if (job.image.isFree && (job.walking || job.copies.length > 0)) {
-      // With more copies waiting, the main thread would soon have to wait too.
-      if (job.copies.length < PIECES_MAX / 4) job.yield()
-      if (job.copies.length > 0) job.writeCopies()
-      else job.walk()
+    if (job.hasWork) {
+      for (let n = 0; n < ROUND && job.hasWork && job.hasRoom; n++) job.piece()
       job.schedule()
     } else if (job.finishing) job.finish()
+  }
+
+  private piece(): void {
+    // With more copies waiting, the main thread would soon have to wait too.
+    if (this.copies.length < PIECES_MAX / 4) this.yield()
+    if (this.copies.length > 0) this.writeCopies()
+    else this.walk()
   }
 
   /**

@@ -3,22 +3,51 @@
  */
 import { getPriority, setPriority } from 'node:os'
 import { parentPort } from 'node:worker_threads'
+import { loadLibc } from '../../../shared/io/libc.ts'
+import type { WorkerImage } from '../../persistence/worker-image.ts'
+import { workerRehearsal } from '../../warm-up/worker-warm-up.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
+import { chunksAt } from './shared-memory.ts'
 import { SnapshotJob } from './snapshot-job.ts'
 
 /** Lower priority: if processors are scarce, the serving thread goes first. */
 const NICE = 10
+/** Between two steps of the rehearsal, so that V8 compiles one function at a time. */
+const PAUSE_MS = 5
 
 // On Linux this changes only this thread's priority; elsewhere it would change the whole process's.
 if (process.platform === 'linux') setPriority(0, Math.max(NICE, getPriority()))
 
 const port = parentPort!
-/** Stays after its end, because V8 discards optimized code when the last object of a class is gone. */
+const rehearsal = workerRehearsal()
+/** Both stay after their end, because V8 discards optimized code when the last object of a class is gone. */
 let job: SnapshotJob
+let rehearsed: WorkerImage | null = null
+
+function rehearse(): void {
+  const { value, done } = rehearsal.next()
+  if (done === true) return
+  rehearsed = value
+  setTimeout(rehearse, PAUSE_MS)
+}
 
 port.on('message', (message: ToWorker) => {
-  if (message.kind === 'free') message.memory.transfer(0)
-  else if (message.kind === 'file' || message.kind === 'stream') job = new SnapshotJob(port, message)
-  else job.hear(message)
+  switch (message.kind) {
+    case 'free':
+      message.memory.transfer(0)
+      break
+    case 'prepare':
+      loadLibc()
+      chunksAt(message.addresses)
+      if (rehearsed === null) rehearse()
+      break
+    case 'file':
+    case 'stream':
+      rehearsal.return(undefined)
+      job = new SnapshotJob(port, message)
+      break
+    default:
+      job.hear(message)
+  }
 })
 port.postMessage({ kind: 'started' } satisfies FromWorker)

@@ -9,12 +9,16 @@
  */
 import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
+import { loadLibc } from '../../../shared/io/libc.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
+import type { ChunkPool } from '../../memory/chunk-pool.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
-import { canShare } from './shared-memory.ts'
+import { addressesOf, canShare } from './shared-memory.ts'
 
 /** From this many chunks of 33 MiB on, the thread is worth its memory. */
 const CHUNKS_MIN = 8
+/** An arena that keeps its size for this long is no longer being filled. */
+const STEADY_MS = 1000
 /** After a thread has failed, the main thread does its work for this long. */
 const RETRY_MS = 60_000
 const OPTIONS = { name: 'worker', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 2 } }
@@ -31,8 +35,11 @@ class Workers {
   keepsOne = true
   /** Reports a failed thread. */
   warn: (text: string) => void = () => {}
-  /** By `performance.now`. */
+  /** Both by `performance.now`. */
   private retryAt = 0
+  private preparesAt = 0
+  /** Size of the arena at the last tick. */
+  private chunks = 0
   private readonly users = new Map<Worker, WorkerUser>()
   private idle: Worker | null = null
 
@@ -45,9 +52,21 @@ class Workers {
     return this.able && availableParallelism() > 1 && canShare()
   }
 
-  /** Called periodically with the number of chunks that the server holds. */
-  watch(chunks: number): void {
-    if (chunks >= CHUNKS_MIN && this.users.size === 0) this.idleThread()
+  /**
+   * Called at each tick. Starts the thread for a large arena, and lets it prepare for a snapshot whenever the
+   * arena has changed its size and then kept it for a while.
+   */
+  watch(pool: ChunkPool): void {
+    const chunks = pool.size()
+    if (chunks !== this.chunks) this.preparesAt = performance.now() + STEADY_MS
+    this.chunks = chunks
+    if (chunks < CHUNKS_MIN || this.users.size > 0) return
+    const thread = this.idleThread()
+    if (thread === null || performance.now() < this.preparesAt) return
+    this.preparesAt = Number.POSITIVE_INFINITY
+    if (!this.areUseful) return
+    loadLibc()
+    thread.postMessage({ kind: 'prepare', addresses: addressesOf(pool.inUse()) } satisfies ToWorker)
   }
 
   /**

@@ -4,6 +4,7 @@ import { allCommands } from '../../../server/commands/all.ts'
 import { notObserved } from '../../../server/control/no-metrics.ts'
 import { SystemWorld } from '../../../server/io/world.ts'
 import { WarmUp } from '../../../server/warm-up/warm-up.ts'
+import { workerRehearsal } from '../../../server/warm-up/worker-warm-up.ts'
 import { readBuild } from '../../../shared/io/build.ts'
 import { systemClock, systemRandom } from '../../../shared/io/system.ts'
 
@@ -21,4 +22,10 @@ test('every request is served without an error but for the wrong ones, and nothi
   expect([stats.totalForks, keyspace.snapshotRunning]).toEqual([3, false])
   expect(clients.byId.size).toBe(1)
   expect([keyspace.keys(), keyspace.pendingFree(), keyspace.arena.pool.size()]).toEqual([0, 0, 0])
+})
+
+test("each snapshot of the worker's rehearsal finds all of its keys", () => {
+  const images = [...new Set(workerRehearsal())]
+  expect(images.length).toBeGreaterThan(1)
+  expect(new Set(images.map(image => image.found))).toEqual(new Set([3000]))
 })
