@@ -155,7 +155,7 @@ export async function saving({ quick, rounds }: Options): Promise<Row[]> {
   const kept = ({ flooded }: Course) => flooded.kept
   const drowned = (course: Course) => `${kept(course).toFixed(2)}x, ${mib(course.flooded.growth)}`
   const seconds = (n: number) => `${n.toFixed(2)} s`
-  const percent = (n: number) => `${(n * 100).toFixed(0)} %`
+  const percent = (n: number) => `${(n * 100).toFixed(1)} %`
   const timed = (what: string, figure: `${'save' | 'sync' | 'load'}Seconds`): Row => ({
     what: `${what} of ${of}`,
     redis: seconds(theirs[figure]),
