@@ -38,8 +38,6 @@ export class ReplicationLinks implements ReplicationWorld {
   private readonly background: Background
   private readonly wake: () => void
   readonly walk: () => void
-  /** A socket did not accept everything, so there are bytes waiting. */
-  private behind: boolean
   private readonly links: Set<Link>
   private held: boolean
 
@@ -54,7 +52,6 @@ export class ReplicationLinks implements ReplicationWorld {
       slice: budgetUs => fullSync.slice(budgetUs),
       urgency: () => fullSync.urgency(),
     })
-    this.behind = false
     this.links = new Set()
     this.held = false
   }
@@ -90,7 +87,7 @@ export class ReplicationLinks implements ReplicationWorld {
     // After the bytes that are already waiting. Otherwise the stream never waits for our disk: replicas may
     // be ahead of it.
     if (connection.keeps) connection.send(bytes, 0, bytes.length)
-    else if (!connection.write(bytes, 0, bytes.length, this.taken)) this.behind = true
+    else connection.write(bytes, 0, bytes.length, this.taken)
   }
 
   imageStream(order: ImageOrder, to: readonly Transport[], events: StreamEvents): WorkerStream | null {
@@ -104,8 +101,6 @@ export class ReplicationLinks implements ReplicationWorld {
   }
 
   private readonly taken = (): void => {
-    if (!this.behind) return
-    this.behind = false
     this.turns.begin()
     this.wake()
   }

@@ -220,6 +220,7 @@ export class Primary {
   private feedLog(peer: ReplicaPeer): void {
     const { log } = this.wiring.server
     const { transport } = peer.client
+    // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
     while (peer.offset < log.committed && transport.pending() === 0) {
       const bytes = log.read(peer.offset, Math.min(FEED_MAX, log.committed - peer.offset))
       peer.offset += bytes.length

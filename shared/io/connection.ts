@@ -120,14 +120,20 @@ export class Connection implements Transport, Keeper {
 
   /**
    * Sends bytes without copying them and regardless of `hold`. Returns false when some have to wait: the
-   * caller must then not change them until `taken` is called.
+   * caller must then not change them until `taken` is called, which happens only in that case.
    */
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     const { socket } = this
     const rest = this.isPlain ? start + writeNow(socket, this.fd, buf, start, end) : start
     if (rest === end || !socket.writable) return true
-    socket.write(buf.subarray(rest, end), taken)
-    return socket.writableLength === 0
+    return this.enqueue(buf.subarray(rest, end), taken)
+  }
+
+  private enqueue(bytes: Uint8Array, taken: (() => void) | undefined): boolean {
+    // Node calls back later, even when nothing had to wait.
+    this.socket.write(bytes, taken && (() => waits && taken()))
+    const waits: boolean = this.socket.writableLength > 0
+    return !waits
   }
 
   /** Whether anything that was sent has to wait. */

@@ -70,6 +70,18 @@ test('so does each replica, whatever the others do', async () => {
   expect(sent).toBe(bytes.length)
 })
 
+test('each connection that had to wait reports when it has room again, and no other', async () => {
+  const pairs = await Promise.all([pair(), pair(), pair()])
+  const reported: number[] = []
+  for (const [i, { ours }] of pairs.entries()) {
+    const connection = new Connection(ours)
+    connection.write(bytes, 0, i === 0 ? 1 : bytes.length, () => reported.push(i))
+    connection.end()
+  }
+  for (const { theirs } of pairs) await buffer(theirs)
+  expect(reported).toEqual([1, 2])
+})
+
 test('a closed socket does not write to the next owner of its descriptor', async () => {
   const [closed, next] = await Promise.all([pair(), pair()])
   const fd = descriptorOf(next.ours)
