@@ -26,6 +26,9 @@
     // dozen collections, which moved its objects to the old generation, and the first seconds often a full
     // collection. The server bounds the size later (io/young-heap.ts).
     setFlagsFromString('--semi-space-growth-factor=8')
+    // When little is allocated, V8 leaves the old generation hardly any room to grow, and the first snapshot
+    // then began with a full collection. With a fixed factor, the heap may double between two of them.
+    setFlagsFromString('--heap-growing-percent=100')
     // V8 discards the code of a function that has not run during six full collections, and loading 200 MB
     // causes as many. The warm-up would be lost, and each save and each failover would compile its code anew.
     setFlagsFromString('--no-flush-bytecode')
