@@ -5,9 +5,13 @@
  * so the full sync goes to a socket that reads the payload and discards it.
  *
  * Each round starts new servers, so BGSAVE is the first snapshot of its process. All figures are medians of
- * the rounds. If the host steals more than 1 % of the time, p99 shows the host and not the server.
+ * the rounds. The control for a snapshot is another program at the lowest priority: it shows what the loss
+ * of one processor costs on this machine. If the host steals more than 1 % of the time, p99 shows the host
+ * and not the server.
  */
 
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { encodeRequest, type RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
@@ -66,7 +70,13 @@ async function watch(server: ServerProcess, during: During, work: () => Promise<
   return { times, seconds: ms / 1000, busy, stolen: (stolenMs() - before.stolen) / ms }
 }
 
-const works = ['nothing else', 'BGSAVE', 'a full sync', 'BGREWRITEAOF'] as const
+/** Keeps one processor busy with a program that has nothing to do with the server. */
+async function otherProgram(): Promise<void> {
+  const args = [String(quietMs / 1000), 'nice', '-n', '19', 'sha256sum', '/dev/zero']
+  await once(spawn('timeout', args, { stdio: 'ignore' }), 'exit')
+}
+
+const works = ['nothing else', 'another program', 'BGSAVE', 'a full sync', 'BGREWRITEAOF'] as const
 type Work = (typeof works)[number]
 type Course = Record<Work, Seen>
 
@@ -77,10 +87,17 @@ async function course(server: ServerProcess, keys: number): Promise<Course> {
     const quiet = await watch(server, during, () => sleep(quietMs))
     const save = await watch(server, during, () => complete(client, 'BGSAVE'))
     const sync = await watch(server, during, () => fullSync(server))
+    const other = await watch(server, during, otherProgram)
     // People rewrite a file that already exists.
     await complete(client, 'CONFIG', 'SET', 'appendonly', 'yes')
     const rewrite = await watch(server, during, () => complete(client, 'BGREWRITEAOF'))
-    return { 'nothing else': quiet, BGSAVE: save, 'a full sync': sync, BGREWRITEAOF: rewrite }
+    return {
+      'nothing else': quiet,
+      'another program': other,
+      BGSAVE: save,
+      'a full sync': sync,
+      BGREWRITEAOF: rewrite,
+    }
   })
   client.close()
   return seen
@@ -117,7 +134,7 @@ function rowsOf(work: Work, keys: number, redis: readonly Course[], holdfast: re
   }
   const what = `${work}: time taken, main thread's share, stolen by the host`
   const spent = { what, redis: theirs.spent, holdfast: ours.spent, target: '' }
-  if (work === 'nothing else' || work === 'BGREWRITEAOF') return [waited, spent]
+  if (work !== 'BGSAVE' && work !== 'a full sync') return [waited, spent]
   const [theirQuiet, ourQuiet] = [summary(redis, 'nothing else'), summary(holdfast, 'nothing else')]
   const atMost = (name: string, their: number, our: number, limit: number, unit: string): Row => ({
     what: `${work}: ${name}`,
