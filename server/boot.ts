@@ -35,6 +35,7 @@ import { SystemAppendDisk } from './io/append-file.ts'
 import { Background, loadMeters } from './io/background.ts'
 import { makeClientRoom } from './io/client-room.ts'
 import { reportCrashes } from './io/crash.ts'
+import { discard } from './io/discard.ts'
 import { SystemDisk } from './io/disk.ts'
 import { Ending } from './io/ending.ts'
 import { finalSave } from './io/final-save.ts'
@@ -225,9 +226,11 @@ async function serve(
   const upkeep = new Upkeep(server)
   const background = new Background(turns, loadMeters(server))
   workers.keepsOne = !descriptors.tight
+  workers.rehearses = store.bool('warm-up')
   workers.warn = text => log.warning(text)
   const { pool } = server.keyspace.arena
   pool.letGo = workers.free
+  server.log.letGo = discard
   const heart: Heart = new Heart(engine, new Cron(server, engine), upkeep, turns, background)
   const links = new ReplicationLinks(turns, store, tls, background, replication)
   replication.attach(engine, gates, links)

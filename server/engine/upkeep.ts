@@ -1,7 +1,7 @@
 /**
  * The keyspace's own background work, in slices (`slices.ts`): expiring keys, continuing an eviction that a
- * request began, freeing flushed databases and large removed values. The owner of the timer calls `tick` at
- * `hz`, then `slice` in each turn while it returns true; nothing here waits or blocks.
+ * request began, freeing flushed databases, large removed values and blocks of the log. The owner of the
+ * timer calls `tick` at `hz`, then `slice` in each turn while it returns true; nothing here waits or blocks.
  */
 import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction.ts'
 import { ExpireCycle } from '../keyspace/expire-cycle.ts'
@@ -69,10 +69,10 @@ export class Upkeep {
     const start = clock.monotonicUs()
     if (this.eviction.unfinished) this.eviction.makeRoom()
     if (this.expiring) this.expire(start, budgetUs)
-    const { keyspace } = this.server
+    const { keyspace, log } = this.server
     keyspace.arena.release()
     let more: boolean
-    do more = keyspace.reclaim()
+    do more = keyspace.reclaim() || log.release()
     while (more && clock.monotonicUs() - start < budgetUs)
     return this.expiring || this.eviction.unfinished || more || keyspace.arena.releasable
   }

@@ -32,7 +32,9 @@ export function countFill(arena: Arena, segment: number, bits: number, counts: I
  * returns.
  */
 export function eraseClaims(arena: Arena, segments: Int32Array, bucket: number): void {
-  for (const segment of segments) {
+  // Runs in the interpreter, where an iterator costs more than the rest.
+  for (let i = 0; i < segments.length; i++) {
+    const segment = segments[i]!
     if (segment === 0) continue
     const w = ((segment & SEGMENT_MASK) << 1) + bucket * BUCKET_WORDS
     arena.words[segment >>> SEGMENT_SHIFT]![w + 3]! &= OVERFLOW_MASK

@@ -8,7 +8,7 @@ import { copyBytes } from '../../shared/bytes/copy.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 
 const BLOCK = 256 * 1024
-/** Dropped blocks that are kept for reuse. As garbage, every 10 MB of them caused a full collection. */
+/** Dropped blocks that `release` leaves for reuse. As garbage, every 10 MB caused a full collection. */
 const SPARE_MAX = 4
 
 /**
@@ -45,6 +45,8 @@ export class CommandLog {
   durable: number
   /** Called when the retained bytes were discarded, because they are no longer the history of the data. */
   onReset: () => void
+  /** Returns an unused block's memory to the system. */
+  letGo: (memory: ArrayBuffer) => void
   /** Bytes of history to keep (repl-backlog-size). */
   keep: number
   /** The database selected in the stream; -1 makes the next write log a SELECT. */
@@ -70,6 +72,7 @@ export class CommandLog {
     this.foreign = false
     this.durable = -1
     this.onReset = () => {}
+    this.letGo = () => {}
     this.keep = 1024 * 1024
     this.selected = -1
     this.blocks = []
@@ -133,10 +136,12 @@ export class CommandLog {
     this.slowest = Math.min(this.slowest, reader.offset)
   }
 
-  removeReader(reader: LogReader): void {
+  /** `readUntil` is the end of the last view that the reader got from `read`, if that is known. */
+  removeReader(reader: LogReader, readUntil: number = this.end): void {
+    const { spare } = this
     this.readers.delete(reader)
-    this.spare.length = 0
-    this.lentUntil = this.end
+    while (spare.length > 0 && spare.at(-1)!.end >= reader.offset) spare.pop()
+    this.lentUntil = Math.max(this.lentUntil, readUntil)
     this.trim()
   }
 
@@ -160,9 +165,20 @@ export class CommandLog {
   }
 
   private nextBlock(): Uint8Array {
-    const { spare } = this
+    return this.hasSpare(0) ? this.spare.shift()!.block : viewedBuffer(BLOCK)
+  }
+
+  /** Whether there are more than `count` spare blocks, of which the first is no longer in use. */
+  private hasSpare(count: number): boolean {
     // A reader whose offset is the end of a block may still be sending it.
-    return spare.length > 0 && spare[0]!.end < this.slowest ? spare.shift()!.block : viewedBuffer(BLOCK)
+    return this.spare.length > count && this.spare[0]!.end < this.slowest
+  }
+
+  /** Returns one of the blocks that a slow reader needed to the system; false when none is left. */
+  release(): boolean {
+    if (!this.hasSpare(SPARE_MAX)) return false
+    this.letGo(this.spare.shift()!.block.buffer as ArrayBuffer)
+    return true
   }
 
   /** The history begins where the backlog does, or the slowest reader. */
@@ -193,7 +209,7 @@ export class CommandLog {
     for (const reader of this.readers) this.slowest = Math.min(this.slowest, reader.offset)
     const drop = Math.floor((Math.min(this.end - this.keep, this.slowest) - this.base) / BLOCK)
     for (const block of this.blocks.splice(0, drop)) {
-      const reusable = this.base >= this.lentUntil && this.spare.length < SPARE_MAX
+      const reusable = this.base >= this.lentUntil
       this.base += BLOCK
       if (reusable) this.spare.push({ block, end: this.base })
     }

@@ -17,10 +17,10 @@ export function eachSegment(
   { chunks, pages }: ArenaMap,
   show: (segment: number, bytes: Buffer) => void,
 ): void {
-  for (let page = 0; page < pages.length; page++) {
-    const segment = pages[page]!
-    if (segment === 0) continue
-    const chunk = chunks[Math.floor(page / CHUNK_PAGES)]!
-    show(segment, Buffer.from(chunk, (page % CHUNK_PAGES) * PAGE_BYTES, SEGMENT_BYTES))
+  for (const [at, chunk] of chunks.entries()) {
+    for (let page = 0; page < CHUNK_PAGES; page++) {
+      const segment = pages[at * CHUNK_PAGES + page]!
+      if (segment !== 0) show(segment, Buffer.from(chunk, page * PAGE_BYTES, SEGMENT_BYTES))
+    }
   }
 }

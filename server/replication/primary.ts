@@ -339,7 +339,7 @@ export class Primary {
 
   private forget(peer: ReplicaPeer): void {
     if (!this.peers.delete(peer)) return
-    this.wiring.server.log.removeReader(peer)
+    this.wiring.server.log.removeReader(peer, peer.offset)
     this.fullSync.dropped(peer)
     if (this.peers.size === 0) this.aloneSince = this.wiring.now()
   }

@@ -1,8 +1,8 @@
 /**
  * The few functions of the C library for which Node has no equivalent: a datagram to a unix socket (used by
  * sd_notify), a higher limit on open files, a lock on a directory, a duplicate of a descriptor, disk space
- * reserved for a file, returning memory and cached pages to the system, and yielding the processor. If Node
- * cannot call them, the callers use an alternative or report it.
+ * reserved for a file, returning memory and cached pages to the system, yielding the processor, and the
+ * affinity of threads. If Node cannot call them, the callers use an alternative or report it.
  */
 import type { DynamicLibrary } from 'node:ffi'
 import { loadFfi } from './ffi.ts'
@@ -29,6 +29,7 @@ const DEFINITIONS = {
   flock: { return: 'i32', arguments: ['i32', 'i32'] },
   dup: { return: 'i32', arguments: ['i32'] },
   madvise: { return: 'i32', arguments: ['pointer', 'u64', 'i32'] },
+  getpagesize: { return: 'i32', arguments: [] },
   sched_yield: { return: 'i32', arguments: [] },
   [ERRNO]: { return: 'pointer', arguments: [] },
 } as const
@@ -41,7 +42,8 @@ type Calls = {
   flock(fd: number, operation: number): number
   dup(fd: number): number
   sched_yield(): number
-  madvise(memory: Uint8Array, bytes: bigint, advice: number): number
+  getpagesize(): number
+  madvise(address: bigint, bytes: bigint, advice: number): number
 }
 
 interface Library {
@@ -49,6 +51,7 @@ interface Library {
   readonly functions: Calls
   /** The error of the last call; read it before the next one. */
   errno(): number
+  addressOf(memory: Uint8Array): bigint
 }
 
 let opened: Library | null | undefined
@@ -69,7 +72,8 @@ function open(): Library | null {
     const ffi = loadFfi()!
     const { lib, functions } = ffi.dlopen(null, DEFINITIONS)
     const address = functions[ERRNO]!() as unknown as bigint
-    return { lib, functions: functions as unknown as Calls, errno: () => ffi.getInt32(address, 0) }
+    const errno = (): number => ffi.getInt32(address, 0)
+    return { lib, functions: functions as unknown as Calls, errno, addressOf: ffi.getRawPointer }
   } catch {
     return null
   }
@@ -121,17 +125,48 @@ export function returnFreedMemory(): void {
 
 /**
  * Returns the pages of memory that nobody will use any more to the system, before the garbage collector finds
- * it. Its contents are lost. Only Linux does so at once.
- *
- * @param memory whole pages, aligned
+ * it. Its contents are lost; a page that it shares with other memory stays. Only Linux does so at once.
  */
 export function returnPages(memory: Uint8Array): void {
-  if (LINUX) calls()?.madvise(memory, BigInt(memory.length), MADV_DONTNEED)
+  const c = LINUX ? calls() : null
+  if (c === null) return
+  const page = BigInt(c.getpagesize())
+  const address = opened!.addressOf(memory)
+  const from = ((address + page - 1n) / page) * page
+  const to = ((address + BigInt(memory.length)) / page) * page
+  if (from < to) c.madvise(from, to - from, MADV_DONTNEED)
 }
 
 /** Lets another thread that is ready run on this processor; returns at once if there is none. */
 export function yieldProcessor(): void {
   calls()?.sched_yield()
+}
+
+type Affinity = (thread: number, bytes: bigint, mask: Uint32Array) => number
+let readAffinity: Affinity | null | undefined
+let writeAffinity: Affinity | null | undefined
+/** A cpu_set_t: one bit for each of 1024 processors. */
+const MASK_WORDS = 32
+const MASK_BYTES = BigInt(4 * MASK_WORDS)
+
+/** The numbers of the processors that a thread may use; empty when unknown. Only Linux reports them. */
+export function getAffinity(thread: number): number[] {
+  readAffinity ??= findInLinux<Affinity>('sched_getaffinity', ['i32', 'u64', 'pointer'])
+  const mask = new Uint32Array(MASK_WORDS)
+  readAffinity?.(thread, MASK_BYTES, mask)
+  const processors: number[] = []
+  for (const [at, word] of mask.entries())
+    for (let rest = word; rest !== 0; rest &= rest - 1)
+      processors.push(32 * at + 31 - Math.clz32(rest & -rest))
+  return processors
+}
+
+/** Restricts a thread (0: the caller) to these processors. Nothing changes if the system refuses. */
+export function setAffinity(thread: number, processors: readonly number[]): void {
+  writeAffinity ??= findInLinux<Affinity>('sched_setaffinity', ['i32', 'u64', 'pointer'])
+  const mask = new Uint32Array(MASK_WORDS)
+  for (const processor of processors) mask[processor >>> 5]! |= 1 << processor
+  writeAffinity?.(thread, MASK_BYTES, mask)
 }
 
 type Fadvise = (fd: number, from: bigint, length: bigint, advice: number) => number
@@ -164,7 +199,7 @@ export function reserveSpace(fd: number, from: number, length: number): number {
 }
 
 /** A function that returns an int and that other systems lack; null there. */
-function findInLinux<Call>(name: string, types: ('i32' | 'i64')[]): Call | null {
+function findInLinux<Call>(name: string, types: ('i32' | 'i64' | 'u64' | 'pointer')[]): Call | null {
   if (!LINUX || calls() === null) return null
   try {
     return loadFfi()!.dlopen(null, { [name]: { return: 'i32', arguments: types } }).functions[name] as Call

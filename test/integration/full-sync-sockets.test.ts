@@ -1,13 +1,12 @@
 // The worker of a snapshot writes a full sync directly to the replicas' sockets: one replica reads, the other
 // does not.
 import { createHash } from 'node:crypto'
-import { once } from 'node:events'
 import { readdirSync, statSync } from 'node:fs'
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Crc64 } from '../../shared/bytes/crc64.ts'
-import { encodeRequest } from '../support/raw-client.ts'
 import { type ServerProcess, startHoldfast } from '../support/servers.ts'
+import { askForFullSync } from './saving-fixture.ts'
 import { until } from './sentinel-fixture.ts'
 
 /** Enough data that a worker is used and that the sockets are full without a reader; hard to compress. */
@@ -36,16 +35,6 @@ function descriptors(): number {
     .length
 }
 
-/** Requests a full sync; resolves with what has arrived when the payload is about to follow. */
-async function replica(): Promise<Socket> {
-  const socket = connect(primary.port, '127.0.0.1')
-  socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
-  await once(socket, 'data')
-  socket.pause()
-  socket.write(encodeRequest(['PSYNC', '?', '-1']))
-  return socket
-}
-
 /** Reads up to the mark that the first lines contain; returns the payload before it. */
 async function payload(socket: Socket): Promise<Buffer> {
   const chunks: Buffer[] = []
@@ -62,7 +51,7 @@ async function payload(socket: Socket): Promise<Buffer> {
 
 test('a replica that does not read holds up the other until it goes, and leaves no descriptor', async () => {
   const before = descriptors()
-  const [stalled, reader] = [await replica(), await replica()]
+  const [stalled, reader] = [await askForFullSync(primary), await askForFullSync(primary)]
   let received = 0
   const whole = payload(reader).then(bytes => {
     received = bytes.length

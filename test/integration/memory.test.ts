@@ -1,10 +1,12 @@
 // Freed memory returns to the system: measured by the kernel, not by the server's own report.
+import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { freePort } from '../support/free-port.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../support/servers.ts'
+import { askForFullSync, info, saved } from './saving-fixture.ts'
 
 const MIB = 1 << 20
 const TRIES = 200
@@ -35,6 +37,27 @@ it.each(['DEL', 'FLUSHALL'])('after %s', async command => {
   await client.send('MEMORY', 'PURGE')
   expect(await settled(server, empty + 50)).toBeLessThan(empty + 50)
   expect(show(await client.send('DBSIZE'))).toBe(':0')
+})
+
+it('after a full sync whose replica did not read while all keys changed', async () => {
+  const server = await startHoldfast()
+  const client = await server.connect()
+  const overwrite = async (): Promise<void> => {
+    const value = randomBytes(32 * 1024)
+    for (let at = 0; at < 4000; at++) await client.send('SET', `key:${at}`, value)
+  }
+  await overwrite()
+  // The worker and its code stay.
+  await client.send('BGSAVE')
+  await saved(server)
+  const before = resident(server)
+  const replica = await askForFullSync(server)
+  await expect.poll(() => info(server, 'sync_full')).toBe('1')
+  await overwrite()
+  // 125 MiB of the log, and nearly as much of copies.
+  expect(resident(server)).toBeGreaterThan(before + 180)
+  replica.destroy()
+  expect(await settled(server, before + 40)).toBeLessThan(before + 40)
 })
 
 it('a sentinel that is only scraped has no Fastify in memory, nor anything else that it does not need', async () => {

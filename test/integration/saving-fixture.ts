@@ -1,10 +1,12 @@
 /* Servers that save and restart in their own folders, and the questions that the tests of saving ask them. */
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach } from 'vitest'
 import { streamState } from '../differential/streams/stream-replies.ts'
-import type { Arg } from '../support/raw-client.ts'
+import { type Arg, encodeRequest } from '../support/raw-client.ts'
 import { type Reply, show } from '../support/reply.ts'
 import { running, type ServerProcess } from '../support/server-process.ts'
 import { until } from './sentinel-fixture.ts'
@@ -148,4 +150,14 @@ export async function contents(server: ServerProcess, encodings = true): Promise
   }
   client.close()
   return lines.toSorted()
+}
+
+/** Requests a full sync on a new socket, which reads nothing until the caller does. */
+export async function askForFullSync({ port }: ServerProcess): Promise<Socket> {
+  const socket = connect(port, '127.0.0.1')
+  socket.write(encodeRequest(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']))
+  await once(socket, 'data')
+  socket.pause()
+  socket.write(encodeRequest(['PSYNC', '?', '-1']))
+  return socket
 }

@@ -7,40 +7,45 @@ import { setImmediate as round } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { workers } from '../../server/io/worker/workers.ts'
-import { ChunkPool } from '../../server/memory/chunk-pool.ts'
-import { Storm } from '../support/snapshot-storm.ts'
+import { CHUNK_BYTES, ChunkPool } from '../../server/memory/chunk-pool.ts'
+import { FAULTS, type Fault, killThreads, Storm, threads } from '../support/snapshot-storm.ts'
 
 let folder: string
 let storm: Storm
-/** All threads that were started. */
-const threads: Worker[] = []
-const note = (worker: Worker) => threads.push(worker)
-const killAll = () => Promise.all(threads.map(thread => thread.terminate()))
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-storm-'))
   storm = new Storm(Number(process.env.HOLDFAST_SEED ?? 1), folder)
-  process.on('worker', note)
 })
-afterAll(() => {
-  process.off('worker', note)
-  rmSync(folder, { recursive: true, force: true })
-})
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 test('a save is what was there when it began, whatever happens meanwhile', async () => {
   expect(await storm.save()).toBeNull()
   expect(await storm.save(true)).toBeNull()
   // Both threads wrote a part of it.
   expect(Math.min(storm.found, storm.copied)).toBeGreaterThan(1000)
+  expect(storm.keyspace.state.evicted).toBeGreaterThan(0)
 })
 
 test('one thread makes all saves and frees memory; if it dies meanwhile, another takes its place', async () => {
   const memory = new ArrayBuffer(1024)
   workers.free(memory)
   expect([memory.detached, threads.length]).toEqual([true, 1])
-  await killAll()
+  await killThreads()
   expect(await storm.save()).toBeNull()
   expect(threads).toHaveLength(2)
+})
+
+test('a single chunk does not start a thread; a larger block does', async () => {
+  await killThreads()
+  const started = threads.length
+  const chunk = new ArrayBuffer(CHUNK_BYTES)
+  workers.free(chunk)
+  await round()
+  expect([chunk.detached, threads.length]).toEqual([true, started])
+  workers.free(new ArrayBuffer(2 * CHUNK_BYTES))
+  await round()
+  expect(threads).toHaveLength(started + 1)
 })
 
 test('memory to free does not wait behind a save: another thread takes it', async () => {
@@ -53,7 +58,7 @@ test('memory to free does not wait behind a save: another thread takes it', asyn
 })
 
 test('a thread prepares once when a large arena has stopped growing; a save may interrupt that', async () => {
-  await killAll()
+  await killThreads()
   const pool = new ChunkPool()
   const grow = () => pool.take(32 * 1024 * 1024)
   for (let n = 0; n < 8; n++) grow()
@@ -81,12 +86,8 @@ test('one that is given up leaves no file, and the data to the next one', async 
   expect(readdirSync(folder)).toEqual(['whole'])
 })
 
-test('one whose worker dies fails, and the data is as it was', async () => {
-  const save = storm.begin('dead')
-  await storm.during(save, () => save.image.found > 500)
-  void killAll()
-  await storm.during(save)
-  expect(await save.ended).toBe('the thread that writes it has ended')
+test.each(Object.keys(FAULTS) as Fault[])('a %s fails a save, and harms nothing', async fault => {
+  expect(await storm.fail(fault)).toBeNull()
   expect(await storm.save()).toBeNull()
   expect(readdirSync(folder)).toEqual(['whole'])
 })
@@ -99,12 +100,12 @@ test('one that the disk does not take fails with its reason', async () => {
 })
 
 test('a worker that cannot start is reported, and tried again only after a minute', async () => {
-  await killAll()
+  await killThreads()
   const warnings: string[] = []
   workers.warn = text => warnings.push(text)
   const save = storm.begin('never.rdb')
   await round()
-  void killAll()
+  void killThreads()
   await storm.during(save)
   expect([await save.ended, save.image.forsaken]).toEqual(['the thread that writes it has ended', true])
   const started = threads.length

@@ -1,11 +1,14 @@
 /**
  * Saves by a worker while the main thread changes everything it can: the file must contain exactly the data
- * that existed when the save began. `snapshot-worker.test.ts` runs this for seconds, `soak-snapshot.ts` for
- * any time.
+ * that existed when the save began. A save that meets a fault must fail and change nothing.
+ * `snapshot-worker.test.ts` runs this for seconds, `soak-snapshot.ts` for any time.
  */
-import { readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
+import type { Worker } from 'node:worker_threads'
+import { Upkeep } from '../../server/engine/upkeep.ts'
 import { SystemDisk } from '../../server/io/disk.ts'
 import type { Turns } from '../../server/io/turns.ts'
 import type { ImageFile } from '../../server/persistence/image-file.ts'
@@ -15,6 +18,28 @@ import { roomWith } from '../unit/persistence/saving-scene.ts'
 
 const KEYS = 60_000
 const DATA_BYTES = 20 * 1024 * 1024
+
+const POLICIES = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-ttl']
+
+/** All threads that were started. */
+export const threads: Worker[] = []
+process.on('worker', thread => threads.push(thread))
+export const killThreads = (): Promise<unknown> => Promise.all(threads.map(thread => thread.terminate()))
+
+/** Sets the soft limit on the size of this process's files; returns the previous one. */
+function limitFileSize(bytes: string): string {
+  const prlimit = (...args: string[]) => execFileSync('prlimit', [`--pid=${process.pid}`, ...args])
+  const before = prlimit('--fsize', '--output=SOFT', '--noheadings').toString().trim()
+  prlimit(`--fsize=${bytes}:`)
+  return before
+}
+
+/**
+ * The faults in the middle of a save, and the error that each must cause. A limit on the size of files stands
+ * in for a full disk, which only root could mount: both make write(2) fail after a part of the bytes.
+ */
+export const FAULTS = { 'dead worker': 'the thread that writes it has ended', 'full disk': 'File too large' }
+export type Fault = keyof typeof FAULTS
 
 export interface Save {
   readonly image: ImageFile
@@ -26,6 +51,7 @@ export interface Save {
 export class Storm extends Subject {
   private readonly disk = new SystemDisk({ begin() {} } as Turns, () => false)
   private readonly folder: string
+  private readonly upkeep = new Upkeep(this.room.server)
   /** The number of records that workers read, and of copies that the main thread made for them. */
   found = 0
   copied = 0
@@ -35,7 +61,12 @@ export class Storm extends Subject {
     this.folder = folder
     this.fill(0, 600)
     this.fill(1, 600)
-    // With less data, the main thread would save alone.
+    this.refill()
+  }
+
+  /** With less data, the main thread would save alone. */
+  private refill(): void {
+    while (this.keyspace.reclaim());
     while (this.keyspace.arena.used < DATA_BYTES)
       this.changeSmall(this.random.below(2), this.random.below(KEYS))
   }
@@ -79,7 +110,23 @@ export class Storm extends Subject {
     const changes = random.below(400)
     for (let n = 0; n < changes; n++) this.changeSmall(random.below(2), random.below(KEYS))
     if (random.below(4) === 0) this.change()
-    this.keyspace.reclaim()
+    if (random.below(8) === 0) this.press()
+    this.upkeep.tick()
+    this.upkeep.slice()
+  }
+
+  /** Lowers maxmemory below the memory in use for a moment, so that some keys are evicted. */
+  private press(): void {
+    const { random, upkeep } = this
+    const { server } = this.room
+    const limit = Math.max(1, Math.floor(server.countedMemory()) - random.below(50_000))
+    server.store.set([
+      ['maxmemory', String(limit)],
+      ['maxmemory-policy', POLICIES[random.below(POLICIES.length)]!],
+    ])
+    upkeep.configure()
+    upkeep.eviction.makeRoom()
+    server.store.set([['maxmemory', '0']])
   }
 
   /** Starts a save to a file in the folder, as RDB or as commands. */
@@ -115,9 +162,34 @@ export class Storm extends Subject {
     return this.disk.idle()
   }
 
+  /** Saves with a fault, after a save that succeeded; returns what is wrong afterwards, or null. */
+  async fail(fault: Fault): Promise<string | null> {
+    const { folder, keyspace, random } = this
+    const file = readFileSync(join(folder, 'whole'))
+    this.refill()
+    const limit = fault === 'full disk' ? limitFileSize(String(1 + random.below(500_000))) : null
+    const save = this.begin()
+    try {
+      await this.during(save, () => fault === 'dead worker' && save.image.found > 500)
+      const data = contents(keyspace)
+      if (fault === 'dead worker') await killThreads()
+      while (!save.image.done) await this.pass(save.image)
+      const error = await save.ended
+      if (error !== FAULTS[fault]) return `the save ended with: ${error}`
+      if (contents(keyspace) !== data) return 'the data has changed'
+    } finally {
+      if (limit !== null) limitFileSize(limit)
+    }
+    await this.idle()
+    if (keyspace.snapshotRunning) return 'the snapshot still runs'
+    if (readdirSync(folder).includes('temp')) return 'the temporary file is left'
+    return readFileSync(join(folder, 'whole')).equals(file) ? null : 'the last file has changed'
+  }
+
   /** Saves once; returns the difference between the old data and the file, or null. */
   async save(asCommands = false): Promise<string | null> {
     const { folder, keyspace } = this
+    this.refill()
     const then = contents(keyspace)
     const keys = keyspace.keys()
     const save = this.begin('whole', asCommands)

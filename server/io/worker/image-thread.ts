@@ -12,6 +12,7 @@ import { Gate } from '../../memory/gate.ts'
 import type { ImageWorker } from '../../persistence/image-worker.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
 import type { Shape } from '../../rdb/image.ts'
+import { discard } from '../discard.ts'
 import type { Turns } from '../turns.ts'
 import { COUNTERS, Counter, claimBatch, type FromWorker, PIECES_MAX, type ToWorker } from './messages.ts'
 import { addressesOf } from './shared-memory.ts'
@@ -107,7 +108,7 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
   private sendCopies(): void {
     const { memory, used, count } = this.copies
     if (count === 0) return
-    this.waiting += memory.byteLength
+    this.waiting += PIECE
     this.post({ kind: 'copies', memory, used, count }, memory)
     this.pieces++
     this.copies = new RecordCopies(this.spare.pop() ?? new ArrayBuffer(PIECE))
@@ -168,7 +169,8 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
         break
       case 'written':
         if (this.spare.length < SPARE) this.spare.push(message.memory)
-        this.seen(message.memory.byteLength)
+        else discard(message.memory)
+        this.seen(PIECE)
         break
       case 'walked':
         this.walking = false

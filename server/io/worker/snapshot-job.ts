@@ -10,6 +10,8 @@ import { FileNow } from '../../../shared/io/file-now.ts'
 import { yieldProcessor } from '../../../shared/io/libc.ts'
 import { RecordCopies } from '../../keyspace/record-copies.ts'
 import { WorkerImage } from '../../persistence/worker-image.ts'
+import { discard } from '../discard.ts'
+import { Confinement } from './affinity.ts'
 import { Counter, claimBatch, type FromWorker, type JobOrder, PIECES_MAX, type ToJob } from './messages.ts'
 import { ReplicaSockets } from './replica-sockets.ts'
 import { chunksAt } from './shared-memory.ts'
@@ -26,6 +28,7 @@ export class SnapshotJob {
   /** See `Counter`. */
   private readonly counters: Int32Array
   private readonly image: WorkerImage
+  private readonly confinement = new Confinement()
   /**
    * The destination of the image: a file, sockets, or else the main thread, with the bytes that are ahead.
    */
@@ -56,7 +59,10 @@ export class SnapshotJob {
   }
 
   hear(message: ToJob): void {
-    if (this.over) return
+    if (this.over) {
+      if (message.kind === 'copies') discard(message.memory)
+      return
+    }
     const { image } = this
     switch (message.kind) {
       case 'walk': {
@@ -128,6 +134,7 @@ export class SnapshotJob {
     if (job.over) return
     if (job.hasWork) {
       for (let n = 0; n < ROUND && job.hasWork && job.hasRoom; n++) job.piece()
+      job.confinement.check()
       job.schedule()
     } else if (job.finishing) job.finish()
   }
@@ -184,9 +191,10 @@ export class SnapshotJob {
 
   private end(error: string | null): void {
     if (this.over) return
+    this.confinement.end()
     this.say({ kind: 'ended', error, size: this.image.bytesWritten })
     this.over = true
-    for (const { memory } of this.copies.splice(0)) memory.transfer(0)
+    for (const { memory } of this.copies.splice(0)) discard(memory)
     this.image.free()
   }
 }

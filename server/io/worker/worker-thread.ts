@@ -39,7 +39,7 @@ port.on('message', (message: ToWorker) => {
     case 'prepare':
       loadLibc()
       chunksAt(message.addresses)
-      if (rehearsed === null) rehearse()
+      if (message.rehearses && rehearsed === null) rehearse()
       break
     case 'file':
     case 'stream':

@@ -11,7 +11,8 @@ import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
 import { loadLibc } from '../../../shared/io/libc.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
-import type { ChunkPool } from '../../memory/chunk-pool.ts'
+import { CHUNK_BYTES, type ChunkPool } from '../../memory/chunk-pool.ts'
+import { releaseHelpers } from './affinity.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
 import { addressesOf, canShare } from './shared-memory.ts'
 
@@ -33,6 +34,8 @@ export interface WorkerUser {
 class Workers {
   /** False when there are too few descriptors for a thread that has no snapshot to make. */
   keepsOne = true
+  /** The directive `warm-up`. */
+  rehearses = true
   /** Reports a failed thread. */
   warn: (text: string) => void = () => {}
   /** Both by `performance.now`. */
@@ -66,15 +69,17 @@ class Workers {
     this.preparesAt = Number.POSITIVE_INFINITY
     if (!this.areUseful) return
     loadLibc()
-    thread.postMessage({ kind: 'prepare', addresses: addressesOf(pool.inUse()) } satisfies ToWorker)
+    const addresses = addressesOf(pool.inUse())
+    thread.postMessage({ kind: 'prepare', addresses, rehearses: this.rehearses } satisfies ToWorker)
   }
 
   /**
    * Frees unused memory; the buffer is detached at once. Unmapping 33 MiB takes 2 to 3 ms, passing it to the
-   * thread 0.02 ms.
+   * thread 0.02 ms. A single chunk does not start the first thread: that takes longer, and 20 MB.
    */
   readonly free = (memory: ArrayBuffer): void => {
-    const thread = this.idleThread()
+    const starts = memory.byteLength > CHUNK_BYTES || this.users.size > 0
+    const thread = starts ? this.idleThread() : this.idle
     if (thread === null) memory.transfer(0)
     else thread.postMessage({ kind: 'free', memory } satisfies ToWorker, [memory])
   }
@@ -130,7 +135,9 @@ class Workers {
       if (this.idle === thread) this.idle = null
       const user = this.users.get(thread)
       this.users.delete(thread)
-      user?.lost(failure)
+      if (user === undefined) return
+      releaseHelpers()
+      user.lost(failure)
     })
     thread.unref()
     return thread

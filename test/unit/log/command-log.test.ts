@@ -50,7 +50,7 @@ test('a steady stream of writes needs no new memory', () => {
   expect(blocks.size).toBeLessThan(8)
 })
 
-test.each(['stays', 'leaves', 'stays through a reset'])(
+test.each(['stays', 'leaves', 'leaves at its offset', 'stays through a reset'])(
   'bytes on their way are kept for a reader that %s',
   how => {
     // The middle and the end of a block.
@@ -64,6 +64,7 @@ test.each(['stays', 'leaves', 'stays through a reset'])(
       reader.offset = length
       write(log, 3 * MIB)
       if (how === 'leaves') log.removeReader(reader)
+      if (how === 'leaves at its offset') log.removeReader(reader, length)
       if (how === 'stays through a reset') {
         log.reset(100 * MIB)
         reader.offset = log.end
@@ -73,3 +74,30 @@ test.each(['stays', 'leaves', 'stays through a reset'])(
     }
   },
 )
+
+test('what a slow reader needed is released, but for some spare blocks and the one it may be sending', () => {
+  const log = new CommandLog()
+  const released: ArrayBufferLike[] = []
+  log.letGo = memory => released.push(memory)
+  const reader = { offset: 0 }
+  log.addReader(reader)
+  write(log, 11 * MIB)
+  const sending = log.read(0, MIB)
+  reader.offset = sending.length
+  log.trim()
+  expect(log.release()).toBe(false)
+  log.removeReader(reader, reader.offset)
+  while (log.release());
+  expect(released).toHaveLength(40 - 1 - 4)
+  expect(released).not.toContain(sending.buffer)
+  expect(log.read(log.start, MIB)).toHaveLength(MIB / 4)
+})
+
+test('nothing is released that a reader may have been ahead of its offset for', () => {
+  const log = new CommandLog()
+  const reader = { offset: 0 }
+  log.addReader(reader)
+  write(log, 11 * MIB)
+  log.removeReader(reader)
+  expect(log.release()).toBe(false)
+})
