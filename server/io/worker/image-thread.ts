@@ -18,9 +18,8 @@ import { COUNTERS, Counter, claimBatch, type FromWorker, PIECES_MAX, type ToWork
 import { addressesOf } from './shared-memory.ts'
 import { type WorkerUser, workers } from './workers.ts'
 
-/** Copies are sent to the worker in buffers of this many bytes, and this many buffers are kept for reuse. */
+/** Copies are sent to the worker in buffers of this many bytes. */
 const PIECE = 256 * 1024
-const SPARE = 8
 /** Bounds the wait at `PIECES_MAX`, so that a disk that hangs does not block the server. */
 const PATIENCE_MS = 4
 /**
@@ -168,7 +167,7 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
         this.seen(BATCH)
         break
       case 'written':
-        if (this.spare.length < SPARE) this.spare.push(message.memory)
+        if (this.spare.length < PIECES_MAX) this.spare.push(message.memory)
         else discard(message.memory)
         this.seen(PIECE)
         break
@@ -189,6 +188,7 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
 
   private close(error: string | null): void {
     this.thread = null
+    for (const memory of this.spare.splice(0)) discard(memory)
     this.gone()
     if (this.over) return
     this.over = true

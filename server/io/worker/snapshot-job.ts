@@ -21,7 +21,7 @@ const AHEAD_MAX = 256 * 1024
 /** Pieces of work between two looks at the messages: about a millisecond. */
 const ROUND = 8
 /** After others have had its processor, the thread does not yield for this share of their time. */
-const KEPT_SHARE = 0.25
+const KEPT_SHARE = 0.1
 
 export class SnapshotJob {
   private readonly port: MessagePort
