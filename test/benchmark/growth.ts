@@ -1,7 +1,7 @@
 // By how much a server's memory has grown.
 import type { ServerProcess } from '../support/server-process.ts'
 import { info } from './contestants.ts'
-import { settledRssBytes } from './process-usage.ts'
+import { rssBytes, settledRssBytes } from './process-usage.ts'
 
 /** Bytes. */
 export interface Growth {
@@ -15,6 +15,21 @@ export async function state(server: ServerProcess): Promise<Growth> {
 
 export function since(before: Growth, after: Growth): Growth {
   return { rss: after.rss - before.rss, used: after.used - before.used }
+}
+
+/** The largest growth of the server's memory during a save, including what was copied for a child. */
+export async function growing<T>(
+  server: ServerProcess,
+  work: () => Promise<T>,
+): Promise<{ result: T; growth: number }> {
+  const before = rssBytes(server.pid)
+  let most = before
+  const watch = setInterval(() => {
+    most = Math.max(most, rssBytes(server.pid))
+  }, 100)
+  const result = await work()
+  clearInterval(watch)
+  return { result, growth: most - before + (await info(server, 'rdb_last_cow_size')) }
 }
 
 export function mib(bytes: number): string {

@@ -18,8 +18,9 @@ import { plain } from '../support/reply.ts'
 import type { ServerProcess } from '../support/server-process.ts'
 import { inTurn, startBoth, stopBoth } from './contestants.ts'
 import { fullSync } from './full-sync.ts'
+import { growing } from './growth.ts'
 import type { Options } from './options.ts'
-import { mainThreadTimes, stolenMs } from './process-usage.ts'
+import { mainThreadTimes, rssBytes, stolenMs } from './process-usage.ts'
 import { type During, keyOf, textOf, underLoad } from './scheduled-load.ts'
 import { median, type Row, ratioGoal } from './table.ts'
 
@@ -36,6 +37,8 @@ interface Seen {
   busy: number
   /** Time that the host has stolen, likewise. */
   stolen: number
+  /** The largest growth of memory, as a share of the resident size. */
+  growth: number
 }
 
 async function fill(server: ServerProcess, keys: number): Promise<void> {
@@ -63,11 +66,13 @@ async function complete(client: RawClient, ...words: string[]): Promise<void> {
 
 async function watch(server: ServerProcess, during: During, work: () => Promise<void>): Promise<Seen> {
   await sleep(500)
+  const rss = rssBytes(server.pid)
   const before = { ran: mainThreadTimes(server.pid).ran, stolen: stolenMs(), at: performance.now() }
-  const times = await during(work)
+  const { result: times, growth } = await growing(server, () => during(work))
   const ms = performance.now() - before.at
   const busy = (mainThreadTimes(server.pid).ran - before.ran) / ms
-  return { times, seconds: ms / 1000, busy, stolen: (stolenMs() - before.stolen) / ms }
+  const stolen = (stolenMs() - before.stolen) / ms
+  return { times, seconds: ms / 1000, busy, stolen, growth: growth / rss }
 }
 
 /** Keeps one processor busy with a program that has nothing to do with the server. */
@@ -118,6 +123,7 @@ function summary(courses: readonly Course[], work: Work) {
     p99: waits[1]!,
     max: waits[3]!,
     busy,
+    growth: of(seen => seen.growth),
     waited: `${waits.map(ms => ms.toFixed(2)).join(' / ')} ms`,
     spent: `${seconds.toFixed(1)} s, ${(busy * 100).toFixed(0)} %, ${(stolen * 100).toFixed(1)} %`,
   }
@@ -159,6 +165,7 @@ function rowsOf(work: Work, keys: number, redis: readonly Course[], holdfast: re
       targetMs,
       ' ms',
     ),
+    atMost('memory growth', 100 * theirs.growth, 100 * ours.growth, 5, ' %'),
     { ...spent, target: `share <= ${busyTarget * 100} %`, met: ours.busy <= busyTarget },
   ]
 }

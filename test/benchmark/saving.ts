@@ -11,7 +11,7 @@ import type { ServerProcess } from '../support/server-process.ts'
 import { info, startBoth, stopBoth, untilInfo } from './contestants.ts'
 import { fillInThread } from './fill-thread.ts'
 import { fullSync } from './full-sync.ts'
-import { mib } from './growth.ts'
+import { growing, mib } from './growth.ts'
 import { fill } from './load.ts'
 import type { Options } from './options.ts'
 import { probe, type Wait, type Waits } from './probe.ts'
@@ -60,21 +60,6 @@ async function save(server: ServerProcess): Promise<number> {
   await ask(server, 'BGSAVE')
   await untilInfo(server, 'rdb_bgsave_in_progress', running => running === 0)
   return (performance.now() - start) / 1000
-}
-
-/** The largest growth of the server's memory during a save, including what was copied for a child. */
-async function growing<T>(
-  server: ServerProcess,
-  work: () => Promise<T>,
-): Promise<{ result: T; growth: number }> {
-  const before = rssBytes(server.pid)
-  let most = before
-  const watch = setInterval(() => {
-    most = Math.max(most, rssBytes(server.pid))
-  }, 100)
-  const result = await work()
-  clearInterval(watch)
-  return { result, growth: most - before + (await info(server, 'rdb_last_cow_size')) }
 }
 
 /** A save while keys are overwritten, from its beginning to its end. */
