@@ -59,8 +59,8 @@ export class CommandLog {
   private slowest: number
   /** Dropped blocks, the oldest first, with the offset of their end. */
   private readonly spare: { block: Uint8Array; end: number }[]
-  /** A reader that has left may still be sending bytes before this offset. */
-  private lentUntil: number
+  /** Blocks that a reader may still be sending after it has left; they become garbage. */
+  private readonly lent: WeakSet<Uint8Array>
 
   constructor() {
     this.end = 0
@@ -79,7 +79,7 @@ export class CommandLog {
     this.base = 0
     this.readers = new Set()
     this.spare = []
-    this.lentUntil = 0
+    this.lent = new WeakSet()
     this.slowest = Number.POSITIVE_INFINITY
   }
 
@@ -122,7 +122,6 @@ export class CommandLog {
   reset(offset: number): void {
     this.blocks.length = 0
     this.spare.length = 0
-    this.lentUntil = offset
     this.base = offset
     this.start = offset
     this.end = offset
@@ -138,10 +137,13 @@ export class CommandLog {
 
   /** `readUntil` is the end of the last view that the reader got from `read`, if that is known. */
   removeReader(reader: LogReader, readUntil: number = this.end): void {
-    const { spare } = this
+    const { base, spare } = this
     this.readers.delete(reader)
     while (spare.length > 0 && spare.at(-1)!.end >= reader.offset) spare.pop()
-    this.lentUntil = Math.max(this.lentUntil, readUntil)
+    for (const [index, block] of this.blocks.entries()) {
+      const from = base + index * BLOCK
+      if (from + BLOCK >= reader.offset && from < readUntil) this.lent.add(block)
+    }
     this.trim()
   }
 
@@ -209,9 +211,8 @@ export class CommandLog {
     for (const reader of this.readers) this.slowest = Math.min(this.slowest, reader.offset)
     const drop = Math.floor((Math.min(this.end - this.keep, this.slowest) - this.base) / BLOCK)
     for (const block of this.blocks.splice(0, drop)) {
-      const reusable = this.base >= this.lentUntil
       this.base += BLOCK
-      if (reusable) this.spare.push({ block, end: this.base })
+      if (!this.lent.has(block)) this.spare.push({ block, end: this.base })
     }
     this.shorten()
   }

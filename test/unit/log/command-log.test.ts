@@ -93,6 +93,20 @@ test('what a slow reader needed is released, but for some spare blocks and the o
   expect(log.read(log.start, MIB)).toHaveLength(MIB / 4)
 })
 
+test('a reader that leaves at the end does not keep the blocks of a slower one from being released', () => {
+  const log = new CommandLog()
+  const [slow, quick] = [{ offset: 0 }, { offset: 0 }]
+  log.addReader(slow)
+  log.addReader(quick)
+  write(log, 11 * MIB)
+  quick.offset = log.end
+  log.removeReader(quick)
+  log.removeReader(slow, 0)
+  let released = 0
+  while (log.release()) released++
+  expect(released).toBe(40 - 4)
+})
+
 test('nothing is released that a reader may have been ahead of its offset for', () => {
   const log = new CommandLog()
   const reader = { offset: 0 }
