@@ -5,7 +5,7 @@ import { bool, integer, oneOf, someOf, text } from '../../../shared/config/kinds
 import { syslogDirectives } from '../../../shared/config/syslog.ts'
 import { oomScores, titleTemplate } from '../kinds.ts'
 
-const NO_AFFINITY = 'Node cannot bind its threads to processors; use taskset or a cpuset'
+const NO_AFFINITY = 'the server places its threads itself; limit it with taskset or a cpuset'
 
 function saveOrNot(chosen: readonly string[]): string | null {
   const both = chosen.includes('save') && chosen.includes('nosave')
