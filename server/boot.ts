@@ -336,6 +336,7 @@ function createPersistence({ server, engine, turns, background, replication, cha
   const persistence: Persistence = new Persistence(server, aof, {
     disk,
     place: () => replication.place(),
+    copiedBytes: () => workers.copiedBytes,
     wake: saving,
     changed,
   })

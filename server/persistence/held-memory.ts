@@ -21,8 +21,9 @@ export class HeldMemory {
     this.byRewrite = 0
   }
 
-  look(held: number, runs: { saving: boolean; rewriting: boolean }, now: number): void {
-    const running = runs.saving || runs.rewriting
+  /** `runs.any` also covers the snapshot of a full sync. */
+  look(held: number, runs: { saving: boolean; rewriting: boolean; any: boolean }, now: number): void {
+    const running = runs.saving || runs.rewriting || runs.any
     this.current = running ? held : 0
     this.peak = running ? Math.max(this.peak, held) : 0
     this.lookedAt = running ? now : 0

@@ -30,6 +30,8 @@ interface PersistenceParts {
    * The position of the data in the replication history, or null when no replica could continue from there.
    */
   place(): StreamPlace | null
+  /** Bytes of records that were copied before a change and wait for a snapshot's worker. */
+  copiedBytes(): number
   /** Asks for slices for the background save. */
   wake(): void
   /** A snapshot has ended, or saves have begun or ceased to fail. */
@@ -95,9 +97,16 @@ export class Persistence {
   }
 
   private lookAtHeld(): void {
-    const { aof, held, saver, server } = this
-    const runs = { saving: saver.running, rewriting: aof.rewriting !== null }
-    held.look(server.keyspace.held(), runs, server.keyspace.state.now)
+    const { aof, held, saver } = this
+    const { keyspace } = this.server
+    const copied = this.parts.copiedBytes()
+    const runs = {
+      saving: saver.running,
+      rewriting: aof.rewriting !== null,
+      // The worker may still have copies when the walk has ended.
+      any: keyspace.snapshotRunning || copied > 0,
+    }
+    held.look(keyspace.held() + copied, runs, keyspace.state.now)
   }
 
   /** Works for a slice; true when there is more to do at once. */

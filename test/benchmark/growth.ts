@@ -29,7 +29,9 @@ export async function growing<T>(
   }, 100)
   const result = await work()
   clearInterval(watch)
-  return { result, growth: most - before + (await info(server, 'rdb_last_cow_size')) }
+  // Holdfast has no child: its copies are part of its own resident memory.
+  const copied = server.maker === 'redis' ? await info(server, 'rdb_last_cow_size') : 0
+  return { result, growth: most - before + copied }
 }
 
 export function mib(bytes: number): string {

@@ -56,8 +56,12 @@ it('after a full sync whose replica did not read while all keys changed', async 
   await overwrite()
   // 125 MiB of the log, and nearly as much of copies.
   expect(resident(server)).toBeGreaterThan(before + 180)
+  const held = async (): Promise<number> => Number(await info(server, 'current_cow_size')) / MIB
+  await expect.poll(held).toBeGreaterThan(80)
+  expect(await held()).toBeLessThan(160)
   replica.destroy()
   expect(await settled(server, before + 40)).toBeLessThan(before + 40)
+  await expect.poll(held).toBe(0)
 })
 
 it('a sentinel that is only scraped has no Fastify in memory, nor anything else that it does not need', async () => {

@@ -94,6 +94,10 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
     return Atomics.load(this.counters, Counter.found)
   }
 
+  get copiedBytes(): number {
+    return (this.pieces - Atomics.load(this.counters, Counter.pieces)) * PIECE
+  }
+
   end(): void {
     this.gate!.close()
     this.walking = false

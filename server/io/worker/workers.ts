@@ -26,6 +26,8 @@ const OPTIONS = { name: 'worker', env: {}, resourceLimits: { maxYoungGenerationS
 
 /** The main thread's side of a job. */
 export interface WorkerUser {
+  /** Bytes of copied records that the thread has not written yet. */
+  readonly copiedBytes: number
   hear(message: FromWorker): void
   /** The thread has ended before it was released; `error` is what it threw, if anything. */
   lost(error: Error | null): void
@@ -53,6 +55,13 @@ class Workers {
   /** Whether a second thread can be started and would shorten a save or a load. */
   get areUseful(): boolean {
     return this.able && availableParallelism() > 1 && canShare()
+  }
+
+  /** `WorkerUser.copiedBytes` of all jobs. */
+  get copiedBytes(): number {
+    let bytes = 0
+    for (const user of this.users.values()) bytes += user.copiedBytes
+    return bytes
   }
 
   /**

@@ -143,6 +143,7 @@ export class SavingScene {
     this.persistence = new Persistence(server, aof, {
       disk: this.disk,
       place: () => this.place,
+      copiedBytes: () => 0,
       wake: () => this.wakes++,
       changed: () => room.gates.refresh(),
     })
