@@ -11,6 +11,7 @@ const minutes = Number(process.argv[2])
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-soak-'))
 let seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000)
 let saves = 0
+let failed = 0
 const faults = Object.keys(FAULTS) as Fault[]
 try {
   for (const until = performance.now() + minutes * 60_000; performance.now() < until; seed++) {
@@ -19,8 +20,10 @@ try {
       const difference = await storm.save(n % 2 === 1)
       if (difference !== null) throw new Error(`HOLDFAST_SEED=${seed}, save ${n + 1}: ${difference}`)
       const fault = faults[n]
-      const harm = fault === undefined ? null : await storm.fail(fault)
+      if (fault === undefined) continue
+      const harm = await storm.fail(fault)
       if (harm !== null) throw new Error(`HOLDFAST_SEED=${seed}, ${fault}: ${harm}`)
+      failed++
     }
     const { evicted, expired } = storm.keyspace.state
     console.log(
@@ -28,7 +31,7 @@ try {
         `${evicted} keys were evicted, ${expired} expired`,
     )
   }
-  console.log(`${saves} saves held what was there when they began; ${saves / 2} with a fault changed nothing`)
+  console.log(`${saves} saves held what was there when they began; ${failed} with a fault changed nothing`)
 } catch (error) {
   console.error((error as Error).message)
   process.exitCode = 1
