@@ -104,7 +104,7 @@ export class Persistence {
       saving: saver.running,
       rewriting: aof.rewriting !== null,
       // The worker may still have copies when the walk has ended.
-      any: keyspace.snapshotRunning || copied > 0,
+      snapshot: keyspace.snapshotRunning || copied > 0,
     }
     held.look(keyspace.held() + copied, runs, keyspace.state.now)
   }

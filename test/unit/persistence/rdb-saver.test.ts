@@ -137,6 +137,18 @@ describe('a background save', () => {
     expect(Number(scene.info('rdb_last_cow_size'))).toBeGreaterThanOrEqual(held)
   })
 
+  test('does not report the memory of a full sync just before it as its own', () => {
+    const scene = new SavingScene()
+    scene.room.say('SET a 1')
+    scene.copiedBytes = 1_000_000
+    scene.persistence.cron()
+    expect(scene.info('current_cow_size')).toBe('1000000')
+    scene.copiedBytes = 500
+    scene.room.say('BGSAVE')
+    scene.finish()
+    expect(scene.info('rdb_last_cow_size')).toBe('500')
+  })
+
   test('cancelled leaves the old file and the status, and another may begin', () => {
     const scene = new SavingScene()
     scene.room.say('SET a 1')

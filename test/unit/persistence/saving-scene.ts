@@ -120,6 +120,8 @@ export class SavingScene {
   readonly said: string[] = []
   place: StreamPlace | null = null
   wakes = 0
+  /** What a snapshot's worker would still have to write. */
+  copiedBytes = 0
 
   /** In the given room, or in one with the commands that save. */
   constructor(options: Record<string, string> | ServerRoom = {}) {
@@ -143,7 +145,7 @@ export class SavingScene {
     this.persistence = new Persistence(server, aof, {
       disk: this.disk,
       place: () => this.place,
-      copiedBytes: () => 0,
+      copiedBytes: () => this.copiedBytes,
       wake: () => this.wakes++,
       changed: () => room.gates.refresh(),
     })
