@@ -7,8 +7,10 @@
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
-import { findKeys } from '../../shared/command/keys.ts'
+import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
+
+const found = new FoundKeys()
 
 export class Holds {
   /** As latin1 texts. */
@@ -36,11 +38,11 @@ export class Holds {
     return client.queue?.some(queued => this.names(queued.entry, queued.args)) ?? false
   }
 
-  private names({ definition, flags }: CommandEntry, args: Args): boolean {
+  private names({ definition, flags, keys }: CommandEntry, args: Args): boolean {
     if (definition.group === 'scripting' && (flags & flagBit.may_replicate) !== 0) return true
     if ((flags & flagBit.write) === 0) return false
-    const uses = findKeys(definition, args)
-    if (uses === null || uses.length === 0) return true
-    return uses.some(({ at }) => this.keys.has(args.text(at)))
+    keys.find(args, found)
+    for (let i = 0; i < found.count; i++) if (this.keys.has(args.text(found.at[i]!))) return true
+    return found.count === 0
   }
 }

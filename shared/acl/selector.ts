@@ -6,8 +6,8 @@
 import { lowerCase, trimEnd, upperCase } from '../bytes/ascii.ts'
 import { matchGlob } from '../bytes/glob.ts'
 import { latin1Bytes } from '../bytes/text.ts'
-import type { KeyUse } from '../command/command.ts'
 import { type CommandEntry, flagBit } from '../command/entry.ts'
+import { FoundKeys, keyBit } from '../command/found-keys.ts'
 import type { Args } from '../resp/args.ts'
 import { type CommandNames, CommandRules } from './command-rules.ts'
 import { AFTER_ALL_CHANNELS, AFTER_ALL_KEYS, SYNTAX } from './errors.ts'
@@ -130,14 +130,16 @@ export class Selector {
     return null
   }
 
-  /** Returns why this set does not allow a request, or null. `keys` finds the request's keys. */
-  check(entry: CommandEntry, args: Args, keys: () => readonly KeyUse[]): Denial | null {
+  /** Returns why this set does not allow a request, or null. */
+  check(entry: CommandEntry, args: Args): Denial | null {
     if ((entry.flags & flagBit.no_auth) === 0 && !this.commands.allow(entry, args)) {
       return { reason: 'command', at: 0 }
     }
     if (!this.allKeys) {
-      for (const { at, flags } of keys()) {
-        if (!this.allowsKey(args.view(at), accessOf(flags))) return { reason: 'key', at }
+      entry.keys.find(args, found)
+      for (let i = 0; i < found.count; i++) {
+        const at = found.at[i]!
+        if (!this.allowsKey(args, at, accessOf(found.use[i]!))) return { reason: 'key', at }
       }
     }
     const channels = this.allChannels ? undefined : CHANNELS[entry.name]
@@ -149,10 +151,12 @@ export class Selector {
     return null
   }
 
-  private allowsKey(key: Uint8Array, access: number): boolean {
-    return this.keys.some(pattern => {
-      return (pattern.access & access) === access && matches(pattern.glob, key)
-    })
+  private allowsKey({ buf, off, len }: Args, at: number, wanted: number): boolean {
+    for (const { access, glob } of this.keys) {
+      if ((access & wanted) !== wanted) continue
+      if (matchGlob(glob, 0, glob.length, buf, off[at]!, len[at]!, false)) return true
+    }
+    return false
   }
 
   /** Whether every key may be read, whatever its name. */
@@ -179,13 +183,11 @@ export class Selector {
 /** Indexed by access. */
 const PREFIXES = ['', '%R', '%W', '']
 
-function accessOf(flags: KeyUse['flags']): number {
-  let access = 0
-  for (const flag of flags) {
-    if (flag === 'access') access |= READ
-    else if (flag === 'insert' || flag === 'delete' || flag === 'update') access |= WRITE
-  }
-  return access
+const found = new FoundKeys()
+const WRITES = keyBit.insert | keyBit.delete | keyBit.update
+
+function accessOf(use: number): number {
+  return ((use & keyBit.access) === 0 ? 0 : READ) | ((use & WRITES) === 0 ? 0 : WRITE)
 }
 
 /**

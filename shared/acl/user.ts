@@ -3,9 +3,7 @@
 import { createHash } from 'node:crypto'
 import { lowerCase } from '../bytes/ascii.ts'
 import { latin1Bytes } from '../bytes/text.ts'
-import type { KeyUse } from '../command/command.ts'
 import type { CommandEntry } from '../command/entry.ts'
-import { findKeys } from '../command/keys.ts'
 import type { Args } from '../resp/args.ts'
 import type { CommandNames } from './command-rules.ts'
 import { BAD_HASH, NO_SUCH_PASSWORD, SYNTAX } from './errors.ts'
@@ -141,14 +139,9 @@ export class User {
    * of the one that got furthest, as in Redis.
    */
   check(entry: CommandEntry, args: Args): Denial | null {
-    let found: readonly KeyUse[] | null = null
-    const keys = (): readonly KeyUse[] => {
-      found ??= findKeys(entry.definition, args) ?? []
-      return found
-    }
-    let worst: Denial = { reason: 'command', at: 0 }
+    let worst = NO_COMMAND
     for (const selector of this.selectors) {
-      const denial = selector.check(entry, args, keys)
+      const denial = selector.check(entry, args)
       if (denial === null) return null
       const further = REASONS.indexOf(denial.reason) - REASONS.indexOf(worst.reason)
       if (further > 0 || (further === 0 && denial.at > worst.at)) worst = denial
@@ -158,10 +151,7 @@ export class User {
 
   /** Whether the user may run a request that reads keys it does not name (SORT's BY and GET). */
   readsAllKeys(entry: CommandEntry, args: Args): boolean {
-    const keys = () => findKeys(entry.definition, args) ?? []
-    return this.selectors.some(selector => {
-      return selector.readsAllKeys() && selector.check(entry, args, keys) === null
-    })
+    return this.selectors.some(selector => selector.readsAllKeys() && selector.check(entry, args) === null)
   }
 
   flags(): string[] {
@@ -193,6 +183,7 @@ export class User {
   }
 }
 
+const NO_COMMAND: Denial = { reason: 'command', at: 0 }
 const HASH = /^[0-9a-f]{64}$/
 
 function hashOf(password: Uint8Array): string {

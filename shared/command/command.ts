@@ -3,6 +3,7 @@
  * positions, ACL categories and documentation all come. Subcommands have the same form.
  */
 import type { Args } from '../resp/args.ts'
+import type { FoundKeys, KeyFlag } from './found-keys.ts'
 
 export type CommandGroup =
   | 'string'
@@ -50,19 +51,6 @@ export type CommandFlag =
   | 'may_replicate'
   | 'touches_arbitrary_keys'
 
-export type KeyFlag =
-  | 'RO'
-  | 'RW'
-  | 'OW'
-  | 'RM'
-  | 'access'
-  | 'update'
-  | 'insert'
-  | 'delete'
-  | 'not_key'
-  | 'incomplete'
-  | 'variable_flags'
-
 /**
  * Positions of keys: they begin at an index or after a keyword, followed by a range or a counted list; or the
  * spec is incomplete, because no rule can describe them.
@@ -78,8 +66,8 @@ export type KeySpec = {
   notes?: string
 }
 
-/** A key in a request: its argument, and how it is used. */
-export type KeyUse = { at: number; flags: KeyFlag[] }
+/** Adds the keys of a request to `found`; false for an invalid request. */
+export type GetKeys = (args: Args, found: FoundKeys) => boolean
 
 /** One command; `C` is the context that the process passes to `run`. */
 export type Command<C> = {
@@ -102,11 +90,8 @@ export type Command<C> = {
   system?: true
   deprecated?: { since: string; replacedBy: string }
   keys?: KeySpec[]
-  /**
-   * Finds the keys of a request if the specs cannot describe them (SORT ... STORE) or their use (SET ...
-   * GET): argument positions, with flags or with those of the first spec. Null for an invalid request.
-   */
-  getKeys?: (args: Args) => (number | KeyUse)[] | null
+  /** For keys that the specs cannot describe (SORT ... STORE), or whose use varies (SET ... GET). */
+  getKeys?: GetKeys
   subcommands?: Command<C>[]
   /** Runs the command. Not needed for a container that only has subcommands. */
   run?: (ctx: C, args: Args) => void

@@ -5,6 +5,7 @@
 import { lowerCase } from '../bytes/ascii.ts'
 import type { Args } from '../resp/args.ts'
 import type { Command, CommandFlag } from './command.ts'
+import { KeyFinder } from './keys.ts'
 import type { LatencyHistogram } from './latency-histogram.ts'
 
 /** One bit per flag, so that several flags are checked in one test. */
@@ -48,6 +49,7 @@ export class CommandEntry {
   /** Sum of `flagBit`s, and `COMMAND_BIT`. */
   readonly flags: number
   readonly run: Run | null
+  readonly keys: KeyFinder
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   readonly definition: Command<any>
   readonly parent: CommandEntry | null
@@ -76,6 +78,7 @@ export class CommandEntry {
     for (const flag of definition.flags) flags |= flagBit[flag]
     this.flags = flags
     this.run = definition.run ?? null
+    this.keys = new KeyFinder(definition.keys, definition.getKeys)
     this.definition = definition
     this.parent = parent
     this.calls = 0

@@ -4,8 +4,9 @@
  */
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import { categories } from './categories.ts'
-import type { CommandFlag, KeyFlag, KeySpec } from './command.ts'
+import type { CommandFlag, KeySpec } from './command.ts'
 import { type CommandEntry, flagBit } from './entry.ts'
+import { keyBits, keyFlags } from './found-keys.ts'
 import { keyRange } from './keys.ts'
 import type { CommandTable } from './table.ts'
 
@@ -72,28 +73,6 @@ export function replyFlags(reply: ReplyWriter, flags: readonly string[]): void {
 }
 
 /** Flags of key specifications in Redis's order. */
-const KEY_FLAGS: readonly KeyFlag[] = [
-  'RO',
-  'RW',
-  'OW',
-  'RM',
-  'access',
-  'update',
-  'insert',
-  'delete',
-  'not_key',
-  'incomplete',
-  'variable_flags',
-]
-
-/** Flags of a key specification or a key, as a set in Redis's order. */
-export function replyKeyFlags(reply: ReplyWriter, flags: readonly KeyFlag[]): void {
-  replyFlags(
-    reply,
-    KEY_FLAGS.filter(flag => flags.includes(flag)),
-  )
-}
-
 function replyKeySpec(reply: ReplyWriter, { notes, flags, begin, find }: KeySpec): void {
   reply.map(notes === undefined ? 3 : 4)
   if (notes !== undefined) {
@@ -101,7 +80,7 @@ function replyKeySpec(reply: ReplyWriter, { notes, flags, begin, find }: KeySpec
     reply.bulkText(notes)
   }
   reply.bulkText('flags')
-  replyKeyFlags(reply, flags)
+  replyFlags(reply, keyFlags(keyBits(flags)))
   reply.bulkText('begin_search')
   if (begin === 'unknown') replyRule(reply, 'unknown', [])
   else if ('index' in begin) replyRule(reply, 'index', [['index', begin.index]])

@@ -1,76 +1,98 @@
 /**
  * Finds the arguments of a request that are keys, from the command's key specs or, if these cannot describe
- * them, with its `getKeys`. Also computes the older description by first, last and step, which COMMAND INFO
- * still contains.
+ * them, with its `getKeys`. The specs are compiled once into objects of one shape, so finding keys allocates
+ * nothing. Also computes the older description by first, last and step, which COMMAND INFO still contains.
  */
 import type { Args } from '../resp/args.ts'
-import type { Command, KeyFlag, KeySpec, KeyUse } from './command.ts'
+import type { GetKeys, KeySpec } from './command.ts'
+import { type FoundKeys, keyBit, keyBits } from './found-keys.ts'
 
-// biome-ignore lint/suspicious/noExplicitAny: the context type does not matter here.
-type AnyCommand = Command<any>
+export class KeyFinder {
+  /** Whether requests of this command can have keys. */
+  readonly any: boolean
+  private readonly getKeys: GetKeys | null
+  private readonly rules: readonly KeyRule[]
 
-/** Whether requests of this command can have keys. */
-export function hasKeys(command: AnyCommand): boolean {
-  if (command.getKeys !== undefined) return true
-  return command.keys?.some(spec => !spec.flags.includes('not_key')) ?? false
-}
-
-/**
- * The keys of a request: argument positions, and how each key is used. Null when the request does not match
- * the command's form, for example when the number of keys is invalid.
- */
-export function findKeys(command: AnyCommand, args: Args): KeyUse[] | null {
-  if (command.getKeys !== undefined) {
-    const flags = command.keys?.[0]?.flags ?? []
-    return command.getKeys(args)?.map(use => (typeof use === 'number' ? { at: use, flags } : use)) ?? null
+  constructor(specs: readonly KeySpec[] = [], getKeys: GetKeys | null = null) {
+    const ofKeys = specs.filter(spec => !spec.flags.includes('not_key'))
+    this.any = getKeys !== null || ofKeys.length > 0
+    this.getKeys = getKeys
+    this.rules = ofKeys.flatMap(({ flags, begin, find }) => {
+      return begin === 'unknown' || find === 'unknown' ? [] : [new KeyRule(keyBits(flags), begin, find)]
+    })
   }
-  const found: KeyUse[] = []
-  for (const spec of command.keys ?? []) {
-    if (spec.flags.includes('not_key')) continue
-    const begin = beginning(spec, args)
-    if (begin === NONE) continue
-    if (!addKeys(spec, begin, args, found)) return null
+
+  /**
+   * Replaces the content of `found` with the keys of a request. False, and no keys, when the request does not
+   * match the command's form, for example when its number of keys is invalid.
+   */
+  find(args: Args, found: FoundKeys): boolean {
+    found.clear()
+    let valid = this.getKeys === null || this.getKeys(args, found)
+    if (this.getKeys === null) {
+      for (let i = 0; valid && i < this.rules.length; i++) valid = this.rules[i]!.add(args, found)
+    }
+    if (!valid) found.count = 0
+    return valid
   }
-  return found
 }
 
 const NONE = -1
+/** These flags describe the spec itself, not its keys. */
+const OF_SPEC = keyBit.variable_flags | keyBit.incomplete
 
-/** The argument at which the spec's keys begin, or NONE. */
-function beginning({ begin }: KeySpec, args: Args): number {
-  if (begin === 'unknown') return NONE
-  if ('index' in begin) return begin.index
-  const backwards = begin.startFrom < 0
-  const start = backwards ? args.argc + begin.startFrom : begin.startFrom
-  for (let i = start; i >= 1 && i < args.argc; i += backwards ? -1 : 1) {
-    if (args.is(i, begin.keyword)) return i + 1
+/** One key spec. The fields have the meanings of `KeySpec`. */
+class KeyRule {
+  private readonly use: number
+  /** The keys begin after this word, which is searched from `index` on; without a word, at `index`. */
+  private readonly keyword: string | null
+  private readonly index: number
+  /** NONE for a range, which has `last` and `limit`. */
+  private readonly countAt: number
+  private readonly firstAt: number
+  private readonly last: number
+  private readonly limit: number
+  private readonly step: number
+
+  constructor(use: number, begin: Exclude<KeySpec['begin'], string>, find: Exclude<KeySpec['find'], string>) {
+    this.use = use & ~OF_SPEC
+    this.keyword = 'index' in begin ? null : begin.keyword
+    this.index = 'index' in begin ? begin.index : begin.startFrom
+    this.countAt = 'last' in find ? NONE : find.countAt
+    this.firstAt = 'last' in find ? 0 : find.firstAt
+    this.last = 'last' in find ? find.last : 0
+    this.limit = 'last' in find ? find.limit : 0
+    this.step = find.step
   }
-  return NONE
-}
 
-function addKeys({ find, flags }: KeySpec, begin: number, args: Args, found: KeyUse[]): boolean {
-  if (find === 'unknown') return true
-  let first = begin
-  let last: number
-  if ('last' in find) {
-    if (find.last >= 0) last = first + find.last
-    else if (find.limit === 0) last = args.argc + find.last
-    else last = first + Math.trunc((args.argc - first) / find.limit) + find.last
-  } else {
-    if (begin + find.countAt >= args.argc) return false
-    const count = args.integer(begin + find.countAt)
-    if (!(count >= 0)) return false
-    first = begin + find.firstAt
-    last = first + (count - 1) * find.step
+  /** Adds this spec's keys; false when the request cannot have them. */
+  add(args: Args, found: FoundKeys): boolean {
+    const begin = this.keyword === null ? this.index : this.after(this.keyword, args)
+    if (begin === NONE) return true
+    const first = begin + this.firstAt
+    const last = this.countAt === NONE ? this.endOfRange(args, first) : this.endOfList(args, begin)
+    if (first < 1 || last < first || last >= args.argc) return false
+    for (let at = first; at <= last; at += this.step) found.add(at, this.use)
+    return true
   }
-  if (first < 1 || first >= args.argc || last < first || last >= args.argc) return false
-  for (let at = first; at <= last; at += find.step) found.push({ at, flags: flags.filter(says) })
-  return true
-}
 
-/** Whether the flag describes the spec itself, not the key. */
-function says(flag: KeyFlag): boolean {
-  return flag !== 'variable_flags' && flag !== 'incomplete'
+  private after(keyword: string, args: Args): number {
+    const step = this.index < 0 ? -1 : 1
+    for (let i = step < 0 ? args.argc + this.index : this.index; i >= 1 && i < args.argc; i += step) {
+      if (args.is(i, keyword)) return i + 1
+    }
+    return NONE
+  }
+
+  private endOfRange({ argc }: Args, first: number): number {
+    if (this.last >= 0) return first + this.last
+    return (this.limit === 0 ? argc : first + Math.trunc((argc - first) / this.limit)) + this.last
+  }
+
+  private endOfList(args: Args, begin: number): number {
+    const count = begin + this.countAt < args.argc ? args.integer(begin + this.countAt) : 0
+    return count > 0 ? begin + this.firstAt + (count - 1) * this.step : NONE
+  }
 }
 
 type KeyRange = { first: number; last: number; step: number }

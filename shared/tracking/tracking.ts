@@ -11,7 +11,7 @@ import { latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 import { type CommandEntry, flagBit } from '../command/entry.ts'
-import { findKeys } from '../command/keys.ts'
+import { FoundKeys } from '../command/found-keys.ts'
 import type { Args } from '../resp/args.ts'
 import { invalidation, messageOf, NO_KEYS, redirectionBroken } from './messages.ts'
 import type { TrackingMode } from './tracking-mode.ts'
@@ -21,6 +21,8 @@ type Changes = Map<string, Client | null>
 
 /** When the table is made smaller, that goes in steps, so that nobody waits for it. */
 const FORGOTTEN_PER_TURN = 1000
+
+const found = new FoundKeys()
 
 export class Tracking {
   /** Called with whether any client needs to know of changes. */
@@ -121,7 +123,8 @@ export class Tracking {
     if (mode.broadcast || (entry.flags & flagBit.readonly) === 0) return
     if (entry.definition.group === 'scripting') return
     if ((mode.choice === 'optin' && !mode.caching) || (mode.choice === 'optout' && mode.caching)) return
-    for (const { at } of findKeys(entry.definition, args) ?? []) this.remember(client, args.text(at))
+    entry.keys.find(args, found)
+    for (let i = 0; i < found.count; i++) this.remember(client, args.text(found.at[i]!))
   }
 
   private remember(client: Client, key: string): void {

@@ -1,4 +1,5 @@
 import { command } from '../../../shared/command/command.ts'
+import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { readOperations, runOperations } from './bitfield-operations.ts'
@@ -24,7 +25,10 @@ export const bitfield = command<ServerContext>({
       notes: 'This command allows both access and modification of the key',
     },
   ],
-  getKeys: args => [{ at: 1, flags: writes(args) ? ['RW', 'access', 'update'] : ['RO', 'access'] }],
+  getKeys(args, found) {
+    found.add(1, writes(args) ? keyBit.RW | keyBit.access | keyBit.update : keyBit.RO | keyBit.access)
+    return true
+  },
   run(ctx, args) {
     const operations = readOperations(ctx, args, false)
     if (operations !== null) runOperations(ctx, args, operations)

@@ -1,7 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { runSearch } from './search.ts'
-import { storeKeys, storeKeysOf } from './store-keys.ts'
+import { findStoreKeys, storeKeys } from './store-keys.ts'
 
 export const georadius = command<ServerContext>({
   name: 'GEORADIUS',
@@ -25,6 +25,6 @@ export const georadius = command<ServerContext>({
     ['7.0.0', 'Added support for uppercase unit names.'],
   ],
   keys: storeKeys(6),
-  getKeys: args => storeKeysOf(args, 6),
+  getKeys: (args, found) => findStoreKeys(args, 6, found),
   run: (ctx, args) => runSearch(ctx, args, { from: 'position', source: 1, store: 'option' }),
 })

@@ -1,7 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { runSearch } from './search.ts'
-import { storeKeys, storeKeysOf } from './store-keys.ts'
+import { findStoreKeys, storeKeys } from './store-keys.ts'
 
 export const georadiusbymember = command<ServerContext>({
   name: 'GEORADIUSBYMEMBER',
@@ -24,6 +24,6 @@ export const georadiusbymember = command<ServerContext>({
   },
   history: [['7.0.0', 'Added support for uppercase unit names.']],
   keys: storeKeys(5),
-  getKeys: args => storeKeysOf(args, 5),
+  getKeys: (args, found) => findStoreKeys(args, 5, found),
   run: (ctx, args) => runSearch(ctx, args, { from: 'member', source: 1, store: 'option' }),
 })

@@ -2,7 +2,9 @@
  * Key specs of GEORADIUS and GEORADIUSBYMEMBER, where options may name a key to store under: the last one
  * counts.
  */
-import type { KeySpec, KeyUse } from '../../../shared/command/command.ts'
+
+import type { KeySpec } from '../../../shared/command/command.ts'
+import { type FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 
 export function storeKeys(optionsFrom: number): KeySpec[] {
@@ -14,12 +16,12 @@ export function storeKeys(optionsFrom: number): KeySpec[] {
   ]
 }
 
-export function storeKeysOf(args: Args, optionsFrom: number): KeyUse[] {
-  const keys: KeyUse[] = [{ at: 1, flags: ['RO', 'access'] }]
+export function findStoreKeys(args: Args, optionsFrom: number, found: FoundKeys): boolean {
+  found.add(1, keyBit.RO | keyBit.access)
   let stored = 0
   for (let i = optionsFrom - 1; i + 1 < args.argc; i++) {
     if (args.is(i, 'STORE') || args.is(i, 'STOREDIST')) stored = ++i
   }
-  if (stored > 0) keys.push({ at: stored, flags: ['OW', 'update'] })
-  return keys
+  if (stored > 0) found.add(stored, keyBit.OW | keyBit.update)
+  return true
 }

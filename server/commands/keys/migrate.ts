@@ -1,5 +1,7 @@
 /** MIGRATE: moves keys to another server; `Migrations` describes how. */
-import { command, type KeyUse } from '../../../shared/command/command.ts'
+
+import { command } from '../../../shared/command/command.ts'
+import { type FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -49,7 +51,7 @@ export const migrate = command<ServerContext>({
       find: { last: -1, step: 1, limit: 0 },
     },
   ],
-  getKeys: keysOf,
+  getKeys: findKeys,
   run(ctx, args) {
     const { db, reply } = ctx
     const options = readOptions(args)
@@ -120,9 +122,10 @@ function pack({ db, values, server }: ServerContext, args: Args, { firstKey, key
   return parcels
 }
 
-function keysOf(args: Args): KeyUse[] {
-  const flags: KeyUse['flags'] = ['RW', 'access', 'delete']
+function findKeys(args: Args, found: FoundKeys): boolean {
+  const use = keyBit.RW | keyBit.access | keyBit.delete
   const options = readOptions(args)
-  if (typeof options === 'string') return [{ at: KEY, flags }]
-  return Array.from({ length: options.keyCount }, (_, i) => ({ at: options.firstKey + i, flags }))
+  if (typeof options === 'string') found.add(KEY, use)
+  else for (let i = 0; i < options.keyCount; i++) found.add(options.firstKey + i, use)
+  return true
 }

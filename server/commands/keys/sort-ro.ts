@@ -14,7 +14,6 @@ export const sortRo = command<ServerContext>({
   flags: ['readonly', 'movablekeys'],
   categories: ['@set', '@sortedset', '@list', '@dangerous'],
   keys: sortKeySpecs,
-  getKeys: () => [1],
   run(ctx, args) {
     sortKey(ctx, args, true)
   },

@@ -1,4 +1,5 @@
 import { command, type KeySpec } from '../../../shared/command/command.ts'
+import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { sortKey } from './sort-key.ts'
@@ -45,9 +46,11 @@ export const sort = command<ServerContext>({
         'the argument array',
     },
   ],
-  getKeys(args) {
+  getKeys(args, found) {
     const store = storeArgument(args)
-    return store === 0 ? [1] : [1, { at: store, flags: ['OW', 'update'] }]
+    found.add(1, keyBit.RO | keyBit.access)
+    if (store !== 0) found.add(store, keyBit.OW | keyBit.update)
+    return true
   },
   run(ctx, args) {
     sortKey(ctx, args, false)

@@ -1,4 +1,5 @@
 /** The arguments of XREAD and XREADGROUP, checked in Redis's order. */
+import { type FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import { readTimeoutMs } from '../../../shared/command/timeout.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -80,11 +81,13 @@ export function readRequest(ctx: ServerContext, args: Args, isGroup: boolean): R
 }
 
 /** The keys of XREADGROUP. Its key spec takes a group or a consumer named STREAMS for the option. */
-export function groupReadKeys(args: Args): number[] | null {
+export function groupReadKeys(args: Args, found: FoundKeys): boolean {
   let i = 1
   while (i < args.argc && !args.is(i, 'STREAMS')) i += args.is(i, 'GROUP') ? 3 : 1
   const more = args.argc - i - 1
-  return more > 0 && more % 2 === 0 ? Array.from({ length: more / 2 }, (_, k) => i + 1 + k) : null
+  if (more <= 0 || more % 2 !== 0) return false
+  for (let k = 1; k <= more / 2; k++) found.add(i + k, keyBit.RO | keyBit.access)
+  return true
 }
 
 function onlyGroups(option: string): string {

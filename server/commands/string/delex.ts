@@ -2,7 +2,9 @@
  * DELEX: deletes one key of any type, or a string that meets a condition. As in Redis 8.4; Valkey 9.2 has
  * only IFEQ and IFNE. Logged as a DEL.
  */
+
 import { command } from '../../../shared/command/command.ts'
+import { keyBit } from '../../../shared/command/found-keys.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
@@ -28,7 +30,10 @@ export const delex = command<ServerContext>({
       find: { last: 0, step: 1, limit: 0 },
     },
   ],
-  getKeys: args => [{ at: 1, flags: args.argc > 2 ? ['RW', 'access', 'delete'] : ['RM', 'delete'] }],
+  getKeys(args, found) {
+    found.add(1, args.argc > 2 ? keyBit.RW | keyBit.access | keyBit.delete : keyBit.RM | keyBit.delete)
+    return true
+  },
   run(ctx, args) {
     const { reply, db } = ctx
     if (args.argc !== 2 && args.argc !== 4) return reply.error(wrongArity('delex'))

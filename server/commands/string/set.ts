@@ -1,6 +1,7 @@
 /** SET and its options. GETEX, SETEX and others share only the rules for expiry (`expiry-option.ts`). */
 
 import { command } from '../../../shared/command/command.ts'
+import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -39,7 +40,10 @@ export const set = command<ServerContext>({
       notes: 'RW and ACCESS due to the optional `GET` argument',
     },
   ],
-  getKeys: args => [{ at: 1, flags: readsOld(args) ? ['RW', 'access', 'update'] : ['OW', 'update'] }],
+  getKeys(args, found) {
+    found.add(1, readsOld(args) ? keyBit.RW | keyBit.access | keyBit.update : keyBit.OW | keyBit.update)
+    return true
+  },
   run(ctx, args) {
     if (args.argc === 3) {
       ctx.brief = true

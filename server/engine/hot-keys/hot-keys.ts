@@ -5,7 +5,7 @@
  * ten counters for each key to be shown.
  */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
-import { findKeys } from '../../../shared/command/keys.ts'
+import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { SpaceSaving } from './space-saving.ts'
@@ -24,6 +24,8 @@ export interface HotKeysOptions {
   /** One in this many calls is counted. */
   readonly sampleRatio: number
 }
+
+const found = new FoundKeys()
 
 /** One counting session, running or stopped. */
 export class HotKeysSession {
@@ -118,15 +120,16 @@ export class HotKeys {
   count(entry: CommandEntry, args: Args, usec: number, bytes: number, now: number): void {
     const session = this.current(now)
     if (session === null || !session.active) return
-    const keys = findKeys(entry.definition, args)
-    if (keys === null || keys.length === 0) return
+    entry.keys.find(args, found)
+    if (found.count === 0) return
     const { options } = session
     session.usec += Math.round(usec)
     session.netBytes += bytes
     if (options.sampleRatio > 1 && this.random.below(options.sampleRatio) !== 0) return
-    const usecOfKey = Math.floor(Math.round(usec) / keys.length)
-    const bytesOfKey = Math.floor(bytes / keys.length)
-    for (const { at } of keys) {
+    const usecOfKey = Math.floor(Math.round(usec) / found.count)
+    const bytesOfKey = Math.floor(bytes / found.count)
+    for (let i = 0; i < found.count; i++) {
+      const at = found.at[i]!
       if (args.len[at]! > KEY_MAX) continue
       const key = args.text(at)
       if (options.cpu) session.cpu.add(key, usecOfKey)

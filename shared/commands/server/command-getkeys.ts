@@ -16,7 +16,8 @@ export const commandGetkeys = command<CommandContext>({
     const request = args.from(2)
     const keys = keysOfRequest(ctx, request)
     if (keys === null) return
-    ctx.reply.array(keys.length)
-    for (const { at } of keys) ctx.reply.bulk(request.buf, request.off[at]!, request.len[at]!)
+    ctx.reply.array(keys.count)
+    for (const at of keys.at.subarray(0, keys.count))
+      ctx.reply.bulk(request.buf, request.off[at]!, request.len[at]!)
   },
 })

@@ -1,7 +1,8 @@
 /** COMMAND GETKEYSANDFLAGS: the keys in a whole command, and how each is used. */
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
-import { replyKeyFlags } from '../../command/info-reply.ts'
+import { keyFlags } from '../../command/found-keys.ts'
+import { replyFlags } from '../../command/info-reply.ts'
 import { keysOfRequest } from './keys-of-request.ts'
 
 export const commandGetkeysandflags = command<CommandContext>({
@@ -18,11 +19,12 @@ export const commandGetkeysandflags = command<CommandContext>({
     const request = args.from(2)
     const keys = keysOfRequest(ctx, request)
     if (keys === null) return
-    reply.array(keys.length)
-    for (const { at, flags } of keys) {
+    reply.array(keys.count)
+    for (let i = 0; i < keys.count; i++) {
+      const at = keys.at[i]!
       reply.array(2)
       reply.bulk(request.buf, request.off[at]!, request.len[at]!)
-      replyKeyFlags(reply, flags)
+      replyFlags(reply, keyFlags(keys.use[i]!))
     }
   },
 })

@@ -1,20 +1,19 @@
 /** The keys of a request given as arguments, for COMMAND GETKEYS and GETKEYSANDFLAGS. */
 import { lowerCase } from '../../bytes/ascii.ts'
-import type { KeyUse } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 import { flagBit } from '../../command/entry.ts'
-import { findKeys, hasKeys } from '../../command/keys.ts'
+import { FoundKeys } from '../../command/found-keys.ts'
 import type { Args } from '../../resp/args.ts'
 
 /** The keys; null after an error reply. */
-export function keysOfRequest({ commands, reply }: CommandContext, request: Args): KeyUse[] | null {
+export function keysOfRequest({ commands, reply }: CommandContext, request: Args): FoundKeys | null {
   let entry = commands.find(request) ?? undefined
   if (entry?.subcommands && request.argc > 1) entry = entry.subcommands.get(lowerCase(request.text(1)))
   if (entry === undefined) {
     reply.error('ERR Invalid command specified')
     return null
   }
-  if (!hasKeys(entry.definition)) {
+  if (!entry.keys.any) {
     reply.error('ERR The command has no key arguments')
     return null
   }
@@ -23,8 +22,9 @@ export function keysOfRequest({ commands, reply }: CommandContext, request: Args
     reply.error('ERR Invalid number of arguments specified for command')
     return null
   }
-  const keys = findKeys(entry.definition, request) ?? []
-  if (keys.length > 0 || (entry.flags & flagBit.no_mandatory_keys) !== 0) return keys
+  const keys = new FoundKeys()
+  entry.keys.find(request, keys)
+  if (keys.count > 0 || (entry.flags & flagBit.no_mandatory_keys) !== 0) return keys
   reply.error('ERR Invalid arguments specified for command')
   return null
 }

@@ -3,7 +3,7 @@
  * here. Options come in any order and more than once, and values are often named like options.
  */
 import { allCommands } from '../../../server/commands/all.ts'
-import { hasKeys } from '../../../shared/command/keys.ts'
+import { KeyFinder } from '../../../shared/command/keys.ts'
 import { type Argument, parseSyntax } from '../../../shared/command/syntax.ts'
 import type { Random } from '../../differential/streams/random.ts'
 
@@ -33,7 +33,7 @@ export const forms: Form[] = allCommands.flatMap(command =>
       words: leaf === command ? [leaf.name] : [command.name, leaf.name],
       parts,
       tokens: tokensOf(parts),
-      hasKeys: hasKeys(leaf),
+      hasKeys: new KeyFinder(leaf.keys, leaf.getKeys).any,
       blocks: leaf.flags.includes('blocking'),
     }
   }),

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { categories } from '../../../shared/command/categories.ts'
 import { type Command, command, type KeySpec, manyKeys, oneKey } from '../../../shared/command/command.ts'
-import { findKeys, hasKeys, keyRange } from '../../../shared/command/keys.ts'
+import { FoundKeys, keyBit, keyFlags } from '../../../shared/command/found-keys.ts'
+import { KeyFinder, keyRange } from '../../../shared/command/keys.ts'
 import { Args } from '../../../shared/resp/args.ts'
 
 function withKeys(keys: KeySpec[], more: Partial<Command<null>> = {}): Command<null> {
@@ -17,9 +18,12 @@ function withKeys(keys: KeySpec[], more: Partial<Command<null>> = {}): Command<n
   })
 }
 
+const found = new FoundKeys()
+
 function keysOf(definition: Command<null>, request: string): string[] | null {
   const args = Args.of(...request.split(' '))
-  return findKeys(definition, args)?.map(({ at, flags }) => `${args.text(at)} ${flags.join(',')}`) ?? null
+  if (!new KeyFinder(definition.keys, definition.getKeys).find(args, found)) return null
+  return Array.from({ length: found.count }, (_, i) => `${args.text(found.at[i])} ${keyFlags(found.use[i])}`)
 }
 
 const counted: KeySpec[] = [
@@ -64,12 +68,26 @@ describe('keys of a request', () => {
   })
 
   it("prefers the command's own knowledge", () => {
-    const own = withKeys(oneKey('OW'), { getKeys: args => [1, { at: args.argc - 1, flags: ['RO'] }] })
+    const own = withKeys(oneKey('RW'), {
+      getKeys(args, keys) {
+        keys.add(1, keyBit.OW)
+        keys.add(args.argc - 1, keyBit.RO)
+        return true
+      },
+    })
     expect(keysOf(own, 'X a b c')).toEqual(['a OW', 'c RO'])
   })
 
+  it('finds any number of keys, and then a few again', () => {
+    const many = Array.from({ length: 10_000 }, (_, i) => `k${i}`)
+    const del = withKeys(manyKeys(1, 1, 'RM'))
+    expect(keysOf(del, `DEL ${many.join(' ')}`)).toEqual(many.map(key => `${key} RM`))
+    expect(keysOf(del, 'DEL a')).toEqual(['a RM'])
+    expect(found.at.length).toBeLessThan(100)
+  })
+
   it('does not take a shard channel for a key', () => {
-    expect(hasKeys(withKeys(oneKey('not_key')))).toBe(false)
+    expect(new KeyFinder(oneKey('not_key')).any).toBe(false)
     expect(keysOf(withKeys(oneKey('not_key')), 'SPUBLISH a b')).toEqual([])
   })
 
