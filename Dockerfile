@@ -14,8 +14,9 @@
 FROM node:26-trixie-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
-RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund --no-update-notifier
+RUN npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier
 COPY bundle ./bundle
+COPY cli ./cli
 COPY shared ./shared
 COPY server ./server
 COPY sentinel ./sentinel

@@ -13,7 +13,7 @@ import { readBuild } from '../shared/io/build.ts'
 const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
 /** Everything that determines the result; for a folder, every file below it. */
-const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'server', 'sentinel', 'shared']
+const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'cli', 'server', 'sentinel', 'shared']
 /** Parts of earlier bundles are kept for this long, for running servers that load them later. */
 const KEPT_MS = 24 * 3600 * 1000
 

@@ -16,6 +16,7 @@ const BUNDLES: Record<string, string> = {
   'server/boot.ts': 'server/boot.js',
   'sentinel/main.ts': 'sentinel/main.js',
   'sentinel/boot.ts': 'sentinel/boot.js',
+  'cli/main.ts': 'cli/main.js',
   'shared/io/kubernetes/main.ts': 'kubernetes/main.js',
   'shared/io/health-check.ts': 'health-check/main.js',
   'shared/io/bundled-modules.ts': 'shared/bundled-modules.js',

@@ -24,7 +24,7 @@ test('the project was found', () => {
   )
 })
 
-test('only io/, control/, main.ts and boot.ts touch the world', () => {
+test('only cli/, io/, control/, main.ts and boot.ts touch the world', () => {
   expect(listed(project.flatMap(purity))).toEqual([])
 })
 

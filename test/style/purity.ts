@@ -1,6 +1,8 @@
 /*
- * The law of the house: only io/ and control/ folders touch the world, and main.ts and boot.ts connect the
- * parts. All other code is synchronous and deterministic; these rules list the names that it must not use.
+ * The law of the house: only cli/ and the io/ and control/ folders touch the world, and main.ts and boot.ts
+ * connect the parts.
+ *
+ * All other code is synchronous and deterministic; these rules list the names that it must not use.
  */
 import { lineOf, type Node, type Source, type Violation, walk } from './source.ts'
 
@@ -28,7 +30,7 @@ const bannedMembers = new Set(['Date.now', 'Math.random'])
 
 export function touchesTheWorld(path: string): boolean {
   const folders = path.split('/').slice(0, -1)
-  if (folders.includes('io') || folders.includes('control')) return true
+  if (folders[0] === 'cli' || folders.includes('io') || folders.includes('control')) return true
   return /^(server|sentinel)\/(main|boot)\.ts$/.test(path)
 }
 

@@ -1,0 +1,62 @@
+/* The subcommands of `holdfast`, and what they have in common: --help, --version and the form of errors. */
+import { Command, CommanderError } from 'commander'
+import { trim, upperCase } from '../shared/bytes/ascii.ts'
+import { readBuild } from '../shared/io/build.ts'
+import { become } from './become.ts'
+import { asMistake, type Mistake } from './mistake.ts'
+import { addTools } from './tools/index.ts'
+
+/** @param args the arguments after the program's name */
+export async function run(args: readonly string[]): Promise<void> {
+  // By default Node opens its debugger to every local user at this signal.
+  process.on('SIGUSR1', () => {})
+  try {
+    await holdfast().parseAsync(args, { from: 'user' })
+  } catch (error) {
+    const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)
+    // Commander has already printed its own.
+    if (!(failure instanceof CommanderError)) console.error(failure.message)
+    process.exitCode = failure.exitCode
+  }
+}
+
+function holdfast(): Command {
+  const program = new Command('holdfast')
+    .description('A Redis-compatible, sentinel-managed high-availability data appliance.')
+    .enablePositionalOptions()
+    .exitOverride()
+    .configureOutput({ outputError: (text, write) => write(`${sentence(text)}\n`) })
+  addNodes(program)
+  addTools(program)
+  addVersion(program)
+  return program
+}
+
+/** main.ts starts these without coming here; they are declared for the help. */
+function addNodes(program: Command): void {
+  for (const kind of ['server', 'sentinel'] as const) {
+    program
+      .command(kind)
+      .description(`run a ${kind}; takes the arguments of redis-${kind}`)
+      .argument('[arguments...]', 'a configuration file, then --directive value ..., then - to read stdin')
+      .allowUnknownOption()
+      .action(args => become(kind, args))
+  }
+}
+
+/** `-v` is Redis's letter; a subcommand may have another use for it. */
+function addVersion(command: Command): void {
+  const { version, commit, redisVersion } = readBuild()
+  const flags = command.options.some(({ short }) => short === '-v') ? '--version' : '-v, --version'
+  command.version(`holdfast ${version} (${commit}), compatible with Redis ${redisVersion}`, flags)
+  for (const each of command.commands) addVersion(each)
+}
+
+/** Commander's "error: unknown option '--x'\n(Did you mean --y?)" as one line that is a sentence. */
+function sentence(text: string): string {
+  const line = trim(text)
+    .replace(/^error: /, '')
+    .replace(/\.?\n\(Did you mean (.*)\)$/, '; did you mean $1')
+    .replace(' is invalid. ', ' is invalid: ')
+  return `${upperCase(line.slice(0, 1))}${line.slice(1)}${/[.?]$/.test(line) ? '' : '.'}`
+}
