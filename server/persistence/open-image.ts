@@ -8,6 +8,7 @@ import { annotation } from './aof/annotations.ts'
 import { commandForm } from './commands/command-image.ts'
 import { CommandWriter } from './commands/command-writer.ts'
 import type { Disk } from './disk.ts'
+import { warnOfLacking } from './file-dialect.ts'
 import { ImageFile, type OpenImage } from './image-file.ts'
 import { openRdb, rdbOptions, type StreamPlace } from './rdb-start.ts'
 import type { ImageOrder } from './worker-image.ts'
@@ -18,6 +19,7 @@ type Opening = (sink: ImageSink) => OpenImage
 /** An image in RDB; if a worker makes it, the worker writes what follows the entries. */
 export function rdbImage(server: Server, { place, aofBase = false }: RdbPlace, byWorker = false): Opening {
   return sink => {
+    warnOfLacking(server)
     const writer = openRdb(server, sink, place, { aofBase, byWorker })
     return {
       form: rdbForm(writer),

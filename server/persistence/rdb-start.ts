@@ -9,9 +9,9 @@ import { Snapshot } from '../keyspace/snapshot.ts'
 import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
 import type { ImageForm } from '../rdb/image.ts'
 import { KeyDelay } from '../rdb/key-delay.ts'
-import { VERSION_FIELD_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
 import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/rdb-writer.ts'
 import { Scripting } from '../scripting/scripting.ts'
+import { fileDialect } from './file-dialect.ts'
 
 /** Longer strings are not compressed, in bytes: compressing one must not take longer than a slice. */
 const LZF_MAX = 64 * 1024
@@ -30,8 +30,10 @@ export interface StreamPlace {
   readonly origin?: string | null
 }
 
-export function rdbOptions({ store }: Server): RdbWriterOptions {
+export function rdbOptions(server: Server, dialect = fileDialect(server)): RdbWriterOptions {
+  const { store } = server
   return {
+    dialect,
     compression: store.bool('rdbcompression'),
     checksum: store.bool('rdbchecksum'),
     lzfMaxLength: LZF_MAX,
@@ -46,12 +48,11 @@ export function openRdb(
   server: Server,
   sink: RdbSink,
   place: StreamPlace | null,
-  { aofBase = false, byWorker = false } = {},
+  { aofBase = false, byWorker = false, dialect = fileDialect(server) } = {},
 ): RdbWriter {
   const { keyspace } = server
-  const writer = new RdbWriter(sink, { ...rdbOptions(server), ...(byWorker && { checksum: false }) })
-  const timed = keyspace.databases.some(db => db.timedHashes.count > 0)
-  writer.header(timed ? VERSION_FIELD_EXPIRY : VERSION_WRITTEN)
+  const writer = new RdbWriter(sink, { ...rdbOptions(server, dialect), ...(byWorker && { checksum: false }) })
+  writer.header()
   writer.aux('redis-ver', REDIS_VERSION)
   writer.aux('redis-bits', '64')
   writer.aux('ctime', String(Math.floor(keyspace.state.now / 1000)))

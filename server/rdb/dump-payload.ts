@@ -8,11 +8,13 @@ import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Home } from '../values/home.ts'
 import type { Values } from '../values/values.ts'
+import { dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
+import { featuresOfValue } from './features.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
 import { isKnownForm, VERSION_MAX, VERSION_VALKEY, VERSION_WRITTEN } from './rdb-format.ts'
 import { BUFFER_SIZE, RdbWriter } from './rdb-writer.ts'
-import { rdbType, rdbVersion, ValueWriter } from './write-value.ts'
+import { rdbType, ValueWriter } from './write-value.ts'
 
 /** Size of version and checksum in bytes. */
 export const FOOTER = 10
@@ -33,7 +35,7 @@ export function dumpPayload(
       chunks.push(copyOf(chunk, 0, length))
       size += length
     },
-    { compression, checksum: false, lzfMaxLength: Infinity },
+    { compression, checksum: false, lzfMaxLength: Infinity, dialect: dialectOf(version) },
     buffer,
   )
   write(writer)
@@ -53,13 +55,19 @@ export function dumpPayload(
 }
 
 /** The payload for the value of the record that `home` has loaded. */
-export function dumpValue(values: Values, home: Home, compression = true): Uint8Array {
+export function dumpValue(
+  values: Values,
+  home: Home,
+  compression = true,
+  target: Target = TARGETS.auto,
+): Uint8Array {
   const { meta } = home.records
+  const dialect = dialectFor(target, featuresOfValue(values, home))
   const write = (writer: RdbWriter): void => {
-    writer.byte(rdbType(meta))
+    writer.byte(rdbType(meta, dialect))
     new ValueWriter(values, writer).write(home)
   }
-  return dumpPayload(write, compression, rdbVersion(meta))
+  return dumpPayload(write, compression, dialect.version)
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   LENGTH_14BIT,
   LENGTH_32BIT,
   LENGTH_64BIT,
+  OPCODE_AUX,
 } from './rdb-format.ts'
 
 /** Thrown when more bytes must arrive first. Not an error: readers must let it pass. */
@@ -85,6 +86,8 @@ export class RdbCursor {
   base: number
   /** How many bytes after `mark` are needed before another attempt makes sense. */
   needed: number
+  /** Nothing more will arrive: the bytes are a payload. */
+  private whole: boolean
   private readonly float: DataView
 
   constructor() {
@@ -94,6 +97,7 @@ export class RdbCursor {
     this.end = 0
     this.base = 0
     this.needed = 0
+    this.whole = false
     this.float = new DataView(new ArrayBuffer(8))
   }
 
@@ -110,6 +114,7 @@ export class RdbCursor {
     cursor.pos = off
     cursor.end = off + len
     cursor.base = -off
+    cursor.whole = true
     return cursor
   }
 
@@ -272,6 +277,23 @@ export class RdbCursor {
     slice.off = this.pos
     slice.len = len
     this.pos += len
+  }
+
+  /**
+   * If an auxiliary field of this name (under 64 characters) comes next, reads its value into `slice` and
+   * returns true; otherwise reads nothing. The reader of a value finds the fields that belong to it this way.
+   */
+  takeAux(name: string, slice: ByteSlice): boolean {
+    const head = 2 + name.length
+    if (this.whole && this.end - this.pos < head) return false
+    for (let i = 0; i < head; i++) {
+      this.require(i + 1)
+      const expected = i === 0 ? OPCODE_AUX : i === 1 ? name.length : name.charCodeAt(i - 2)
+      if (this.buf[this.pos + i] !== expected) return false
+    }
+    this.pos += head
+    this.string(slice)
+    return true
   }
 
   private encodedString(slice: ByteSlice, first: number, at: number): void {

@@ -1,5 +1,5 @@
 /**
- * The constants of the RDB format, versions 1 to 12, with Redis's names. A file consists of `REDIS` and four
+ * The constants of the RDB format, versions 1 to 14, with Redis's names. A file consists of `REDIS` and four
  * digits of version, then opcodes and entries (type byte, key, value), the EOF opcode and, since version 5, a
  * CRC64. Valkey's own versions begin at 80, with `VALKEY` and three digits.
  */
@@ -7,11 +7,17 @@
 export const MAGIC = 'REDIS'
 export const MAGIC_VALKEY = 'VALKEY'
 export const VERSION_MIN = 1
-export const VERSION_MAX = 12
+export const VERSION_MAX = 14
 /** The version to write: the oldest with everything that Redis 7.0 supports, so that it can read the file. */
 export const VERSION_WRITTEN = 10
+/** Redis 7.2 and Valkey 8: when the consumers of streams were active. */
+export const VERSION_ACTIVE_TIME = 11
 /** The version to write if hash fields expire, which came with Redis 7.4. */
 export const VERSION_FIELD_EXPIRY = 12
+/** Redis 8.6: idempotent XADD, and metadata of keys. */
+export const VERSION_IDEMPOTENCY = 13
+/** Redis 8.8: XNACK, and arrays. */
+export const VERSION_NACK = 14
 /** The version of Valkey 9. */
 export const VERSION_VALKEY = 80
 /** From this version on, a file ends with a checksum. */
@@ -71,6 +77,9 @@ export const TYPE_LIST_QUICKLIST = 14
 export const TYPE_STREAM_LISTPACKS = 15
 export const TYPE_STREAM_LISTPACKS_2 = 19
 export const TYPE_STREAM_LISTPACKS_3 = 21
+/** Since Redis 8.6 (idempotency), and since 8.8 (entries that XNACK has released). */
+export const TYPE_STREAM_LISTPACKS_4 = 26
+export const TYPE_STREAM_LISTPACKS_5 = 27
 export const TYPE_HASH_LISTPACK = 16
 export const TYPE_ZSET_LISTPACK = 17
 /** Nodes are listpacks, or single elements. */
@@ -115,6 +124,9 @@ const TYPE_NAMES: readonly string[] = [
   'hash-listpack-ex (pre-release form)',
   'hash-metadata',
   'hash-listpack-ex',
+  'stream-listpacks-4',
+  'stream-listpacks-5',
+  'array',
 ]
 
 /** Whether the version uses this type byte for the form that we know. */

@@ -67,7 +67,7 @@ class RdbImage implements Image {
     if (head.expireAt >= 0) writer.expireMs(head.expireAt)
     if (idleSeconds >= 0) writer.idle(idleSeconds)
     if (freq >= 0) writer.freq(freq)
-    writer.key(rdbType(head.meta), head.bytes, head.keyAt, head.keyLength)
+    writer.key(rdbType(head.meta, writer.dialect), head.bytes, head.keyAt, head.keyLength)
   }
 
   write(home: Home): void {
@@ -83,10 +83,9 @@ class RdbImage implements Image {
   }
 
   open({ earliest, parts }: Shape): void {
-    const { writer } = this
     this.earliest = earliest
-    if (earliest !== UNTIMED) writer.int64LE(earliest)
-    writer.length(parts)
+    this.value.elements.earliest(earliest)
+    this.writer.length(parts)
   }
 
   rest(): void {}

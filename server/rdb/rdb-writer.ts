@@ -17,6 +17,7 @@ import { parseSafeInteger } from '../../shared/bytes/integer.ts'
 import { lzfCompress } from '../../shared/bytes/lzf.ts'
 import { writeLatin1 } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import { type Dialect, OLDEST_DIALECT } from './dialect.ts'
 import {
   ENCODED,
   ENCODING_INT8,
@@ -27,6 +28,7 @@ import {
   LENGTH_32BIT,
   LENGTH_64BIT,
   MAGIC,
+  MAGIC_VALKEY,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME_MS,
@@ -35,7 +37,7 @@ import {
   OPCODE_IDLE,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
-  VERSION_WRITTEN,
+  VERSION_VALKEY,
 } from './rdb-format.ts'
 
 /** Takes `chunk[0, length)`, which is valid only during the call. */
@@ -48,6 +50,8 @@ export interface RdbWriterOptions {
   readonly checksum?: boolean
   /** The longest string that is compressed, in bytes; 1 MiB by default. */
   readonly lzfMaxLength?: number
+  /** That of Redis 7.0 by default. */
+  readonly dialect?: Dialect
 }
 
 export const BUFFER_SIZE = 64 * 1024
@@ -61,6 +65,7 @@ const PRIMITIVE_MAX = 16
 const NO_BYTES = viewedBuffer(0)
 
 export class RdbWriter {
+  readonly dialect: Dialect
   private readonly sink: RdbSink
   private readonly compression: boolean
   private readonly checksum: boolean
@@ -74,6 +79,7 @@ export class RdbWriter {
 
   /** `buf` has BUFFER_SIZE bytes and memory of its own; a caller that makes many short streams reuses one. */
   constructor(sink: RdbSink, options: RdbWriterOptions = {}, buf: Uint8Array = viewedBuffer(BUFFER_SIZE)) {
+    this.dialect = options.dialect ?? OLDEST_DIALECT
     this.sink = sink
     this.compression = options.compression ?? true
     this.checksum = options.checksum ?? true
@@ -88,8 +94,8 @@ export class RdbWriter {
 
   /** A writer with the same options, for a part of the stream that is buffered elsewhere first. */
   sibling(sink: RdbSink): RdbWriter {
-    const { compression, lzfMaxLength } = this
-    return new RdbWriter(sink, { compression, checksum: false, lzfMaxLength })
+    const { compression, dialect, lzfMaxLength } = this
+    return new RdbWriter(sink, { compression, checksum: false, lzfMaxLength, dialect })
   }
 
   /** Number of bytes written so far, including those in the buffer. */
@@ -98,18 +104,27 @@ export class RdbWriter {
   }
 
   /** Writes the beginning of the stream. */
-  header(version = VERSION_WRITTEN): void {
-    this.ascii(MAGIC + String(version).padStart(4, '0'))
+  header(version = this.dialect.version): void {
+    const digits = String(version)
+    this.ascii(
+      version >= VERSION_VALKEY ? MAGIC_VALKEY + digits.padStart(3, '0') : MAGIC + digits.padStart(4, '0'),
+    )
   }
 
   /** Writes an auxiliary field; latin1 texts. They are not compressed: that would load the compressor. */
   aux(name: string, value: string): void {
-    this.byte(OPCODE_AUX)
-    this.text(name)
+    this.beginAux(name)
     if (this.compresses(value.length)) {
       this.length(value.length)
       this.raw(viewedText(value), 0, value.length)
     } else this.text(value)
+  }
+
+  /** Begins an auxiliary field; the caller writes its value next, as one string. */
+  beginAux(name: string): void {
+    this.byte(OPCODE_AUX)
+    this.length(name.length)
+    this.ascii(name)
   }
 
   selectDb(db: number): void {

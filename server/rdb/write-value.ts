@@ -1,33 +1,32 @@
 /**
- * Writes the value of a record in RDB format, with types that Redis 7.0 can read (7.4 if hash fields expire):
+ * Writes the value of a record in RDB format, in the dialect of the writer (`dialect.ts`):
  * packed values as they are in memory, large ones element by element. The caller writes the type byte,
  * `rdbType`, before the key. A long string can be written in pieces if it does not change meanwhile: `begin`,
  * then `step` until it returns false. In between, other values need another writer.
  *
  * Departs from Redis in the order of hashes and sets, which is that of their tables. Also, a small set of
  * texts, a listpack in memory, is written as a plain set, because Redis 7.2's own type for it is newer than
- * 7.0. For the same reason the time at which a consumer was last active is not written; a reader takes the
- * time at which it was last seen.
+ * 7.0.
  */
 import { type Home, LARGE, VARIANT } from '../values/home.ts'
 import { type, typeOf } from '../values/type-numbers.ts'
 import type { Values } from '../values/values.ts'
+import type { Dialect } from './dialect.ts'
 import { UNTIMED } from './image.ts'
 import {
   NODE_PACKED,
   TYPE_HASH,
+  TYPE_HASH_2,
   TYPE_HASH_LISTPACK,
   TYPE_HASH_LISTPACK_EX,
   TYPE_HASH_METADATA,
   TYPE_LIST_QUICKLIST_2,
   TYPE_SET,
   TYPE_SET_INTSET,
-  TYPE_STREAM_LISTPACKS_2,
   TYPE_STRING,
   TYPE_ZSET_2,
   TYPE_ZSET_LISTPACK,
-  VERSION_FIELD_EXPIRY,
-  VERSION_WRITTEN,
+  VERSION_VALKEY,
 } from './rdb-format.ts'
 import type { RdbWriter } from './rdb-writer.ts'
 import { writeStreamParts } from './stream-parts.ts'
@@ -43,7 +42,7 @@ const LONG_STRING = 256 * 1024
 const SLOT_BYTES = 4
 
 /** The type byte for a value. */
-export function rdbType(meta: number): number {
+export function rdbType(meta: number, dialect: Dialect): number {
   const large = (meta & LARGE) !== 0
   const variant = (meta & VARIANT) !== 0
   switch (typeOf(meta)) {
@@ -54,18 +53,14 @@ export function rdbType(meta: number): number {
     case type.zset:
       return large ? TYPE_ZSET_2 : TYPE_ZSET_LISTPACK
     case type.hash:
+      if (variant && dialect.version === VERSION_VALKEY) return TYPE_HASH_2
       if (variant) return large ? TYPE_HASH_METADATA : TYPE_HASH_LISTPACK_EX
       return large ? TYPE_HASH : TYPE_HASH_LISTPACK
     case type.stream:
-      return TYPE_STREAM_LISTPACKS_2
+      return dialect.streamType
     case type.string:
       return TYPE_STRING
   }
-}
-
-/** The version of the format that a value requires. */
-export function rdbVersion(meta: number): number {
-  return typeOf(meta) === type.hash && (meta & VARIANT) !== 0 ? VERSION_FIELD_EXPIRY : VERSION_WRITTEN
 }
 
 /** Writes one value at a time. */
@@ -190,8 +185,8 @@ export class ValueWriter {
     const { meta, valueBytes, valueAt, valueLength } = home.records
     hashes.open(home)
     const earliest = (meta & VARIANT) === 0 ? UNTIMED : hashes.nextExpiry()
-    if (earliest !== UNTIMED) writer.int64LE(earliest)
-    if ((meta & LARGE) === 0) {
+    this.elements.earliest(earliest)
+    if ((meta & LARGE) === 0 && writer.dialect.version !== VERSION_VALKEY) {
       writer.string(valueBytes, valueAt + SLOT_BYTES, valueLength - SLOT_BYTES)
       return false
     }

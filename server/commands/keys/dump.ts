@@ -1,5 +1,6 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { fileTarget } from '../../persistence/file-dialect.ts'
 import { dumpValue } from '../../rdb/dump-payload.ts'
 
 export const dump = command<ServerContext>({
@@ -18,9 +19,9 @@ export const dump = command<ServerContext>({
   tips: ['nondeterministic_output'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const { db, reply } = ctx
+    const { db, reply, server } = ctx
     const ref = db.read(args, 1)
     if (ref === 0) return reply.null()
-    reply.bulkBytes(dumpValue(ctx.values, db, ctx.server.store.bool('rdbcompression')))
+    reply.bulkBytes(dumpValue(ctx.values, db, server.store.bool('rdbcompression'), fileTarget(server)))
   },
 })

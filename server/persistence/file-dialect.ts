@@ -1,0 +1,38 @@
+/** Chooses the dialect of files and payloads from the directive `rdb-dialect` and the features in use. */
+import type { Server } from '../engine/server.ts'
+import type { Keyspace } from '../keyspace/keyspace.ts'
+import {
+  type Dialect,
+  dialectFor,
+  type Features,
+  lacking,
+  NO_FEATURES,
+  TARGETS,
+  type Target,
+} from '../rdb/dialect.ts'
+
+/** The features that any key uses; no key is visited. */
+function featuresInUse({ databases }: Keyspace): Features {
+  return { ...NO_FEATURES, fieldExpiry: databases.some(db => db.timedHashes.count > 0) }
+}
+
+export function fileTarget(_server: Server): Target {
+  return TARGETS.auto
+}
+
+/** The dialect for a file of the current data. */
+export function fileDialect(server: Server): Dialect {
+  return dialectFor(fileTarget(server), featuresInUse(server.keyspace))
+}
+
+/** Logs what the reader of a file that begins now will miss. */
+export function warnOfLacking(server: Server): void {
+  const target = fileTarget(server)
+  for (const feature of lacking(target, featuresInUse(server.keyspace))) {
+    const result =
+      feature.name === 'fieldExpiry'
+        ? 'The file is written for Redis 7.4, so that nothing is lost'
+        : 'Only Holdfast will load that part of the file'
+    server.notice.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
+  }
+}

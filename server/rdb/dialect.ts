@@ -1,0 +1,109 @@
+/**
+ * The dialects of RDB. Redis and Valkey share the format up to version 11. After it they give the same
+ * numbers to different things, and each refuses the other's versions. A `Target` is who will read; a
+ * `Dialect` is what writers get: the oldest version for that target that holds the data
+ * (docs/internals/rdb.md).
+ */
+import {
+  TYPE_STREAM_LISTPACKS_2,
+  TYPE_STREAM_LISTPACKS_3,
+  TYPE_STREAM_LISTPACKS_4,
+  TYPE_STREAM_LISTPACKS_5,
+  VERSION_ACTIVE_TIME,
+  VERSION_FIELD_EXPIRY,
+  VERSION_IDEMPOTENCY,
+  VERSION_NACK,
+  VERSION_VALKEY,
+  VERSION_WRITTEN,
+} from './rdb-format.ts'
+
+/** Plain data, because it is also sent to the worker thread. */
+export interface Dialect {
+  /** In the header of a file, and the footer of a payload. */
+  readonly version: number
+  /** The type byte of streams. */
+  readonly streamType: number
+}
+
+/** Which of the features that came after Redis 7.0 some data uses. */
+export interface Features {
+  /** Hash fields that expire. */
+  readonly fieldExpiry: boolean
+  /** Streams with the state of XADD IDMP or XCFGSET. */
+  readonly idempotency: boolean
+  /** Pending entries that XNACK has released. */
+  readonly nack: boolean
+}
+
+export const NO_FEATURES: Features = { fieldExpiry: false, idempotency: false, nack: false }
+
+/** The versions to write for a reader. */
+export interface Target {
+  /** For the log. */
+  readonly name: string
+  /** The version for data without later features. */
+  readonly oldest: number
+  /** The newest version that it reads. */
+  readonly newest: number
+}
+
+/** By the values of the directive `rdb-dialect`. */
+export const TARGETS = {
+  auto: { name: 'Redis', oldest: VERSION_WRITTEN, newest: VERSION_NACK },
+  'redis-7.0': { name: 'Redis 7.0', oldest: VERSION_WRITTEN, newest: VERSION_WRITTEN },
+  'redis-7.2': { name: 'Redis 7.2', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
+  'redis-7.4': { name: 'Redis 7.4 to 8.4', oldest: VERSION_ACTIVE_TIME, newest: VERSION_FIELD_EXPIRY },
+  'redis-8.6': { name: 'Redis 8.6', oldest: VERSION_ACTIVE_TIME, newest: VERSION_IDEMPOTENCY },
+  'redis-8.8': { name: 'Redis 8.8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_NACK },
+  'valkey-8': { name: 'Valkey 8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
+  'valkey-9': { name: 'Valkey 9', oldest: VERSION_ACTIVE_TIME, newest: VERSION_VALKEY },
+} as const satisfies Record<string, Target>
+
+interface Feature {
+  readonly name: keyof Features
+  /** The version of Redis's format that introduced it. */
+  readonly since: number
+  /** For the log. */
+  readonly words: string
+}
+
+const FEATURES: readonly Feature[] = [
+  { name: 'fieldExpiry', since: VERSION_FIELD_EXPIRY, words: 'hash fields that expire' },
+  { name: 'idempotency', since: VERSION_IDEMPOTENCY, words: 'idempotent streams (XADD IDMP, XCFGSET)' },
+  { name: 'nack', since: VERSION_NACK, words: 'pending entries released by XNACK' },
+]
+
+function holds({ newest }: Target, { name, since }: Feature): boolean {
+  return newest === VERSION_VALKEY ? name === 'fieldExpiry' : newest >= since
+}
+
+/** The features in use that the target does not have. */
+export function lacking(target: Target, used: Features): Feature[] {
+  return FEATURES.filter(feature => used[feature.name] && !holds(target, feature))
+}
+
+/**
+ * The dialect in which to write data for a target. State of streams that the target lacks goes into auxiliary
+ * fields, which it ignores. Fields that expire have no such form: a target without them cannot read the
+ * result.
+ */
+export function dialectFor(target: Target, used: Features): Dialect {
+  if (target.newest === VERSION_VALKEY) return dialectOf(used.fieldExpiry ? VERSION_VALKEY : target.oldest)
+  const needed = FEATURES.filter(
+    feature => used[feature.name] && (feature.name === 'fieldExpiry' || holds(target, feature)),
+  )
+  return dialectOf(Math.max(target.oldest, ...needed.map(feature => feature.since)))
+}
+
+export function dialectOf(version: number): Dialect {
+  return { version, streamType: streamTypeOf(version) }
+}
+
+function streamTypeOf(version: number): number {
+  if (version === VERSION_NACK) return TYPE_STREAM_LISTPACKS_5
+  if (version === VERSION_IDEMPOTENCY) return TYPE_STREAM_LISTPACKS_4
+  return version >= VERSION_ACTIVE_TIME ? TYPE_STREAM_LISTPACKS_3 : TYPE_STREAM_LISTPACKS_2
+}
+
+/** What Redis 7.0 and every later server reads. */
+export const OLDEST_DIALECT = dialectOf(VERSION_WRITTEN)
