@@ -50,6 +50,7 @@ const RULES_CHANGED =
   'NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. This ' +
   'command is no longer allowed for the following reason:'
 const REASONS = {
+  database: 'no permission to access the database',
   command: 'no permission to execute the command or subcommand',
   key: 'no permission to touch the specified keys',
   channel: 'no permission to access one of the channels used as arguments',
@@ -165,7 +166,8 @@ export class Nested {
   /** The error if the client's user may no longer run the queued command, else null. */
   private forbidden(client: Client, entry: CommandEntry, args: Args): string | null {
     const { host, keyspace } = this.engine.server
-    const denied = denial(host.users, { client, entry, args, context: 'multi', now: keyspace.state.now })
+    const { now } = keyspace.state
+    const denied = denial(host.users, { client, entry, args, context: 'multi', now, executing: true })
     return denied === null ? null : `${RULES_CHANGED} ${REASONS[denied.reason]}`
   }
 

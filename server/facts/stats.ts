@@ -231,6 +231,8 @@ const ACCESS: Facts = [
   fact('acl_access_denied_cmd', s => s.server.host.users.log.counts.command),
   fact('acl_access_denied_key', s => s.server.host.users.log.counts.key),
   fact('acl_access_denied_channel', s => s.server.host.users.log.counts.channel),
+  fact('acl_access_denied_tls_cert', s => s.server.host.users.log.counts['tls-cert']),
+  fact('acl_access_denied_db', s => s.server.host.users.log.counts.database),
 ]
 
 const SLOW_LOG: Facts = [

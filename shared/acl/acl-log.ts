@@ -2,14 +2,14 @@
  * The refused requests and logins for ACL LOG, the latest first; similar ones within a minute are one entry.
  */
 
-type DenialReason = 'command' | 'key' | 'channel' | 'auth' | 'tls-cert'
+type DenialReason = 'database' | 'command' | 'key' | 'channel' | 'auth' | 'tls-cert'
 export type DenialContext = 'toplevel' | 'multi' | 'lua'
 
 export interface AclLogEntry {
   count: number
   readonly reason: DenialReason
   readonly context: DenialContext
-  /** The command, key or channel that was refused; for `auth` the command that tried to log in. */
+  /** The command, key, channel or database that was refused; for `auth` the command that tried to log in. */
   readonly object: string
   readonly user: string
   /** The connection, in the format of CLIENT LIST. */
@@ -37,7 +37,7 @@ export class AclLog {
   constructor() {
     this.most = 128
     this.entries = []
-    this.counts = { command: 0, key: 0, channel: 0, auth: 0, 'tls-cert': 0 }
+    this.counts = { database: 0, command: 0, key: 0, channel: 0, auth: 0, 'tls-cert': 0 }
     this.nextId = 0
   }
 

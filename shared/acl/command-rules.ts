@@ -6,6 +6,7 @@ import { lowerCase } from '../bytes/ascii.ts'
 import { CATEGORIES, categories } from '../command/categories.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
+import { isAbsent } from './absent-commands.ts'
 import { ARGUMENT_OF_SUBCOMMAND, SYNTAX, UNKNOWN_COMMAND } from './errors.ts'
 import { isOneWord } from './words.ts'
 
@@ -56,13 +57,13 @@ export class CommandRules {
   add(rule: string): string | null {
     const allow = rule.startsWith('+')
     const name = lowerCase(rule.slice(1))
-    if (name.startsWith('@')) return this.addCategory(name, allow)
     const entry = this.names.get(name)
-    if (entry !== undefined) {
-      this.change(entry, allow)
+    if (entry !== undefined || isAbsent(name)) {
+      if (entry !== undefined) this.change(entry, allow)
       this.remember(name, allow)
       return null
     }
+    if (name.startsWith('@')) return this.addCategory(name, allow)
     return allow && name.includes('|') ? this.addFirstArgument(name) : UNKNOWN_COMMAND
   }
 

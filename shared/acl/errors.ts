@@ -12,3 +12,4 @@ export const AFTER_ALL_KEYS =
 export const AFTER_ALL_CHANNELS =
   "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any " +
   "effect. Try 'resetchannels' to start with an empty list of channels"
+export const DATABASE_RANGE = 'The provided database ID is out of range'

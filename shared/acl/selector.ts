@@ -1,6 +1,6 @@
 /**
- * One set of permissions: commands, keys and channels that belong together. A user has one, and may have more
- * in parentheses; a request is allowed if a single one of them allows all of it.
+ * One set of permissions: commands, keys, channels and databases that belong together. A user has one, and
+ * may have more in parentheses; a request is allowed if a single one of them allows all of it.
  */
 
 import { lowerCase, trimEnd, upperCase } from '../bytes/ascii.ts'
@@ -10,6 +10,7 @@ import { type CommandEntry, flagBit } from '../command/entry.ts'
 import { FoundKeys, keyBit } from '../command/found-keys.ts'
 import type { Args } from '../resp/args.ts'
 import { type CommandNames, CommandRules } from './command-rules.ts'
+import { DatabaseList } from './database-rules.ts'
 import { AFTER_ALL_CHANNELS, AFTER_ALL_KEYS, SYNTAX } from './errors.ts'
 import { isOneWord } from './words.ts'
 
@@ -24,7 +25,7 @@ interface KeyPattern {
 
 /** The reason why a request is refused, and the argument that caused it. */
 export interface Denial {
-  readonly reason: 'command' | 'key' | 'channel'
+  readonly reason: 'database' | 'command' | 'key' | 'channel'
   readonly at: number
 }
 
@@ -44,6 +45,8 @@ export class Selector {
   allChannels: boolean
   /** Patterns in latin1. */
   channels: string[]
+  /** Null: all of them. */
+  databases: DatabaseList | null
 
   constructor(names: CommandNames, allChannels: boolean) {
     this.commands = new CommandRules(names)
@@ -51,6 +54,7 @@ export class Selector {
     this.keys = []
     this.allChannels = allChannels
     this.channels = []
+    this.databases = null
   }
 
   copy(names: CommandNames): Selector {
@@ -59,14 +63,15 @@ export class Selector {
     copy.allKeys = this.allKeys
     copy.keys = [...this.keys]
     copy.channels = [...this.channels]
+    copy.databases = this.databases
     return copy
   }
 
   get unlimited(): boolean {
-    return this.commands.unlimited && this.allKeys && this.allChannels
+    return this.commands.unlimited && this.allKeys && this.allChannels && this.databases === null
   }
 
-  /** Applies one rule about commands, keys or channels; returns an error text, or null. */
+  /** Applies one rule about commands, keys, channels or databases; returns an error text, or null. */
   apply(rule: string): string | null {
     switch (lowerCase(rule)) {
       case 'allkeys':
@@ -79,6 +84,10 @@ export class Selector {
         return this.setChannels(true)
       case 'resetchannels':
         return this.setChannels(false)
+      case 'alldbs':
+        return this.setDatabases(null)
+      case 'resetdbs':
+        return this.setDatabases(new DatabaseList([]))
       case 'allcommands':
       case '+@all':
         this.commands.reset(true)
@@ -88,6 +97,7 @@ export class Selector {
         this.commands.reset(false)
         return null
     }
+    if (lowerCase(rule).startsWith('db=')) return this.setDatabases(DatabaseList.parse(rule.slice(3)))
     const first = rule[0]
     if (first === '~' || first === '%') return this.addKeys(rule)
     if (first === '&') return this.addChannel(rule.slice(1))
@@ -103,6 +113,12 @@ export class Selector {
   private setChannels(all: boolean): null {
     this.allChannels = all
     this.channels = []
+    return null
+  }
+
+  private setDatabases(list: DatabaseList | string | null): string | null {
+    if (typeof list === 'string') return list
+    this.databases = list
     return null
   }
 
@@ -130,8 +146,10 @@ export class Selector {
     return null
   }
 
-  /** Returns why this set does not allow a request, or null. */
-  check(entry: CommandEntry, args: Args): Denial | null {
+  /** Returns why this set does not allow a request in database `db` of `databases`, or null. */
+  check(entry: CommandEntry, args: Args, db: number, databases: number): Denial | null {
+    const refused = this.databases?.refuses(entry, args, db, databases) ?? -1
+    if (refused >= 0) return { reason: 'database', at: refused }
     if ((entry.flags & flagBit.no_auth) === 0 && !this.commands.allow(entry, args)) {
       return { reason: 'command', at: 0 }
     }
@@ -173,10 +191,17 @@ export class Selector {
     return this.allChannels ? '&*' : this.channels.map(channel => `&${channel}`).join(' ')
   }
 
-  /** The rules that recreate this object. */
+  describeDatabases(): string {
+    return this.databases?.describe() ?? 'alldbs'
+  }
+
+  /** The rules that recreate this object. `alldbs` is left out: it is the default, and Redis refuses it. */
   describe(): string {
     const channels = this.allChannels ? '&*' : trimEnd(`resetchannels ${this.describeChannels()}`)
-    return [this.describeKeys(), channels, this.commands.describe()].filter(part => part !== '').join(' ')
+    const databases = this.databases === null ? '' : this.describeDatabases() || 'resetdbs'
+    return [this.describeKeys(), channels, databases, this.commands.describe()]
+      .filter(part => part !== '')
+      .join(' ')
   }
 }
 

@@ -6,6 +6,7 @@ import { latin1Bytes } from '../bytes/text.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
 import type { CommandNames } from './command-rules.ts'
+import { EVERY_DATABASE } from './database-rules.ts'
 import { BAD_HASH, NO_SUCH_PASSWORD, SYNTAX } from './errors.ts'
 import { type Denial, Selector } from './selector.ts'
 
@@ -14,10 +15,12 @@ export interface Defaults {
   readonly names: CommandNames
   /** acl-pubsub-default: whether a new user may use every channel. */
   readonly allChannels: () => boolean
+  /** How many databases there are. */
+  readonly databases: () => number
 }
 
 /** In ascending order of how far the check got. */
-const REASONS = ['command', 'key', 'channel']
+const REASONS = ['database', 'command', 'key', 'channel']
 
 export class User {
   readonly name: string
@@ -135,13 +138,14 @@ export class User {
   }
 
   /**
-   * Returns why the user may not run a request, or null. If several selectors refuse it, the reason is that
-   * of the one that got furthest, as in Redis.
+   * Returns why the user may not run a request in database `db`, or null. If several selectors refuse it,
+   * the reason is that of the one that got furthest, as in Redis.
    */
-  check(entry: CommandEntry, args: Args): Denial | null {
-    let worst = NO_COMMAND
+  check(entry: CommandEntry, args: Args, db = EVERY_DATABASE): Denial | null {
+    const databases = this.defaults.databases()
+    let worst = NO_DATABASE
     for (const selector of this.selectors) {
-      const denial = selector.check(entry, args)
+      const denial = selector.check(entry, args, db, databases)
       if (denial === null) return null
       const further = REASONS.indexOf(denial.reason) - REASONS.indexOf(worst.reason)
       if (further > 0 || (further === 0 && denial.at > worst.at)) worst = denial
@@ -150,8 +154,11 @@ export class User {
   }
 
   /** Whether the user may run a request that reads keys it does not name (SORT's BY and GET). */
-  readsAllKeys(entry: CommandEntry, args: Args): boolean {
-    return this.selectors.some(selector => selector.readsAllKeys() && selector.check(entry, args) === null)
+  readsAllKeys(entry: CommandEntry, args: Args, db = EVERY_DATABASE): boolean {
+    const databases = this.defaults.databases()
+    return this.selectors.some(
+      selector => selector.readsAllKeys() && selector.check(entry, args, db, databases) === null,
+    )
   }
 
   flags(): string[] {
@@ -183,7 +190,7 @@ export class User {
   }
 }
 
-const NO_COMMAND: Denial = { reason: 'command', at: 0 }
+const NO_DATABASE: Denial = { reason: 'database', at: 0 }
 const HASH = /^[0-9a-f]{64}$/
 
 function hashOf(password: Uint8Array): string {

@@ -14,15 +14,18 @@ export class Users {
   readonly log: AclLog
   /** acl-pubsub-default: whether a new user may use every channel. */
   allChannels: boolean
+  /** How many databases there are. */
+  databases: number
   private byName: ReadonlyMap<string, User>
   private readonly make: (name: string) => User
 
   /** Rules use the original names of commands, even if these are renamed later. */
   constructor(commands: CommandTable) {
     const names = new Map([...commands.entries()].map(entry => [entry.name, entry]))
-    const defaults = { names, allChannels: () => this.allChannels }
+    const defaults = { names, allChannels: () => this.allChannels, databases: () => this.databases }
     this.log = new AclLog()
     this.allChannels = false
+    this.databases = 16
     this.make = name => new User(name, defaults)
     this.byName = new Map([[DEFAULT_USER, this.openUser()]])
   }

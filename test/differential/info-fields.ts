@@ -40,6 +40,7 @@ export const CONSTANT: Record<string, string> = {
   cluster_connections: NO_CLUSTER,
   cluster_enabled: NO_CLUSTER,
   mem_cluster_links: NO_CLUSTER,
+  acl_access_denied_tls_cert: `${HELD}a certificate that names no user`,
   evicted_clients: `${HELD}connections over maxmemory-clients`,
   io_threaded_reads_processed: NO_THREADS,
   io_threaded_writes_processed: NO_THREADS,

@@ -48,6 +48,16 @@ test.each([
     'off sanitize-payload resetchannels -@all (~a resetchannels -@all +get) (%W~b resetchannels -@all +set)',
   ],
   [['on >p >p >q +get ~x (+set)', 'reset'], 'off sanitize-payload resetchannels -@all'],
+  [
+    ['db=3,1,1 (resetdbs) (db=1 alldbs)', 'DB=2,0'],
+    'off sanitize-payload resetchannels db=0,2 -@all (resetchannels resetdbs -@all) (resetchannels -@all)',
+  ],
+  [['db=1 alldbs'], 'off sanitize-payload resetchannels -@all'],
+  [
+    ['+@array -VADD +json.get +@search'],
+    'off sanitize-payload resetchannels -@all +@array -vadd +json.get +@search',
+  ],
+  [['(+get ~a) ~b)'], 'off sanitize-payload ~b) resetchannels -@all (~a resetchannels -@all +get)'],
   [['>p', '<p'], 'off sanitize-payload resetchannels -@all'],
 ])('rules %j make: %s', (steps, line) => {
   expect(after(...steps)).toBe(line)
@@ -112,6 +122,17 @@ describe('a file', () => {
     expect(others.load(text, 'f')).toBe(null)
     expect(others.text()).toBe(text)
   })
+
+  test.each(['(~a) +get)', '(~a) ~b) &c))', '(+select|0) +get db=1)', '(+@all +select|0))'])(
+    'keeps the selector %s, in which a rule ends like a selector',
+    selector => {
+      const [written, read] = [new Users(table), new Users(table)]
+      expect(written.set('u', ['~r)', selector, selector])).toBe(null)
+      expect(read.load(written.text(), 'f')).toBe(null)
+      expect(read.text()).toBe(written.text())
+      expect(read.refusal(written.get('u')!.line().split(' ').slice(1))).toBe(null)
+    },
+  )
 
   test('with faults names them all, and changes nothing', () => {
     expect(users.load('user a +nosuch on foo bar\n\n# no\nuser b on\nuser b off\n', 'f')).toBe(

@@ -17,7 +17,7 @@ export const aclDryrun = command<CommandContext>({
   complexity: 'O(1).',
   syntax: 'username command [arg...]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
-  run({ commands, reply, host }, args) {
+  run({ client, commands, reply, host }, args) {
     const name = args.text(2)
     const user = host.users.get(name)
     if (user === undefined) return reply.error(`ERR User '${name}' not found`)
@@ -27,7 +27,7 @@ export const aclDryrun = command<CommandContext>({
     if (entry === undefined) return reply.error(`ERR Command '${args.text(3)}' not found`)
     const { arity } = entry
     if (arity > 0 ? request.argc !== arity : request.argc < -arity) return reply.error(wrongArity(entry.name))
-    const denied = user.check(entry, request)
+    const denied = user.check(entry, request, client.db)
     if (denied === null) reply.ok()
     else reply.bulkText(`User ${name} has no permissions to ${what(denied, entry, request)}`)
   },
@@ -35,5 +35,6 @@ export const aclDryrun = command<CommandContext>({
 
 function what({ reason, at }: Denial, entry: CommandEntry, request: Args): string {
   if (reason === 'command') return `run the '${entry.name}' command`
+  if (reason === 'database') return `access database ${request.text(at)}`
   return `access the '${request.text(at)}' ${reason}`
 }

@@ -25,7 +25,9 @@ export const aclGetuser = command<CommandContext>({
     const user = host.users.get(args.text(2))
     if (user === undefined) return reply.null()
     const [root, ...others] = user.selectors
-    reply.map(6)
+    // Clients that are written for Redis do not expect the field.
+    const withDatabases = user.selectors.some(({ databases }) => databases !== null)
+    reply.map(withDatabases ? 7 : 6)
     reply.bulkText('flags')
     const flags = user.flags()
     reply.set(flags.length)
@@ -34,21 +36,24 @@ export const aclGetuser = command<CommandContext>({
     const hashes = user.hashes()
     reply.array(hashes.length)
     for (const hash of hashes) reply.bulkText(hash)
-    replySelector(reply, root)
+    replySelector(reply, root, withDatabases)
     reply.bulkText('selectors')
     reply.array(others.length)
     for (const selector of others) {
-      reply.map(3)
-      replySelector(reply, selector)
+      reply.map(withDatabases ? 4 : 3)
+      replySelector(reply, selector, withDatabases)
     }
   },
 })
 
-function replySelector(reply: ReplyWriter, selector: Selector): void {
+function replySelector(reply: ReplyWriter, selector: Selector, withDatabases: boolean): void {
   reply.bulkText('commands')
   reply.bulkText(selector.commands.describe())
   reply.bulkText('keys')
   reply.bulkText(selector.describeKeys())
   reply.bulkText('channels')
   reply.bulkText(selector.describeChannels())
+  if (!withDatabases) return
+  reply.bulkText('databases')
+  reply.bulkText(selector.describeDatabases())
 }

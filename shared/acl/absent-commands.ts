@@ -1,0 +1,32 @@
+/**
+ * Commands and categories that only Redis 8.8, Valkey 9.1 or the modules shipped with them have. Rules may
+ * name them, so that their users' files load and are written back whole; such a rule allows nothing. Any
+ * other unknown name is refused, since a mistyped `-flushall` must not pass.
+ */
+
+const COMMANDS: ReadonlySet<string> = new Set(
+  `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext
+arop arring arscan arseek arset
+vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
+clusterscan trimslots cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations
+cluster|migrateslots cluster|migration cluster|slot-stats cluster|syncslots`.split(/[ \n]/),
+)
+
+const MODULE_CATEGORIES = [
+  '@bloom',
+  '@cms',
+  '@cuckoo',
+  '@json',
+  '@search',
+  '@tdigest',
+  '@timeseries',
+  '@topk',
+]
+const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\.[a-z_|]+$/
+
+/** `name` is in lower case, with the `@` of a category. */
+export function isAbsent(name: string): boolean {
+  return (
+    name === '@array' || COMMANDS.has(name) || MODULE_CATEGORIES.includes(name) || MODULE_COMMAND.test(name)
+  )
+}
