@@ -10,7 +10,7 @@ import type { SyncLoader } from './sync-loader.ts'
 const MARK_LENGTH = 40
 
 /** How the end of a payload is recognised. */
-type Framing = { mark: string } | { length: number }
+export type Framing = { mark: string } | { length: number }
 
 /** Parses the line before a payload; null for a line that only shows that the primary is alive. */
 export function readFraming(line: string): Framing | { wrong: string } | null {

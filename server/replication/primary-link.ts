@@ -11,12 +11,12 @@ import type { Transport } from '../../shared/ports/transport.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { Handshake, request, shown, type Verdict } from './handshake.ts'
+import { IncomingSync } from './incoming-sync.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
 import { guarded } from './our-lineage.ts'
-import { Payload, readFraming } from './payload.ts'
+import { type Payload, readFraming } from './payload.ts'
 import { ANNOUNCED, RETRY, retryWait } from './retry.ts'
 import { StreamApplier } from './stream-applier.ts'
-import { SyncLoader } from './sync-loader.ts'
 import type { LinkEvents, Wiring } from './wiring.ts'
 
 export type LinkPhase = 'none' | 'connect' | 'connecting' | 'handshake' | 'transfer' | 'connected'
@@ -62,11 +62,7 @@ export class PrimaryLink {
   private announcement: string
   private handshake: Handshake | null
   private line: string
-  private payload: Payload | null
-  /** Replication ID and offset of the current payload. */
-  private replid: string
-  private offset: number
-  private syncStartedAt: number
+  private sync: IncomingSync | null
   private applier: StreamApplier | null
   private ackWanted: boolean
 
@@ -92,10 +88,7 @@ export class PrimaryLink {
     this.announcement = ANNOUNCED.first
     this.handshake = null
     this.line = ''
-    this.payload = null
-    this.replid = ''
-    this.offset = 0
-    this.syncStartedAt = 0
+    this.sync = null
     this.applier = null
     this.ackWanted = false
   }
@@ -103,6 +96,10 @@ export class PrimaryLink {
   /** Offset after the last byte that arrived, applied or not (slave_read_repl_offset). */
   get received(): number {
     return this.applier?.received ?? this.wiring.server.log.end
+  }
+
+  private get payload(): Payload | null {
+    return this.sync?.payload ?? null
   }
 
   /** For the current payload: bytes announced (0 when unknown) and received. */
@@ -242,8 +239,9 @@ export class PrimaryLink {
     this.transport = null
     this.handshake = null
     this.applier = null
-    if (this.payload !== null) this.abandonLoad(this.payload)
-    const { client } = this
+    const { client, sync } = this
+    this.sync = null
+    sync?.abandon()
     if (client === null) return
     this.client = null
     this.streamDb = client.db
@@ -253,12 +251,6 @@ export class PrimaryLink {
     engine.disconnected(client)
     server.notice.notice('Caching the disconnected master state.')
     gates.refresh()
-  }
-
-  private abandonLoad({ loader }: Payload): void {
-    this.payload = null
-    loader.abort()
-    this.wiring.gates.refresh()
   }
 
   private fail(reason: string, retryMs = 0): void {
@@ -306,7 +298,6 @@ export class PrimaryLink {
   }
 
   private react(verdict: Verdict): void {
-    const { server } = this.wiring
     switch (verdict.is) {
       case 'more':
         if (verdict.send !== null) this.send(verdict.send)
@@ -324,11 +315,10 @@ export class PrimaryLink {
           return
         }
         this.phase = 'transfer'
-        this.replid = verdict.replid
-        this.offset = verdict.offset
-        this.syncStartedAt = this.wiring.now()
-        server.notice.notice(`Full resync from master: ${verdict.replid}:${verdict.offset}`)
-        if (this.wiring.history.known) server.notice.notice('Discarding previously cached master state.')
+        this.sync = new IncomingSync(this.wiring, verdict, {
+          historyChanged: () => this.around.historyChanged(),
+          emptied: () => this.guard.restored(null, 0),
+        })
         return
       case 'held':
         this.retry(RETRY.guarded)
@@ -342,31 +332,10 @@ export class PrimaryLink {
   // A payload -----------------------------------------------------------------------------------------------
 
   private payloadHeader(line: string): void {
-    const { notice } = this.wiring.server
     const framing = readFraming(line)
     if (framing === null) return
-    if ('wrong' in framing) {
-      this.fail(framing.wrong, RETRY.max)
-      return
-    }
-    const what =
-      'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
-    notice.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
-    const loader = new SyncLoader(this.wiring.server, () => this.oldDataGone())
-    this.payload = new Payload(framing, loader)
-    notice.notice('MASTER <-> REPLICA sync: Loading DB in memory')
-  }
-
-  /** The old data goes before the new is complete: until then we have no history at all. */
-  private oldDataGone(): void {
-    const { gates, history, server } = this.wiring
-    server.notice.notice('MASTER <-> REPLICA sync: Flushing old data')
-    this.around.historyChanged()
-    this.guard.restored(null, 0)
-    history.renew()
-    history.known = false
-    server.log.reset(0)
-    gates.refresh()
+    if ('wrong' in framing) this.fail(framing.wrong, RETRY.max)
+    else this.sync!.open(framing)
   }
 
   private takePayload(payload: Payload, chunk: Uint8Array, at: number, n: number): number {
@@ -376,20 +345,11 @@ export class PrimaryLink {
     return next
   }
 
-  /** The payload is complete: its data and history are ours now. */
-  private finish({ loader, read }: Payload): void {
-    const { gates, history, server } = this.wiring
-    const { log, notice, parts } = server
-    this.payload = null
-    this.around.historyChanged()
-    loader.commit()
-    history.adopt(this.replid)
-    log.reset(this.offset)
-    this.streamDb = loader.streamDb
-    const seconds = (this.wiring.now() - this.syncStartedAt) / 1000
-    parts.observe.fullSync(seconds, read)
-    notice.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)
-    notice.notice('MASTER <-> REPLICA sync: Finished with success')
+  private finish(payload: Payload): void {
+    const { gates, server } = this.wiring
+    const sync = this.sync!
+    this.sync = null
+    this.streamDb = sync.commit(payload)
     this.connected()
     gates.refresh()
     server.onReplaced('a full sync')

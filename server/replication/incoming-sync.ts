@@ -1,0 +1,79 @@
+/**
+ * A full sync as the replica receives it: from the primary's offer, through the payload, to the moment when
+ * the primary's data and history are ours.
+ */
+import { type Framing, Payload } from './payload.ts'
+import { SyncLoader } from './sync-loader.ts'
+import type { Wiring } from './wiring.ts'
+
+/** What a full sync reports to the link. */
+interface SyncEvents {
+  /** The data is about to be replaced: our replicas must reconnect. */
+  historyChanged(): void
+  /** The old data is gone before the new is complete. */
+  emptied(): void
+}
+
+export class IncomingSync {
+  /** Null until the primary has said how the payload ends. */
+  payload: Payload | null
+  private readonly wiring: Wiring
+  private readonly events: SyncEvents
+  /** The position of the payload in the primary's history. */
+  private readonly offer: { replid: string; offset: number }
+  private readonly startedAt: number
+
+  constructor(wiring: Wiring, offer: { replid: string; offset: number }, events: SyncEvents) {
+    const { notice } = wiring.server
+    this.payload = null
+    this.wiring = wiring
+    this.events = events
+    this.offer = offer
+    this.startedAt = wiring.now()
+    notice.notice(`Full resync from master: ${offer.replid}:${offer.offset}`)
+    if (wiring.history.known) notice.notice('Discarding previously cached master state.')
+  }
+
+  /** The payload begins. */
+  open(framing: Framing): void {
+    const { server } = this.wiring
+    const what =
+      'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
+    server.notice.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
+    this.payload = new Payload(framing, new SyncLoader(server, () => this.oldDataGone()))
+    server.notice.notice('MASTER <-> REPLICA sync: Loading DB in memory')
+  }
+
+  /** The old data goes before the new is complete: until then we have no history at all. */
+  private oldDataGone(): void {
+    const { gates, history, server } = this.wiring
+    server.notice.notice('MASTER <-> REPLICA sync: Flushing old data')
+    this.events.historyChanged()
+    this.events.emptied()
+    history.renew()
+    history.known = false
+    server.log.reset(0)
+    gates.refresh()
+  }
+
+  /** The payload is complete: its data and history are ours now. Returns the database of the stream. */
+  commit({ loader, read }: Payload): number {
+    const { history, server } = this.wiring
+    const { log, notice, parts } = server
+    this.events.historyChanged()
+    loader.commit()
+    history.adopt(this.offer.replid)
+    log.reset(this.offer.offset)
+    parts.observe.fullSync((this.wiring.now() - this.startedAt) / 1000, read)
+    notice.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)
+    notice.notice('MASTER <-> REPLICA sync: Finished with success')
+    return loader.streamDb
+  }
+
+  /** Frees what was built of the new data. */
+  abandon(): void {
+    if (this.payload === null) return
+    this.payload.loader.abort()
+    this.wiring.gates.refresh()
+  }
+}
