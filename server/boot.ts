@@ -260,11 +260,8 @@ async function serve(
   heart.listeners.push(() => aof.tick())
   heart.listeners.push(() => workers.watch(pool))
   heart.listeners.push(limitYoungHeap())
-  server.passOn = () => {
-    aof.held.writeAhead()
-    replication.primary.feedAhead()
-  }
-  const sessions = new Sessions(server, engine, turns, client => aof.held.of(client), users, descriptors)
+  server.passOn = () => replication.primary.feedAhead()
+  const sessions = new Sessions(server, engine, turns, users, descriptors)
   sessions.onClosed = client => replication.disconnected(client)
   const primaryPort = new PrimaryPort(replication, socket => sessions.admits(socket))
   sessions.limit.others = () => primaryPort.relayed

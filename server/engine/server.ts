@@ -20,6 +20,7 @@ import { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
+import { Confirmation } from '../log/confirmation.ts'
 import { Pauses } from './admission/pauses.ts'
 import { CallLogs } from './call-log.ts'
 import { ClientBuffers } from './client-buffers.ts'
@@ -117,6 +118,7 @@ export class Server implements ReplySink {
   readonly notice: Log
   readonly keyspace: Keyspace
   readonly log: CommandLog
+  readonly confirmation: Confirmation
   readonly reply: ReplyWriter
   readonly clients: Clients
   readonly buffers: ClientBuffers
@@ -174,7 +176,7 @@ export class Server implements ReplySink {
   readonly onResetStats: (() => void)[]
   /** Called when the kernel did not accept everything that was sent to a client. */
   onBackpressure: (client: Client) => void
-  /** Passes what is logged to the append only file and the replicas; called before replies leave. */
+  /** Passes what is logged to the replicas; called before replies leave. */
   passOn: () => void
   /** The log offset at the last call of `passOn`. */
   private passedOn: number
@@ -192,6 +194,7 @@ export class Server implements ReplySink {
     this.notice = parts.log
     this.keyspace = new Keyspace(parts.store.number('databases'), parts.random, parts.settings)
     this.log = new CommandLog()
+    this.confirmation = new Confirmation(this.log, parts.settings, parts.log)
     this.reply = new ReplyWriter(this)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
@@ -283,6 +286,7 @@ export class Server implements ReplySink {
       piece.client = null
     }
     this.passedOn = this.log.committed
+    this.confirmation.writeAhead()
     this.passOn()
     return free
   }

@@ -9,7 +9,6 @@ import { addClient, isLoopback } from '../../shared/io/accepted.ts'
 import { ClientLimit, FULL } from '../../shared/io/client-limit.ts'
 import { type Connection, descriptorOf } from '../../shared/io/connection.ts'
 import type { Descriptors } from '../../shared/io/descriptors.ts'
-import type { Hold } from '../../shared/ports/transport.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import type { Turns } from './turns.ts'
@@ -37,18 +36,10 @@ export class Sessions {
   private readonly engine: Engine
   private readonly turns: Turns
   private readonly users: Users
-  private readonly holdOf: (client: Client) => Hold
   /** For each connection accepted while the server starts, what serves it; null after `welcome`. */
   private early: (() => void)[] | null
 
-  constructor(
-    server: Server,
-    engine: Engine,
-    turns: Turns,
-    holdOf: (client: Client) => Hold,
-    users: Users,
-    descriptors: Descriptors,
-  ) {
+  constructor(server: Server, engine: Engine, turns: Turns, users: Users, descriptors: Descriptors) {
     this.onClosed = () => {}
     this.early = []
     this.limit = new ClientLimit(
@@ -60,7 +51,6 @@ export class Sessions {
     this.server = server
     this.engine = engine
     this.turns = turns
-    this.holdOf = holdOf
     this.users = users
   }
 
@@ -102,7 +92,7 @@ export class Sessions {
       Date.now(),
     )
     server.stats.connections++
-    connection.hold = this.holdOf(client)
+    connection.barrier = server.confirmation.barrier(client)
     connection.open({
       data: (chunk, n) => turns.receive(client, chunk, n),
       closed: () => {

@@ -41,8 +41,6 @@ export class CommandLog {
   backlog: boolean
   private recorded: boolean
   private foreign: boolean
-  /** Everything before this offset is durable in an append only file; -1: no complete file exists. */
-  durable: number
   /** Called when the retained bytes were discarded, because they are no longer the history of the data. */
   onReset: () => void
   /** Returns an unused block's memory to the system. */
@@ -70,7 +68,6 @@ export class CommandLog {
     this.backlog = false
     this.recorded = false
     this.foreign = false
-    this.durable = -1
     this.onReset = () => {}
     this.letGo = () => {}
     this.keep = 1024 * 1024

@@ -423,9 +423,9 @@ export class PrimaryLink {
   acknowledge(): void {
     this.ackWanted = false
     if (this.client === null) return
-    const { durable, end } = this.wiring.server.log
-    const safe = durable < 0 ? [] : ['FACK', String(durable)]
-    this.send(request('REPLCONF', 'ACK', String(end), ...safe))
+    const { confirmation, log } = this.wiring.server
+    const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
+    this.send(request('REPLCONF', 'ACK', String(log.end), ...safe))
   }
 
   // Time ----------------------------------------------------------------------------------------------------

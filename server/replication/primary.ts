@@ -126,16 +126,14 @@ export class Primary {
     this.aloneSince = 0
     if (this.peers.size === 0) this.pingedAt = now
     this.peers.add(peer)
+    this.wiring.server.confirmation.replicas.add(peer)
   }
 
   // Acknowledging -------------------------------------------------------------------------------------------
 
   acknowledge(peer: ReplicaPeer, offset: number, aofOffset: number): void {
     peer.ackAt = this.wiring.now()
-    // A replica cannot have bytes that were never sent, whatever it claims.
-    const { end } = this.wiring.server.log
-    peer.ackOffset = Math.max(peer.ackOffset, Math.min(offset, end))
-    peer.aofOffset = Math.max(peer.aofOffset, Math.min(aofOffset, end))
+    this.wiring.server.confirmation.acknowledge(peer, offset, aofOffset)
     if (peer.state === 'send_bulk' && peer.bulkComplete && !peer.rdbOnly) this.goOnline(peer)
     this.around.acknowledged()
   }
@@ -153,20 +151,6 @@ export class Primary {
     let good = 0
     for (const peer of this.peers) if (peer.state === 'online' && peer.lagSeconds(now) <= lag) good++
     return good
-  }
-
-  /** Number of replicas that have everything before log offset `offset`. */
-  acknowledgedBy(offset: number): number {
-    let count = 0
-    for (const peer of this.peers) if (peer.state === 'online' && peer.ackOffset >= offset) count++
-    return count
-  }
-
-  /** Number of replicas that have it in their append only file. */
-  fsyncedBy(offset: number): number {
-    let count = 0
-    for (const peer of this.peers) if (peer.state === 'online' && peer.aofOffset >= offset) count++
-    return count
   }
 
   // Feeding -------------------------------------------------------------------------------------------------
@@ -347,6 +331,7 @@ export class Primary {
 
   private forget(peer: ReplicaPeer): void {
     if (!this.peers.delete(peer)) return
+    this.wiring.server.confirmation.replicas.delete(peer)
     this.wiring.server.log.removeReader(peer, peer.offset)
     this.fullSync.dropped(peer)
     if (this.peers.size === 0) this.aloneSince = this.wiring.now()

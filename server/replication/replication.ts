@@ -29,7 +29,6 @@ import type { StreamPlace } from '../persistence/rdb-start.ts'
 import { Failover } from './failover.ts'
 import { Handover } from './handover.ts'
 import type { History } from './history.ts'
-import { OffsetWaits } from './offset-waits.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
 import { type ReplicationWorld, Wiring } from './wiring.ts'
@@ -41,7 +40,6 @@ export class Replication {
   readonly history: History
   readonly primary: Primary
   readonly link: PrimaryLink
-  readonly offsetWaits: OffsetWaits
   readonly failover: Failover
   readonly handover: Handover
   /** Called whenever this server has become a primary or a replica; `isReplica()` returns which. */
@@ -64,7 +62,6 @@ export class Replication {
       streamDb: () => this.streamDb(),
       acknowledged: () => wiring.wake(),
     })
-    this.offsetWaits = new OffsetWaits(wiring, this.primary)
     this.handover = new Handover(wiring, {
       isReplica: () => this.isReplica(),
       changing: () => this.failover.running,
@@ -259,7 +256,8 @@ export class Replication {
     if (server.busy === null) this.advance()
     else server.outsideScript(this.workLater)
     this.primary.feed()
-    this.offsetWaits.work()
+    // The further requests of these clients run in a turn of their own.
+    if (server.confirmation.settle()) this.wake()
   }
 
   private readonly workLater = (): void => this.wake()

@@ -6,7 +6,7 @@
  */
 import { Socket } from 'node:net'
 import { viewedBuffer } from '../bytes/view.ts'
-import type { Hold, Keeper, Transport } from '../ports/transport.ts'
+import type { Keeper, ReplyBarrier, Transport } from '../ports/transport.ts'
 import { closeAfterSending } from './closing.ts'
 import { writeNow } from './write-now.ts'
 
@@ -39,7 +39,7 @@ export class Connection implements Transport, Keeper {
   /** Whether bytes may be written to the descriptor: there is one, and the connection is not encrypted. */
   readonly isPlain: boolean
   /** May delay what is sent; null: nothing does. */
-  hold: Hold | null
+  barrier: ReplyBarrier | null
   private events: ConnectionEvents | null
   /** Gets what arrives; null before `open` and after `end`, when nothing would ever consume it. */
   private reader: ConnectionEvents | null
@@ -49,7 +49,7 @@ export class Connection implements Transport, Keeper {
   private afterKept: (() => void)[]
 
   constructor(accepted: Socket) {
-    this.hold = null
+    this.barrier = null
     this.events = null
     this.reader = null
     this.kept = []
@@ -117,7 +117,7 @@ export class Connection implements Transport, Keeper {
   }
 
   send(buf: Uint8Array, start: number, end: number): boolean {
-    if (this.keeps || this.hold?.holds()) return this.keep(buf, start, end)
+    if (this.keeps || this.barrier?.holds()) return this.keep(buf, start, end)
     const socket = this.socket
     if (socket.writableLength > 0) {
       // The kernel did not accept everything: a copy of the rest waits, and the caller keeps its buffer.
@@ -163,7 +163,7 @@ export class Connection implements Transport, Keeper {
     copy.set(buf.subarray(start, end))
     this.kept.push(copy)
     this.keptBytes += copy.length
-    this.hold!.keep(this)
+    this.barrier!.keep(this)
     return true
   }
 

@@ -29,7 +29,7 @@ export interface Transport {
 }
 
 /** Decides whether what is sent must wait before it may leave. There is one for each connection. */
-export interface Hold {
+export interface ReplyBarrier {
   /**
    * Whether what is sent now must wait. Called before anything is sent; may first do the work that it would
    * wait for.

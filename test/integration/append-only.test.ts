@@ -243,9 +243,12 @@ describe('replicas', () => {
     }
     expect(await wait(1, 1, 0)).toEqual([1, 1])
     expect(await wait(1, 2, 1)).toEqual([expect.any(Number), expect.any(Number)])
+    const blocked = wait(1, 2, 0)
+    await until(primary, 'blocked_clients', '1')
     await ask(primary, 'CONFIG', 'SET', 'appendonly', 'no')
-    const refusal = String(await ask(primary, 'WAITAOF', 1, 0, 0))
-    expect(refusal).toContain('numlocal is set but appendonly is disabled')
+    for (const refusal of [await blocked, await ask(primary, 'WAITAOF', 1, 0, 0)]) {
+      expect(String(refusal)).toContain('numlocal is set but appendonly is disabled')
+    }
     expect(await wait(0, 1, 0)).toEqual([0, 1])
   })
 

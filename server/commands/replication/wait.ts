@@ -1,9 +1,11 @@
 /** WAIT and WAITAOF: block until replicas, or their disks, have everything written so far. */
+
 import { command } from '../../../shared/command/command.ts'
 import { readTimeoutMs } from '../../../shared/command/timeout.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { NO_LOCAL_AOF, OffsetWait } from '../../engine/waiting/offset-wait.ts'
 import { Replication } from '../../replication/replication.ts'
 
 export const wait = command<ServerContext>({
@@ -29,9 +31,11 @@ export const wait = command<ServerContext>({
     }
     const timeout = readTimeoutMs(ctx, args, 2)
     if (timeout < 0) return
-    const count = replication.offsetWaits.count(false)
-    if (count >= replicas || !ctx.mayWait()) ctx.reply.integer(count)
-    else replication.offsetWaits.begin(ctx.client, null, replicas, timeout)
+    const { confirmation, log } = ctx.server
+    const count = confirmation.replicasWith(log.end, false)
+    if (count >= replicas || !ctx.mayWait()) return ctx.reply.integer(count)
+    OffsetWait.begin(ctx, { local: false, replicas, synced: false }, timeout)
+    replication.primary.requestAcks()
   },
 })
 
@@ -67,18 +71,18 @@ export const waitaof = command<ServerContext>({
     const timeout = readTimeoutMs(ctx, args, 3)
     if (timeout < 0) return
     if (replication.isReplica()) return ctx.reply.error(`${refusal('WAITAOF')} ${LOCAL}`)
-    if (local > 0 && !ctx.server.store.bool('appendonly')) {
-      ctx.reply.error('ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.')
-      return
-    }
-    const { offsetWaits } = replication
-    const count = offsetWaits.count(true)
-    const own = offsetWaits.local()
+    if (local > 0 && !ctx.server.store.bool('appendonly')) return ctx.reply.error(NO_LOCAL_AOF)
+    const { confirmation, log } = ctx.server
+    const count = confirmation.replicasWith(log.end, true)
+    const own = confirmation.synced >= log.end ? 1 : 0
     if ((count >= replicas && own >= local) || !ctx.mayWait()) {
       ctx.reply.array(2)
       ctx.reply.integer(own)
       ctx.reply.integer(count)
-    } else offsetWaits.begin(ctx.client, local, replicas, timeout)
+      return
+    }
+    OffsetWait.begin(ctx, { local: local > 0, replicas, synced: true }, timeout)
+    replication.primary.requestAcks()
   },
 })
 

@@ -2,7 +2,7 @@
  * The clients that wait in a command, for any reason: their deadlines, what can end every wait (CLIENT
  * UNBLOCK, a change of role, a lost connection), and the requests they sent meanwhile, which run at the end
  * of a turn. Each kind of wait is a subclass of `Wait`, whose owner calls `finish` when what the client waits
- * for is there: keys (`KeyWaits`), offsets that replicas or the disk reach (replication's `OffsetWaits`), or
+ * for is there: keys (`KeyWaits`), offsets that replicas or the disk reach (`OffsetWait`), or
  * the outcome of work elsewhere (`OutcomeWait`).
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'

@@ -4,7 +4,7 @@
  *
  * The policy (`appendfsync`) decides when files become durable. `everysec`: one sync per second, next to the
  * writes. `no`: never; the system decides. `always`: everything that arrived while the disk was busy is
- * written and synced as one group. `confirmed` is the offset up to which replies may leave.
+ * written and synced as one group.
  *
  * Unless each group is synced, what a turn has logged is written at once, before its replies leave: that is a
  * copy into the system's cache (3 us). While a sync is under way, such a write may have to wait for it (46
@@ -145,11 +145,6 @@ export class AofWriter implements LogReader {
   /** Whether a sync is under way. */
   get syncsNow(): boolean {
     return this.syncing
-  }
-
-  /** Log offset up to which replies may leave. */
-  get confirmed(): number {
-    return this.always && !this.events.syncsPaused() ? this.durable : this.written
   }
 
   private get always(): boolean {

@@ -10,9 +10,11 @@
  *   aof.tick()                         // a few times a second, in a turn
  *   aof.flush(done)                    // before the process ends
  */
+
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
+import type { LogFile } from '../../log/confirmation.ts'
 import type { Disk } from '../disk.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { AofFiles } from './aof-files.ts'
@@ -21,7 +23,6 @@ import { AofRewrite, type RewriteKind, type RewriteParts } from './aof-rewrite.t
 import { AofWriter } from './aof-writer.ts'
 import type { Opened } from './append-disk.ts'
 import { FlushDelay } from './flush-delay.ts'
-import { HeldReplies } from './held-replies.ts'
 import { type Manifest, withIncremental } from './manifest.ts'
 import { placeLine } from './place-line.ts'
 import { RewriteHistory } from './rewrite-history.ts'
@@ -47,15 +48,13 @@ interface AofSizes {
 /** `starting`: switched on, but its first base is incomplete; the files on disk contain older data. */
 type AofState = 'off' | 'starting' | 'on'
 
-export class Aof {
+export class Aof implements LogFile {
   state: AofState
   /** Whether a rewrite must begin as soon as possible. */
   scheduled: boolean
   readonly flushDelay: FlushDelay
   readonly history: RewriteHistory
   readonly files: AofFiles
-  /** Replies that wait for the disk. */
-  readonly held: HeldReplies
   private readonly server: Server
   private readonly parts: AofParts
   private writer: AofWriter | null
@@ -77,7 +76,6 @@ export class Aof {
     this.files = new AofFiles(server, parts.manifests, parts.appendDisk, () => {
       if (this.scheduled) parts.wake()
     })
-    this.held = new HeldReplies(server, this)
     this.server = server
     this.parts = parts
     this.writer = null
@@ -88,6 +86,7 @@ export class Aof {
     this.delayedBefore = 0
     this.refused = false
     this.onStarted = null
+    server.confirmation.file = this
     server.log.onReset = () => this.replaced()
     server.store.onPrepare(['appendonly'], () => this.prepareSwitch(), { last: true })
     server.store.onChange('aof-disable-auto-gc', () => {
@@ -140,23 +139,15 @@ export class Aof {
     return error === null ? null : `MISCONF Errors writing to the AOF file: ${error}`
   }
 
-  /** Everything before this log offset is durable; -1 when there is no such file. */
-  get durable(): number {
-    return this.state === 'on' && this.writer !== null ? this.writer.durable : -1
+  get enabled(): boolean {
+    return this.state !== 'off'
   }
 
-  /** Replies may leave up to this log offset; Infinity when none has to wait. */
-  get confirmed(): number {
-    return this.state === 'on' && this.writer !== null ? this.writer.confirmed : Number.POSITIVE_INFINITY
+  get progress(): AofWriter | null {
+    return this.state === 'on' ? this.writer : null
   }
 
-  /** See `Safety`. */
-  get strict(): boolean {
-    return this.server.settings.appendfsync === 'always'
-  }
-
-  /** See `Safety`. */
-  handOver(): void {
+  writeNow(): void {
     this.flushDelay.before(this.waiting)
     if (this.state === 'on') this.writer?.writeNow()
   }
@@ -290,19 +281,15 @@ export class Aof {
     this.server.log.mode({ recorded: true })
   }
 
-  private syncsPaused(): boolean {
+  syncsPaused(): boolean {
     const { keyspace, store } = this.server
     return keyspace.snapshotRunning && store.bool('no-appendfsync-on-rewrite')
   }
 
   /** After progress or a failure of the writer: informs everything that depends on it. */
   private tell(): void {
-    const { log, notice } = this.server
-    this.held.release(this.confirmed)
-    if (this.durable !== log.durable) {
-      log.durable = this.durable
-      this.parts.progressed()
-    }
+    const { confirmation, notice } = this.server
+    if (confirmation.fileChanged()) this.parts.progressed()
     const { misconf, writer } = this
     if ((misconf !== null) === this.refused) return
     this.refused = misconf !== null
@@ -327,7 +314,7 @@ export class Aof {
 
   /** Called at the end of turns in which the log grew, or in which writes began or ceased to fail. */
   work(): void {
-    this.held.failing = this.writeError !== null
+    this.server.confirmation.failing = this.writeError !== null
     this.flushDelay.before(this.waiting)
     this.writer?.work()
   }
@@ -343,7 +330,7 @@ export class Aof {
     const { writer } = this
     writer?.tick()
     this.tell()
-    this.held.tick()
+    this.server.confirmation.tick(this.server.keyspace.state.now)
     if (writer?.suspect && writer.error === null) this.scheduled = true
     if (!this.scheduled && this.state === 'on' && writer?.file.isRemoved() && this.mayBegin()) {
       this.server.notice.warning(

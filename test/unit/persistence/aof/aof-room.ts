@@ -8,7 +8,7 @@ import { Aof } from '../../../../server/persistence/aof/aof.ts'
 import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { EMPTY_MANIFEST, type Manifest, parseManifest } from '../../../../server/persistence/aof/manifest.ts'
 import type { Client } from '../../../../shared/client/client.ts'
-import type { Hold, Keeper, Transport } from '../../../../shared/ports/transport.ts'
+import type { Keeper, ReplyBarrier, Transport } from '../../../../shared/ports/transport.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
 import { SeededRandom } from '../../replication/network.ts'
 import { ModelDisk } from './model-disk.ts'
@@ -19,14 +19,14 @@ const MANIFEST = `${FOLDER}/appendonly.aof.manifest`
 /** A connection that keeps its replies as long as it must. */
 class KeepingWire implements Transport, Keeper {
   heard = ''
-  hold: Hold | null = null
+  barrier: ReplyBarrier | null = null
   private readonly kept: string[] = []
 
   send(buf: Uint8Array, start: number, end: number): boolean {
     const text = Buffer.from(buf.subarray(start, end)).latin1Slice()
-    if (this.kept.length > 0 || this.hold?.holds()) {
+    if (this.kept.length > 0 || this.barrier?.holds()) {
       this.kept.push(text)
-      this.hold?.keep(this)
+      this.barrier?.keep(this)
     } else this.heard += text
     return true
   }
@@ -87,7 +87,7 @@ export class AofRoom {
   private connected(): [KeepingWire, Client] {
     const wire = new KeepingWire()
     const client = this.room.connect(wire)
-    wire.hold = this.aof.held.of(client)
+    wire.barrier = this.room.server.confirmation.barrier(client)
     return [wire, client]
   }
 

@@ -24,7 +24,7 @@ describe('when it is safe', () => {
     it.settle()
     it.pass(1000)
     it.settle()
-    expect(it.aof.durable).toBe(it.room.server.log.end)
+    expect(it.room.server.confirmation.synced).toBe(it.room.server.log.end)
     it.pass(1000)
     expect(it.disk.idle).toBe(true)
   })
@@ -113,7 +113,7 @@ describe('when it is safe', () => {
     it.room.server.keyspace.snapshotRunning = false
     it.pass(100)
     it.settle()
-    expect(it.aof.durable).toBe(it.room.server.log.end)
+    expect(it.room.server.confirmation.synced).toBe(it.room.server.log.end)
   })
 
   test('another policy lets go of what waits', () => {
