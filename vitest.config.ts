@@ -1,5 +1,5 @@
 /*
- * The test projects, by what they prove (docs/architecture.md, "Tests").
+ * The test projects, by what they prove (docs/contributing.md, "Tests").
  *
  * Two files run side by side, on a machine with two cores. Tests that start processes wait for what they want
  * to see, however long it takes, and each file has ports of its own, so a neighbour does not upset them.

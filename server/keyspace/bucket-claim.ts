@@ -1,6 +1,7 @@
 /**
  * Decides which thread writes a record into the running snapshot: the one that claims its slot, once per
- * snapshot. docs/snapshots.md proves that nothing else is needed. Word 3 of a bucket, its state, holds:
+ * snapshot. docs/internals/snapshots.md proves that nothing else is needed. Word 3 of a bucket, its state,
+ * holds:
  *
  *   bits 0-11    the overflow count
  *   bits 12-23   one bit for each slot that has been claimed

@@ -1,5 +1,5 @@
 /*
- * Which files may import which others (docs/architecture.md, "The house"), and that there are no import
+ * Which files may import which others (docs/architecture.md, "Laws"), and that there are no import
  * cycles.
  */
 import type { Source, Violation } from './source.ts'

@@ -1,7 +1,7 @@
 /*
  * Two threads at one bucket: the worker copies and claims its open slots; the main thread claims, copies and changes one.
  * First a model of both runs through every interleaving. Then the real code runs: one of the threads runs
- * completely at each point where the other one reads memory. docs/snapshots.md has the proof.
+ * completely at each point where the other one reads memory. docs/internals/snapshots.md has the proof.
  */
 import { describe, expect, test } from 'vitest'
 import { claim, openSlots, VERSION_MASK } from '../../../server/keyspace/bucket-claim.ts'
