@@ -27,7 +27,6 @@ import { notObserved } from './control/no-metrics.ts'
 import { Gates } from './engine/admission/gates.ts'
 import { Cron } from './engine/cron.ts'
 import { Engine } from './engine/engine.ts'
-import { ServerHost } from './engine/host.ts'
 import { Server } from './engine/server.ts'
 import { Upkeep } from './engine/upkeep.ts'
 import { alarm } from './io/alarm.ts'
@@ -71,6 +70,7 @@ import { Persistence } from './persistence/persistence.ts'
 import type { StreamPlace } from './persistence/rdb-start.ts'
 import { Replication } from './replication/replication.ts'
 import { Scripting } from './scripting/scripting.ts'
+import type { Subsystems } from './subsystems.ts'
 import { privateEngine, WarmUp } from './warm-up/warm-up.ts'
 
 /** How long the first connections wait for the data before they get LOADING errors. */
@@ -104,8 +104,7 @@ async function check(argv: string[]): Promise<void> {
     observe: notObserved,
     world,
   }
-  const { engine, gates } = privateEngine(parts)
-  new Scripting(engine, gates, { ...luaWorld, soon: setImmediate })
+  const { engine } = privateEngine(parts, { ...luaWorld, soon: setImmediate })
   engine.turn(systemClock.wallMs())
   process.exitCode = checkAof(argv, engine)
 }
@@ -152,7 +151,7 @@ async function run(given: Given, build: Build): Promise<void> {
     alwaysShowLogo: store.bool('always-show-logo'),
     syslogEnabled: store.bool('syslog-enabled'),
   })
-  const { engine, turns, background, tls, load } = await serve(server, replication, commands, log, world, {
+  const { engine, turns, background, tls, load } = await serve(server, replication, commands, log, {
     configFile,
     users,
     descriptors,
@@ -187,7 +186,7 @@ interface AroundProcess {
 
 /** What serves clients, and what loads the data set; until the latter is done, clients get LOADING errors. */
 interface Served {
-  readonly engine: Engine
+  readonly engine: Engine<Subsystems>
   readonly turns: Turns
   readonly background: Background
   readonly tls: Tls
@@ -200,7 +199,6 @@ async function serve(
   replication: Replication,
   commands: CommandTable,
   log: ProcessLog,
-  world: SystemWorld,
   { configFile, users, descriptors, supervision }: AroundProcess,
 ): Promise<Served> {
   const { store } = server
@@ -212,18 +210,10 @@ async function serve(
     makeRoom: () => heart.makeRoom(),
     diskError: () => persistence.diskError(),
   })
-  const host = new ServerHost(
-    server,
-    () => engine,
-    gates,
-    () => replication.isReplica(),
-    users,
-  )
-  server.host = host
-  await orExit(log, loadUsers(host, store, log))
+  const engine = new Engine<Subsystems>(server, commands, gates, users)
+  await orExit(log, loadUsers(server.host, store, log))
   const tls = new Tls(store, log)
   await orExit(log, tls.renew() ? null : 'Failed to configure TLS. Check logs for more info.')
-  const engine: Engine = new Engine(server, commands, gates)
   const turns = new Turns(engine)
   const upkeep = new Upkeep(server)
   const background = new Background(turns, loadMeters(server))
@@ -239,7 +229,7 @@ async function serve(
   replication.attach(engine, gates, links)
   server.onBusy = links.hold
   const migrations = new Migrations(server, engine, gates, new SystemMigrationWorld(turns, links.others))
-  new Scripting(engine, gates, { ...luaWorld, soon: new ScriptSteps(turns).soon })
+  const scripting = new Scripting(engine, gates, { ...luaWorld, soon: new ScriptSteps(turns).soon })
   engine.waiting.wakeIn = alarm(turns)
   const changed = (): void => {
     gates.refresh()
@@ -277,7 +267,7 @@ async function serve(
   const saves = (): void => supervision.status('Saving the final RDB snapshot')
   ending.duties.push(finalSave(persistence, disk, freeSnapshot, turns, saves))
   ending.duties.push(flushAof(aof, log, turns, () => replication.place()))
-  world.ending = ending
+  engine.ctx.node = { replication, persistence, scripting, migrations, shutdown: ending }
   applyConfig({ engine, gates, upkeep, log, heart, listeners, tls })
   showTitle(store, { program: 'redis-server', mode: '', configFile })
   // Clients must neither see nor change incomplete data.

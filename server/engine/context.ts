@@ -39,7 +39,9 @@ export interface Caller {
   readonly largeReplies: LargeReplies
 }
 
-export class ServerContext implements CommandContext {
+export class ServerContext<Parts extends object = object> implements CommandContext {
+  /** The parts that are built on top of the engine (`server/subsystems.ts`); set before the first request. */
+  node!: Parts
   client!: Client
   db!: Database
   now: number

@@ -63,7 +63,7 @@ export class Cron {
       if (client.softLimitSince > 0) this.engine.checkOutput(client)
       if (idleMs > 0 && now - client.lastInteraction > idleMs) this.closeIdle(client)
     }
-    this.server.weighClients()
+    this.server.buffers.weighAll()
     this.engine.clientEviction.check()
   }
 

@@ -4,6 +4,7 @@
  * the sockets calls `receive` with bytes and `turn` with the time.
  */
 
+import type { Users } from '../../shared/acl/users.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import {
   type Client,
@@ -24,6 +25,7 @@ import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
 import { ClientEviction } from './client-eviction.ts'
 import { ServerContext } from './context.ts'
+import { ServerHost } from './host.ts'
 import { HttpWarning } from './http-warning.ts'
 import { Lookahead } from './lookahead.ts'
 import { Nested } from './nested.ts'
@@ -43,10 +45,10 @@ const { replyOff, replySkip, replySkipNext, multi, master, tracking } = clientSt
 const STOP = closeAfterReply | closed | blocked | postponed | replying
 const DOOMED = clientState.dirtyExec | clientState.dirtyCas
 
-export class Engine {
+export class Engine<Parts extends object = object> {
   readonly server: Server
   readonly commands: CommandTable
-  readonly ctx: ServerContext
+  readonly ctx: ServerContext<Parts>
   readonly timer: CallTimer
   readonly observer: CallObserver
   readonly time: TurnTime
@@ -64,8 +66,9 @@ export class Engine {
   /** Number of commands that had run when the turn began. */
   private commandsBefore: number
 
-  constructor(server: Server, commands: CommandTable, gates: Gates) {
+  constructor(server: Server, commands: CommandTable, gates: Gates, users: Users) {
     this.server = server
+    server.host = new ServerHost(server, this, gates, users)
     this.commands = commands
     this.ctx = new ServerContext(server, commands, this)
     this.timer = new CallTimer(server.parts.clock)

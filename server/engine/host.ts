@@ -10,8 +10,17 @@ import type { CommandHost, UserFile } from '../../shared/command/context.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Gates } from './admission/gates.ts'
-import type { Engine } from './engine.ts'
+import type { Propagation } from './propagation.ts'
 import type { Server } from './server.ts'
+import type { Waiting } from './waiting/waiting.ts'
+
+/** What the host needs of the engine that creates it. */
+interface HostEngine {
+  readonly waiting: Waiting
+  readonly propagation: Propagation
+  stopMonitor(client: Client): void
+  replicate(args: Args): void
+}
 
 export class ServerHost implements CommandHost {
   readonly mode: string
@@ -19,24 +28,21 @@ export class ServerHost implements CommandHost {
   readonly users: Users
   readonly tracking: Tracking
   private readonly server: Server
-  private readonly engine: () => Engine
+  private readonly engine: HostEngine
   private readonly gates: Gates
-  private readonly isReplica: () => boolean
 
-  /** `engine` is a function, because the engine is created after the host. */
-  constructor(server: Server, engine: () => Engine, gates: Gates, isReplica: () => boolean, users: Users) {
+  constructor(server: Server, engine: HostEngine, gates: Gates, users: Users) {
     this.mode = 'standalone'
     this.databases = server.keyspace.databases.length
     this.server = server
     this.engine = engine
     this.gates = gates
-    this.isReplica = isReplica
     this.users = users
     this.tracking = server.tracking
   }
 
   role(): string {
-    return this.isReplica() ? 'replica' : 'master'
+    return this.gates.facts.isReplica() ? 'replica' : 'master'
   }
 
   userFile(): UserFile | null {
@@ -46,7 +52,7 @@ export class ServerHost implements CommandHost {
   }
 
   close(client: Client, now: boolean): void {
-    const { dismissals } = this.engine().waiting
+    const { dismissals } = this.engine.waiting
     const fed = client.class() === 'master' || client.class() === 'replica'
     if (now && dismissals.replaceKills && !fed) dismissals.add(client)
     else this.server.close(client, now)
@@ -59,19 +65,19 @@ export class ServerHost implements CommandHost {
   unpause(): void {
     this.server.pauses.end('client')
     // A handover may have waited for this.
-    this.engine().propagation.wake()
+    this.engine.propagation.wake()
   }
 
   unblock(client: Client, withError: boolean): boolean {
-    return this.engine().waiting.unblock(client, withError)
+    return this.engine.waiting.unblock(client, withError)
   }
 
   reset(client: Client): void {
     this.gates.discard(client)
-    this.engine().stopMonitor(client)
+    this.engine.stopMonitor(client)
   }
 
   replicate(args: Args): void {
-    this.engine().replicate(args)
+    this.engine.replicate(args)
   }
 }

@@ -13,6 +13,7 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
+import type { ProcessFacts } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
@@ -24,6 +25,7 @@ import { Confirmation } from '../log/confirmation.ts'
 import { Pauses } from './admission/pauses.ts'
 import { CallLogs } from './call-log.ts'
 import { ClientBuffers } from './client-buffers.ts'
+import type { FunctionLibraries } from './function-libraries.ts'
 import { Holds } from './holds.ts'
 import { HotKeys } from './hot-keys/hot-keys.ts'
 import { LatencyMonitor } from './latency.ts'
@@ -48,51 +50,10 @@ export interface World {
   /** Writes a file completely and durably (CONFIG REWRITE); returns an error text, or null. */
   writeFile(path: string, bytes: Uint8Array): string | null
   readFile(path: string): Uint8Array | null
-  /** Ends the process in an orderly way after this turn (SHUTDOWN); calls `onFailure` if it has to go on. */
-  shutdown(options: ShutdownOptions, onFailure: () => void): void
-  /** Cancels a shutdown that is under way; false when there is none. */
-  abortShutdown(): boolean
-  /**
-   * Restarts the program in this process after `delayMs` (DEBUG RESTART), after an orderly end or at once;
-   * calls `onFailure` if it has to go on.
-   */
-  restart(orderly: boolean, delayMs: number, onFailure: () => void): void
   /** Ends the process with the signal of a segmentation fault (DEBUG SEGFAULT). */
   fault(): void
   /** Blocks the process (DEBUG SLEEP). */
   sleep(ms: number): void
-}
-
-export interface ProcessFacts {
-  pid: number
-  rss: number
-  /** Seconds. */
-  cpuUser: number
-  cpuSystem: number
-  /** CPU seconds of the main thread alone. */
-  cpuUserMain: number
-  cpuSystemMain: number
-  heapUsed: number
-  executable: string
-  configFile: string
-  os: string
-  totalMemory: number
-  nodeVersion: string
-  /** Holdfast's own version, the first eight characters of the commit, and both in one string. */
-  version: string
-  commit: string
-  buildId: string
-}
-
-export interface ShutdownOptions {
-  save: boolean | null
-  now: boolean
-  force: boolean
-  /**
-   * A primary first hands over to a replica, through the sentinels that watch it or, if there are none, by
-   * itself.
-   */
-  failover: boolean
 }
 
 type ServerParts = {
@@ -133,19 +94,13 @@ export class Server implements ReplySink {
   readonly callLogs: CallLogs
   readonly hotKeys: HotKeys
   readonly latency: LatencyMonitor
-  /** Set by replication, the only module that knows its type; see `Replication.of`. */
-  replication: unknown
-  /** Set by migrations, the only module that knows their type; see `Migrations.of`. */
-  migrations: unknown
-  /** Set by scripting, the only module that knows its type; see `Scripting.of`. */
-  scripting: unknown
-  /** Set by persistence, the only module that knows its type; see `Persistence.of`. */
-  persistence: unknown
+  /** Null until scripting has set it. */
+  functions: FunctionLibraries | null
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */
   onReplaced: (why: string) => void
-  /** DEBUG CHANGE-REPL-ID; set by replication. */
-  changeReplicationId: () => void
-  /** Set by the composition root before the first client. */
+  /** Called before the data set is removed for another that is not complete yet. Set by persistence. */
+  onEmptying: (why: string) => void
+  /** Set by the engine. */
   host!: CommandHost
   readonly runId: string
   /** Wall-clock ms. */
@@ -214,12 +169,9 @@ export class Server implements ReplySink {
       )
       this.notice.warning(`Current errors code list: ${words.join(', ')}`)
     }
-    this.replication = null
-    this.persistence = null
-    this.migrations = null
-    this.scripting = null
+    this.functions = null
     this.onReplaced = () => {}
-    this.changeReplicationId = () => {}
+    this.onEmptying = () => {}
     this.rates = new Rates()
     this.monitors = new Monitors(this.clients, parts.clock)
     this.callLogs = new CallLogs()
@@ -363,24 +315,9 @@ export class Server implements ReplySink {
     return STARTUP_MEMORY + this.keyspace.arena.used + this.log.memory() + this.scriptMemory()
   }
 
-  /** Measures the memory of all connections. */
-  weighClients(): void {
-    this.buffers.weighAll()
-  }
-
-  /** Bytes that connections hold. */
-  get clientMemory(): number {
-    return this.buffers.total
-  }
-
-  /** The part of it that waits for slow replicas. */
-  get replicaMemory(): number {
-    return this.buffers.replicas
-  }
-
   /** used_memory: `usedMemory` plus the memory of connections. */
   totalMemory(): number {
-    return this.usedMemory() + this.clientMemory
+    return this.usedMemory() + this.buffers.total
   }
 
   /** The memory that is compared with maxmemory. */
@@ -395,7 +332,7 @@ export class Server implements ReplySink {
    */
   uncountedMemory(): number {
     const { keyspace, log } = this
-    return keyspace.held() + Math.max(0, log.memory() - log.keep) + this.replicaMemory
+    return keyspace.held() + Math.max(0, log.memory() - log.keep) + this.buffers.replicas
   }
 
   /** Closes a client's connection: now, or after its pending replies. */

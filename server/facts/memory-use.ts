@@ -45,15 +45,15 @@ export type MemoryUse = {
   databases: { index: number; keys: number; main: number; expires: number }[]
 }
 
-export function measureMemory(server: Server): MemoryUse {
+export function measureMemory(server: Server, persistence: Persistence | null): MemoryUse {
   const { keyspace, stats } = server
   const { rss, totalMemory, heapUsed } = server.parts.world.process()
-  server.weighClients()
-  const log = measureLog(server)
+  server.buffers.weighAll()
+  const log = measureLog(server, persistence?.aof.waiting ?? 0)
   const { tables, databases } = measureTables(server)
   const used = server.totalMemory()
   stats.peakMemory = Math.max(stats.peakMemory, used)
-  const others = STARTUP_MEMORY + server.clientMemory + server.log.memory() + server.scriptMemory()
+  const others = STARTUP_MEMORY + server.buffers.total + server.log.memory() + server.scriptMemory()
   const overhead = tables + others
   const active = Math.min(rss, keyspace.arena.active() + others)
   return {
@@ -71,8 +71,8 @@ export function measureMemory(server: Server): MemoryUse {
     backlog: log.backlog,
     aofBuffer: log.aofBuffer,
     uncounted: Math.round(server.uncountedMemory()),
-    clients: server.clientMemory - server.replicaMemory,
-    replicas: server.replicaMemory + log.replicas,
+    clients: server.buffers.total - server.buffers.replicas,
+    replicas: server.buffers.replicas + log.replicas,
     tables,
     databases,
   }
@@ -82,11 +82,13 @@ export function measureMemory(server: Server): MemoryUse {
  * Splits the log's blocks into what the append only file has not written, the backlog, and the rest for slow
  * replicas.
  */
-function measureLog(server: Server): { aofBuffer: number; backlog: number; replicas: number } {
+function measureLog(
+  server: Server,
+  unwritten: number,
+): { aofBuffer: number; backlog: number; replicas: number } {
   const { log } = server
   const held = log.memory()
-  const aof = (server.persistence as Persistence | null)?.aof
-  const aofBuffer = log.backlog ? Math.min(held, aof?.waiting ?? 0) : held
+  const aofBuffer = log.backlog ? Math.min(held, unwritten) : held
   const backlog = Math.min(held - aofBuffer, log.backlogMemory())
   return { aofBuffer, backlog, replicas: held - aofBuffer - backlog }
 }

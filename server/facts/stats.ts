@@ -1,7 +1,6 @@
 /** INFO stats and debug: totals since the start or CONFIG RESETSTAT, and current rates. */
 import { counter, type Fact, fact, gauge, hundredths, metricOnly } from '../../shared/facts/fact.ts'
 import type { KeyspaceState } from '../keyspace/keyspace-state.ts'
-import { Migrations } from '../migration/migrations.ts'
 import { SYNCS } from './replication.ts'
 import type { Subject } from './subject.ts'
 
@@ -120,7 +119,7 @@ const UPKEEP: Facts = [
   fact('total_forks', s => s.server.stats.totalForks),
   fact(
     'migrate_cached_sockets',
-    s => Migrations.of(s.server)?.sockets ?? 0,
+    s => s.context.node.migrations.sockets,
     gauge('redis_migrate_cached_sockets_total', 'Connections kept open for MIGRATE.'),
   ),
   fact(

@@ -1,11 +1,12 @@
 /** The source of all facts: one look at the server, which makes expensive measurements only once. */
 import { clientState, WAITING } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
-import type { ServerContext } from '../engine/context.ts'
-import type { ProcessFacts, Server } from '../engine/server.ts'
+import type { ProcessFacts } from '../../shared/ports/process.ts'
+import type { Server } from '../engine/server.ts'
 import type { Persistence } from '../persistence/persistence.ts'
 import type { Replication } from '../replication/replication.ts'
-import { Scripting, type ScriptingUsage } from '../scripting/scripting.ts'
+import type { ScriptingUsage } from '../scripting/scripting.ts'
+import type { NodeContext } from '../subsystems.ts'
 import { type MemoryUse, measureMemory } from './memory-use.ts'
 import { type PeerFacts, type PrimaryFacts, peerFacts, primaryFacts } from './replication-view.ts'
 
@@ -21,7 +22,7 @@ interface ClientCounts {
 }
 
 export class Subject {
-  readonly context: ServerContext
+  readonly context: NodeContext
   readonly server: Server
   /** Null in a server without persistence, such as the one that the warm-up uses. */
   readonly persistence: Persistence | null
@@ -34,12 +35,12 @@ export class Subject {
   private scripted: ScriptingUsage | null
   private called: CommandEntry[] | null
 
-  constructor(context: ServerContext) {
+  constructor(context: NodeContext) {
     const { server } = context
     this.context = context
     this.server = server
-    this.persistence = server.persistence as Persistence | null
-    this.replication = server.replication as Replication | null
+    this.persistence = context.node.persistence
+    this.replication = context.node.replication
     this.wallMs = server.parts.clock.wallMs()
     this.measured = null
     this.looked = null
@@ -49,7 +50,7 @@ export class Subject {
   }
 
   get memory(): MemoryUse {
-    return (this.measured ??= measureMemory(this.server))
+    return (this.measured ??= measureMemory(this.server, this.context.node.persistence))
   }
 
   get process(): ProcessFacts {
@@ -61,7 +62,7 @@ export class Subject {
   }
 
   get scripts(): ScriptingUsage {
-    return (this.scripted ??= Scripting.usageOf(this.server))
+    return (this.scripted ??= this.context.node.scripting.usage())
   }
 
   /** Commands that were called, or refused, at least once. */

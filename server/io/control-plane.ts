@@ -14,11 +14,12 @@ import { createServerMetrics, type ServerMetrics } from '../control/metrics.ts'
 import type { Engine } from '../engine/engine.ts'
 import { Subject } from '../facts/subject.ts'
 import { watchSentinels } from '../replication/known-sentinels.ts'
+import type { Subsystems } from '../subsystems.ts'
 import type { Turns } from './turns.ts'
 
 interface Parts {
   readonly log: ProcessLog
-  readonly engine: Engine
+  readonly engine: Engine<Subsystems>
   readonly turns: Turns
   readonly events: EventLog
   readonly metrics: ServerMetrics

@@ -10,14 +10,15 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
 import type { ProcessLog } from '../../shared/io/log/log.ts'
 import type { Supervision } from '../../shared/io/supervision.ts'
-import type { Server, ShutdownOptions, World } from '../engine/server.ts'
+import type { Server } from '../engine/server.ts'
+import type { ShutdownControl, ShutdownOptions } from '../subsystems.ts'
 import type { Listeners } from './listeners.ts'
 import type { Turns } from './turns.ts'
 
 /** Something to do before the process ends; resolves to false when it failed and the process should go on. */
 export type LastDuty = (options: ShutdownOptions, abandoned: () => boolean) => Promise<boolean>
 
-export class Ending implements Pick<World, 'shutdown' | 'abortShutdown' | 'restart'> {
+export class Ending implements ShutdownControl {
   /** Run in this order. */
   readonly duties: LastDuty[]
   private readonly server: Server
@@ -57,7 +58,7 @@ export class Ending implements Pick<World, 'shutdown' | 'abortShutdown' | 'resta
    * already under way, it continues and its failure is reported. Only an attempt that need not wait for a
    * suspended script replaces it.
    */
-  shutdown(options: ShutdownOptions, onFailure: () => void): void {
+  request(options: ShutdownOptions, onFailure: () => void): void {
     if (this.attempt !== null && (this.server.busy === null || waitsForScript(options))) {
       this.attempt.push(onFailure)
       return
@@ -70,14 +71,14 @@ export class Ending implements Pick<World, 'shutdown' | 'abortShutdown' | 'resta
     setImmediate(() => void this.run(attempt, options))
   }
 
-  /** DEBUG RESTART: see `World`. */
+  /** DEBUG RESTART: see `ShutdownControl`. */
   restart(orderly: boolean, delayMs: number, onFailure: () => void): void {
     if (!orderly) {
       setImmediate(() => beginAnew(delayMs))
       return
     }
     this.anewAfterMs = delayMs
-    this.shutdown({ save: null, now: false, force: false, failover: false }, () => {
+    this.request({ save: null, now: false, force: false, failover: false }, () => {
       this.anewAfterMs = null
       this.log.warning("Can't restart: error preparing for shutdown")
       onFailure()
@@ -85,7 +86,7 @@ export class Ending implements Pick<World, 'shutdown' | 'abortShutdown' | 'resta
   }
 
   /** SHUTDOWN ABORT: true when an attempt was cancelled. */
-  abortShutdown(): boolean {
+  abort(): boolean {
     if (this.attempt === null) return false
     this.attempt = null
     this.server.shuttingDown = false
@@ -146,7 +147,7 @@ export class Ending implements Pick<World, 'shutdown' | 'abortShutdown' | 'resta
       force: words.includes('force'),
       failover: words.includes('failover'),
     }
-    this.shutdown(options, () => {
+    this.request(options, () => {
       this.log.warning(
         `${signal} received but errors trying to shut down the server, check the logs for more information`,
       )

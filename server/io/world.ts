@@ -2,7 +2,8 @@
 import { arch, release, totalmem, type } from 'node:os'
 import { readFileNow, writeFileNow } from '../../shared/io/file-now.ts'
 import type { Build } from '../../shared/io/log/startup.ts'
-import type { ProcessFacts, ShutdownOptions, World } from '../engine/server.ts'
+import type { ProcessFacts } from '../../shared/ports/process.ts'
+import type { World } from '../engine/server.ts'
 
 const MICROS = 1e-6
 
@@ -10,13 +11,10 @@ export class SystemWorld implements World {
   /** Absolute path, or '' for none. */
   readonly configFile: string
   private readonly build: Build
-  /** Set by the code that can end the process. */
-  ending: Pick<World, 'shutdown' | 'abortShutdown' | 'restart'> | null
 
   constructor(configFile: string, build: Build) {
     this.build = build
     this.configFile = configFile
-    this.ending = null
   }
 
   process(): ProcessFacts {
@@ -49,18 +47,6 @@ export class SystemWorld implements World {
 
   readFile(path: string): Uint8Array | null {
     return readFileNow(path)
-  }
-
-  shutdown(options: ShutdownOptions, onFailure: () => void): void {
-    this.ending?.shutdown(options, onFailure)
-  }
-
-  abortShutdown(): boolean {
-    return this.ending?.abortShutdown() ?? false
-  }
-
-  restart(orderly: boolean, delayMs: number, onFailure: () => void): void {
-    this.ending?.restart(orderly, delayMs, onFailure)
   }
 
   fault(): void {

@@ -47,11 +47,6 @@ export class Migrations implements MigrationKeeper {
     this.kept = []
     this.busy = 0
     this.wasReplica = new WeakMap()
-    server.migrations = this
-  }
-
-  static of(server: Server): Migrations {
-    return server.migrations as Migrations
   }
 
   /** Number of open connections, used and unused (INFO's migrate_cached_sockets). */

@@ -3,7 +3,6 @@ import type { Server } from '../engine/server.ts'
 import type { ImageSink } from '../rdb/image.ts'
 import { rdbForm } from '../rdb/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/rdb-writer.ts'
-import { Scripting } from '../scripting/scripting.ts'
 import { annotation } from './aof/annotations.ts'
 import { commandForm } from './commands/command-image.ts'
 import { CommandWriter } from './commands/command-writer.ts'
@@ -109,7 +108,7 @@ function commandImage(server: Server): Opening {
     const writer = new CommandWriter(sink)
     const { now } = server.keyspace.state
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
-    for (const code of Scripting.functionsOf(server)?.codes() ?? []) {
+    for (const code of server.functions?.codes() ?? []) {
       writer.request(3, 'FUNCTION')
       writer.text('LOAD')
       writer.bytes(code, 0, code.length)

@@ -1,6 +1,4 @@
-/**
- * The whole of persistence: what is on disk, saving and loading. Commands find it through `Persistence.of`.
- */
+/** The whole of persistence: what is on disk, saving and loading. */
 import { errors } from '../../shared/resp/errors.ts'
 import type { Server } from '../engine/server.ts'
 import { SLICE_US } from '../engine/slices.ts'
@@ -78,13 +76,8 @@ export class Persistence {
       aof.history.begun = 0
     })
     this.savedWhenReplaced = -1
-    server.persistence = this
+    server.onEmptying = why => this.saver.cancel(why)
     server.onReplaced = why => this.replaced(why)
-  }
-
-  /** Returns the persistence of a server. */
-  static of(server: Server): Persistence {
-    return server.persistence as Persistence
   }
 
   /** Called periodically, in a turn. */

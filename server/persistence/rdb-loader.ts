@@ -4,6 +4,7 @@
  */
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
+import type { FunctionLibraries } from '../engine/function-libraries.ts'
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { LooseRecord } from '../keyspace/loose-record.ts'
@@ -13,8 +14,6 @@ import type { ByteSlice } from '../rdb/rdb-cursor.ts'
 import { RdbError, tooManyDatabases } from '../rdb/rdb-error.ts'
 import { type RdbEntry, type RdbHandler, RdbReader } from '../rdb/rdb-reader.ts'
 import { valueCodecs } from '../rdb/value-codecs.ts'
-import type { Functions } from '../scripting/functions/functions.ts'
-import { Scripting } from '../scripting/scripting.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import type { StreamPlace } from './rdb-start.ts'
 
@@ -52,7 +51,7 @@ export class RdbLoader implements RdbHandler {
   private readonly loose: LooseRecord
   private readonly builder: ValueBuilder
   /** The libraries of functions, created with the first. */
-  private libraries: Functions | null
+  private libraries: FunctionLibraries | null
   private db: Database
   /** Whether to omit expired keys. */
   private drops: boolean
@@ -233,7 +232,7 @@ export class RdbLoader implements RdbHandler {
   }
 
   functionLibrary(code: Uint8Array): void {
-    this.libraries ??= Scripting.functionsOf(this.server)?.beside() ?? null
+    this.libraries ??= this.server.functions?.beside() ?? null
     const wrong = this.libraries?.take([code], 'append') ?? null
     if (wrong !== null) {
       const words = `Failed loading library, ${wrong}`
@@ -243,7 +242,7 @@ export class RdbLoader implements RdbHandler {
 
   /** After a complete stream: replaces the server's functions by those of the stream. */
   takeLibraries(): void {
-    Scripting.functionsOf(this.server)?.adopt(this.libraries)
+    this.server.functions?.adopt(this.libraries)
   }
 
   end(): void {}

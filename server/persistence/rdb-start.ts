@@ -10,7 +10,6 @@ import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
 import type { ImageForm } from '../rdb/image.ts'
 import { KeyDelay } from '../rdb/key-delay.ts'
 import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/rdb-writer.ts'
-import { Scripting } from '../scripting/scripting.ts'
 import { fileDialect } from './file-dialect.ts'
 
 /** Longer strings are not compressed, in bytes: compressing one must not take longer than a slice. */
@@ -65,7 +64,7 @@ export function openRdb(
     if (place.origin) writer.aux('repl-origin', place.origin)
   }
   writer.aux('aof-base', aofBase ? '1' : '0')
-  for (const code of Scripting.functionsOf(server)?.codes() ?? []) writer.functionLibrary(code)
+  for (const code of server.functions?.codes() ?? []) writer.functionLibrary(code)
   return writer
 }
 

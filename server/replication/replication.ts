@@ -13,8 +13,6 @@
  *   replication.cron(now)                            // about every 100 ms, in a turn
  *   replication.disconnected(client)                 // before engine.disconnected
  *
- * The commands (server/commands/replication/) find it through `Replication.of`.
- *
  * `work` does the work at the end of turns, when replies have left: the engine's propagation calls it when
  * the log has grown, or after `wake`.
  */
@@ -75,15 +73,6 @@ export class Replication {
       () => this.promote(),
     )
     this.secondAt = 0
-    server.replication = this
-    server.changeReplicationId = () => {
-      this.history.renew()
-    }
-  }
-
-  /** Returns the replication of a server. */
-  static of(server: Server): Replication {
-    return server.replication as Replication
   }
 
   /** Connects the parts that are created after this object. */

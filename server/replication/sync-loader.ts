@@ -11,7 +11,6 @@
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import { reportStream } from '../persistence/load-report.ts'
-import type { Persistence } from '../persistence/persistence.ts'
 import { RdbLoader } from '../persistence/rdb-loader.ts'
 import { dropDatabases, freshDatabases, replaceData } from '../persistence/replace-data.ts'
 import { RdbError } from '../rdb/rdb-error.ts'
@@ -107,11 +106,10 @@ export class SyncLoader {
 
   private flush(): void {
     const { server } = this
-    const persistence = server.persistence as Persistence | null
     server.setLoading(true)
     this.flushed = true
     // A running snapshot would keep the old data in memory. `onFlush` ends those of rewrites and replicas.
-    persistence?.saver.cancel('a full sync')
+    server.onEmptying('a full sync')
     server.keyspace.state.events.asOneFlush(() => server.keyspace.flushAll())
     this.onFlush()
   }

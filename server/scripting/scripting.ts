@@ -8,7 +8,6 @@ import type { Gates } from '../engine/admission/gates.ts'
 import type { ScriptClaims } from '../engine/admission/script-checks.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
-import type { Server } from '../engine/server.ts'
 import { demandsOfRequest } from './demands.ts'
 import { COMPATIBLE, scriptFlag } from './flags.ts'
 import { Functions } from './functions/functions.ts'
@@ -63,21 +62,12 @@ export class Scripting {
     this.random = new ScriptRandom()
     this.module = null
     this.evaluator = null
-    engine.server.scripting = this
+    engine.server.functions = this.functions
     engine.server.scriptMemory = () => this.cache.bytes + this.functions.bytes
     engine.server.onResetStats.push(() => {
       this.cache.evicted = 0
     })
     gates.ownDemands = (entry, args) => demandsOfRequest(entry, args, this.cache, this.functions)
-  }
-
-  static of(server: Server): Scripting {
-    return server.scripting as Scripting
-  }
-
-  /** The functions of a server; null for one without scripting. */
-  static functionsOf(server: Server): Functions | null {
-    return (server.scripting as Scripting | null)?.functions ?? null
   }
 
   /** Creates an interpreter. */
@@ -159,19 +149,18 @@ export class Scripting {
     this.runner.run(new Job(client, request, interpreter, what, isFunction, readOnly, full), keys)
   }
 
-  /** Memory used by the scripts of a server; zeros for one without scripting. */
-  static usageOf(server: Server): ScriptingUsage {
-    const scripting = server.scripting as Scripting | null
-    const functions = scripting?.functions
+  /** Memory used by scripts and functions. */
+  usage(): ScriptingUsage {
+    const { cache, functions } = this
     return {
-      scripts: scripting?.cache.size ?? 0,
-      scriptBytes: scripting?.cache.bytes ?? 0,
-      scriptVmBytes: scripting?.evaluator?.lua.used ?? 0,
-      evicted: scripting?.cache.evicted ?? 0,
-      libraries: functions?.libraries.size ?? 0,
-      functions: functions?.count ?? 0,
-      functionBytes: functions?.bytes ?? 0,
-      functionVmBytes: functions?.interpreter?.lua.used ?? 0,
+      scripts: cache.size,
+      scriptBytes: cache.bytes,
+      scriptVmBytes: this.evaluator?.lua.used ?? 0,
+      evicted: cache.evicted,
+      libraries: functions.libraries.size,
+      functions: functions.count,
+      functionBytes: functions.bytes,
+      functionVmBytes: functions.interpreter?.lua.used ?? 0,
     }
   }
 

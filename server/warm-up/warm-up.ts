@@ -18,8 +18,9 @@ import type { Transport } from '../../shared/ports/transport.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
-import { ServerHost } from '../engine/host.ts'
 import { Server, type World } from '../engine/server.ts'
+import { Scripting } from '../scripting/scripting.ts'
+import type { Subsystems } from '../subsystems.ts'
 import { rehearseSnapshot } from './rehearsed-snapshot.ts'
 import { rehearsal, type Words } from './requests.ts'
 
@@ -91,9 +92,22 @@ export class WarmUp {
 
 const silent: Log = { debug() {}, verbose() {}, notice() {}, warning() {} }
 
+type Lua = ConstructorParameters<typeof Scripting>[2]
+const NO_LUA = {} as Lua
+
+/** The parts of a server that has neither files nor links. */
+export function onlyScripting(scripting: Scripting): Subsystems {
+  return {
+    scripting,
+    persistence: null,
+    replication: null,
+    migrations: { sockets: 0 },
+  } as unknown as Subsystems
+}
+
 /** Creates a separate server that no client can reach. */
-export function privateEngine(parts: WarmUpParts): { engine: Engine; gates: Gates } {
-  return engineOf(secondServer(parts), new CommandTable(parts.commands))
+export function privateEngine(parts: WarmUpParts, lua = NO_LUA): { engine: Engine; gates: Gates } {
+  return engineOf(secondServer(parts), new CommandTable(parts.commands), lua)
 }
 
 /** Creates the second server, with the default configuration. */
@@ -104,7 +118,7 @@ function secondServer({ clock, random, observe, world }: WarmUpParts): Server {
   return server
 }
 
-function engineOf(server: Server, commands: CommandTable): { engine: Engine; gates: Gates } {
+function engineOf(server: Server, commands: CommandTable, lua: Lua): { engine: Engine; gates: Gates } {
   const isReplica = () => false
   const gates = new Gates(server, {
     isReplica,
@@ -114,8 +128,8 @@ function engineOf(server: Server, commands: CommandTable): { engine: Engine; gat
     makeRoom: () => true,
     diskError: () => null,
   })
-  server.host = new ServerHost(server, () => engine, gates, isReplica, new Users(commands))
-  const engine: Engine = new Engine(server, commands, gates)
+  const engine = new Engine(server, commands, gates, new Users(commands))
+  engine.ctx.node = onlyScripting(new Scripting(engine, gates, lua))
   gates.refresh()
   return { engine, gates }
 }

@@ -1,6 +1,6 @@
 /** The commands on keys of any type and on whole databases. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { copy } from './copy.ts'
 import { dbsize } from './dbsize.ts'
 import { del } from './del.ts'
@@ -34,7 +34,7 @@ import { ttl } from './ttl.ts'
 import { typeCommand } from './type.ts'
 import { unlink } from './unlink.ts'
 
-export const keysCommands: Command<ServerContext>[] = [
+export const keysCommands: Command<NodeContext>[] = [
   copy,
   dbsize,
   del,

@@ -4,10 +4,9 @@ import { command } from '../../../shared/command/command.ts'
 import { type FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import type { Parcel } from '../../migration/migration.ts'
-import { Migrations } from '../../migration/migrations.ts'
 import { dumpValue } from '../../rdb/dump-payload.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 const KEY = 3
 const TARGET_DB = 4
@@ -15,7 +14,7 @@ const TIMEOUT = 5
 const OPTIONS = 6
 const DEFAULT_TIMEOUT_MS = 1000
 
-export const migrate = command<ServerContext>({
+export const migrate = command<NodeContext>({
   name: 'MIGRATE',
   group: 'generic',
   since: '2.6.0',
@@ -64,7 +63,7 @@ export const migrate = command<ServerContext>({
     if (!ctx.mayWait()) {
       return reply.error('ERR MIGRATE has to wait for the target, which it cannot inside a transaction')
     }
-    Migrations.of(ctx.server).begin({
+    ctx.node.migrations.begin({
       ...options,
       outcome: ctx.waitForOutcome(),
       host: args.text(1),
@@ -108,7 +107,7 @@ function readOptions(args: Args): Options | string {
 }
 
 /** Serialises the keys that exist; looking for them counts as reading. */
-function pack({ db, values, server }: ServerContext, args: Args, { firstKey, keyCount }: Options): Parcel[] {
+function pack({ db, values, server }: NodeContext, args: Args, { firstKey, keyCount }: Options): Parcel[] {
   const compression = server.store.bool('rdbcompression')
   const parcels: Parcel[] = []
   for (let i = firstKey; i < firstKey + keyCount; i++) {

@@ -3,12 +3,12 @@ import type { Client } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 type Options = { host: string | null; port: number; timeout: number; abort: boolean; force: boolean }
 
-export const failover = command<ServerContext>({
+export const failover = command<NodeContext>({
   name: 'FAILOVER',
   group: 'server',
   since: '6.2.0',
@@ -18,7 +18,7 @@ export const failover = command<ServerContext>({
   syntax: '[target=TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]',
   flags: ['admin', 'noscript', 'stale'],
   run(ctx, args) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     const options = parse(ctx, args)
     if (options === null) return
     const refusal = options.abort ? abort(replication) : begin(replication, ctx.client, options)
@@ -28,7 +28,7 @@ export const failover = command<ServerContext>({
 })
 
 /** The options; null after an error reply. */
-function parse(ctx: ServerContext, args: Args): Options | null {
+function parse(ctx: NodeContext, args: Args): Options | null {
   const options: Options = { host: null, port: 0, timeout: 0, abort: false, force: false }
   for (let i = 1; i < args.argc; i++) {
     if (args.is(i, 'TIMEOUT') && i + 1 < args.argc && options.timeout === 0) {
@@ -47,7 +47,7 @@ function parse(ctx: ServerContext, args: Args): Options | null {
   return options
 }
 
-function wrong(ctx: ServerContext, text: string): null {
+function wrong(ctx: NodeContext, text: string): null {
   ctx.reply.error(text)
   return null
 }

@@ -1,6 +1,6 @@
 /** The replication commands, by name. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { failover } from './failover.ts'
 import { psync, sync } from './psync.ts'
 import { replconf } from './replconf.ts'
@@ -8,7 +8,7 @@ import { replicaof, slaveof } from './replicaof.ts'
 import { role } from './role.ts'
 import { wait, waitaof } from './wait.ts'
 
-export const replicationCommands: Command<ServerContext>[] = [
+export const replicationCommands: Command<NodeContext>[] = [
   replicaof,
   slaveof,
   psync,

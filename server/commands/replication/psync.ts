@@ -5,11 +5,11 @@ import { describeClient } from '../../../shared/client/describe.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const psync = command<ServerContext>({
+export const psync = command<NodeContext>({
   name: 'PSYNC',
   group: 'server',
   since: '2.8.0',
@@ -18,7 +18,7 @@ export const psync = command<ServerContext>({
   syntax: 'replicationid offset:integer',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   run(ctx, args) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     const { client, reply } = ctx
     if (client.has(clientState.replica)) return
     if (args.argc > 3 && !takeOver(replication, ctx, args)) return
@@ -37,7 +37,7 @@ export const psync = command<ServerContext>({
   },
 })
 
-export const sync = command<ServerContext>({
+export const sync = command<NodeContext>({
   name: 'SYNC',
   group: 'server',
   since: '1.0.0',
@@ -45,7 +45,7 @@ export const sync = command<ServerContext>({
   summary: 'Internal command used for replication',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   run(ctx) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     const { client } = ctx
     if (!client.has(clientState.replica) && ready(replication, ctx)) {
       replication.primary.fullResync(client, true)
@@ -54,7 +54,7 @@ export const sync = command<ServerContext>({
 })
 
 /** PSYNC ... FAILOVER: our primary hands over to this server. False after an error reply. */
-function takeOver(replication: Replication, ctx: ServerContext, args: Args): boolean {
+function takeOver(replication: Replication, ctx: NodeContext, args: Args): boolean {
   const { client, reply, server } = ctx
   if (!args.is(3, 'FAILOVER')) return true
   server.notice.warning(`Failover request received for replid ${args.text(1)}.`)
@@ -72,7 +72,7 @@ function takeOver(replication: Replication, ctx: ServerContext, args: Args): boo
 }
 
 /** Whether this server has a stream to send; false after an error reply. */
-function ready(replication: Replication, ctx: ServerContext): boolean {
+function ready(replication: Replication, ctx: NodeContext): boolean {
   if (replication.failover.running) {
     ctx.reply.error("NOMASTERLINK Can't SYNC while failing over")
     return false

@@ -5,14 +5,14 @@ import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 /** Redis's limit for the length of a host name. */
 const HOST_MAX = 256
 
-export const replconf = command<ServerContext>({
+export const replconf = command<NodeContext>({
   name: 'REPLCONF',
   group: 'server',
   since: '3.0.0',
@@ -22,7 +22,7 @@ export const replconf = command<ServerContext>({
   flags: ['admin', 'noscript', 'loading', 'stale', 'allow_busy'],
   system: true,
   run(ctx, args) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     if (args.argc % 2 === 0) {
       ctx.reply.error(errors.syntax)
       return
@@ -47,7 +47,7 @@ export const replconf = command<ServerContext>({
 })
 
 /** `ACK offset [FACK offset]`: has no reply. */
-function acknowledge(replication: Replication, ctx: ServerContext, args: Args, i: number): void {
+function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
   if (Number.isNaN(offset)) return
@@ -56,7 +56,7 @@ function acknowledge(replication: Replication, ctx: ServerContext, args: Args, i
 }
 
 /** Applies one announcement; returns an error text, or null. */
-function announce(ctx: ServerContext, args: Args, i: number): string | null {
+function announce(ctx: NodeContext, args: Args, i: number): string | null {
   const peer = ReplicaPeer.of(ctx.client)
   if (args.is(i, 'LISTENING-PORT')) {
     const port = args.integer(i + 1)

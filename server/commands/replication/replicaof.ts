@@ -5,10 +5,10 @@ import { clientState } from '../../../shared/client/client.ts'
 import { describeClient } from '../../../shared/client/describe.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const replicaof = command<ServerContext>({
+export const replicaof = command<NodeContext>({
   name: 'REPLICAOF',
   group: 'server',
   since: '5.0.0',
@@ -17,10 +17,10 @@ export const replicaof = command<ServerContext>({
   complexity: 'O(1)',
   syntax: 'args=(host-port=(host port:integer)|no-one=(NO ONE))',
   flags: ['admin', 'noscript', 'stale', 'no_async_loading'],
-  run: (ctx, args) => run(Replication.of(ctx.server), ctx, args),
+  run: (ctx, args) => run(ctx.node.replication, ctx, args),
 })
 
-export const slaveof = command<ServerContext>({
+export const slaveof = command<NodeContext>({
   name: 'SLAVEOF',
   group: 'server',
   since: '1.0.0',
@@ -30,10 +30,10 @@ export const slaveof = command<ServerContext>({
   syntax: 'args=(host-port=(host port:integer)|no-one=(NO ONE))',
   flags: ['admin', 'noscript', 'stale', 'no_async_loading'],
   deprecated: { since: '5.0.0', replacedBy: '`REPLICAOF`' },
-  run: (ctx, args) => run(Replication.of(ctx.server), ctx, args),
+  run: (ctx, args) => run(ctx.node.replication, ctx, args),
 })
 
-function run(replication: Replication, ctx: ServerContext, args: Args): void {
+function run(replication: Replication, ctx: NodeContext, args: Args): void {
   const { client, reply, server } = ctx
   const { notice } = server
   if (replication.failover.running) {

@@ -1,9 +1,9 @@
 /** ROLE: the server's role, its primary or replicas, and their offsets. */
 import { command } from '../../../shared/command/command.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import type { LinkPhase } from '../../replication/primary-link.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 const PHASES: Record<LinkPhase, string> = {
   none: 'none',
@@ -14,7 +14,7 @@ const PHASES: Record<LinkPhase, string> = {
   connected: 'connected',
 }
 
-export const role = command<ServerContext>({
+export const role = command<NodeContext>({
   name: 'ROLE',
   group: 'server',
   since: '2.8.12',
@@ -24,7 +24,7 @@ export const role = command<ServerContext>({
   flags: ['noscript', 'loading', 'stale', 'fast', 'sentinel'],
   categories: ['@admin', '@dangerous'],
   run(ctx) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     const { reply } = ctx
     if (replication.isReplica()) replyReplica(replication, reply)
     else replyPrimary(replication, reply)

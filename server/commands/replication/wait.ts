@@ -4,11 +4,10 @@ import { command } from '../../../shared/command/command.ts'
 import { readTimeoutMs } from '../../../shared/command/timeout.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { NO_LOCAL_AOF, OffsetWait } from '../../engine/waiting/offset-wait.ts'
-import { Replication } from '../../replication/replication.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const wait = command<ServerContext>({
+export const wait = command<NodeContext>({
   name: 'WAIT',
   group: 'generic',
   since: '3.0.0',
@@ -22,7 +21,7 @@ export const wait = command<ServerContext>({
   categories: ['@connection'],
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   run(ctx, args) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     if (replication.isReplica()) return ctx.reply.error(`${refusal('WAIT')} ${SINCE}`)
     const replicas = readCount(args, 1)
     if (Number.isNaN(replicas)) {
@@ -39,7 +38,7 @@ export const wait = command<ServerContext>({
   },
 })
 
-export const waitaof = command<ServerContext>({
+export const waitaof = command<NodeContext>({
   name: 'WAITAOF',
   group: 'generic',
   since: '7.2.0',
@@ -53,7 +52,7 @@ export const waitaof = command<ServerContext>({
   categories: ['@connection'],
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   run(ctx, args) {
-    const replication = Replication.of(ctx.server)
+    const { replication } = ctx.node
     const local = readCount(args, 1)
     const replicas = readCount(args, 2)
     if (Number.isNaN(local)) {

@@ -1,18 +1,18 @@
 /** EVAL, EVAL_RO, EVALSHA and EVALSHA_RO: run a script given as text or by its digest. */
 import { type Command, type CommandFlag, command, countedKeys } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { DIGEST_LENGTH } from '../../scripting/script-cache.ts'
-import { countKeys, Scripting } from '../../scripting/scripting.ts'
+import { countKeys } from '../../scripting/scripting.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 const NOT_KNOWN = 'NOSCRIPT No matching script. Please use EVAL.'
 const NOTES = 'We cannot tell how the keys will be used so we assume the worst,'
 
 /** Makes one of these commands: its name, whether the script may write, and the documentation. */
-function evaluation(name: string, since: string, readOnly: boolean, bySha: boolean): Command<ServerContext> {
+function evaluation(name: string, since: string, readOnly: boolean, bySha: boolean): Command<NodeContext> {
   const [spec] = readOnly ? countedKeys(2, 'RO', 'access') : countedKeys(2, 'RW', 'access', 'update')
   const notes = readOnly ? `${NOTES} RO and ACCESS` : `${NOTES} RW and UPDATE`
   const own: CommandFlag[] = readOnly ? ['readonly'] : ['may_replicate']
-  return command<ServerContext>({
+  return command<NodeContext>({
     name,
     group: 'scripting',
     since,
@@ -23,14 +23,14 @@ function evaluation(name: string, since: string, readOnly: boolean, bySha: boole
     flags: [...own, 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
     keys: [bySha ? spec! : { ...spec!, notes }],
     run(ctx, args) {
-      const { reply, server } = ctx
+      const { reply, server, node } = ctx
       const { monitors } = server
       // Monitors see the script before the commands that it calls.
       if (monitors.size > 0) monitors.show(ctx.client, ctx.client.lastCommand!, args)
       if (bySha && args.len[1] !== DIGEST_LENGTH) return reply.error(NOT_KNOWN)
       const keys = countKeys(ctx, args)
       if (keys < 0) return
-      const scripting = Scripting.of(server)
+      const { scripting } = node
       const script = bySha
         ? (scripting.find(args, 1) ?? NOT_KNOWN)
         : scripting.load(args.buf, args.off[1]!, args.len[1]!, false)
@@ -40,7 +40,7 @@ function evaluation(name: string, since: string, readOnly: boolean, bySha: boole
   })
 }
 
-export const evaluations: Command<ServerContext>[] = [
+export const evaluations: Command<NodeContext>[] = [
   evaluation('EVAL', '2.6.0', false, false),
   evaluation('EVAL_RO', '7.0.0', true, false),
   evaluation('EVALSHA', '2.6.0', false, true),

@@ -1,15 +1,15 @@
 /** FCALL and FCALL_RO: call a function of a library. */
 import { type Command, type CommandFlag, command, countedKeys } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { countKeys, Scripting } from '../../scripting/scripting.ts'
+import { countKeys } from '../../scripting/scripting.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 const NOTES = 'We cannot tell how the keys will be used so we assume the worst,'
 
-function calling(name: string, readOnly: boolean): Command<ServerContext> {
+function calling(name: string, readOnly: boolean): Command<NodeContext> {
   const [spec] = readOnly ? countedKeys(2, 'RO', 'access') : countedKeys(2, 'RW', 'access', 'update')
   const notes = readOnly ? `${NOTES} RO and ACCESS` : `${NOTES} RW and UPDATE`
   const own: CommandFlag[] = readOnly ? ['readonly'] : ['may_replicate']
-  return command<ServerContext>({
+  return command<NodeContext>({
     name,
     group: 'scripting',
     since: '7.0.0',
@@ -20,11 +20,11 @@ function calling(name: string, readOnly: boolean): Command<ServerContext> {
     flags: [...own, 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
     keys: [{ ...spec!, notes }],
     run(ctx, args) {
-      const { reply, server } = ctx
+      const { reply, server, node } = ctx
       const { monitors } = server
       // Monitors see the function call before the commands that it calls.
       if (monitors.size > 0) monitors.show(ctx.client, ctx.client.lastCommand!, args)
-      const scripting = Scripting.of(server)
+      const { scripting } = node
       const called = scripting.functions.find(args.text(1))
       if (called === undefined) return reply.error('ERR Function not found')
       const keys = countKeys(ctx, args, 'ERR Bad number of keys provided')
@@ -33,4 +33,4 @@ function calling(name: string, readOnly: boolean): Command<ServerContext> {
   })
 }
 
-export const functionCalls: Command<ServerContext>[] = [calling('FCALL', false), calling('FCALL_RO', true)]
+export const functionCalls: Command<NodeContext>[] = [calling('FCALL', false), calling('FCALL_RO', true)]

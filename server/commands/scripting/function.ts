@@ -6,16 +6,15 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import { replyHelp, subcommandSyntax } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
 import type { Library } from '../../scripting/functions/library.ts'
-import { Scripting } from '../../scripting/scripting.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { FUNCTION_HELP } from './function-help.ts'
 
 const ALL_SHARDS = ['request_policy:all_shards', 'response_policy:all_succeeded']
 
-const load = command<ServerContext>({
+const load = command<NodeContext>({
   name: 'LOAD',
   group: 'scripting',
   since: '7.0.0',
@@ -26,20 +25,20 @@ const load = command<ServerContext>({
   flags: ['write', 'denyoom', 'noscript'],
   tips: ALL_SHARDS,
   run(ctx, args) {
-    const { reply, server } = ctx
+    const { reply, node } = ctx
     let replace = false
     for (let i = 2; i < args.argc - 1; i++) {
       if (!args.is(i, 'REPLACE')) return reply.error(`ERR Unknown option given: ${args.text(i)}`)
       replace = true
     }
-    const taken = Scripting.of(server).functions.load(args.bytes(args.argc - 1), replace)
+    const taken = node.scripting.functions.load(args.bytes(args.argc - 1), replace)
     if ('error' in taken) return reply.error(`ERR ${taken.error}`)
     ctx.dirty++
     reply.bulkText(taken.name)
   },
 })
 
-const remove = command<ServerContext>({
+const remove = command<NodeContext>({
   name: 'DELETE',
   group: 'scripting',
   since: '7.0.0',
@@ -50,7 +49,7 @@ const remove = command<ServerContext>({
   flags: ['write', 'noscript'],
   tips: ALL_SHARDS,
   run(ctx, args) {
-    if (!Scripting.of(ctx.server).functions.delete(args.text(2))) {
+    if (!ctx.node.scripting.functions.delete(args.text(2))) {
       return ctx.reply.error('ERR Library not found')
     }
     ctx.dirty++
@@ -58,7 +57,7 @@ const remove = command<ServerContext>({
   },
 })
 
-const flush = command<ServerContext>({
+const flush = command<NodeContext>({
   name: 'FLUSH',
   group: 'scripting',
   since: '7.0.0',
@@ -74,13 +73,13 @@ const flush = command<ServerContext>({
     if (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC')) {
       return reply.error('ERR FUNCTION FLUSH only supports SYNC|ASYNC option')
     }
-    Scripting.of(ctx.server).functions.flush()
+    ctx.node.scripting.functions.flush()
     ctx.dirty++
     reply.ok()
   },
 })
 
-const list = command<ServerContext>({
+const list = command<NodeContext>({
   name: 'LIST',
   group: 'scripting',
   since: '7.0.0',
@@ -90,11 +89,11 @@ const list = command<ServerContext>({
   syntax: '[LIBRARYNAME library-name-pattern] [WITHCODE]',
   flags: ['noscript'],
   tips: ['nondeterministic_output_order'],
-  run({ reply, server }, args) {
+  run({ reply, node }, args) {
     const options = readListOptions(args)
     if (typeof options === 'string') return reply.error(options)
     const { pattern, withCode } = options
-    const shown = [...Scripting.of(server).functions.libraries.values()].filter(
+    const shown = [...node.scripting.functions.libraries.values()].filter(
       ({ name }) =>
         pattern === null || matchGlob(pattern, 0, pattern.length, latin1Bytes(name), 0, name.length, true),
     )
@@ -141,7 +140,7 @@ function replyLibrary(reply: ReplyWriter, { name, functions, code }: Library, wi
   reply.bulkBytes(code)
 }
 
-const stats = command<ServerContext>({
+const stats = command<NodeContext>({
   name: 'STATS',
   group: 'scripting',
   since: '7.0.0',
@@ -150,8 +149,8 @@ const stats = command<ServerContext>({
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run({ reply, server }) {
-    const { functions, runner } = Scripting.of(server)
+  run({ reply, server, node }) {
+    const { functions, runner } = node.scripting
     const { slow } = runner
     const { running } = slow
     if (running !== null && !running.job.isFunction) return reply.error(server.busy!)
@@ -179,7 +178,7 @@ const stats = command<ServerContext>({
   },
 })
 
-const dump = command<ServerContext>({
+const dump = command<NodeContext>({
   name: 'DUMP',
   group: 'scripting',
   since: '7.0.0',
@@ -187,14 +186,14 @@ const dump = command<ServerContext>({
   summary: 'Dump all functions into a serialized binary payload',
   complexity: 'O(N) where N is the number of functions',
   flags: ['noscript'],
-  run({ reply, server }) {
-    reply.bulkBytes(Scripting.of(server).functions.dump())
+  run({ reply, node }) {
+    reply.bulkBytes(node.scripting.functions.dump())
   },
 })
 
 const POLICIES: Record<string, Policy> = { FLUSH: 'flush', APPEND: 'append', REPLACE: 'replace' }
 
-const restore = command<ServerContext>({
+const restore = command<NodeContext>({
   name: 'RESTORE',
   group: 'scripting',
   since: '7.0.0',
@@ -212,7 +211,7 @@ const restore = command<ServerContext>({
       const known = 'FLUSH, APPEND or REPLACE'
       return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)
     }
-    const { functions } = Scripting.of(ctx.server)
+    const { functions } = ctx.node.scripting
     const wrong = functions.restore(args.buf, args.off[2]!, args.len[2]!, policy)
     if (wrong !== null) return reply.error(`ERR ${wrong}`)
     ctx.dirty++
@@ -220,7 +219,7 @@ const restore = command<ServerContext>({
   },
 })
 
-const kill = command<ServerContext>({
+const kill = command<NodeContext>({
   name: 'KILL',
   group: 'scripting',
   since: '7.0.0',
@@ -229,14 +228,14 @@ const kill = command<ServerContext>({
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
   tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
-  run({ reply, server }) {
-    const refusal = Scripting.of(server).runner.slow.kill(true)
+  run({ reply, node }) {
+    const refusal = node.scripting.runner.slow.kill(true)
     if (refusal === null) reply.ok()
     else reply.error(refusal)
   },
 })
 
-const help = command<ServerContext>({
+const help = command<NodeContext>({
   name: 'HELP',
   group: 'scripting',
   since: '7.0.0',
@@ -249,7 +248,7 @@ const help = command<ServerContext>({
   },
 })
 
-export const functionCommand: Command<ServerContext> = command<ServerContext>({
+export const functionCommand: Command<NodeContext> = command<NodeContext>({
   name: 'FUNCTION',
   group: 'scripting',
   since: '7.0.0',

@@ -2,10 +2,9 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import { replyHelp } from '../../../shared/command/help.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { Scripting } from '../../scripting/scripting.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-const load = command<ServerContext>({
+const load = command<NodeContext>({
   name: 'LOAD',
   group: 'scripting',
   since: '2.6.0',
@@ -15,14 +14,14 @@ const load = command<ServerContext>({
   syntax: 'script',
   flags: ['noscript', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-  run({ reply, server }, args) {
-    const script = Scripting.of(server).load(args.buf, args.off[2]!, args.len[2]!, true)
+  run({ reply, node }, args) {
+    const script = node.scripting.load(args.buf, args.off[2]!, args.len[2]!, true)
     if (typeof script === 'string') reply.error(script)
     else reply.bulkText(script.name)
   },
 })
 
-const exists = command<ServerContext>({
+const exists = command<NodeContext>({
   name: 'EXISTS',
   group: 'scripting',
   since: '2.6.0',
@@ -33,14 +32,14 @@ const exists = command<ServerContext>({
   syntax: 'sha1...',
   flags: ['noscript'],
   tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
-  run({ reply, server }, args) {
-    const { cache } = Scripting.of(server)
+  run({ reply, node }, args) {
+    const { cache } = node.scripting
     reply.array(args.argc - 2)
     for (let i = 2; i < args.argc; i++) reply.integer(cache.peek(lowerCase(args.text(i, 41))) ? 1 : 0)
   },
 })
 
-const show = command<ServerContext>({
+const show = command<NodeContext>({
   name: 'SHOW',
   group: 'scripting',
   since: '8.0.0',
@@ -49,14 +48,14 @@ const show = command<ServerContext>({
   complexity: 'O(1).',
   syntax: 'sha1',
   flags: ['noscript'],
-  run({ reply, server }, args) {
-    const script = Scripting.of(server).cache.peek(lowerCase(args.text(2, 41)))
+  run({ reply, node }, args) {
+    const script = node.scripting.cache.peek(lowerCase(args.text(2, 41)))
     if (script === undefined) reply.error('NOSCRIPT No matching script.')
     else reply.bulkBytes(script.body)
   },
 })
 
-const flush = command<ServerContext>({
+const flush = command<NodeContext>({
   name: 'FLUSH',
   group: 'scripting',
   since: '2.6.0',
@@ -67,16 +66,16 @@ const flush = command<ServerContext>({
   flags: ['noscript'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [['6.2.0', 'Added the `ASYNC` and `SYNC` flushing mode modifiers.']],
-  run({ reply, server }, args) {
+  run({ reply, node }, args) {
     if (args.argc > 3 || (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC'))) {
       return reply.error('ERR SCRIPT FLUSH only support SYNC|ASYNC option')
     }
-    Scripting.of(server).flush()
+    node.scripting.flush()
     reply.ok()
   },
 })
 
-const debug = command<ServerContext>({
+const debug = command<NodeContext>({
   name: 'DEBUG',
   group: 'scripting',
   since: '3.2.0',
@@ -93,7 +92,7 @@ const debug = command<ServerContext>({
   },
 })
 
-const kill = command<ServerContext>({
+const kill = command<NodeContext>({
   name: 'KILL',
   group: 'scripting',
   since: '2.6.0',
@@ -102,14 +101,14 @@ const kill = command<ServerContext>({
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
   tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
-  run({ reply, server }) {
-    const refusal = Scripting.of(server).runner.slow.kill(false)
+  run({ reply, node }) {
+    const refusal = node.scripting.runner.slow.kill(false)
     if (refusal === null) reply.ok()
     else reply.error(refusal)
   },
 })
 
-const help = command<ServerContext>({
+const help = command<NodeContext>({
   name: 'HELP',
   group: 'scripting',
   since: '5.0.0',
@@ -139,7 +138,7 @@ const HELP = [
   '    Load a script into the scripts cache without executing it.',
 ]
 
-export const script: Command<ServerContext> = command<ServerContext>({
+export const script: Command<NodeContext> = command<NodeContext>({
   name: 'SCRIPT',
   group: 'scripting',
   since: '2.6.0',

@@ -1,9 +1,8 @@
 /** BGREWRITEAOF: starts rewriting the append only file, now or when the running snapshot has ended. */
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { Persistence } from '../../persistence/persistence.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const bgrewriteaof = command<ServerContext>({
+export const bgrewriteaof = command<NodeContext>({
   name: 'BGREWRITEAOF',
   group: 'server',
   since: '1.0.0',
@@ -11,8 +10,8 @@ export const bgrewriteaof = command<ServerContext>({
   summary: 'Asynchronously rewrite the append-only file',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'no_async_loading'],
-  run({ inTransaction, reply, server }) {
-    const answer = Persistence.of(server).aof.ask(inTransaction)
+  run({ inTransaction, reply, node }) {
+    const answer = node.persistence.aof.ask(inTransaction)
     if (answer === 'running') {
       reply.error('ERR Background append only file rewriting already in progress')
     } else if (answer === 'refused') {

@@ -1,10 +1,9 @@
 /** BGSAVE: starts a background save, now or when the running snapshot has ended. */
 import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { Persistence } from '../../persistence/persistence.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const bgsave = command<ServerContext>({
+export const bgsave = command<NodeContext>({
   name: 'BGSAVE',
   group: 'server',
   since: '1.0.0',
@@ -14,8 +13,8 @@ export const bgsave = command<ServerContext>({
   syntax: '[SCHEDULE@3.2.2]',
   flags: ['admin', 'noscript', 'no_async_loading'],
   history: [['3.2.2', 'Added the `SCHEDULE` option.']],
-  run({ inTransaction, reply, server }, args) {
-    const { saver } = Persistence.of(server)
+  run({ inTransaction, reply, server, node }, args) {
+    const { saver } = node.persistence
     const schedule = args.argc === 2 && args.is(1, 'SCHEDULE')
     if (args.argc > 1 && !schedule) reply.error(errors.syntax)
     else if (saver.running) reply.error(errors.saveInProgress)

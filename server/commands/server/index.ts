@@ -1,6 +1,6 @@
 /** Commands about the server itself. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { bgrewriteaof } from './bgrewriteaof.ts'
 import { bgsave } from './bgsave.ts'
 import { commandlog } from './commandlog/commandlog.ts'
@@ -19,7 +19,7 @@ import { shutdown } from './shutdown.ts'
 import { slowlog } from './slowlog/slowlog.ts'
 import { time } from './time.ts'
 
-export const serverCommands: Command<ServerContext>[] = [
+export const serverCommands: Command<NodeContext>[] = [
   bgrewriteaof,
   bgsave,
   commandlog,

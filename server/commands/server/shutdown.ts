@@ -3,10 +3,9 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import type { ShutdownOptions } from '../../engine/server.ts'
+import type { NodeContext, ShutdownOptions } from '../../subsystems.ts'
 
-export const shutdown = command<ServerContext>({
+export const shutdown = command<NodeContext>({
   name: 'SHUTDOWN',
   group: 'server',
   since: '1.0.0',
@@ -19,10 +18,9 @@ export const shutdown = command<ServerContext>({
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
   history: [['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.']],
   run(ctx, args) {
-    const { reply } = ctx
-    const { world } = ctx.server.parts
+    const { reply, node } = ctx
     if (onlyAbort(args)) {
-      if (world.abortShutdown()) reply.ok()
+      if (node.shutdown.abort()) reply.ok()
       else reply.error('ERR No shutdown in progress.')
       return
     }
@@ -35,7 +33,7 @@ export const shutdown = command<ServerContext>({
     if (ctx.server.busy !== null && options.save !== false) return reply.error(ctx.server.busy)
     // The connection ends with the process; a reply is sent only if the shutdown fails.
     const outcome = ctx.waitForOutcome()
-    world.shutdown(options, () => {
+    node.shutdown.request(options, () => {
       ctx.engine.waiting.fail(outcome, 'ERR Errors trying to SHUTDOWN. Check logs.')
     })
   },

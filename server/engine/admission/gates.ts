@@ -31,8 +31,8 @@ export class Gates {
   readonly scripts: ScriptChecks
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
   ownDemands: OwnDemands
+  readonly facts: GateFacts
   private readonly server: Server
-  private readonly facts: GateFacts
 
   constructor(server: Server, facts: GateFacts) {
     this.closed = flagBit.protected

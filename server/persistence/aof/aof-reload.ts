@@ -4,7 +4,6 @@
  * rewrite, the existing files are loaded. No client is served meanwhile.
  */
 import type { Engine } from '../../engine/engine.ts'
-import { Scripting } from '../../scripting/scripting.ts'
 import type { Disk } from '../disk.ts'
 import { reportAof } from '../load-report.ts'
 import type { AofFiles } from './aof-files.ts'
@@ -48,7 +47,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   const { current } = clients
   engine.server.setLoading(true)
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-  Scripting.functionsOf(engine.server)?.adopt(null)
+  engine.server.functions?.adopt(null)
   let loader: AofLoader | null = null
   let name = ''
   try {

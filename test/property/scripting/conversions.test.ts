@@ -5,8 +5,6 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
 import type { ServerContext } from '../../../server/engine/context.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { ServerRoom } from '../../unit/commands/server-room.ts'
@@ -67,7 +65,6 @@ function write(to: ReplyWriter, value: Value): void {
 }
 
 const room = new ServerRoom({}, [...scriptingCommands, reply])
-new Scripting(room.engine, room.gates, { ...luaWorld, soon: step => step() })
 const modern = room.connect()
 room.raw(['HELLO', '3'], modern)
 

@@ -15,10 +15,12 @@ import { stringCommands } from '../../../server/commands/string/index.ts'
 import { transactionCommands } from '../../../server/commands/transactions/index.ts'
 import { createServerConfig } from '../../../server/config/server-config.ts'
 import { Gates } from '../../../server/engine/admission/gates.ts'
-import type { ServerContext } from '../../../server/engine/context.ts'
 import { Engine } from '../../../server/engine/engine.ts'
-import { ServerHost } from '../../../server/engine/host.ts'
 import { Server, type World } from '../../../server/engine/server.ts'
+import { luaWorld } from '../../../server/io/lua-module.ts'
+import { Scripting } from '../../../server/scripting/scripting.ts'
+import type { NodeContext, Subsystems } from '../../../server/subsystems.ts'
+import { onlyScripting } from '../../../server/warm-up/warm-up.ts'
 import { Users } from '../../../shared/acl/users.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import type { Command } from '../../../shared/command/command.ts'
@@ -57,7 +59,9 @@ export class ServerRoom {
   usPerLook = 0
   private looks = 0
   readonly server: Server
-  readonly engine: Engine
+  readonly engine: Engine<Subsystems>
+  /** The next steps of a suspended script, which run when the test calls them. */
+  readonly scriptSteps: (() => void)[] = []
   readonly gates: Gates
   /** The number of evicted keys that were reported to the metrics. */
   readonly evicted: [policy: string, keys: number][] = []
@@ -66,7 +70,7 @@ export class ServerRoom {
   private seed = 1
 
   /** `more` are additional commands that the test defines. */
-  constructor(options: Record<string, string> = {}, more: readonly Command<ServerContext>[] = []) {
+  constructor(options: Record<string, string> = {}, more: readonly Command<NodeContext>[] = []) {
     const { store, settings } = createServerConfig()
     for (const [name, value] of Object.entries(options)) store.set([[name, value]])
     this.server = new Server({
@@ -111,15 +115,10 @@ export class ServerRoom {
       ...more,
     ]
     const table = new CommandTable(commands)
-    this.server.host = new ServerHost(
-      this.server,
-      () => this.engine,
-      this.gates,
-      () => this.isReplica,
-      new Users(table),
-    )
+    this.engine = new Engine(this.server, table, this.gates, new Users(table))
+    const soon = (step: () => void) => this.scriptSteps.push(step)
+    this.engine.ctx.node = onlyScripting(new Scripting(this.engine, this.gates, { ...luaWorld, soon }))
     this.server.host.users.requirePassword(store.text('requirepass'))
-    this.engine = new Engine(this.server, table, this.gates)
     this.gates.refresh()
     this.server.log.mode({ backlog: true })
     this.first = this.connect()

@@ -240,7 +240,7 @@ describe('no more keys are evicted than needed', () => {
     room.engine.endTurn()
     const left = room.server.keyspace.keys()
     expect(left).toBeLessThan(300)
-    room.server.weighClients()
+    room.server.buffers.weighAll()
     upkeep.slice()
     expect(room.server.keyspace.keys()).toBe(left)
   })
@@ -281,7 +281,7 @@ describe('the backlog of a connection', () => {
     const { room, client, backlog, ask } = crowded()
     backlog.bytes = 20_000
     ask('PING\r\n')
-    room.server.weighClients()
+    room.server.buffers.weighAll()
     if (how === 'read') backlog.bytes = 0
     else room.engine.disconnected(client)
     expect(room.say('DBSIZE')).toBe(':1')

@@ -51,6 +51,7 @@ class Scene implements MigrationWorld {
 
   constructor() {
     this.migrations = new Migrations(this.room.server, this.room.engine, this.room.gates, this)
+    Object.assign(this.room.engine.ctx.node, { migrations: this.migrations })
   }
 
   connect(_host: string, _port: number, events: DialEvents): { destroy(): void } {

@@ -6,7 +6,6 @@ import { bgsave } from '../../../server/commands/server/bgsave.ts'
 import { debug } from '../../../server/commands/server/debug/debug.ts'
 import { lastsave } from '../../../server/commands/server/lastsave.ts'
 import { save } from '../../../server/commands/server/save.ts'
-import type { ProcessFacts } from '../../../server/engine/server.ts'
 import { PERSISTENCE } from '../../../server/facts/persistence.ts'
 import { Subject } from '../../../server/facts/subject.ts'
 import { Aof } from '../../../server/persistence/aof/aof.ts'
@@ -17,6 +16,7 @@ import { RdbLoader, type RdbLoaderOptions } from '../../../server/persistence/rd
 import { beginSnapshot, openRdb, type StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { infoLines } from '../../../shared/facts/info.ts'
+import type { ProcessFacts } from '../../../shared/ports/process.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 export const FULL = 'No space left on device'
@@ -149,6 +149,7 @@ export class SavingScene {
       wake: () => this.wakes++,
       changed: () => room.gates.refresh(),
     })
+    Object.assign(room.engine.ctx.node, { persistence: this.persistence })
     room.diskError = () => this.persistence.diskError()
   }
 

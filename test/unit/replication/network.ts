@@ -7,10 +7,13 @@ import { allCommands } from '../../../server/commands/all.ts'
 import { createServerConfig } from '../../../server/config/server-config.ts'
 import { Gates } from '../../../server/engine/admission/gates.ts'
 import { Engine } from '../../../server/engine/engine.ts'
-import { ServerHost } from '../../../server/engine/host.ts'
 import { Server, type World } from '../../../server/engine/server.ts'
+import { luaWorld } from '../../../server/io/lua-module.ts'
 import { Replication } from '../../../server/replication/replication.ts'
 import type { LinkEvents, ReplicationWorld } from '../../../server/replication/wiring.ts'
+import { Scripting } from '../../../server/scripting/scripting.ts'
+import type { Subsystems } from '../../../server/subsystems.ts'
+import { onlyScripting } from '../../../server/warm-up/warm-up.ts'
 import { Users } from '../../../shared/acl/users.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
@@ -212,7 +215,9 @@ const unobserved = {
 /** A server, its replication, and a client of ours on it. */
 export class SimNode implements ReplicationWorld {
   readonly server: Server
-  readonly engine: Engine
+  readonly engine: Engine<Subsystems>
+  /** The next steps of a suspended script, which run when the test calls them. */
+  readonly scriptSteps: (() => void)[] = []
   readonly replication: Replication
   readonly index: number
   readonly log: string[]
@@ -255,15 +260,10 @@ export class SimNode implements ReplicationWorld {
       makeRoom: () => true,
       diskError: () => null,
     })
-    const host = new ServerHost(
-      server,
-      () => this.engine,
-      gates,
-      () => this.replication.isReplica(),
-      new Users(commands),
-    )
-    server.host = host
-    this.engine = new Engine(server, commands, gates)
+    this.engine = new Engine(server, commands, gates, new Users(commands))
+    const soon = (step: () => void) => this.scriptSteps.push(step)
+    const scripting = new Scripting(this.engine, gates, { ...luaWorld, soon })
+    this.engine.ctx.node = { ...onlyScripting(scripting), replication: this.replication }
     this.engine.waiting.wakeIn = ms => network.after(ms, () => this.turn(() => {}))
     this.replication.attach(this.engine, gates, this)
     server.passOn = () => this.replication.primary.feedAhead()

@@ -1,12 +1,9 @@
 // Which scripts are kept, and how much memory they use.
 import { expect, test } from 'vitest'
 import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 const room = new ServerRoom({}, scriptingCommands)
-new Scripting(room.engine, room.gates, { ...luaWorld, soon: step => step() })
 
 const load = (code: string): string => room.raw(['SCRIPT', 'LOAD', code]).split('\r\n')[1]!
 const run = (sha: string): string => room.raw(['EVALSHA', sha, '0'])
@@ -24,7 +21,7 @@ test('of scripts that came by EVAL the 500 used last are kept, of others all', (
   expect(run(shas[0]!)).toBe(':0\r\n')
   expect(run(shas[501]!)).toBe(':501\r\n')
   expect(run(shas[1]!)).toMatch(/^-NOSCRIPT/)
-  const { scripts, evicted } = Scripting.usageOf(room.server)
+  const { scripts, evicted } = room.engine.ctx.node.scripting.usage()
   expect(scripts).toBe(501)
   // Each text arrived together with another client's request for its digest.
   expect(evicted).toBe(2 * 502 - 500)

@@ -2,13 +2,10 @@
 // at each reading.
 import { expect, test } from 'vitest'
 import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 const room = new ServerRoom({ 'busy-reply-threshold': '1' }, scriptingCommands)
-const steps: (() => void)[] = []
-new Scripting(room.engine, room.gates, { ...luaWorld, soon: step => steps.push(step) })
+const steps = room.scriptSteps
 
 /** A script's reply, and how often it was suspended; `meanwhile` runs at each suspension. */
 async function run(

@@ -1,8 +1,4 @@
-/** Scripts for a server without sockets. A suspended script continues only when the test says so. */
-import type { Gates } from '../../../server/engine/admission/gates.ts'
 import type { Engine } from '../../../server/engine/engine.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
 
 /** Code that is suspended if the clock advances by 100 us at each reading. Its blanks are tabs: one word. */
 export const SPIN = 'for i=1,1e6 do end '.replaceAll(' ', '\t')
@@ -11,12 +7,12 @@ export const SLOW = `redis.call('incr','a');redis.call('incr','b');${SPIN}return
 
 export class Stepper {
   private readonly engine: Engine
-  private readonly steps: (() => void)[] = []
+  private readonly steps: (() => void)[]
 
-  constructor({ engine, gates }: { engine: Engine; gates: Gates }) {
+  constructor({ engine, scriptSteps }: { engine: Engine; scriptSteps: (() => void)[] }) {
     this.engine = engine
     engine.server.store.set([['busy-reply-threshold', '5']])
-    new Scripting(engine, gates, { ...luaWorld, soon: step => this.steps.push(step) })
+    this.steps = scriptSteps
   }
 
   /** Runs the suspended script to its end. */

@@ -65,7 +65,7 @@ function pair(delaySeconds = 0) {
       network.step()
     }
   }
-  return { primary, replica, wait, script: new Stepper(primary.replication.wiring) }
+  return { primary, replica, wait, script: new Stepper(primary) }
 }
 
 test('a full sync begins after it', () => {

@@ -3,13 +3,12 @@
  * file.
  */
 import type { Args } from '../../../../shared/resp/args.ts'
-import type { ServerContext } from '../../../engine/context.ts'
-import { Persistence } from '../../../persistence/persistence.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
 /** Like C's atoi, takes an invalid number as zero. */
-function run({ reply, server }: ServerContext, args: Args): void {
-  Persistence.of(server).aof.flushDelay.us = Math.max(0, Number.parseInt(args.text(2), 10) || 0)
+function run({ reply, node }: NodeContext, args: Args): void {
+  node.persistence.aof.flushDelay.us = Math.max(0, Number.parseInt(args.text(2), 10) || 0)
   reply.ok()
 }
 

@@ -6,7 +6,7 @@
 import { upperCase } from '../../../../shared/bytes/ascii.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { subcommandSyntax } from '../../../../shared/command/help.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import { debugAofFlushSleep } from './aof-flush-sleep.ts'
 import { debugClientEviction } from './client-eviction.ts'
 import { debugConfigRewriteAll } from './config-rewrite-all.ts'
@@ -58,7 +58,7 @@ const SUBCOMMANDS: readonly DebugSubcommand[] = [
 
 const BY_NAME = new Map(SUBCOMMANDS.map(subcommand => [subcommand.name, subcommand]))
 
-export const debug = command<ServerContext>({
+export const debug = command<NodeContext>({
   name: 'DEBUG',
   group: 'server',
   since: '1.0.0',

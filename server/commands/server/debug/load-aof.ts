@@ -2,13 +2,13 @@
  * DEBUG LOADAOF: empties the server and loads the append only file, including everything logged so far. Waits
  * for the end of a rewrite, and for the files to be complete if appending was switched off.
  */
-import type { ServerContext } from '../../../engine/context.ts'
-import { Persistence } from '../../../persistence/persistence.ts'
+import type { Persistence } from '../../../persistence/persistence.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
-function run(ctx: ServerContext): void {
-  const { client, db, engine, reply, server } = ctx
-  const persistence = Persistence.of(server)
+function run(ctx: NodeContext): void {
+  const { client, db, engine, reply, node } = ctx
+  const { persistence } = node
   // Redis ends the process in this case.
   if (persistence.aof.atStart) return reply.error('ERR The append only file is not complete yet')
   if (!persistence.aof.isSettled && ctx.mayWait()) {

@@ -4,12 +4,11 @@
  */
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../../engine/context.ts'
-import { Persistence } from '../../../persistence/persistence.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
-function run({ reply, server }: ServerContext, args: Args): void {
-  const persistence = Persistence.of(server)
+function run({ reply, server, node }: NodeContext, args: Args): void {
+  const { persistence } = node
   let save = true
   let flush = true
   for (let i = 2; i < args.argc; i++) {

@@ -4,17 +4,16 @@
  */
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
 const FAILED = 'ERR failed to restart the server. Check server logs.'
 
-function restart(ctx: ServerContext, args: Args, orderly: boolean): void {
-  const { engine, reply, server } = ctx
+function restart(ctx: NodeContext, args: Args, orderly: boolean): void {
+  const { engine, reply, server, node } = ctx
   const delayMs = args.argc > 2 ? args.int64(2) : 0n
   if (delayMs === null) return reply.error(errors.notInteger)
-  const { world } = server.parts
-  const { configFile } = world.process()
+  const { configFile } = server.parts.world.process()
   if (orderly && configFile !== '') {
     const failure = server.rewriteConfig(false)
     if (failure !== null) {
@@ -24,7 +23,7 @@ function restart(ctx: ServerContext, args: Args, orderly: boolean): void {
   }
   // The connection ends with the program; a reply is sent only if the restart fails.
   const outcome = ctx.waitForOutcome()
-  world.restart(orderly, Math.max(0, Number(delayMs)), () => engine.waiting.fail(outcome, FAILED))
+  node.shutdown.restart(orderly, Math.max(0, Number(delayMs)), () => engine.waiting.fail(outcome, FAILED))
 }
 
 export const restarts: DebugSubcommand[] = [

@@ -12,9 +12,9 @@ export const smallSubcommands: DebugSubcommand[] = [
       '    Change the replication IDs of the instance.',
       '    Dangerous: should be used only for testing the replication subsystem.',
     ],
-    run({ reply, server }) {
+    run({ reply, server, node }) {
       server.notice.notice('Changing replication IDs after receiving change-repl-id')
-      server.changeReplicationId()
+      node.replication.history.renew()
       reply.ok()
     },
   },

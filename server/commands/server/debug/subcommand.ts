@@ -1,6 +1,6 @@
 /** The form of DEBUG's subcommands, which COMMAND and ACL do not treat as commands. */
 import type { Args } from '../../../../shared/resp/args.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
 export type DebugSubcommand = {
   /** In upper case. */
@@ -10,7 +10,7 @@ export type DebugSubcommand = {
   most: number
   /** Lines for DEBUG HELP. */
   help: string[]
-  run: (ctx: ServerContext, args: Args) => void
+  run: (ctx: NodeContext, args: Args) => void
 }
 
 /** Whether an argument that should be 0 or 1 is not zero, as C's atoi reads it. */

@@ -1,9 +1,9 @@
 /** MEMORY DOCTOR: reports problems with memory use, in words. */
 import { command } from '../../../../shared/command/command.ts'
-import type { ServerContext } from '../../../engine/context.ts'
 import { measureMemory } from '../../../facts/memory-use.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
-export const memoryDoctor = command<ServerContext>({
+export const memoryDoctor = command<NodeContext>({
   name: 'DOCTOR',
   group: 'server',
   since: '4.0.0',
@@ -12,8 +12,8 @@ export const memoryDoctor = command<ServerContext>({
   complexity: 'O(1)',
   flags: [],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run({ reply, server }) {
-    const { active, peak, used } = measureMemory(server)
+  run({ reply, server, node }) {
+    const { active, peak, used } = measureMemory(server, node.persistence)
     if (used < SMALL) {
       reply.verbatim('txt', EMPTY)
       return

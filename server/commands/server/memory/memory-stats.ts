@@ -1,11 +1,10 @@
 /** MEMORY STATS: the figures of INFO memory for programs. */
 import { command } from '../../../../shared/command/command.ts'
 import type { ReplyWriter } from '../../../../shared/resp/reply-writer.ts'
-import type { ServerContext } from '../../../engine/context.ts'
 import { type MemoryUse, measureMemory, percentage, ratioOf } from '../../../facts/memory-use.ts'
-import { Scripting } from '../../../scripting/scripting.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
-export const memoryStats = command<ServerContext>({
+export const memoryStats = command<NodeContext>({
   name: 'STATS',
   group: 'server',
   since: '4.0.0',
@@ -14,9 +13,9 @@ export const memoryStats = command<ServerContext>({
   complexity: 'O(1)',
   flags: [],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run({ reply, server }) {
-    const m = measureMemory(server)
-    const scripts = Scripting.usageOf(server)
+  run({ reply, server, node }) {
+    const m = measureMemory(server, node.persistence)
+    const scripts = node.scripting.usage()
     const keys = server.keyspace.keys()
     const facts: [name: string, value: number, isDouble?: true][] = [
       ['peak.allocated', m.peak],

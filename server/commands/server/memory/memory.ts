@@ -1,6 +1,6 @@
 /** MEMORY: reports what memory is used for. */
 import { command } from '../../../../shared/command/command.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import { memoryDoctor } from './memory-doctor.ts'
 import { memoryHelp } from './memory-help.ts'
 import { memoryMallocStats } from './memory-malloc-stats.ts'
@@ -8,7 +8,7 @@ import { memoryPurge } from './memory-purge.ts'
 import { memoryStats } from './memory-stats.ts'
 import { memoryUsage } from './memory-usage.ts'
 
-export const memory = command<ServerContext>({
+export const memory = command<NodeContext>({
   name: 'MEMORY',
   group: 'server',
   since: '4.0.0',

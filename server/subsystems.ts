@@ -1,0 +1,42 @@
+/**
+ * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
+ * find it in `ctx.node`.
+ */
+import type { ServerContext } from './engine/context.ts'
+import type { Migrations } from './migration/migrations.ts'
+import type { Persistence } from './persistence/persistence.ts'
+import type { Replication } from './replication/replication.ts'
+import type { Scripting } from './scripting/scripting.ts'
+
+export interface Subsystems {
+  readonly replication: Replication
+  readonly persistence: Persistence
+  readonly scripting: Scripting
+  readonly migrations: Migrations
+  readonly shutdown: ShutdownControl
+}
+
+export type NodeContext = ServerContext<Subsystems>
+
+export interface ShutdownOptions {
+  save: boolean | null
+  now: boolean
+  force: boolean
+  /**
+   * A primary first hands over to a replica, through the sentinels that watch it or, if there are none, by
+   * itself.
+   */
+  failover: boolean
+}
+
+export interface ShutdownControl {
+  /** Shuts the server down after this turn (SHUTDOWN); calls `onFailure` if it has to go on. */
+  request(options: ShutdownOptions, onFailure: () => void): void
+  /** Cancels a shutdown that is under way; false when there is none. */
+  abort(): boolean
+  /**
+   * Restarts the program in this process after `delayMs` (DEBUG RESTART), after an orderly shutdown or at
+   * once; calls `onFailure` if it has to go on.
+   */
+  restart(orderly: boolean, delayMs: number, onFailure: () => void): void
+}
