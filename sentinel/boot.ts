@@ -32,7 +32,6 @@ import { SentinelEngine } from './engine/engine.ts'
 import { FailoverWatch, notObserved } from './engine/failover-watch.ts'
 import { coreTime, Sentinel } from './engine/sentinel.ts'
 import { makeClientRoom } from './io/client-room.ts'
-import { compileWhenBusy } from './io/compilers.ts'
 import { ConfigFile, findSaved, mendConfigFile, refuseConfigFile } from './io/config-file.ts'
 import { systemEnvironment } from './io/environment.ts'
 import { onStop } from './io/exit.ts'
@@ -58,7 +57,6 @@ export async function start(argv: string[]): Promise<void> {
 }
 
 async function run(line: CommandLine & { action: 'run' }, build: Build): Promise<void> {
-  const heardOf = compileWhenBusy()
   const names = new Names()
   const environment = systemEnvironment(names)
   const configFile = line.configFile === null ? null : resolve(line.configFile)
@@ -141,7 +139,6 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   })
   setInterval(() => {
     sentinel.stats.second()
-    heardOf(sentinel.stats.opsPerSecond)
     port.dropIdle()
   }, SECOND_MS)
   shell.start()

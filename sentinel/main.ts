@@ -23,9 +23,6 @@
     )
     process.exitCode = 1
   } else {
-    // Until it has many requests (io/compilers.ts).
-    const { setFlagsFromString } = process.getBuiltinModule('node:v8')
-    for (const flag of ['--no-maglev', '--no-opt']) setFlagsFromString(flag)
     // Compiled code is cached next to the dependencies, where only the installing user can write: this halves
     // the time of a start. If the directory is read-only, Node does without.
     const { enableCompileCache } = process.getBuiltinModule('node:module')
