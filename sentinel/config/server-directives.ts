@@ -39,7 +39,7 @@ cluster-announce-client-tls-port cluster-announce-hostname cluster-announce-huma
 cluster-announce-port cluster-announce-tls-port cluster-announce-bus-port cluster-preferred-endpoint-type
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-compatibility-sample-ratio active-expire-effort activerehashing
-primary-port shutdown-successor replica-lineage-guard-seconds warm-up
+primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
 `
 
 const serving = `

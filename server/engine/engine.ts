@@ -232,7 +232,9 @@ export class Engine<Parts extends object = object> {
     if (entry === null && isHttp(args)) this.endHttp(client)
     else if (refusal !== null) this.refuse(client, entry, args, refusal)
     else this.pass(client, entry!, args, false)
-    if (client.has(master) && reply.errors !== before) this.gates.masterError(reply.lastError, args)
+    if (client.has(master) && reply.errors !== before) {
+      this.server.divergence.failed('primary', entry, args, reply.lastError)
+    }
     if (written !== null && (written | 0) !== ((reply.made + reply.pos) | 0)) {
       this.gates.replicaAsked(client, reply.errors === before ? null : reply.lastError)
     }

@@ -141,17 +141,21 @@ export class Nested {
 
   private runRest(transaction: Transaction): void {
     const { engine } = this
-    const { reply, monitors } = engine.server
+    const { divergence, reply, monitors } = engine.server
     const { frame, queue } = transaction
     const { client } = frame
     while (transaction.at < queue.length) {
       const { entry, args } = queue[transaction.at++]!
       if (client.has(MUTED) && !reply.muted) reply.mute()
       const refusal = client.has(clientState.limited) ? this.forbidden(client, entry, args) : null
+      const before = reply.errors
       if (refusal === null) engine.call(client, entry, args)
       else {
         reply.error(refusal)
         engine.server.stats.error(refusal)
+      }
+      if (reply.errors !== before && client.has(clientState.master)) {
+        divergence.failed('primary', entry, args, reply.lastError)
       }
       if (monitors.size > 0) monitors.feed(client, entry, args)
       if (client.has(clientState.blocked)) {

@@ -25,6 +25,7 @@ import { Confirmation } from '../log/confirmation.ts'
 import { Pauses } from './admission/pauses.ts'
 import { CallLogs } from './call-log.ts'
 import { ClientBuffers } from './client-buffers.ts'
+import { Divergence } from './divergence.ts'
 import type { FunctionLibraries } from './function-libraries.ts'
 import { Holds } from './holds.ts'
 import { HotKeys } from './hot-keys/hot-keys.ts'
@@ -88,6 +89,7 @@ export class Server implements ReplySink {
   readonly notifications: Notifications
   readonly tracking: Tracking
   readonly holds: Holds
+  readonly divergence: Divergence
   readonly stats: Stats
   readonly rates: Rates
   readonly monitors: Monitors
@@ -161,6 +163,7 @@ export class Server implements ReplySink {
     this.tracking.onWanted = any => state.events.setTracked(any)
     state.events.tracking = this.tracking
     this.holds = new Holds()
+    this.divergence = new Divergence(this)
     this.stats = new Stats()
     this.stats.onFlood = words => {
       this.notice.warning(

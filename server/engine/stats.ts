@@ -18,6 +18,7 @@ export class Stats {
   netReplIn = 0
   netReplOut = 0
   unexpectedErrors = 0
+  divergences = 0
   errorReplies = 0
   syncFull = 0
   syncPartialOk = 0

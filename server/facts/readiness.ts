@@ -50,6 +50,8 @@ export function serverReadiness(condition: Condition): Readiness {
     if (paused === 'writes') return no('writes are paused')
     return writesRefused === null ? { ready: true, role, reason: 'loaded' } : no(writesRefused)
   }
+  if (primary.divergedAt !== null) return no(`could not apply the command '${primary.divergedAt}' of MASTER`)
+  if (primary.waitsForDisk) return no('not following MASTER while the disk refuses writes')
   if (primary.syncInProgress) return no('MASTER <-> REPLICA sync in progress')
   if (!primary.linkUp) return no(condition.servesStale ? 'link with MASTER is down' : errors.masterDown)
   return { ready: true, role, reason: 'link with MASTER is up' }

@@ -23,6 +23,11 @@ export interface PrimaryFacts {
   /** slave_repl_offset. */
   offset: number
   readOnly: boolean
+  /** The command of the primary that could not be applied, or null. */
+  divergedAt: string | null
+  /** The last full sync could not be loaded. */
+  syncRefused: boolean
+  waitsForDisk: boolean
 }
 
 export function peerFacts({ primary, wiring }: Replication): PeerFacts[] {
@@ -41,7 +46,7 @@ export function peerFacts({ primary, wiring }: Replication): PeerFacts[] {
 /** Null on a primary. */
 export function primaryFacts({ link, wiring }: Replication): PrimaryFacts | null {
   if (link.phase === 'none') return null
-  const { log, settings } = wiring.server
+  const { divergence, log, settings } = wiring.server
   return {
     host: link.host,
     port: link.port,
@@ -50,6 +55,9 @@ export function primaryFacts({ link, wiring }: Replication): PrimaryFacts | null
     syncInProgress: link.phase === 'transfer',
     offset: log.end,
     readOnly: settings.replicaReadOnly,
+    divergedAt: divergence.command,
+    syncRefused: link.payloadRefused,
+    waitsForDisk: link.waitsForDisk,
   }
 }
 

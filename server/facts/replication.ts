@@ -1,5 +1,5 @@
 /** INFO replication, in Redis 7.2's order, and its metrics. */
-import { type Fact, fact, gauge, hundredths, metricOnly, rows } from '../../shared/facts/fact.ts'
+import { counter, type Fact, fact, gauge, hundredths, metricOnly, rows } from '../../shared/facts/fact.ts'
 import type { PrimaryLink } from '../replication/primary-link.ts'
 import { type PeerFacts, type PrimaryFacts, wholeSeconds } from './replication-view.ts'
 import type { Subject } from './subject.ts'
@@ -93,8 +93,27 @@ const LINK: Facts = [
     ofLink(({ guard }) => guard.secondsLeft, guarding),
   ),
   fact(
+    'master_diverged',
+    ofLink((_, { divergedAt }) => divergedAt !== null || null),
+  ),
+  fact(
+    'master_diverged_command',
+    ofLink((_, { divergedAt }) => divergedAt),
+  ),
+  fact(
+    'master_sync_refused',
+    ofLink((_, { syncRefused }) => syncRefused || null),
+  ),
+  fact(
+    'master_link_waits_for_disk',
+    ofLink((_, { waitsForDisk }) => waitsForDisk || null),
+  ),
+  fact(
     'slave_priority',
-    ofLink((_, __, { server }) => server.settings.replicaPriority),
+    // Priority 0 is the one reason not to promote that the sentinels of Redis and Valkey know too.
+    ofLink((_, { divergedAt, syncRefused }, { server }) => {
+      return divergedAt !== null || syncRefused ? 0 : server.settings.replicaPriority
+    }),
   ),
   fact(
     'slave_read_only',
@@ -120,6 +139,19 @@ const LINK: Facts = [
     read: ({ primary }) => (primary === null ? [] : [primary]),
     labels: primary => ({ ...primaryLabels(primary), read_only: primary.readOnly ? '1' : '0' }),
     metrics: [gauge('redis_slave_info', 'Information about the replica, as labels.', () => 1)],
+  }),
+  rows<Subject, PrimaryFacts>({
+    read: ({ primary }) => (primary === null ? [] : [primary]),
+    labels: ({ divergedAt }) => ({ command: divergedAt ?? '' }),
+    metrics: [
+      gauge(
+        'holdfast_replica_diverged',
+        '1 from a command that a replica could not apply to a full sync.',
+        p => {
+          return Number(p.divergedAt !== null)
+        },
+      ),
+    ],
   }),
 ]
 
@@ -226,5 +258,13 @@ export const SYNCS: Facts = [
     'sync_partial_err',
     ({ server }) => server.stats.syncPartialErr,
     gauge('redis_replica_partial_resync_denied', 'Partial resyncs refused.'),
+  ),
+  fact(
+    'replica_divergences',
+    ({ server }) => server.stats.divergences,
+    counter(
+      'holdfast_replica_divergences_total',
+      "Times that a replica could not apply its primary's stream.",
+    ),
   ),
 ]

@@ -41,6 +41,8 @@ export class AofStart {
   private place: StreamPlace | null
   /** Address of the primary that it comes from, or null. */
   private origin: string | null
+  /** See `AofEnd`. */
+  private diverged: string | null
   /** Its replication offset, which is known even where its history is not. */
   private offset: number
 
@@ -54,6 +56,7 @@ export class AofStart {
     this.last = 0
     this.place = null
     this.origin = null
+    this.diverged = null
     this.offset = 0
   }
 
@@ -65,6 +68,7 @@ export class AofStart {
       const manifest = this.finder.manifest()
       if (manifest === EMPTY_MANIFEST) await this.loadSaved()
       const total = await this.loadParts(manifest)
+      if (this.diverged !== null) server.divergence.restore(this.diverged)
       // Must come before any write: the file continues with the log from this position.
       if (this.place !== null) this.events.restore(this.place)
       else {
@@ -152,6 +156,7 @@ export class AofStart {
       this.turns.begin()
       const end = loader.finish()
       this.place = end.place
+      this.diverged = end.diverged
       this.offset = end.offset ?? this.offset
       if (end.origin !== undefined) this.origin = end.origin
       if (loader.image !== null) this.persistence.loaded(loader.image)

@@ -130,6 +130,8 @@ export async function loadData(
     await file.close()
     persistence.loaded(loader)
     server.notice.notice(`DB loaded from disk: ${((Date.now() - startedAt) / 1000).toFixed(3)} seconds`)
+    const diverged = loader.auxiliary.get('repl-diverged')
+    if (diverged !== undefined) server.divergence.restore(diverged)
     return loader.place()
   } catch (error) {
     const { errno } = error as NodeJS.ErrnoException

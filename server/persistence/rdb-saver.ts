@@ -158,11 +158,12 @@ export class RdbSaver {
   cron(): void {
     const { server, now } = this
     if (!this.lastOk && Math.abs(now - this.triedAt) < RETRY_MS) return
-    if (this.scheduled) {
+    const points = savePoints(server)
+    // After a failure a replica takes no writes, so it might never reach a save point.
+    if (this.scheduled || (!this.lastOk && server.keyspace.state.isReplica && points.length > 0)) {
       this.begin()
       return
     }
-    const points = savePoints(server)
     for (let i = 0; i < points.length; i += 2) {
       const seconds = points[i]!
       const changes = points[i + 1]!

@@ -63,6 +63,8 @@ export function openRdb(
     // Redis ignores fields that it does not know.
     if (place.origin) writer.aux('repl-origin', place.origin)
   }
+  // An append only file says this at its end.
+  if (server.divergence.command !== null && !aofBase) writer.aux('repl-diverged', server.divergence.command)
   writer.aux('aof-base', aofBase ? '1' : '0')
   for (const code of server.functions?.codes() ?? []) writer.functionLibrary(code)
   return writer

@@ -62,6 +62,7 @@ export class IncomingSync {
     const { log, notice, parts } = server
     this.events.historyChanged()
     loader.commit()
+    server.divergence.end()
     history.adopt(this.offer.replid)
     log.reset(this.offer.offset)
     parts.observe.fullSync((this.wiring.now() - this.startedAt) / 1000, read)

@@ -15,7 +15,7 @@ import { IncomingSync } from './incoming-sync.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
 import { guarded } from './our-lineage.ts'
 import { type Payload, readFraming } from './payload.ts'
-import { ANNOUNCED, RETRY, retryWait } from './retry.ts'
+import { ANNOUNCED, RETRY, ResyncPace, retryWait } from './retry.ts'
 import { StreamApplier } from './stream-applier.ts'
 import type { LinkEvents, Wiring } from './wiring.ts'
 
@@ -48,6 +48,9 @@ export class PrimaryLink {
   downSince: number
   /** Protects our data from a primary that came back without it. */
   readonly guard: LineageGuard
+  /** The payload of the last full sync could not be loaded. */
+  payloadRefused: boolean
+  private readonly resyncs: ResyncPace
   private readonly wiring: Wiring
   private readonly around: LinkSurroundings
   private transport: Transport | null
@@ -76,6 +79,8 @@ export class PrimaryLink {
     this.lastIo = 0
     this.downSince = 0
     this.guard = new LineageGuard(guarded(wiring), wiring.server.notice)
+    this.payloadRefused = false
+    this.resyncs = new ResyncPace()
     this.wiring = wiring
     this.around = around
     this.transport = null
@@ -124,7 +129,8 @@ export class PrimaryLink {
 
   /** REPLICAOF named the same primary once more: its data must be accepted now. */
   insist(): void {
-    if (this.guard.active) this.follow(this.host, this.port)
+    const diverged = this.phase === 'connect' && this.wiring.server.divergence.command !== null
+    if (this.guard.active || diverged) this.follow(this.host, this.port)
   }
 
   /** Stops following a primary. */
@@ -136,12 +142,18 @@ export class PrimaryLink {
     this.port = 0
     this.downSince = 0
     this.failover = false
+    this.payloadRefused = false
   }
 
   /** At the end of a turn: connects when it is time, and the local data is loaded. */
   work(): void {
-    const { loading } = this.wiring.server
-    if (this.phase === 'connect' && !loading && this.wiring.now() >= this.retryAt) this.connect()
+    const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt
+    if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
+  }
+
+  /** The stream is not taken until our disk accepts writes again. A failover has to be completed anyway. */
+  get waitsForDisk(): boolean {
+    return !this.failover && this.wiring.gates.diskStopsReplica()
   }
 
   private connect(): void {
@@ -340,8 +352,10 @@ export class PrimaryLink {
 
   private takePayload(payload: Payload, chunk: Uint8Array, at: number, n: number): number {
     const next = payload.take(chunk, at, n)
-    if (payload.wrong !== null) this.fail(payload.wrong, RETRY.refused)
-    else if (payload.complete) this.finish(payload)
+    if (payload.wrong !== null) {
+      this.payloadRefused = true
+      this.fail(payload.wrong, this.resyncs.next(this.wiring.now(), RETRY.refused))
+    } else if (payload.complete) this.finish(payload)
     return next
   }
 
@@ -385,6 +399,7 @@ export class PrimaryLink {
     this.handshake = null
     this.connecting = null
     this.phase = 'connected'
+    this.payloadRefused = false
     this.failures = 0
     this.guard.continued(this.address)
     this.applier = new StreamApplier(this.wiring, client)
@@ -397,21 +412,32 @@ export class PrimaryLink {
   }
 
   private stream(chunk: Uint8Array, at: number, n: number): void {
+    const { divergence, notice } = this.wiring.server
     const client = this.client!
+    if (this.stops()) return
     const wrong = this.applier!.feed(chunk, at, n)
     if (this.client !== client) return
     if (wrong !== null) {
-      // Earlier bytes may be wrong as well: this history is no longer trusted.
-      this.wiring.history.known = false
-      this.fail(
-        `Protocol error from master: ${shown(wrong)}. Discarding the cached master state; a full ` +
-          'resynchronization follows.',
-        RETRY.max,
-      )
-      return
+      notice.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
+      // Earlier bytes may be wrong as well.
+      divergence.begin('protocol-error')
     }
+    if (this.stops()) return
     if (this.ackWanted) this.acknowledge()
     if (client.has(clientState.closeAfterReply)) this.closed(null)
+  }
+
+  /** Ends a working link, and returns true, if we can no longer vouch for what we would acknowledge. */
+  private stops(): boolean {
+    const { divergence } = this.wiring.server
+    const diverged = divergence.command !== null
+    if (!diverged && !this.waitsForDisk) return false
+    const why = diverged ? `could not apply the command '${divergence.command}'` : 'cannot write to its disk'
+    if (divergence.panics('primary')) throw new Error(`This replica ${why} (propagation-error-behavior)`)
+    if (diverged) this.retry(this.resyncs.next(this.wiring.now()))
+    else
+      this.fail(`This replica ${why}, and stops following until it can (replica-ignore-disk-write-errors).`)
+    return true
   }
 
   /** The primary asks for our offset: the reply must wait until everything before is applied. */
@@ -451,7 +477,7 @@ export class PrimaryLink {
         return
       case 'connected':
         if (silent) this.fail('MASTER timeout: no data nor PING received...')
-        else this.acknowledge()
+        else if (!this.stops()) this.acknowledge()
     }
   }
 }

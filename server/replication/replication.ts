@@ -73,6 +73,10 @@ export class Replication {
       () => this.promote(),
     )
     this.secondAt = 0
+    server.divergence.onBegin = () => {
+      this.history.known = false
+      this.primary.dropAll()
+    }
   }
 
   /** Connects the parts that are created after this object. */
@@ -110,6 +114,7 @@ export class Replication {
     log.reset(place.offset)
     if (this.isReplica()) {
       history.adopt(place.id)
+      history.known = this.server.divergence.command === null
       link.streamDb = place.db
       this.comesFrom(place.origin ?? null)
     } else {
@@ -206,6 +211,7 @@ export class Replication {
     if (!this.isReplica()) return
     const hasLog = history.known
     this.link.leave()
+    server.divergence.end()
     this.handover.end()
     if (hasLog) server.notice.notice('Discarding previously cached master state.')
     if (hasLog) {

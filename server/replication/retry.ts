@@ -25,3 +25,22 @@ export const ANNOUNCED = {
 export function retryWait(failures: number): number {
   return Math.min(RETRY.max, RETRY.first * 2 ** Math.min(failures, 10))
 }
+
+/** The delay before the full sync that follows a divergence: the first, and the longest. */
+const RESYNC = { first: 1000, max: 60_000 }
+/** After this long without another, a failure counts as the first again. */
+const CALM_MS = 600_000
+
+/** Spaces out the full syncs that follow a divergence or a refused payload: each costs a snapshot. */
+export class ResyncPace {
+  private waitMs = 0
+  private lastAt = 0
+
+  /** The delay before the next one. */
+  next(now: number, atLeast = RESYNC.first): number {
+    const calm = now - this.lastAt > CALM_MS
+    this.waitMs = Math.max(atLeast, calm ? 0 : Math.min(RESYNC.max, this.waitMs * 2))
+    this.lastAt = now
+    return this.waitMs
+  }
+}

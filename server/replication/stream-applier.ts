@@ -2,7 +2,8 @@
  * Applies our primary's stream: complete commands run at once, without replies, and their original bytes are
  * appended to our own log, so that our replicas receive them unchanged. The log's end is what was applied: it
  * advances by complete commands, and over a transaction only at its EXEC, so that after a lost link the
- * stream continues from a consistent point.
+ * stream continues from a consistent point. It never advances over a command at which the replica diverges
+ * (server/engine/divergence.ts).
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -53,6 +54,7 @@ export class StreamApplier {
         break
       }
       this.run(parser.args)
+      if (server.divergence.command !== null) break
       if (!client.has(clientState.multi)) applied = this.received - parser.unparsed()
     }
     parser.retain()
@@ -65,7 +67,7 @@ export class StreamApplier {
   /** Runs one command: directly in the usual case, otherwise through all checks, which may evict keys. */
   private run(args: Args): void {
     const { client } = this
-    const { engine, gates, server } = this.wiring
+    const { engine, server } = this.wiring
     const { reply } = server
     const entry = args.argc === 0 ? null : engine.commands.find(args)
     const plain =
@@ -81,7 +83,7 @@ export class StreamApplier {
     const before = reply.errors
     reply.mute()
     engine.call(client, entry, args)
-    if (reply.errors !== before) gates.masterError(reply.lastError, args)
+    if (reply.errors !== before) server.divergence.failed('primary', entry, args, reply.lastError)
     reply.unmute()
   }
 

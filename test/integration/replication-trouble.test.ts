@@ -178,6 +178,10 @@ describe('a primary that talks nonsense is named in the log, and asked again', (
         .poll(() => replica.output)
         .toContain(`Reconnecting to MASTER ${host}:${base + 9} after failure`)
     expect(await replica.ask('PING')).toBe('PONG')
+    if (name.endsWith('in the stream')) {
+      expect(await replica.ask('REPLICAOF', 'NO', 'ONE')).toContain("command 'protocol-error'")
+      await replica.ask('CONFIG', 'SET', 'replica-promote-diverged', 'yes')
+    }
     await replica.ask('REPLICAOF', 'NO', 'ONE')
     expect(await replica.ask('SET', 'still', 'serving')).toBe('OK')
   })

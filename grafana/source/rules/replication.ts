@@ -16,6 +16,28 @@ export const replication: Group<Alert> = {
       description: 'It serves old data or none, and is no good candidate for a failover.',
     },
     {
+      name: 'HoldfastReplicaDiverged',
+      // It goes on firing through the short times between one full sync and the next failure.
+      of: 'max_over_time(holdfast_replica_diverged[5m])',
+      when: '== 1',
+      for: '0m',
+      severity: 'critical',
+      component: 'replication',
+      summary:
+        'The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}',
+      description: 'Until a full sync succeeds, it acknowledges nothing and cannot be promoted.',
+    },
+    {
+      name: 'HoldfastReplicaDivergesOften',
+      of: 'increase(holdfast_replica_divergences_total[1h])',
+      when: '> 2.5',
+      for: '0m',
+      severity: 'warning',
+      component: 'replication',
+      summary: 'The replica {{ $labels.instance }} of {{ $labels.job }} diverges again and again',
+      description: 'Full syncs repair it, but the primary goes on sending what it cannot apply.',
+    },
+    {
       name: 'HoldfastReplicaSyncStuck',
       of: 'redis_master_sync_in_progress',
       shared: true,

@@ -66,6 +66,11 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error('ERR PSYNC FAILOVER replid must match my replid.')
     return false
   }
+  // The old primary goes on from this replica's data, so replica-promote-diverged does not apply.
+  if (server.divergence.command !== null) {
+    reply.error("ERR PSYNC FAILOVER can't be sent to a replica that has diverged.")
+    return false
+  }
   replication.promote()
   server.notice.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
   return true

@@ -41,6 +41,8 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
     return
   }
   if (args.is(1, 'NO') && args.is(2, 'ONE')) {
+    const refusal = server.divergence.promotionRefused()
+    if (refusal !== null) return reply.error(refusal)
     if (replication.isReplica()) {
       replication.promote()
       notice.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)

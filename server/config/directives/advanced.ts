@@ -88,6 +88,8 @@ export const holdfast = [
    * in Redis. See server/replication/lineage-guard.ts.
    */
   directive({ name: 'replica-lineage-guard-seconds', kind: integer(0), default: '20' }),
+  /** Whether REPLICAOF NO ONE is accepted by a replica that has diverged. See server/engine/divergence.ts. */
+  directive({ name: 'replica-promote-diverged', kind: bool(), default: 'no' }),
   /**
    * Whether an idle server rehearses the common commands once it is ready, so that their code is compiled
    * when the first clients come. See server/warm-up/warm-up.ts.

@@ -39,12 +39,7 @@ export const replication = [
     kind: integer(0, 65535),
     default: '0',
   }),
-  directive({
-    name: 'replica-ignore-disk-write-errors',
-    kind: bool(),
-    default: 'no',
-    ignored: 'a replica follows its primary whether its own disk takes writes or not',
-  }),
+  directive({ name: 'replica-ignore-disk-write-errors', kind: bool(), default: 'no' }),
   directive({ name: 'min-replicas-to-write', alias: 'min-slaves-to-write', kind: integer(0), default: '0' }),
   directive({ name: 'min-replicas-max-lag', alias: 'min-slaves-max-lag', kind: integer(0), default: '10' }),
   directive({ name: 'repl-timeout', kind: integer(1), default: '60' }),
@@ -81,7 +76,6 @@ export const replication = [
     name: 'propagation-error-behavior',
     kind: oneOf(['ignore', 'panic', 'panic-on-replicas']),
     default: 'ignore',
-    ignored: "errors of a primary's stream are logged and counted, and end nothing",
   }),
   directive({
     name: 'dual-channel-replication-enabled',

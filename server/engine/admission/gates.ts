@@ -121,13 +121,9 @@ export class Gates {
     endTransaction(this.server, client)
   }
 
-  /** A command in our primary's stream failed here: from now on the data may differ. */
-  masterError(error: string, args: Args): void {
-    this.server.stats.unexpectedErrors++
-    this.server.notice.warning(
-      `== CRITICAL == This replica is sending an error to its master: '${error}' after processing the ` +
-        `command '${args.text(0)}'`,
-    )
+  /** Whether a replica must stop following, because its disk would not keep what it acknowledges. */
+  diskStopsReplica(): boolean {
+    return this.facts.diskError() !== null && !this.server.store.bool('replica-ignore-disk-write-errors')
   }
 
   /** A replica's request has a reply. Its stream has no place for one, so the link is closed. */

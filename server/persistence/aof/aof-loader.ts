@@ -20,7 +20,7 @@ import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
-import { readOffset, readOrigin, readPlace } from './place-line.ts'
+import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts'
 
 /** A file that cannot be loaded: what is wrong, and where. */
 export class AofError extends Error {
@@ -57,6 +57,8 @@ export interface AofEnd {
   readonly place: StreamPlace | null
   /** Address of the primary that the data comes from; undefined when the file does not say. */
   readonly origin: string | null | undefined
+  /** The command at which the replica that wrote the file has diverged, if the file ends with it. */
+  readonly diverged: string | null
   /** The replication offset at byte `valid`; null when the file does not say. */
   readonly offset: number | null
 }
@@ -97,6 +99,7 @@ export class AofLoader {
   /** The position in the last line, if that was not a command. */
   private place: StreamPlace | null
   private origin: string | null | undefined
+  private diverged: string | null
   /** The replication offsets at `at` and at `valid`; NaN while unknown. */
   private offset: number
   private validOffset: number
@@ -118,6 +121,7 @@ export class AofLoader {
     this.commandsTaken = 0
     this.place = null
     this.origin = undefined
+    this.diverged = null
     this.offset = NaN
     this.validOffset = NaN
   }
@@ -158,9 +162,17 @@ export class AofLoader {
     // Bytes in which the parser found no command are complete all the same.
     if (torn && this.queue === null && this.client.parser.peek() === -1)
       this.refuse('a command without a name')
-    const { origin, place, queue, valid } = this
+    const { diverged, origin, place, queue, valid } = this
     const offset = Number.isNaN(this.validOffset) ? null : this.validOffset
-    return { valid, torn, openTransaction: queue !== null, place: torn ? null : place, origin, offset }
+    return {
+      valid,
+      torn,
+      openTransaction: queue !== null,
+      place: torn ? null : place,
+      origin,
+      diverged,
+      offset,
+    }
   }
 
   /** Abandons the load. */
@@ -237,6 +249,7 @@ export class AofLoader {
       if (!endsRight(args)) this.refuse('an argument that does not end where it should')
       this.take(args)
       this.place = null
+      this.diverged = null
       this.offset += end - this.at
     } else if (this.until !== Number.POSITIVE_INFINITY && writtenAt(args) > this.until) {
       this.done = true
@@ -252,6 +265,7 @@ export class AofLoader {
 
   private takeAnnotation(line: Args): void {
     this.place = readPlace(line)
+    this.diverged = readDiverged(line) ?? this.diverged
     this.offset = readOffset(line) ?? this.offset
     const origin = readOrigin(line)
     if (origin !== undefined) this.origin = origin
@@ -261,22 +275,27 @@ export class AofLoader {
     this.commandsTaken++
     const entry = this.find(args)
     if (entry.name === 'multi') {
-      if (this.queue !== null) this.complain('MULTI calls can not be nested')
+      if (this.queue !== null) this.complain(entry, args, 'ERR MULTI calls can not be nested')
       this.queue ??= []
     } else if (entry.name === 'exec') {
       const { queue } = this
-      if (queue === null) return this.complain('EXEC without MULTI')
+      if (queue === null) return this.complain(entry, args, 'ERR EXEC without MULTI')
       this.queue = null
       for (const queued of queue) this.apply(queued.entry, queued.args)
     } else if (this.queue !== null) this.queue.push({ entry, args: args.clone() })
     else this.apply(entry, args)
   }
 
-  /** The limits of a transaction are wrong, which Redis ignores. */
-  private complain(error: string): void {
-    const { notice } = this.engine.server
+  /** A command has failed; the load goes on unless propagation-error-behavior forbids it. */
+  private complain(entry: CommandEntry, args: Args, error: string): void {
+    const { divergence, notice } = this.engine.server
     notice.warning(`The command at byte offset ${this.at} of the append only file gave an error`)
-    notice.warning(criticalError(`ERR ${error}`, 'exec'))
+    divergence.failed('file', entry, args, error)
+    if (!divergence.panics('file')) return
+    this.refuse(
+      `'${entry.name}' has failed`,
+      file => `A command of the append only file ${file} has failed, and propagation-error-behavior is panic`,
+    )
   }
 
   private find(args: Args): CommandEntry {
@@ -301,7 +320,7 @@ export class AofLoader {
   private apply(entry: CommandEntry, args: Args): void {
     const { client, engine } = this
     if (!changes(entry)) return
-    const { reply, notice } = engine.server
+    const { reply } = engine.server
     const { databases } = engine.server.keyspace
     const before = reply.errors
     reply.mute()
@@ -310,8 +329,7 @@ export class AofLoader {
     if (reply.errors === before) return
     // The following commands would go to the wrong database.
     if (entry.name === 'select') this.refuse(reply.lastError, () => tooManyDatabases(databases.length))
-    notice.warning(`The command at byte offset ${this.at} of the append only file gave an error`)
-    notice.warning(criticalError(reply.lastError, entry.name))
+    this.complain(entry, args, reply.lastError)
   }
 
   private refuse(what: string, lastWords = badFormat): never {
@@ -327,15 +345,6 @@ function changes({ flags, name }: CommandEntry): boolean {
   if ((flags & flagBit.pubsub) !== 0) return false
   if (name === 'select' || name === 'script|load') return true
   return (flags & (flagBit.write | flagBit.may_replicate)) !== 0
-}
-
-/** Redis's log line when a command in the file fails; `error` as in a reply. */
-function criticalError(error: string, command: string): string {
-  const shown = error.startsWith('ERR ') ? error.slice(4) : `-${error}`
-  return (
-    `== CRITICAL == This server is sending an error to its AOF-loading-client: '${shown}' after processing ` +
-    `the command '${command}'`
-  )
 }
 
 /** Whether each argument is followed by a line end, which the parser for clients does not check. */

@@ -18,6 +18,7 @@ import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
 import { Annotations } from './annotations.ts'
 import type { AppendFile } from './append-disk.ts'
+import { divergedLine } from './place-line.ts'
 import type { Segment } from './segment.ts'
 
 /** The most bytes of one write. */
@@ -68,6 +69,8 @@ export class AofWriter implements LogReader {
   private segment: Segment
   private next: Segment | null
   private readonly annotations: Annotations
+  /** The file that ends with the line of a diverged replica. */
+  private marked: Segment | null = null
   /** The end of the log when it was last examined, between two commands. */
   private seen: number
   /** Must be written before the log's next byte: a header, an annotation. */
@@ -200,6 +203,7 @@ export class AofWriter implements LogReader {
   work(): void {
     const { now } = this.server.keyspace.state
     this.annotate(now)
+    this.markDivergence()
     if (this.writing || this.gone) return
     if (this.error !== null && now < this.retryAt && this.retryAt - now <= RETRY_MS) return
     const trouble = this.error
@@ -218,11 +222,19 @@ export class AofWriter implements LogReader {
     if (!this.always) this.writeAtOnce()
   }
 
-  /** Writes everything logged so far, followed by `line`, if that is possible at once. */
-  close(line: Uint8Array): void {
+  /** Writes everything logged so far, followed by `line`; false if that is not possible at once. */
+  close(line: Uint8Array): boolean {
     this.writeAtOnce()
-    if (this.writing || this.syncing || this.gone || this.turning || this.waiting > 0) return
-    if (this.segment.file.writeWholeNow(line)) this.size += line.length
+    if (this.writing || this.syncing || this.gone || this.turning || this.waiting > 0) return false
+    const written = this.segment.file.writeWholeNow(line)
+    if (written) this.size += line.length
+    return written
+  }
+
+  private markDivergence(): void {
+    const { command } = this.server.divergence
+    if (command === null) this.marked = null
+    else if (this.marked !== this.segment && this.close(divergedLine(command))) this.marked = this.segment
   }
 
   private writeAtOnce(): void {

@@ -13,6 +13,7 @@ import type { StreamPlace } from '../rdb-start.ts'
 
 const NAME = '#PLACE:'
 const ORIGIN = '#ORIGIN:'
+const DIVERGED = '#DIVERGED:'
 
 /**
  * The replication offset of the next command. A server that was killed adds the size of the commands after
@@ -42,6 +43,17 @@ export function readOrigin(line: Args): string | null | undefined {
   const first = line.text(0)
   if (!first.startsWith(ORIGIN)) return undefined
   return line.argc === 2 ? `${first.slice(ORIGIN.length)} ${line.text(1)}` : null
+}
+
+/** The replica could not apply this command of its primary. The line holds until a command follows it. */
+export function divergedLine(command: string): Uint8Array {
+  return latin1Bytes(`${DIVERGED}${command}\r\n`)
+}
+
+/** The command that a line names; null when it is another line. */
+export function readDiverged(line: Args): string | null {
+  const first = line.text(0)
+  return first.startsWith(DIVERGED) ? first.slice(DIVERGED.length) : null
 }
 
 export function placeLine(place: StreamPlace | null): Uint8Array {

@@ -61,7 +61,15 @@ test('healthz: 503 when the process says it is not well', async () => {
   expect(await get(control, '/healthz')).toMatchObject({ status: 503, json: { status: 'stuck' } })
 })
 
-const LINK = { host: 'h', port: 1, lastIoSecondsAgo: 0, syncInProgress: false, offset: 1, readOnly: true }
+const LINK = {
+  host: 'h',
+  port: 1,
+  lastIoSecondsAgo: 0,
+  syncInProgress: false,
+  offset: 1,
+  readOnly: true,
+  divergedAt: null,
+}
 const PRIMARY: Condition = {
   role: 'master',
   loading: false,

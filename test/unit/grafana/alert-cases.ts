@@ -166,6 +166,19 @@ const replication: Record<string, AlertCase> = {
     at: '4m',
     summary: 'The replica a:1 of JOB has no link to its primary',
   },
+  HoldfastReplicaDiverged: {
+    series: { 'holdfast_replica_diverged{@,command="arset"}': flat(1) },
+    quiet: { 'holdfast_replica_diverged{@,command="arset"}': flat(0) },
+    at: '1m',
+    labels: { command: 'arset' },
+    summary: 'The replica a:1 of JOB could not apply arset',
+  },
+  HoldfastReplicaDivergesOften: {
+    series: { 'holdfast_replica_divergences_total{@}': stepping(10, 20, 30) },
+    quiet: { 'holdfast_replica_divergences_total{@}': stepping(10) },
+    at: '50m',
+    summary: 'The replica a:1 of JOB diverges again and again',
+  },
   HoldfastReplicaSyncStuck: {
     series: { 'redis_master_sync_in_progress{@}': flat(1) },
     quiet: { 'redis_master_sync_in_progress{@}': flat(0) },

@@ -170,6 +170,26 @@ groups:
           summary: "The replica {{ $labels.instance }} of {{ $labels.job }} has no link to its primary"
           description: "It serves old data or none, and is no good candidate for a failover."
           runbook_url: "docs/runbook.md#holdfastreplicalinkdown"
+      - alert: "HoldfastReplicaDiverged"
+        expr: "max_over_time(holdfast_replica_diverged[5m]) == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "replication"
+        annotations:
+          summary: "The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}"
+          description: "Until a full sync succeeds, it acknowledges nothing and cannot be promoted."
+          runbook_url: "docs/runbook.md#holdfastreplicadiverged"
+      - alert: "HoldfastReplicaDivergesOften"
+        expr: "increase(holdfast_replica_divergences_total[1h]) > 2.5"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The replica {{ $labels.instance }} of {{ $labels.job }} diverges again and again"
+          description: "Full syncs repair it, but the primary goes on sending what it cannot apply."
+          runbook_url: "docs/runbook.md#holdfastreplicadivergesoften"
       - alert: "HoldfastReplicaSyncStuck"
         expr: |-
           redis_master_sync_in_progress == 1
