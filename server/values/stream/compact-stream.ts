@@ -10,14 +10,8 @@ import { Slice } from '../slice.ts'
 import type { NameIndex } from './indexes.ts'
 import { COUNT, DIRECTORY, LEAF_HEAD, LEAVES, PLACES, ROOM, START } from './ordered-refs.ts'
 import { P_CONSUMER, PENDING_BYTES } from './pending-entry.ts'
-import {
-  C_PENDING,
-  CONSUMER_NAME,
-  G_CONSUMERS,
-  G_DELIVERIES,
-  G_PENDING,
-  StreamGroups,
-} from './stream-groups.ts'
+import { C_PENDING, CONSUMER_NAME, G_CONSUMERS, G_DELIVERIES, G_PENDING } from './stream-groups.ts'
+import { StreamPending } from './stream-pending.ts'
 import { GROUP_NAME, GROUPS, NODES, ROOT_BYTES } from './stream-root.ts'
 
 /** Each pending entry refers to its consumer: one that has more of them than this stays where it is. */
@@ -30,7 +24,7 @@ type Move = (ref: number) => number
 
 const stays: Move = ref => ref
 
-export class StreamCompactor extends StreamGroups implements Compactor {
+export class StreamCompactor extends StreamPending implements Compactor {
   readonly rootBytes: number
   private readonly mover: Mover
   private readonly name: Slice

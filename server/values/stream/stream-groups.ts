@@ -1,6 +1,6 @@
 /**
- * The groups of the open stream, one of which is open at a time; their consumers; and the pending entries,
- * each of which is in two sets ordered by ID: its group's and its consumer's. Everything is in the arena.
+ * The groups of the open stream, one of which is open at a time; and their consumers. Everything is in the
+ * arena; `stream-pending.ts` maintains the sets of pending entries.
  *
  *   group     length of the name | 1 the group that this was removed from, or 0 | 2 last delivered ID
  *             | 6 entries read (64 bits, signed; -1: unknown) | 8 pending entries | 12 consumers (heads)
@@ -10,15 +10,14 @@
  *             | 6 pending entries (a head) | 10 the name
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { latin1 } from '../../../shared/bytes/text.ts'
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Limits } from '../limits.ts'
-import { Slice } from '../slice.ts'
+import type { Slice } from '../slice.ts'
 import { DeliveryIndex } from './delivery-index.ts'
 import { IdIndex, NameIndex } from './indexes.ts'
-import { P_CONSUMER, P_COUNT, P_TIME, PENDING_BYTES, readInt64, writeInt64 } from './pending-entry.ts'
+import { readInt64, writeInt64 } from './pending-entry.ts'
 import { StreamEntries } from './stream-entries.ts'
-import { StreamId } from './stream-id.ts'
+import type { StreamId } from './stream-id.ts'
 import { GROUP_NAME } from './stream-root.ts'
 
 /** The number of entries read is unknown. */
@@ -46,7 +45,6 @@ export class StreamGroups extends StreamEntries {
   readonly own: IdIndex
   /** The group's pending entries, in order of delivery. */
   protected readonly byDelivery: DeliveryIndex
-  private readonly pendingAt: StreamId
 
   constructor(arena: Arena, limits: Limits) {
     super(arena, limits)
@@ -55,7 +53,6 @@ export class StreamGroups extends StreamEntries {
     this.consumers = new NameIndex(arena, CONSUMER_NAME)
     this.own = new IdIndex(arena)
     this.byDelivery = new DeliveryIndex(arena)
-    this.pendingAt = new StreamId()
   }
 
   protected wordsOf(ref: number): Int32Array {
@@ -191,216 +188,12 @@ export class StreamGroups extends StreamEntries {
     this.setTime(ref, C_ACTIVE, ms)
   }
 
-  private time(ref: number, at: number): number {
+  protected time(ref: number, at: number): number {
     return this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + (at >>> 1)]!
   }
 
-  private setTime(ref: number, at: number, ms: number): void {
+  protected setTime(ref: number, at: number, ms: number): void {
     this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + (at >>> 1)] = ms
-  }
-
-  // Pending entries
-  // ---------------------------------------------------------------------------------------------------------
-
-  /**
-   * Makes an ID, which must not be pending, pending for the consumer whose entries are open: delivered once,
-   * now. Call `changing` first.
-   */
-  addPending(id: StreamId, consumer: number, ms: number): number {
-    const ref = this.newPending(id, consumer, ms)
-    this.pending.find(id)
-    this.pending.insert(ref)
-    this.own.find(id)
-    this.own.insert(ref)
-    this.countBytes()
-    return ref
-  }
-
-  /**
-   * Makes an ID pending for the consumer whose entries are open, whichever consumer had it: delivered once,
-   * now.
-   */
-  claim(id: StreamId, consumer: number, ms: number): number {
-    const { pending, own } = this
-    if (!pending.find(id)) {
-      const ref = this.newPending(id, consumer, ms)
-      pending.insert(ref)
-      own.find(id)
-      own.insert(ref)
-      this.countBytes()
-      return ref
-    }
-    const ref = pending.current
-    this.movePending(ref, consumer)
-    this.setDelivery(ref, ms, 1n)
-    return ref
-  }
-
-  private newPending(id: StreamId, consumer: number, ms: number): number {
-    const ref = this.arena.alloc(PENDING_BYTES)
-    const words = this.wordsOf(ref)
-    const w = (ref & SEGMENT_MASK) << 1
-    id.store(words, w)
-    this.setTime(ref, P_TIME, ms)
-    words[w + P_COUNT] = 1
-    words[w + P_COUNT + 1] = 0
-    words[w + P_CONSUMER] = consumer
-    this.byDelivery.enter(ref)
-    if (this.arena.walks.size !== 0) this.arena.walks.entered(this.group, ref)
-    this.addGroupBytes(this.arena.goodSize(PENDING_BYTES))
-    return ref
-  }
-
-  /**
-   * For RDB: makes an ID pending before its consumer is known; false when it already is. See `adoptUnowned`.
-   */
-  addUnowned(id: StreamId, ms: number, count: bigint): boolean {
-    if (this.pending.find(id)) return false
-    const ref = this.newPending(id, 0, ms)
-    this.pending.insert(ref)
-    this.setDelivery(ref, ms, count)
-    this.countBytes()
-    return true
-  }
-
-  /** For RDB: assigns a pending ID to the consumer whose entries are open. */
-  adoptUnowned(id: StreamId, consumer: number): 'adopted' | 'unknown' | 'taken' {
-    const ref = this.pending.get(id)
-    if (ref === 0) return 'unknown'
-    if (this.consumerOf(ref) !== 0) return 'taken'
-    this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_CONSUMER] = consumer
-    this.own.find(id)
-    this.own.insert(ref)
-    this.countBytes()
-    return 'adopted'
-  }
-
-  /** For RDB: whether the open group has pending entries without a consumer. */
-  hasUnowned(): boolean {
-    let owned = 0
-    for (let ref = this.consumers.first(); ref !== 0; ref = this.consumers.next()) {
-      this.openOwn(ref)
-      owned += this.own.size
-    }
-    return owned !== this.pending.size
-  }
-
-  /** Removes an ID from the pending entries; false when it was not pending. */
-  removePending(id: StreamId): boolean {
-    const ref = this.pending.get(id)
-    if (ref === 0) return false
-    this.changing()
-    this.entryChanging(ref)
-    this.pending.remove()
-    this.byDelivery.leave(ref)
-    this.openOwn(this.consumerOf(ref))
-    this.own.find(id)
-    this.own.remove()
-    this.release(ref, PENDING_BYTES)
-    this.countBytes()
-    return true
-  }
-
-  /** Moves a pending entry to the consumer `to`, whose entries are then open. Call `changing` first. */
-  movePending(ref: number, to: number): void {
-    const id = this.pendingId(ref)
-    const words = this.wordsOf(ref)
-    const at = ((ref & SEGMENT_MASK) << 1) + P_CONSUMER
-    if (words[at] !== to) {
-      this.openOwn(words[at]!)
-      this.own.find(id)
-      this.own.remove()
-      words[at] = to
-      this.openOwn(to)
-      this.own.find(id)
-      this.own.insert(ref)
-      this.countBytes()
-    } else this.openOwn(to)
-  }
-
-  /** Whether an entry is pending in any group, or any group has still to read it. May open another group. */
-  isReferenced(id: StreamId): boolean {
-    const { groups } = this
-    for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
-      this.openGroup(ref)
-      if (this.compareDelivered(id) > 0 || this.pending.get(id) !== 0) return true
-    }
-    return false
-  }
-
-  /**
-   * Removes an entry from the pending entries of all groups; returns the names, in latin1, of the groups that
-   * had it. Opens another group.
-   */
-  dropReferences(id: StreamId): string[] {
-    const { groups } = this
-    const dropped: string[] = []
-    for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
-      this.openGroup(ref)
-      if (!this.removePending(id)) continue
-      this.groupName(this.droppedName)
-      const { bytes, off, len } = this.droppedName
-      dropped.push(latin1(bytes, off, len))
-    }
-    return dropped
-  }
-
-  private readonly droppedName = new Slice()
-
-  consumerOf(ref: number): number {
-    return this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_CONSUMER]!
-  }
-
-  /** The ID of a pending entry; valid until the next call. */
-  pendingId(ref: number): StreamId {
-    this.pendingAt.load(this.wordsOf(ref), (ref & SEGMENT_MASK) << 1)
-    return this.pendingAt
-  }
-
-  /** Time of its last delivery, ms since 1970, and number of deliveries. */
-  deliveredAt(ref: number): number {
-    return this.time(ref, P_TIME)
-  }
-
-  deliveries(ref: number): bigint {
-    return readInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT)
-  }
-
-  /** Changes these for an entry of the open group. */
-  setDelivery(ref: number, ms: number, count: bigint): void {
-    this.entryChanging(ref)
-    this.byDelivery.leave(ref)
-    this.setTime(ref, P_TIME, ms)
-    this.byDelivery.enter(ref)
-    writeInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT, count)
-  }
-
-  /** Must be called before a pending entry of the open group changes or is removed. */
-  private entryChanging(ref: number): void {
-    const { walks } = this.arena
-    if (walks.size !== 0) walks.changing(this.group, ref)
-  }
-
-  /**
-   * The open group's pending entries that were delivered at `until` or earlier, at most `most`, in order of
-   * delivery; and when the next one was. Omits entries that no longer exist in the stream.
-   */
-  deliveredUntil(until: number, most: number): { refs: number[]; next: number } {
-    const { byDelivery, cursor } = this
-    byDelivery.keep(() => this.pending.toArray())
-    const refs: number[] = []
-    let ref = byDelivery.first()
-    while (ref !== 0 && refs.length < most && this.deliveredAt(ref) <= until) {
-      if (cursor.find(this.pendingId(ref))) {
-        refs.push(ref)
-        ref = byDelivery.next()
-      } else {
-        byDelivery.remove()
-        ref = byDelivery.current
-      }
-    }
-    this.countBytes()
-    return { refs, next: ref === 0 ? Number.POSITIVE_INFINITY : this.deliveredAt(ref) }
   }
 
   // Blocks

@@ -4,7 +4,8 @@
  */
 import { SEGMENT_MASK } from '../../memory/arena.ts'
 import { PENDING_BYTES } from './pending-entry.ts'
-import { CONSUMER_NAME, G_ORIGIN, G_PENDING, StreamGroups } from './stream-groups.ts'
+import { CONSUMER_NAME, G_ORIGIN, G_PENDING } from './stream-groups.ts'
+import { StreamPending } from './stream-pending.ts'
 import { GROUP_NAME } from './stream-root.ts'
 
 const NO_NAME = new Uint8Array(0)
@@ -14,7 +15,7 @@ const NO_NAME = new Uint8Array(0)
  */
 const SWEEP_RATIO = 256
 
-export class StreamRemoval extends StreamGroups {
+export class StreamRemoval extends StreamPending {
   /**
    * Removes the group that was found last, however large. Returns the root of a new stream that contains only
    * this group, for the keyspace to discard; that stream is then open.

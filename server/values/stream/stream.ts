@@ -1,7 +1,7 @@
 /**
  * Streams: one object serves all, and `open` points it at the stream of a record. The code is in layers:
- * `stream-root.ts`, `stream-entries.ts`, `stream-groups.ts`, `stream-removal.ts`. This file has what concerns
- * the whole stream.
+ * `stream-root.ts`, `stream-entries.ts`, `stream-groups.ts`, `stream-pending.ts`, `stream-removal.ts`. This
+ * file has what concerns the whole stream.
  */
 import type { Home } from '../home.ts'
 import { Slice } from '../slice.ts'
