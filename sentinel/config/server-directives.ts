@@ -40,6 +40,7 @@ cluster-announce-port cluster-announce-tls-port cluster-announce-bus-port cluste
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
+rdb-dialect repl-dialect skip-unsupported-keys
 `
 
 const serving = `

@@ -125,6 +125,8 @@ export class Server implements ReplySink {
   cronPaused: boolean
   /** DEBUG SET-SKIP-CHECKSUM-VALIDATION: of RDB files and of RESTORE's payloads. */
   skipChecksums: boolean
+  /** Number of keys that `skip-unsupported-keys` left out of the last load or full sync. */
+  skippedKeys: number
   /** DEBUG SET-DISABLE-DENY-SCRIPTS: scripts may call commands with the flag `noscript`. */
   allowsAllToScripts: boolean
   /** Bytes of the stored scripts and libraries, without the interpreters. */
@@ -193,6 +195,7 @@ export class Server implements ReplySink {
     this.busy = null
     this.onBusy = () => {}
     this.skipChecksums = false
+    this.skippedKeys = 0
     this.allowsAllToScripts = false
     this.scriptMemory = () => 0
     this.onResetStats = []

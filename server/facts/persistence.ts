@@ -92,6 +92,14 @@ const RDB: Facts = [
     kept(({ expiredKeys }) => expiredKeys),
   ),
   fact('rdb_last_load_keys_loaded', ({ persistence }) => persistence?.loadedKeys ?? 0),
+  fact(
+    'rdb_last_load_keys_skipped',
+    s => s.server.skippedKeys,
+    gauge(
+      'holdfast_last_load_keys_skipped',
+      'Keys of unsupported types that the last load or full sync left out.',
+    ),
+  ),
 ]
 
 const AOF: Facts = [

@@ -45,6 +45,8 @@ export class AofStart {
   private diverged: string | null
   /** Its replication offset, which is known even where its history is not. */
   private offset: number
+  /** Whether a part has something that was not loaded. */
+  private hasSkipped: boolean
 
   constructor(aof: Aof, engine: Engine, persistence: Persistence, turns: Turns, events: AofStartEvents) {
     this.aof = aof
@@ -58,6 +60,7 @@ export class AofStart {
     this.origin = null
     this.diverged = null
     this.offset = 0
+    this.hasSkipped = false
   }
 
   /** Loads the data and switches the append only file on. */
@@ -137,6 +140,10 @@ export class AofStart {
       const kind = part === base ? 'base' : 'incr'
       notice.notice(`DB loaded from ${kind} file ${part.name}: ${seconds(since)} seconds`)
     }
+    const { folder } = this.aof.files
+    const files = parts.map(part => folder.file(part.name))
+    const unkept = this.hasSkipped ? this.persistence.keepSkipped(folder.stem, files) : null
+    if (unkept !== null) throw new Fatal(unkept)
     notice.notice(`DB loaded from append only file: ${seconds(startedAt)} seconds`)
     return total
   }
@@ -157,6 +164,7 @@ export class AofStart {
       const end = loader.finish()
       this.place = end.place
       this.diverged = end.diverged
+      this.hasSkipped ||= loader.hasSkipped
       this.offset = end.offset ?? this.offset
       if (end.origin !== undefined) this.origin = end.origin
       if (loader.image !== null) this.persistence.loaded(loader.image)

@@ -128,6 +128,8 @@ export async function loadData(
     })
     loader.finish()
     await file.close()
+    const unkept = loader.skipped.count > 0 ? persistence.keepSkipped(name) : null
+    if (unkept !== null) endWith(server, unkept)
     persistence.loaded(loader)
     server.notice.notice(`DB loaded from disk: ${((Date.now() - startedAt) / 1000).toFixed(3)} seconds`)
     const diverged = loader.auxiliary.get('repl-diverged')

@@ -9,15 +9,16 @@ import {
   NO_FEATURES,
   TARGETS,
   type Target,
+  type TargetName,
 } from '../rdb/dialect.ts'
 
 /** The features that any key uses; no key is visited. */
-function featuresInUse({ databases }: Keyspace): Features {
+export function featuresInUse({ databases }: Keyspace): Features {
   return { ...NO_FEATURES, fieldExpiry: databases.some(db => db.timedHashes.count > 0) }
 }
 
-export function fileTarget(_server: Server): Target {
-  return TARGETS.auto
+export function fileTarget({ store }: Server): Target {
+  return TARGETS[store.text('rdb-dialect') as TargetName]
 }
 
 /** The dialect for a file of the current data. */

@@ -8,20 +8,28 @@ import type { AofError } from './aof/aof-loader.ts'
 
 type Warn = { warning(text: string): void }
 
+const ADVICE = 'Remove such keys at the source, or set skip-unsupported-keys to yes to load the others.'
+
 /** For an RDB stream; `what` names it. */
 export function reportRdb(log: Warn, what: string, error: RdbError): void {
   reportKept(log, what, error)
-  if (error.fault === 'corrupt') log.warning('Terminating server after rdb file reading failure.')
+  if (error.fault === 'corrupt' || error.fault === 'unsupported')
+    log.warning('Terminating server after rdb file reading failure.')
 }
 
 /** For a stream without which the server can continue. */
 export function reportKept(log: Warn, what: string, error: RdbError): void {
   log.warning(`${what} cannot be loaded: ${error.message}`)
+  if (error.fault === 'unsupported') log.warning(ADVICE)
   for (const line of redisLines(error)) log.warning(line)
 }
 
 /** For a stream from a link; redis-server would end, and this server continues. */
 export function reportStream(log: Warn, error: RdbError): void {
+  if (error.fault === 'unsupported') {
+    log.warning(`The data of the master cannot be loaded: ${error.message}`)
+    log.warning(ADVICE)
+  }
   const lines = redisLines(error)
   const last = lines.pop()!
   for (const line of lines) log.warning(line)

@@ -12,6 +12,7 @@ import { RdbLoader } from './rdb-loader.ts'
 import { RdbSaver, savePoints } from './rdb-saver.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { dropDatabases, freshDatabases, replaceData } from './replace-data.ts'
+import { keepSkipped } from './skipped-keys.ts'
 
 /** The progress of loading the data set. */
 export interface LoadProgress {
@@ -165,11 +166,17 @@ export class Persistence {
     const expired = loader.expired + loader.overdue
     this.loadedKeys = keys
     this.expiredKeys = expired
+    this.server.skippedKeys = loader.skipped.count
     const { notice } = this.server
     const { empty } = loader
     const done = `Done loading RDB, keys loaded: ${keys}, keys expired: ${expired}`
     if (empty === 0) notice.notice(`${done}.`)
     else notice.warning(`${done}, empty keys skipped: ${empty}.`)
+  }
+
+  /** See `keepSkipped`. */
+  keepSkipped(stem: string, files: readonly string[] = [stem]): string | null {
+    return keepSkipped(this.parts.disk, this.server.notice, stem, files)
   }
 
   /**
@@ -216,7 +223,8 @@ export class Persistence {
       const us = delay.left(parts.clock.monotonicUs())
       if (us > 0) parts.world.sleep(us / 1000)
     })
-    if (failure === null) loader.finish()
-    return failure
+    if (failure !== null) return failure
+    loader.finish()
+    return loader.skipped.count > 0 ? this.keepSkipped(name) : null
   }
 }

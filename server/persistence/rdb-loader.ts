@@ -16,6 +16,7 @@ import { type RdbEntry, type RdbHandler, RdbReader } from '../rdb/rdb-reader.ts'
 import { valueCodecs } from '../rdb/value-codecs.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import type { StreamPlace } from './rdb-start.ts'
+import { SkippedKeys } from './skipped-keys.ts'
 
 export interface RdbLoaderOptions {
   /**
@@ -32,6 +33,8 @@ export interface RdbLoaderOptions {
 const MAKERS: Readonly<Record<string, string>> = { 'redis-ver': '', 'valkey-ver': 'Valkey ' }
 /** How many keys without elements are logged by name. */
 const EMPTY_TOLD = 10
+/** How many kinds of skipped contents are logged. */
+const IGNORED_TOLD = 32
 
 export class RdbLoader implements RdbHandler {
   /** Number of keys loaded, and of those omitted because they had expired. */
@@ -41,6 +44,10 @@ export class RdbLoader implements RdbHandler {
   overdue: number
   /** Number of empty collections, which are also omitted. */
   empty: number
+  /** Keys of types that this server lacks. */
+  readonly skipped: SkippedKeys
+  /** Descriptions of the other contents that were skipped. */
+  readonly ignored: Set<string>
   /** Auxiliary fields, by name. */
   readonly auxiliary: Map<string, string>
   private readonly server: Server
@@ -68,6 +75,8 @@ export class RdbLoader implements RdbHandler {
     this.expired = 0
     this.overdue = 0
     this.empty = 0
+    this.skipped = new SkippedKeys(server.notice)
+    this.ignored = new Set()
     this.auxiliary = new Map()
     this.server = server
     this.databases = databases
@@ -76,6 +85,10 @@ export class RdbLoader implements RdbHandler {
     this.builder = new ValueBuilder(this.loose, server.keyspace.values, server.keyspace.limits)
     this.reader = new RdbReader(this, {
       checksum: server.store.bool('rdbchecksum') && !server.skipChecksums,
+      onUnsupported: server.store.bool('skip-unsupported-keys')
+        ? found => this.skipped.add(found, this.db.index)
+        : undefined,
+      onIgnored: what => this.ignore(what),
       codecs: valueCodecs(
         this.builder,
         entry => this.collection(entry),
@@ -89,7 +102,7 @@ export class RdbLoader implements RdbHandler {
 
   /** Number of keys seen so far. */
   get taken(): number {
-    return this.keys + this.expired
+    return this.keys + this.expired + this.skipped.count
   }
 
   /** Whether the stream is complete. */
@@ -214,6 +227,12 @@ export class RdbLoader implements RdbHandler {
     this.server.notice.warning(`rdbLoadObject skipping empty key: ${latin1(key, 0, key.length)}`)
   }
 
+  private ignore(what: string): void {
+    if (this.ignored.has(what) || this.ignored.size >= IGNORED_TOLD) return
+    this.ignored.add(what)
+    this.server.notice.warning(`The RDB data is loaded without ${what}`)
+  }
+
   private isExpired(expireAtMs: number): boolean {
     if (!this.options.dropExpired || expireAtMs < 0) return false
     if (!hasPassed(expireAtMs, this.server.keyspace.state.now)) return false
@@ -245,5 +264,7 @@ export class RdbLoader implements RdbHandler {
     this.server.functions?.adopt(this.libraries)
   }
 
-  end(): void {}
+  end(): void {
+    this.skipped.report()
+  }
 }

@@ -47,7 +47,7 @@ export interface Target {
   readonly newest: number
 }
 
-/** By the values of the directive `rdb-dialect`. */
+/** By the values of the directives `rdb-dialect` and `repl-dialect`. */
 export const TARGETS = {
   auto: { name: 'Redis', oldest: VERSION_WRITTEN, newest: VERSION_NACK },
   'redis-7.0': { name: 'Redis 7.0', oldest: VERSION_WRITTEN, newest: VERSION_WRITTEN },
@@ -58,6 +58,8 @@ export const TARGETS = {
   'valkey-8': { name: 'Valkey 8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
   'valkey-9': { name: 'Valkey 9', oldest: VERSION_ACTIVE_TIME, newest: VERSION_VALKEY },
 } as const satisfies Record<string, Target>
+
+export type TargetName = keyof typeof TARGETS
 
 interface Feature {
   readonly name: keyof Features
@@ -88,6 +90,11 @@ export function lacking(target: Target, used: Features): Feature[] {
  * result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
+  // `StreamWriter` knows one type, which is valid in every version.
+  return { ...newestNeeded(target, used), streamType: TYPE_STREAM_LISTPACKS_2 }
+}
+
+function newestNeeded(target: Target, used: Features): Dialect {
   if (target.newest === VERSION_VALKEY) return dialectOf(used.fieldExpiry ? VERSION_VALKEY : target.oldest)
   const needed = FEATURES.filter(
     feature => used[feature.name] && (feature.name === 'fieldExpiry' || holds(target, feature)),

@@ -12,8 +12,17 @@ import { dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
-import { isKnownForm, VERSION_MAX, VERSION_VALKEY, VERSION_WRITTEN } from './rdb-format.ts'
+import {
+  isKnownForm,
+  OPCODE_KEY_META,
+  TYPE_ARRAY,
+  TYPE_MODULE_2,
+  VERSION_MAX,
+  VERSION_VALKEY,
+  VERSION_WRITTEN,
+} from './rdb-format.ts'
 import { BUFFER_SIZE, RdbWriter } from './rdb-writer.ts'
+import { KeyMetaRun, moduleName } from './skip-values.ts'
 import { rdbType, ValueWriter } from './write-value.ts'
 
 /** Size of version and checksum in bytes. */
@@ -91,6 +100,43 @@ export function verifyDumpPayload(bytes: Uint8Array, off: number, len: number, c
  */
 export function dumpType(bytes: Uint8Array, off: number, len: number): number {
   return len > FOOTER && isKnownForm(bytes[off]!, versionAt(bytes, off + len - FOOTER)) ? bytes[off]! : -1
+}
+
+/** The version of a verified payload. */
+export function dumpVersion(bytes: Uint8Array, off: number, len: number): number {
+  return versionAt(bytes, off + len - FOOTER)
+}
+
+/**
+ * The metadata that modules of Redis have put before the value of a verified payload: its size in bytes, and
+ * the name of a class that must not be dropped, or null.
+ * @throws RdbError
+ */
+export function dumpMetadata(
+  bytes: Uint8Array,
+  off: number,
+  len: number,
+): [size: number, required: string | null] {
+  if (dumpType(bytes, off, len) !== OPCODE_KEY_META) return [0, null]
+  return readDumpPayload(bytes, off, len, cursor => {
+    const meta = new KeyMetaRun()
+    meta.advance(cursor)
+    return [1 + cursor.offset(), meta.required]
+  })
+}
+
+/** The name of the value's type if it is one that Redis has and this server lacks; otherwise null. */
+export function unsupportedType(bytes: Uint8Array, off: number, len: number): string | null {
+  try {
+    const [size] = dumpMetadata(bytes, off, len)
+    const type = dumpType(bytes, off + size, len - size)
+    if (type === TYPE_ARRAY) return 'array'
+    if (type !== TYPE_MODULE_2) return null
+    return readDumpPayload(bytes, off + size, len - size, cursor => moduleName(cursor.length64()))
+  } catch (error) {
+    if (error instanceof RdbError) return null
+    throw error
+  }
 }
 
 function versionAt(bytes: Uint8Array, footer: number): number {

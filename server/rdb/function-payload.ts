@@ -2,15 +2,21 @@
  * The payload of FUNCTION DUMP and RESTORE: the libraries as in an RDB file, opcode and code, then version
  * and checksum as in the payload of a value.
  */
-import { dumpPayload, FOOTER, verifyDumpPayload } from './dump-payload.ts'
+import { dumpPayload, dumpVersion, FOOTER, verifyDumpPayload } from './dump-payload.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
-import { OPCODE_FUNCTION2 } from './rdb-format.ts'
+import { OPCODE_FUNCTION2, VERSION_WRITTEN } from './rdb-format.ts'
 
 export function dumpLibraries(codes: readonly Uint8Array[]): Uint8Array {
   return dumpPayload(writer => {
     for (const code of codes) writer.functionLibrary(code)
   }, true)
+}
+
+/** A valid payload in the version that every replica accepts, for the log. */
+export function portableLibraries(payload: Uint8Array): Uint8Array {
+  if (dumpVersion(payload, 0, payload.length) <= VERSION_WRITTEN) return payload
+  return dumpPayload(writer => writer.raw(payload, 0, payload.length - FOOTER), false)
 }
 
 /** The code of each library in `bytes[off, off + length)`, or an error text without its error code. */

@@ -2,9 +2,18 @@
 
 /**
  * How Redis reports it: the stream is not RDB (`signature`) or has an unknown version; it is truncated; its
- * checksum is wrong; it contains an unknown type, or more databases than the server has; anything else.
+ * checksum is wrong; it contains an unknown type, or more databases than the server has; it is valid, but has
+ * a key that this server cannot store; anything else.
  */
-export type RdbFault = 'signature' | 'version' | 'short' | 'checksum' | 'type' | 'databases' | 'corrupt'
+export type RdbFault =
+  | 'signature'
+  | 'version'
+  | 'short'
+  | 'checksum'
+  | 'type'
+  | 'databases'
+  | 'unsupported'
+  | 'corrupt'
 
 export class RdbError extends Error {
   /** Position in bytes from the start of the stream. */
@@ -47,6 +56,7 @@ export function redisLines({ fault, words, offset }: RdbError): string[] {
     case 'checksum':
       return [words, internal('RDB CRC error')]
     case 'type':
+    case 'unsupported':
     case 'corrupt':
       return [internal(words)]
   }

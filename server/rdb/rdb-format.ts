@@ -23,6 +23,8 @@ export const VERSION_VALKEY = 80
 /** From this version on, a file ends with a checksum. */
 export const CHECKSUM_SINCE = 5
 
+/** The same number is the metadata of a key in Redis, and a running import of slots in Valkey. */
+export const OPCODE_KEY_META = 243
 export const OPCODE_SLOT_INFO = 244
 export const OPCODE_FUNCTION2 = 245
 export const OPCODE_FUNCTION_PRE_GA = 246
@@ -92,6 +94,8 @@ export const TYPE_HASH_2 = 22
 /** Fields with their expiry, as in Redis 7.4. */
 export const TYPE_HASH_METADATA = 24
 export const TYPE_HASH_LISTPACK_EX = 25
+/** The arrays of Redis 8.8. */
+export const TYPE_ARRAY = 28
 /** Kinds of nodes in TYPE_LIST_QUICKLIST_2. */
 export const NODE_PLAIN = 1
 export const NODE_PACKED = 2
@@ -131,7 +135,7 @@ const TYPE_NAMES: readonly string[] = [
 
 /** Whether the version uses this type byte for the form that we know. */
 export function isKnownForm(type: number, version: number): boolean {
-  return type !== TYPE_HASH_2 || version >= VERSION_VALKEY
+  return version >= VERSION_VALKEY ? type <= TYPE_HASH_2 : type !== TYPE_HASH_2
 }
 
 /** The name of a value type, or '' when no version of the format has it. */

@@ -1,8 +1,8 @@
 /**
  * Parses an RDB stream that arrives in pieces of any size (a file, a full sync) and calls a handler for its
  * contents. Memory use is bounded by the largest string, or by the largest element for types whose codec
- * reads element by element. Supports versions 1 to 12, Valkey's 80 and all opcodes; skips what is of no use
- * here (module aux, slot info).
+ * reads element by element. Supports versions 1 to 14, Valkey's 80 and all opcodes; skips what is of no use
+ * here (slots, a module's auxiliary data and optional metadata).
  *
  * The handler is called only for complete entries, so never for a corrupt one. Errors are `RdbError` with a
  * byte offset; after an error the reader cannot continue. As in Redis, the checksum can be compared only at
@@ -16,12 +16,6 @@ import {
   isKnownForm,
   MAGIC,
   MAGIC_VALKEY,
-  MODULE_OPCODE_DOUBLE,
-  MODULE_OPCODE_EOF,
-  MODULE_OPCODE_FLOAT,
-  MODULE_OPCODE_SINT,
-  MODULE_OPCODE_STRING,
-  MODULE_OPCODE_UINT,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME,
@@ -30,10 +24,12 @@ import {
   OPCODE_FUNCTION_PRE_GA,
   OPCODE_FUNCTION2,
   OPCODE_IDLE,
+  OPCODE_KEY_META,
   OPCODE_MODULE_AUX,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
+  TYPE_ARRAY,
   TYPE_MODULE,
   TYPE_MODULE_2,
   TYPE_STRING,
@@ -42,6 +38,7 @@ import {
   VERSION_MIN,
   VERSION_VALKEY,
 } from './rdb-format.ts'
+import { ArrayRun, KeyMetaRun, ModuleRun, moduleName } from './skip-values.ts'
 
 /**
  * Receives the contents of a stream. Slices and arrays are valid only during the call, unless stated
@@ -85,7 +82,21 @@ export interface RdbTypeCodec {
   open(entry: RdbEntry): RdbValueRun
 }
 
+/** A key that this server cannot store as it is. */
+export interface Unsupported {
+  /** The beginning of its name, safe to print. */
+  readonly key: string
+  /** `array`, the name of a module's type such as `vectorset`, or `metadata` and the name of its class. */
+  readonly type: string
+  /** Only a module's metadata is unsupported: the key itself is loaded. */
+  readonly isMetadata: boolean
+}
+
 export interface RdbReaderOptions {
+  /** Takes the keys that cannot be stored, which are skipped; without it, the first one is an error. */
+  readonly onUnsupported?: ((found: Unsupported) => void) | undefined
+  /** Takes a description of other contents that are skipped. */
+  readonly onIgnored?: (what: string) => void
   /** Codecs by type byte, for all types except plain strings. */
   readonly codecs?: ReadonlyMap<number, RdbTypeCodec>
   /** Whether to compare the checksum at the end; true by default. */
@@ -96,6 +107,8 @@ export interface RdbReaderOptions {
 const PIECE = 64 * 1024
 const HEADER_LENGTH = MAGIC.length + 4
 const CHECKSUM_LENGTH = 8
+const KEY_SHOWN_MAX = 200
+const SLOTS = 16384
 const NO_CODECS: ReadonlyMap<number, RdbTypeCodec> = new Map()
 
 export class RdbReader {
@@ -105,6 +118,7 @@ export class RdbReader {
   version: number
   private failed: boolean
   private readonly handler: RdbHandler
+  private readonly options: RdbReaderOptions
   private readonly codecs: ReadonlyMap<number, RdbTypeCodec>
   private readonly checksum: boolean
   private readonly cursor: RdbCursor
@@ -118,7 +132,8 @@ export class RdbReader {
   private expireAtMs: number
   private idleSeconds: number
   private freq: number
-  private inModuleAux: boolean
+  /** The metadata of the next entry, or null. */
+  private meta: KeyMetaRun | null
   private run: RdbValueRun | null
 
   constructor(handler: RdbHandler, options: RdbReaderOptions = {}) {
@@ -126,6 +141,7 @@ export class RdbReader {
     this.version = 0
     this.failed = false
     this.handler = handler
+    this.options = options
     this.codecs = options.codecs ?? NO_CODECS
     this.checksum = options.checksum ?? true
     this.cursor = new RdbCursor()
@@ -137,7 +153,7 @@ export class RdbReader {
     this.expireAtMs = -1
     this.idleSeconds = -1
     this.freq = -1
-    this.inModuleAux = false
+    this.meta = null
     this.run = null
   }
 
@@ -215,15 +231,13 @@ export class RdbReader {
     const { cursor } = this
     if (this.run !== null) {
       if (this.run.advance(cursor)) this.run = null
-    } else if (this.inModuleAux) {
-      this.readModuleAux()
     } else if (this.version === 0) {
       this.readHeader()
     } else {
       const at = cursor.offset()
       const opcode = cursor.byte()
-      if (opcode === TYPE_STRING) this.readString()
-      else if (opcode < OPCODE_SLOT_INFO) this.openEntry(opcode, at)
+      if (opcode === TYPE_STRING) this.readString(at)
+      else if (opcode < OPCODE_KEY_META) this.openEntry(opcode, at)
       else this.readOpcode(opcode, at)
     }
   }
@@ -247,10 +261,11 @@ export class RdbReader {
     this.handler.header(version)
   }
 
-  private readString(): void {
+  private readString(at: number): void {
     const { cursor, key, value } = this
     cursor.string(key)
     cursor.string(value)
+    if (this.meta !== null) this.dropMeta(this.meta, at)
     this.handler.string(key, value, this.expireAtMs, this.idleSeconds, this.freq)
     this.forgetAttributes()
   }
@@ -259,6 +274,7 @@ export class RdbReader {
     this.expireAtMs = -1
     this.idleSeconds = -1
     this.freq = -1
+    this.meta = null
   }
 
   /** Begins an entry of a type other than string; its codec continues. */
@@ -268,12 +284,10 @@ export class RdbReader {
     if (codec === undefined && typeName(type) === '') this.unknown(type, at)
     cursor.string(this.key)
     if (codec === undefined) {
-      cursor.fail(
-        `values of type ${typeName(type)} (${type}) are not supported, key '${this.key.text()}',`,
-        at,
-        this.moduleWords(type),
-      )
+      this.skipEntry(type, at)
+      return
     }
+    if (this.meta !== null) this.dropMeta(this.meta, at)
     this.run = codec.open({
       type,
       key: this.key.copy(),
@@ -290,11 +304,59 @@ export class RdbReader {
     this.cursor.fail(`unknown RDB opcode or type ${type}`, at, words, 'type')
   }
 
-  /** Redis's error for a value of unknown type; the text for a module names the module. */
-  private moduleWords(type: number): string | undefined {
-    if (type !== TYPE_MODULE && type !== TYPE_MODULE_2) return undefined
-    const name = moduleName(this.cursor.length64())
-    return `The RDB file contains module data I can't load: no matching module type '${name}'`
+  /** Begins to skip the value of a type without a codec, if that is possible and allowed. */
+  private skipEntry(type: number, at: number): void {
+    const cursor: RdbCursor = this.cursor
+    if (type === TYPE_MODULE || type === TYPE_MODULE_2) {
+      const name = moduleName(cursor.length64())
+      const words = `The RDB file contains module data I can't load: no matching module type '${name}'`
+      // Only its own module can find the end of a value in the old form.
+      if (type === TYPE_MODULE)
+        cursor.fail(
+          `the key '${this.shownKey()}' has the module type ${name} in a pre-release form`,
+          at,
+          words,
+        )
+      this.unsupported(name, false, at, words)
+      this.run = new ModuleRun()
+    } else if (type === TYPE_ARRAY && isKnownForm(type, this.version)) {
+      this.unsupported('array', false, at)
+      this.run = new ArrayRun()
+    } else {
+      const what = `values of type ${typeName(type)} (${type}) are not supported, key '${this.shownKey()}',`
+      cursor.fail(what, at)
+    }
+    this.forgetAttributes()
+  }
+
+  private dropMeta({ required }: KeyMetaRun, at: number): void {
+    if (required === null) this.ignore('optional metadata that modules have attached to keys')
+    else this.unsupported(`metadata ${required}`, true, at)
+  }
+
+  /** Reports the current key, or fails. */
+  private unsupported(type: string, isMetadata: boolean, at: number, words?: string): void {
+    const key = this.shownKey()
+    const { onUnsupported } = this.options
+    if (onUnsupported !== undefined) onUnsupported({ key, type, isMetadata })
+    else {
+      const what = `the key '${key}' has the unsupported ${isMetadata ? 'module' : 'type'} ${type}`
+      this.cursor.fail(what, at, words, 'unsupported')
+    }
+  }
+
+  private shownKey(): string {
+    const { bytes, off, len } = this.key
+    const text = latin1(bytes, off, Math.min(len, KEY_SHOWN_MAX))
+    const escaped = text.replace(
+      /[^\x20-\x7e]|['\\]/g,
+      c => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    )
+    return len > KEY_SHOWN_MAX ? `${escaped}...` : escaped
+  }
+
+  private ignore(what: string): void {
+    this.options.onIgnored?.(what)
   }
 
   private readOpcode(opcode: number, at: number): void {
@@ -334,8 +396,15 @@ export class RdbReader {
         for (let i = 0; i < 3; i++) cursor.length() // slot, keys in it, keys with an expiry in it
         return
       case OPCODE_MODULE_AUX:
-        cursor.length64() // the module's id
-        this.inModuleAux = true
+        this.ignore(`the auxiliary data of the module type ${moduleName(cursor.length64())}`)
+        this.run = new ModuleRun()
+        return
+      case OPCODE_KEY_META:
+        if (this.version === VERSION_VALKEY) this.readSlotImport()
+        else {
+          this.meta = new KeyMetaRun()
+          this.run = this.meta
+        }
         return
       case OPCODE_EOF:
         this.readEnd()
@@ -352,17 +421,15 @@ export class RdbReader {
     }
   }
 
-  /** Skips one element of a module's auxiliary value. */
-  private readModuleAux(): void {
+  /** Skips the name of an import, and its ranges of slots. */
+  private readSlotImport(): void {
     const { cursor } = this
+    cursor.string(this.value)
     const at = cursor.offset()
-    const opcode = cursor.length()
-    if (opcode === MODULE_OPCODE_EOF) this.inModuleAux = false
-    else if (opcode === MODULE_OPCODE_SINT || opcode === MODULE_OPCODE_UINT) cursor.length64()
-    else if (opcode === MODULE_OPCODE_FLOAT) cursor.skip(4)
-    else if (opcode === MODULE_OPCODE_DOUBLE) cursor.skip(8)
-    else if (opcode === MODULE_OPCODE_STRING) cursor.string(this.value)
-    else cursor.fail(`unknown module opcode ${opcode}`, at)
+    const ranges = cursor.length()
+    if (ranges > SLOTS) cursor.fail(`an import of ${ranges} ranges of slots`, at)
+    for (let i = 0; i < 2 * ranges; i++) cursor.length()
+    this.ignore('an unfinished import of cluster slots, whose keys may be incomplete')
   }
 
   private readEnd(): void {
@@ -389,11 +456,3 @@ export class RdbReader {
 }
 
 const WRONG_SIGNATURE = 'Wrong signature trying to load DB from file'
-const MODULE_LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
-
-/** The nine letters of a module type's ID, six bits each; the ten bits after them are a version. */
-function moduleName(id: bigint): string {
-  let name = ''
-  for (let shift = 58n; shift >= 10n; shift -= 6n) name += MODULE_LETTERS[Number((id >> shift) & 63n)]!
-  return name
-}

@@ -18,6 +18,9 @@ export const ziplistHash: ValueForm = { type: type.hash, packed: addZiplist }
 export const listpackHash: ValueForm = { type: type.hash, packed: addListpack }
 export const timedListpackHash: ValueForm = { type: type.hash, timed: true, packed: addTimedListpack }
 
+/** The latest time that HPEXPIREAT takes, in the year 4199. Valkey has no limit. */
+const COMMAND_TIME_MAX = 2 ** 46 - 1
+
 const field = new Slice()
 const value = new Slice()
 
@@ -56,7 +59,8 @@ function readFieldAndTime(cursor: RdbCursor, reading: Reading): void {
   cursor.string(reading.element)
   cursor.string(reading.other)
   const expiry = cursor.int64LE()
-  add(cursor, reading, reading.element, reading.other, expiry === -1 ? 0 : validTime(cursor, expiry, at), at)
+  const time = expiry === -1 ? 0 : validTime(cursor, Math.min(expiry, COMMAND_TIME_MAX), at)
+  add(cursor, reading, reading.element, reading.other, time, at)
 }
 
 function addZipmap(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {

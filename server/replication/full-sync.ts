@@ -1,6 +1,7 @@
 /**
- * Full synchronisation, always diskless: one snapshot walk feeds all replicas that wait when it begins, each
- * through its own queue of shared chunks. The walk pauses while any queue is full.
+ * Full synchronisation, always diskless: one snapshot walk feeds all replicas that wait when it begins and
+ * read the same dialect, each through its own queue of shared chunks. The walk pauses while any queue is
+ * full.
  *
  * Departs from Redis: there is no child process. A replica that connects while a walk runs waits for the next
  * one. `repl-diskless-sync-delay` applies if it was set (file, command line, CONFIG SET); otherwise the walk
@@ -10,11 +11,14 @@
 import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { SLICE_US } from '../engine/slices.ts'
 import type { Snapshot } from '../keyspace/snapshot.ts'
+import { featuresInUse } from '../persistence/file-dialect.ts'
 import type { WorkerStream } from '../persistence/image-worker.ts'
 import { orderOf } from '../persistence/open-image.ts'
 import { beginSnapshot, openRdb, rdbOptions, walkSlice } from '../persistence/rdb-start.ts'
+import { type Dialect, dialectFor } from '../rdb/dialect.ts'
 import { rdbForm } from '../rdb/rdb-image.ts'
 import { BUFFER_SIZE, type RdbSink, type RdbWriter } from '../rdb/rdb-writer.ts'
+import { syncRefusal, targetOf, warnOfReplica } from './replica-dialect.ts'
 import { BulkChunk, type ReplicaPeer } from './replica-peer.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -106,26 +110,58 @@ export class FullSync {
   private begin(): void {
     const { server } = this.wiring
     const { log } = server
+    const next = this.nextGroup()
+    if (next === null) return
+    const { waiting, dialect } = next
     server.notice.notice('Starting BGSAVE for SYNC with target: replicas sockets')
     // The first write after the payload must select its database, because the replica does not know it.
     log.selected = -1
     this.mark = server.random.hex(40)
-    const waiting = [...this.peers].filter(peer => peer.state === 'wait_bgsave')
     for (const peer of waiting) this.greet(peer, log.end)
-    for (const peer of waiting) if (peer.noData) this.sendEmpty(peer)
+    for (const peer of waiting) if (peer.noData) this.sendEmpty(peer, dialect)
     this.attached = waiting.filter(peer => !peer.noData)
-    if (this.attached.length === 0) return
+    if (this.attached.length === 0) {
+      this.end()
+      return
+    }
+    for (const peer of this.attached) warnOfReplica(server, peer)
     this.startedAt = this.wiring.now()
-    const worker = this.startWorker()
+    const worker = this.startWorker(dialect)
     this.worker = worker
-    this.writer = worker === null ? this.open(this.collect) : this.open(worker.write.bind(worker), true)
+    this.writer =
+      worker === null ? this.open(this.collect, dialect) : this.open(worker.write.bind(worker), dialect, true)
     this.snapshot = beginSnapshot(server, rdbForm(this.writer), worker)
   }
 
-  /** Starts a worker; null when it is not worth one, or a replica needs the length first. */
-  private startWorker(): WorkerStream | null {
+  /**
+   * The replica that has waited longest, and those that read the same dialect; the others get the next walk.
+   * Replicas that could not load the data are refused before they discard their own.
+   */
+  private nextGroup(): { waiting: ReplicaPeer[]; dialect: Dialect } | null {
     const { server, world } = this.wiring
-    const order = this.attached.every(peer => peer.eof) ? orderOf(server, rdbOptions(server)) : null
+    const used = featuresInUse(server.keyspace)
+    const waiting: ReplicaPeer[] = []
+    let dialect: Dialect | null = null
+    for (const peer of [...this.peers]) {
+      if (peer.state !== 'wait_bgsave') continue
+      const refusal = syncRefusal(server, peer)
+      if (refusal !== null) {
+        server.notice.warning(`Full resync of replica ${peer.name} refused: ${refusal}`)
+        world.send(peer.client.transport, latin1Bytes(`-ERR ${refusal}\r\n`))
+        this.drop(peer)
+        continue
+      }
+      const own = dialectFor(targetOf(server, peer), used)
+      dialect ??= own
+      if (own.version === dialect.version) waiting.push(peer)
+    }
+    return dialect === null ? null : { waiting, dialect }
+  }
+
+  /** Starts a worker; null when it is not worth one, or a replica needs the length first. */
+  private startWorker(dialect: Dialect): WorkerStream | null {
+    const { server, world } = this.wiring
+    const order = this.attached.every(peer => peer.eof) ? orderOf(server, rdbOptions(server, dialect)) : null
     if (order === null) return null
     const ended = (error: string | null): void => {
       if (error === null) this.complete(this.worker!.size)
@@ -161,19 +197,22 @@ export class FullSync {
     for (const peer of [...this.attached]) this.drop(peer)
   }
 
-  private open(sink: RdbSink, byWorker = false): RdbWriter {
+  private open(sink: RdbSink, dialect: Dialect, byWorker = false): RdbWriter {
     const { server, history } = this.wiring
     return openRdb(
       server,
       sink,
       { db: this.streamDb(), id: history.id, offset: server.log.end },
-      { byWorker },
+      { byWorker, dialect },
     )
   }
 
   /** Sends a payload without keys to a replica that asked for that. */
-  private sendEmpty(peer: ReplicaPeer): void {
-    const writer = this.open((chunk, length) => peer.queueBulk(new BulkChunk(copyOf(chunk, 0, length))))
+  private sendEmpty(peer: ReplicaPeer, dialect: Dialect): void {
+    const writer = this.open(
+      (chunk, length) => peer.queueBulk(new BulkChunk(copyOf(chunk, 0, length))),
+      dialect,
+    )
     writer.eof()
     this.finishFor(peer, writer.bytesWritten)
   }

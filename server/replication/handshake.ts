@@ -9,7 +9,8 @@ import { type Lineage, lineageOf } from '../../shared/replication/lineage.ts'
 
 /**
  * Valkey chooses the format of a full sync by this version: it cannot send hashes with expiring fields to
- * older ones. Redis does not know REPLCONF version.
+ * older ones. Redis does not know REPLCONF version. Holdfast goes by `capa holdfast`, which the others
+ * ignore.
  */
 const ANNOUNCED_VERSION = '9.0.0'
 
@@ -150,7 +151,7 @@ export class Handshake {
     }
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(facts.port)]])
     if (facts.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', facts.announceIp]])
-    words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2']])
+    words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast']])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
     if (facts.accepts !== null) words.push(['info', ['INFO']])
     return words

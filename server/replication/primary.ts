@@ -7,6 +7,7 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
+import { warnOfReplica } from './replica-dialect.ts'
 import { ReplicaPeer } from './replica-peer.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -262,7 +263,10 @@ export class Primary {
 
   // Time ----------------------------------------------------------------------------------------------------
 
-  /** Once a second: sends keepalives, drops silent replicas, and ends a log that is not needed. */
+  /**
+   * Once a second: sends keepalives, logs what replicas cannot hold, drops silent replicas, and ends a log
+   * that is not needed.
+   */
   second(now: number, pingsAllowed: boolean): void {
     const { server } = this.wiring
     const { settings } = server
@@ -277,6 +281,7 @@ export class Primary {
     for (const peer of [...this.peers]) {
       if (peer.state === 'wait_bgsave') this.wiring.world.send(peer.client.transport, NEWLINE)
       else this.checkTimeout(peer, now)
+      if (peer.state === 'online') warnOfReplica(server, peer)
     }
     if (this.peers.size > 0) this.wiring.wake()
     else this.retireLog(now)

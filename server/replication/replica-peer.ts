@@ -38,6 +38,12 @@ export class ReplicaPeer implements LogReader {
   port: number
   eof: boolean
   psync2: boolean
+  /** What tells its kind (`replica-dialect.ts`); the version is 0 when it was not announced. */
+  isHoldfast: boolean
+  isRedis8: boolean
+  majorVersion: number
+  /** The features whose lack has been logged. */
+  readonly warnedOf: Set<string>
   /** It wants only the payload (redis-cli --rdb). */
   rdbOnly: boolean
   /** It wants only the stream, without the existing data (redis-cli --replica). */
@@ -72,6 +78,10 @@ export class ReplicaPeer implements LogReader {
     this.port = 0
     this.eof = false
     this.psync2 = false
+    this.isHoldfast = false
+    this.isRedis8 = false
+    this.majorVersion = 0
+    this.warnedOf = new Set()
     this.rdbOnly = false
     this.noData = false
     this.oldProtocol = false

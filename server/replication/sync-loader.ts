@@ -71,7 +71,14 @@ export class SyncLoader {
   /** Replaces the old data by the new. */
   commit(): void {
     const { server } = this
+    const { skipped } = this.loader
     this.loader.takeLibraries()
+    server.skippedKeys = skipped.count
+    if (skipped.count > 0) {
+      server.notice.warning(
+        'This replica lacks the skipped keys. If it is promoted, servers that sync from it lose them too.',
+      )
+    }
     if (this.flushed) server.setLoading(false)
     replaceData(server, this.fresh)
   }

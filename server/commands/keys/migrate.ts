@@ -5,6 +5,7 @@ import { type FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Parcel } from '../../migration/migration.ts'
+import { fileTarget } from '../../persistence/file-dialect.ts'
 import { dumpValue } from '../../rdb/dump-payload.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
@@ -114,7 +115,7 @@ function pack({ db, values, server }: NodeContext, args: Args, { firstKey, keyCo
     if (db.read(args, i) === 0) continue
     parcels.push({
       key: args.bytes(i),
-      payload: dumpValue(values, db, compression),
+      payload: dumpValue(values, db, compression, fileTarget(server)),
       expireAt: db.records.expireAt,
     })
   }

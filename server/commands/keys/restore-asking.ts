@@ -1,9 +1,9 @@
 /** RESTORE-ASKING: the RESTORE that a cluster node's MIGRATE sends for a slot that is being moved. */
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { restore } from './restore.ts'
 
-export const restoreAsking = command<ServerContext>({
+export const restoreAsking = command<NodeContext>({
   ...restore,
   name: 'RESTORE-ASKING',
   group: 'server',

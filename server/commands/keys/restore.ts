@@ -2,19 +2,27 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { CLOCK_MASK } from '../../keyspace/records.ts'
-import { dumpType, readDumpString, verifyDumpPayload } from '../../rdb/dump-payload.ts'
+import {
+  dumpMetadata,
+  dumpType,
+  dumpVersion,
+  readDumpString,
+  unsupportedType,
+  verifyDumpPayload,
+} from '../../rdb/dump-payload.ts'
 import type { ByteSlice } from '../../rdb/rdb-cursor.ts'
 import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
-import { TYPE_STRING } from '../../rdb/rdb-format.ts'
+import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
+import { logRestored } from '../../replication/log-restored.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { deleteKey } from '../delete-key.ts'
 import { isPastAlready } from '../past-already.ts'
 
 /** The latest time that a record can hold: the double below 2^63. */
 const LATEST = 2 ** 63 - 1024
 
-export const restore = command<ServerContext>({
+export const restore = command<NodeContext>({
   name: 'RESTORE',
   group: 'generic',
   since: '2.6.0',
@@ -64,7 +72,9 @@ export const restore = command<ServerContext>({
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
     setClock(ctx, options)
     ctx.changed(args, 1, 'g', 'restore')
-    if (expires && !options.absolute) logAbsolute(ctx, args, at)
+    const isPortable = dumpVersion(args.buf, args.off[3]!, args.len[3]!) <= VERSION_WRITTEN
+    if (!isPortable) logRestored(ctx, args, expires ? at : -1)
+    else if (expires && !options.absolute) logAbsolute(ctx, args, at)
     reply.ok()
   },
 })
@@ -84,7 +94,7 @@ type Options = {
 }
 
 /** The options, or null after an error. */
-function readOptions(ctx: ServerContext, args: Args): Options | null {
+function readOptions(ctx: NodeContext, args: Args): Options | null {
   const options = { replace: false, absolute: false, idle: -1, freq: -1 }
   for (let i = 4; i < args.argc; i++) {
     const more = i + 1 < args.argc
@@ -105,7 +115,7 @@ function readOptions(ctx: ServerContext, args: Args): Options | null {
   return options
 }
 
-function refuse(ctx: ServerContext, error: string): null {
+function refuse(ctx: NodeContext, error: string): null {
   ctx.reply.error(error)
   return null
 }
@@ -114,14 +124,22 @@ function refuse(ctx: ServerContext, error: string): null {
 const COLLECTION = 'collection'
 
 /** Reads the value from the payload; null after an error reply. */
-function readValue(ctx: ServerContext, args: Args, expireAt: number): ByteSlice | typeof COLLECTION | null {
+function readValue(ctx: NodeContext, args: Args, expireAt: number): ByteSlice | typeof COLLECTION | null {
   const { buf } = args
-  const off = args.off[3]!
-  const len = args.len[3]!
+  let off = args.off[3]!
+  let len = args.len[3]!
   if (!verifyDumpPayload(buf, off, len, !ctx.server.skipChecksums)) {
     return refuse(ctx, 'ERR DUMP payload version or checksum are wrong')
   }
+  const lacked = unsupportedType(buf, off, len)
+  if (lacked !== null) return refuse(ctx, `ERR Bad data format: the type ${lacked} is not supported`)
   try {
+    const [size, required] = dumpMetadata(buf, off, len)
+    if (required !== null && !ctx.server.store.bool('skip-unsupported-keys')) {
+      return refuse(ctx, `ERR Bad data format: the module metadata ${required} is not supported`)
+    }
+    off += size
+    len -= size
     const type = dumpType(buf, off, len)
     if (type === TYPE_STRING) return readDumpString(buf, off, len)
     const { payloads } = ctx.server.keyspace
@@ -139,7 +157,7 @@ function readValue(ctx: ServerContext, args: Args, expireAt: number): ByteSlice 
  * Sets the key's idle time or frequency of use from the options, each only under an eviction policy that uses
  * it.
  */
-function setClock(ctx: ServerContext, { idle, freq }: Options): void {
+function setClock(ctx: NodeContext, { idle, freq }: Options): void {
   const { records } = ctx.db
   const { state } = ctx.server.keyspace
   if (state.lfu && freq >= 0) records.setClock(records.ref, state.lfuClock(freq))
@@ -148,6 +166,6 @@ function setClock(ctx: ServerContext, { idle, freq }: Options): void {
   }
 }
 
-function logAbsolute(ctx: ServerContext, args: Args, at: number): void {
+function logAbsolute(ctx: NodeContext, args: Args, at: number): void {
   ctx.logAs('RESTORE')?.arg(args, 1).number(at).args(args, 3).text('ABSTTL')
 }

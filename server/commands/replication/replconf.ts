@@ -70,6 +70,13 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
   } else if (args.is(i, 'CAPA')) {
     if (args.is(i + 1, 'EOF')) peer.eof = true
     else if (args.is(i + 1, 'PSYNC2')) peer.psync2 = true
+    else if (args.is(i + 1, 'HOLDFAST')) peer.isHoldfast = true
+    else if (args.is(i + 1, 'RDB-CHANNEL-REPL')) peer.isRedis8 = true
+  } else if (args.is(i, 'RDB-NO-COMPRESS') || args.is(i, 'RDB-NO-CHECKSUM')) {
+    // Hints that would save the primary work: the replica reads the payload either way.
+    peer.isRedis8 = true
+  } else if (args.is(i, 'VERSION')) {
+    peer.majorVersion = Number(/^(\d{1,3})\./.exec(args.text(i + 1, 4))?.[1] ?? 0)
   } else if (args.is(i, 'RDB-ONLY')) {
     const only = args.integer(i + 1)
     if (Number.isNaN(only)) return errors.notInteger
@@ -80,7 +87,7 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
     const filter = args.text(i + 1)
     if (filter !== '' && filter !== 'functions') return `ERR Unsupported rdb-filter-only option: ${filter}`
     peer.noData = true
-  } else if (!args.is(i, 'VERSION')) {
+  } else {
     return `ERR Unrecognized REPLCONF option: ${args.text(i)}`
   }
   return null

@@ -6,6 +6,7 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import { replyHelp, subcommandSyntax } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { portableLibraries } from '../../rdb/function-payload.ts'
 import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
 import type { Library } from '../../scripting/functions/library.ts'
@@ -215,6 +216,11 @@ const restore = command<NodeContext>({
     const wrong = functions.restore(args.buf, args.off[2]!, args.len[2]!, policy)
     if (wrong !== null) return reply.error(`ERR ${wrong}`)
     ctx.dirty++
+    ctx
+      .logAs()
+      ?.args(args, 0, 2)
+      .bytes(portableLibraries(args.view(2)))
+      .args(args, 3)
     reply.ok()
   },
 })

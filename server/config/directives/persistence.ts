@@ -4,6 +4,18 @@ import { directive } from '../../../shared/config/directive.ts'
 import { bool, INT_MAX, INT_MIN, integer, memory, oneOf } from '../../../shared/config/kinds.ts'
 import { baseName, directory, savePoints } from '../kinds.ts'
 
+/** The names of `TARGETS` in server/rdb/dialect.ts. */
+const dialect = oneOf([
+  'auto',
+  'redis-7.0',
+  'redis-7.2',
+  'redis-7.4',
+  'redis-8.6',
+  'redis-8.8',
+  'valkey-8',
+  'valkey-9',
+])
+
 export const persistence = [
   directive({ name: 'dir', kind: directory(), default: '', flags: ['protected', 'deny-loading'] }),
   directive({
@@ -15,6 +27,11 @@ export const persistence = [
   directive({ name: 'save', kind: savePoints, default: '3600 1 300 100 60 10000' }),
   directive({ name: 'rdbcompression', kind: bool(), default: 'yes' }),
   directive({ name: 'rdbchecksum', kind: bool(), default: 'yes', flags: ['immutable'] }),
+  /** Who must be able to read files and payloads, and the replicas that do not tell their version. */
+  directive({ name: 'rdb-dialect', kind: dialect, default: 'auto' }),
+  directive({ name: 'repl-dialect', kind: dialect, default: 'auto' }),
+  /** Whether a load leaves out keys of types that this server lacks, instead of failing. */
+  directive({ name: 'skip-unsupported-keys', kind: bool(), default: 'no' }),
   directive({ name: 'rdb-save-incremental-fsync', kind: bool(), default: 'yes' }),
   directive({
     name: 'rdb-version-check',

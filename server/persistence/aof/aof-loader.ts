@@ -83,6 +83,8 @@ export class AofLoader {
   done: boolean
   /** The loader of the RDB image, if the file begins with one. */
   image: RdbLoader | null
+  /** Number of commands that were skipped because they are about keys of types that we lack. */
+  skippedCommands: number
   private readonly engine: Engine
   private readonly client: Client
   /** The first bytes of the file, until its form is known. */
@@ -109,6 +111,7 @@ export class AofLoader {
     this.done = false
     this.until = until
     this.image = null
+    this.skippedCommands = 0
     this.engine = engine
     this.client = new Client(0, nowhere, '', '', false, server.keyspace.state.now)
     this.client.set(clientState.master)
@@ -129,6 +132,11 @@ export class AofLoader {
   /** Number of keys from the image and commands so far. */
   get taken(): number {
     return this.commandsTaken + (this.image?.taken ?? 0)
+  }
+
+  /** Whether the data set lacks something that the file has. */
+  get hasSkipped(): boolean {
+    return this.skippedCommands > 0 || (this.image?.skipped.count ?? 0) > 0
   }
 
   /**

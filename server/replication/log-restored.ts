@@ -1,0 +1,54 @@
+/**
+ * Logs a RESTORE in a form that every reader of the log accepts. One log feeds all replicas and the append
+ * only file, and each server refuses a payload of a version that it does not know.
+ */
+import type { Args } from '../../shared/resp/args.ts'
+import { fileTarget } from '../persistence/file-dialect.ts'
+import { lacking, TARGETS, type Target } from '../rdb/dialect.ts'
+import { dumpValue } from '../rdb/dump-payload.ts'
+import { featuresOfValue } from '../rdb/features.ts'
+import type { NodeContext } from '../subsystems.ts'
+import { targetOf } from './replica-dialect.ts'
+
+/**
+ * Logs the key of argument 1, which has just been restored, and expires at `expireAt` or never (-1).
+ */
+export function logRestored(ctx: NodeContext, args: Args, expireAt: number): void {
+  const { db, server, values } = ctx
+  if (!server.log.active) return
+  const used = featuresOfValue(values, db)
+  if (used.fieldExpiry) {
+    logTimedHash(ctx, args, expireAt)
+    return
+  }
+  const isShared =
+    (used.idempotency || used.nack) && readersOf(ctx).every(reader => lacking(reader, used).length === 0)
+  const target = isShared ? TARGETS.auto : TARGETS['redis-7.0']
+  const payload = dumpValue(values, db, server.store.bool('rdbcompression'), target)
+  const log = ctx.logAs('RESTORE')?.arg(args, 1).number(Math.max(0, expireAt)).bytes(payload).args(args, 4)
+  if (expireAt >= 0) log?.text('ABSTTL')
+}
+
+/** The connected replicas, and the reader of the append only file. */
+function readersOf({ node, server }: NodeContext): Target[] {
+  const peers = [...node.replication.primary.peers]
+  return [fileTarget(server), ...peers.map(peer => targetOf(server, peer))]
+}
+
+/** Redis and Valkey have no common payload for such a hash, but they have the same commands. */
+function logTimedHash(ctx: NodeContext, args: Args, expireAt: number): void {
+  const { hashes } = ctx.values
+  const { element, value } = hashes
+  ctx.logAs('DEL')?.arg(args, 1)
+  hashes.open(ctx.db)
+  const log = ctx.logAs('HSET')?.arg(args, 1)
+  for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) {
+    log?.bytes(element.bytes, element.off, element.len).bytes(value.bytes, value.off, value.len)
+  }
+  for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) {
+    if (hashes.expiry === 0) continue
+    const timed = ctx.logAs('HPEXPIREAT')?.arg(args, 1).number(hashes.expiry)
+    timed?.text('FIELDS').number(1).bytes(element.bytes, element.off, element.len)
+  }
+  if (expireAt >= 0) ctx.logAs('PEXPIREAT')?.arg(args, 1).number(expireAt)
+}

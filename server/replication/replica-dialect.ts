@@ -1,0 +1,52 @@
+/**
+ * Decides which dialect of RDB a replica reads, from what it said in its handshake, and tells the operator
+ * what it cannot hold. Valkey names its version. Redis does not, but from 8.0 on it offers options that 7
+ * lacks.
+ */
+import type { Server } from '../engine/server.ts'
+import { featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
+import { lacking, TARGETS, type Target, type TargetName } from '../rdb/dialect.ts'
+import { VERSION_FIELD_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
+import type { ReplicaPeer } from './replica-peer.ts'
+
+/** Redis 7.0, 7.2 and 7.4 have the same handshake, and so have Valkey 7.2 and our first release. */
+const REDIS_7: Target = { name: 'Redis 7', oldest: VERSION_WRITTEN, newest: VERSION_FIELD_EXPIRY }
+
+export function targetOf(server: Server, peer: ReplicaPeer): Target {
+  if (peer.rdbOnly) return fileTarget(server)
+  if (peer.isHoldfast) return TARGETS.auto
+  if (peer.majorVersion >= 9) return TARGETS['valkey-9']
+  if (peer.majorVersion === 8) return TARGETS['valkey-8']
+  const assumed = server.store.text('repl-dialect') as TargetName
+  if (assumed !== 'auto') return TARGETS[assumed]
+  return peer.isRedis8 ? TARGETS['redis-8.8'] : REDIS_7
+}
+
+/** Why the replica could not load a full sync of the current data, or null. */
+export function syncRefusal(server: Server, peer: ReplicaPeer): string | null {
+  if (peer.rdbOnly || peer.noData) return null
+  const target = targetOf(server, peer)
+  const feature = lacking(target, featuresInUse(server.keyspace)).find(({ name }) => name === 'fieldExpiry')
+  return feature === undefined ? null : `${target.name} cannot load ${feature.words}`
+}
+
+/** Logs the features in use that a replica lacks, each once for its connection. */
+export function warnOfReplica(server: Server, peer: ReplicaPeer): void {
+  const used = featuresInUse(server.keyspace)
+  const target = targetOf(server, peer)
+  const warn = (feature: string, text: string): void => {
+    if (peer.warnedOf.has(feature)) return
+    peer.warnedOf.add(feature)
+    server.notice.warning(`Replica ${peer.name} ${text}`)
+  }
+  for (const { name, words } of lacking(target, used)) {
+    warn(name, `is taken for ${target.name}, which has no ${words}: its data differs from ours in that`)
+  }
+  if (target === REDIS_7 && used.fieldExpiry) {
+    warn(
+      'fieldExpiry',
+      'does not tell its version. If it is older than Redis 7.4, it has no hash fields that expire: it ' +
+        'cannot load a full sync, and fails to apply the commands that set them',
+    )
+  }
+}
