@@ -15,14 +15,14 @@ import { portForPeers } from '../shared/config/tls.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { configFiles, readStdin, systemReason } from '../shared/io/config-files.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/daemon.ts'
-import { openLog, type ProcessLog } from '../shared/io/log/log.ts'
+import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
 import { announceMode, announceStart, type Build } from '../shared/io/log/startup.ts'
 import { syslogOptions } from '../shared/io/log/syslog.ts'
 import { showTitle, writePidFile } from '../shared/io/process-marks.ts'
 import { Supervision, supervisor } from '../shared/io/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { Tls } from '../shared/io/tls.ts'
-import type { LogFormat, LogLevel } from '../shared/ports/log.ts'
+import type { LogLevel } from '../shared/ports/log.ts'
 import { sentinelCommands } from './commands/list.ts'
 import type { SavedState } from './config/saved-state.ts'
 import { SentinelConfig } from './config/sentinel-config.ts'
@@ -206,9 +206,7 @@ function read(source: ConfigSource, configFile: string | null, warnings: Set<str
 function openSentinelLog(store: ConfigStore, build: Build): ProcessLog {
   try {
     return openLog({
-      format: store.text('log-format') as LogFormat,
-      level: store.text('loglevel') as LogLevel,
-      logfile: store.path('logfile'),
+      ...logOptions(store),
       syslog: syslogOptions(store),
       role: () => 'X',
     })

@@ -13,14 +13,13 @@ import { readBuild } from '../shared/io/build.ts'
 import { readStdin } from '../shared/io/config-files.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/daemon.ts'
 import type { Descriptors } from '../shared/io/descriptors.ts'
-import { openLog, type ProcessLog } from '../shared/io/log/log.ts'
+import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
 import { announceMode, announceStart, type Build } from '../shared/io/log/startup.ts'
 import { syslogOptions } from '../shared/io/log/syslog.ts'
 import { showTitle, writePidFile } from '../shared/io/process-marks.ts'
 import { Supervision, supervisor } from '../shared/io/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { Tls } from '../shared/io/tls.ts'
-import type { LogFormat, LogLevel } from '../shared/ports/log.ts'
 import { allCommands } from './commands/all.ts'
 import { createServerConfig } from './config/server-config.ts'
 import { notObserved } from './control/no-metrics.ts'
@@ -119,9 +118,7 @@ async function run(given: Given, build: Build): Promise<void> {
   }
   let server: Server | null = null
   const log = openLog({
-    format: store.text('log-format') as LogFormat,
-    level: store.text('loglevel') as LogLevel,
-    logfile: store.path('logfile'),
+    ...logOptions(store),
     syslog: syslogOptions(store),
     role: () => (server === null ? 'C' : server.keyspace.state.isReplica ? 'S' : 'M'),
   })

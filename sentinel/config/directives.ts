@@ -6,7 +6,18 @@
  * Defaults differ from a server's in the same way as in Redis: port 26379, protected-mode off.
  */
 import { type Directive, directive } from '../../shared/config/directive.ts'
-import { bool, integer, list, memory, octal, oneOf, text, UINT_MAX } from '../../shared/config/kinds.ts'
+import {
+  bool,
+  integer,
+  LONG_MAX,
+  list,
+  memory,
+  octal,
+  oneOf,
+  text,
+  UINT_MAX,
+} from '../../shared/config/kinds.ts'
+import { logDirectives } from '../../shared/config/log.ts'
 import { syslogDirectives } from '../../shared/config/syslog.ts'
 import { tlsDirectives } from '../../shared/config/tls.ts'
 import { serverDirectives } from './server-directives.ts'
@@ -36,6 +47,12 @@ const own: readonly Directive[] = [
   directive({ name: 'proto-max-bulk-len', kind: memory(MIB), default: '512mb' }),
   directive({ name: 'requirepass', kind: text(), default: '', flags: ['sensitive'] }),
   directive({ name: 'aclfile', kind: text({ keepEmpty: true }), default: '' }),
+  directive({ name: 'acllog-max-len', kind: integer(0, LONG_MAX), default: '128' }),
+  directive({
+    name: 'acl-pubsub-default',
+    kind: oneOf(['allchannels', 'resetchannels']),
+    default: 'resetchannels',
+  }),
   directive({ name: 'pidfile', kind: text(), default: '' }),
   directive({ name: 'dir', kind: text(), default: '' }),
   directive({
@@ -60,11 +77,7 @@ const own: readonly Directive[] = [
   directive({ name: 'control-tls', kind: bool(), default: 'no' }),
   directive({ name: 'control-anonymous-reads', kind: bool(), default: 'no' }),
   directive({ name: 'control-hosts', kind: addresses, default: '' }),
-  directive({
-    name: 'log-format',
-    kind: oneOf(['redis', 'json', 'legacy'], { legacy: 'redis' }),
-    default: 'redis',
-  }),
+  ...logDirectives,
 ]
 
 /** Any arguments: stored, but not interpreted. */

@@ -1,6 +1,6 @@
 /**
- * Directives of redis.conf (Redis 7.2, Valkey 8) that have no effect in a sentinel, each with its aliases and
- * the reason. A test compares the lists with the server's table.
+ * Directives of redis.conf (Redis 8.8, Valkey 9.1) that have no effect in a sentinel, each with its aliases
+ * and the reason. A test compares the lists with the server's table.
  */
 import { wordsOf } from '../../shared/bytes/ascii.ts'
 
@@ -37,6 +37,12 @@ cluster-allow-pubsubshard-when-down cluster-link-sendbuf-limit cluster-announce-
 cluster-announce-client-ipv4 cluster-announce-client-ipv6 cluster-announce-client-port
 cluster-announce-client-tls-port cluster-announce-hostname cluster-announce-human-nodename
 cluster-announce-port cluster-announce-tls-port cluster-announce-bus-port cluster-preferred-endpoint-type
+cluster-config-save-behavior cluster-message-gossip-perc cluster-slot-migration-log-max-len
+cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-max-archived-tasks
+cluster-slot-migration-sync-buffer-drain-timeout cluster-slot-migration-write-pause-timeout
+slot-migration-max-failover-repl-bytes array-slice-size array-sparse-kmax array-sparse-kmin
+vset-force-single-threaded-execution hash-seed lazyexpire-nested-arbitrary-keys key-memory-histograms
+aof-load-corrupt-tail-max-size
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
@@ -45,23 +51,23 @@ rdb-dialect repl-dialect skip-unsupported-keys
 
 const serving = `
 unixsocketgroup socket-mark-id max-new-connections-per-cycle max-new-tls-connections-per-cycle mptcp
-log-timestamp-format hide-user-data-from-log locale-collate ignore-warnings
+hide-user-data-from-log locale-collate ignore-warnings
 shutdown-timeout shutdown-on-sigint shutdown-on-sigterm crash-log-enabled crash-memcheck-enabled
 use-exit-on-panic enable-debug-assert watchdog-period oom-score-adj oom-score-adj-values disable-thp
 server_cpulist/server-cpulist bio_cpulist/bio-cpulist aof_rewrite_cpulist/aof-rewrite-cpulist
 bgsave_cpulist/bgsave-cpulist maxmemory-clients client-output-buffer-limit tracking-table-max-keys
-acllog-max-len acl-pubsub-default enable-protected-configs enable-debug-command enable-module-command
+enable-protected-configs enable-debug-command enable-module-command
 slowlog-log-slower-than/commandlog-execution-slower-than slowlog-max-len/commandlog-slow-execution-max-len
 commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than
 commandlog-large-reply-max-len latency-monitor-threshold latency-tracking latency-tracking-info-percentiles
 busy-reply-threshold/lua-time-limit hz dynamic-hz io-threads io-threads-do-reads events-per-io-thread
 prefetch-batch-max-size min-io-threads-avoid-copy-reply lua-enable-deprecated-api lua-enable-insecure-api
-extended-redis-compatibility
+extended-redis-compatibility debug-context io-threads-always-active lookahead slowlog-entry-max-argc
+slowlog-entry-max-string-len min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded
 `
 
 /** Values that Redis's own files contain or that it writes itself: no warning is logged for them. */
 const USUAL: Readonly<Record<string, string>> = {
-  'acllog-max-len': '128',
   'latency-tracking-info-percentiles': '50 99 99.9',
 }
 

@@ -28,7 +28,9 @@ export class SentinelHost implements CommandHost {
     this.sentinel = sentinel
     const { store } = sentinel
     this.tracking = new Tracking(sentinel.clients)
-    this.users = new Users(commands)
+    this.users = new Users(commands, sentinel.aclLog)
+    this.users.allChannels = store.text('acl-pubsub-default') === 'allchannels'
+    this.users.log.most = store.number('acllog-max-len')
     this.users.requirePassword(store.text('requirepass'))
     this.given = this.users.default
     this.users.configure(store.fileLines('user'))

@@ -5,6 +5,7 @@
  * A client's command that the core must decide goes through `ask`: the connection waits, as if blocked, until
  * the core answers, possibly only after its state is on disk. So replies keep the order of the requests.
  */
+import { AclLog } from '../../shared/acl/acl-log.ts'
 import type { Files } from '../../shared/acl/user-file.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { Clients } from '../../shared/client/clients.ts'
@@ -75,6 +76,7 @@ export class Sentinel implements ReplySink {
   readonly clients: Clients
   readonly pubsub: PubSub
   readonly stats: Stats
+  readonly aclLog: AclLog
   /** Wall-clock ms. */
   readonly startedAt: number
   /** INFO's run_id; the sentinel's own identity is `state.myid`. */
@@ -94,6 +96,7 @@ export class Sentinel implements ReplySink {
     this.clients = new Clients(this.reply)
     this.pubsub = new PubSub(this.clients)
     this.stats = new Stats()
+    this.aclLog = new AclLog()
     this.startedAt = parts.clock.wallMs()
     this.runId = parts.random.hex(40)
     this.asked = new Map()

@@ -3,8 +3,10 @@
  * not apply here.
  */
 
+import { clientState } from '../../shared/client/client.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { denialFacts } from '../../shared/facts/denials.ts'
 import {
   counter,
   type Fact,
@@ -31,6 +33,7 @@ const SERVER: Facts = [
   fact('redis_git_dirty', () => 0),
   fact('redis_build_id', s => s.process.commit),
   fact('redis_mode', () => 'sentinel'),
+  fact('server_mode', () => 'sentinel'),
   fact('os', s => s.process.os),
   fact('arch_bits', () => 64),
   fact('monotonic_clock', () => 'POSIX clock_gettime'),
@@ -92,6 +95,10 @@ const CLIENTS: Facts = [
   fact('client_recent_max_output_buffer', s => largest(s, 'output')),
   fact('blocked_clients', s => s.sentinel.asked.size),
   fact('tracking_clients', () => 0),
+  fact(
+    'pubsub_clients',
+    s => [...s.sentinel.clients.byId.values()].filter(client => client.has(clientState.subscribed)).length,
+  ),
   fact('clients_in_timeout_table', () => 0),
 ]
 
@@ -117,6 +124,7 @@ const STATS: Facts = [
   fact('total_writes_processed', s => s.sentinel.stats.writes),
   fact('io_threaded_reads_processed', () => 0),
   fact('io_threaded_writes_processed', () => 0),
+  ...denialFacts((s: Subject) => s.sentinel.aclLog),
 ]
 
 export const SECTIONS: readonly Section<Subject>[] = [

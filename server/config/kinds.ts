@@ -6,7 +6,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { parseDouble } from '../../shared/bytes/double.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Kind, Refusal, sameArgs } from '../../shared/config/directive.ts'
-import { list, oneLine, text } from '../../shared/config/kinds.ts'
+import { list, memory, oneLine, text } from '../../shared/config/kinds.ts'
 import { formatMemory, parseLoose, parseMemory } from '../../shared/config/numbers.ts'
 import { quoteArg, quoteIfNeeded } from '../../shared/config/split-args.ts'
 
@@ -110,17 +110,18 @@ export const oomScores: Kind = list({
 
 /** The event classes that `A` stands for, in the order in which they are printed. */
 const ALL_EVENTS = 'g$lshzxetd'
-const OTHER_EVENTS = 'KEmn'
+/** `a`, of arrays, is part of `A` too; but without it the others are still printed as `A`, as in Redis 7. */
+const OTHER_EVENTS = 'aKEmnocSTIV'
 
 function printEvents(flags: ReadonlySet<string>): string {
   const all = [...ALL_EVENTS].every(flag => flags.has(flag))
-  const order = all ? 'KEmn' : `${ALL_EVENTS}nKEm`
+  const order = all ? 'KEmnocSTIV' : `${ALL_EVENTS}anocKEmSTIV`
   return (all ? 'A' : '') + [...order].filter(flag => flags.has(flag)).join('')
 }
 
 /**
- * Flags of notify-keyspace-events, printed in Redis's order. Redis omits `n` next to `A`, and so loses it
- * when it rewrites the file; here `n` is printed last.
+ * Flags of notify-keyspace-events, printed in Redis's order. Redis omits `n`, `o` and `c` next to `A`, and so
+ * loses them when it rewrites the file; here they are printed.
  */
 export const keyspaceEvents: Kind = {
   ...text(),
@@ -207,6 +208,16 @@ export const titleTemplate: Kind = text({
       : null
   },
 })
+
+/** A number of bytes, or -1. */
+export function memoryOrUnlimited(): Kind {
+  const bytes = memory()
+  return {
+    ...bytes,
+    parse: (argv, before, first) => (argv[0] === '-1' ? argv : bytes.parse(argv, before, first)),
+    lines: (value, initial) => oneLine(value[0]!, value, initial),
+  }
+}
 
 const HOST_NAME_MAX = 255
 

@@ -82,6 +82,8 @@ export class Settings {
   // Watching
   slowlogLogSlowerThanMicros = 0
   slowlogMaxLen = 0
+  slowlogEntryMaxArgc = 0
+  slowlogEntryMaxStringBytes = 0
   commandlogRequestLargerThanBytes = 0
   commandlogLargeRequestMaxLen = 0
   commandlogReplyLargerThanBytes = 0
@@ -175,6 +177,9 @@ export class Settings {
   #watching(store: ConfigStore): void {
     this.slowlogLogSlowerThanMicros = store.number('slowlog-log-slower-than')
     this.slowlogMaxLen = store.number('slowlog-max-len')
+    this.slowlogEntryMaxArgc = store.number('slowlog-entry-max-argc')
+    // A string cannot hold the longest argument.
+    this.slowlogEntryMaxStringBytes = Math.min(store.number('slowlog-entry-max-string-len'), 2 ** 28)
     this.commandlogRequestLargerThanBytes = store.number('commandlog-request-larger-than')
     this.commandlogLargeRequestMaxLen = store.number('commandlog-large-request-max-len')
     this.commandlogReplyLargerThanBytes = store.number('commandlog-reply-larger-than')

@@ -7,8 +7,10 @@ import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { visibleArg } from './redact.ts'
 
-const ARGS_MAX = 32
-const LENGTH_MAX = 128
+/** How many arguments an entry keeps, and how many bytes of each. */
+type EntryLimits = { readonly args: number; readonly bytes: number }
+
+const USUAL_LIMITS: EntryLimits = { args: 32, bytes: 128 }
 
 /** A call as a log shows it. */
 type SeenCall = {
@@ -32,10 +34,11 @@ export function seenCall(
   client: Client | null,
   args: Args | null,
   now: number,
+  limits = USUAL_LIMITS,
 ): SeenCall {
   return {
     at: Math.floor(now / 1000),
-    args: args === null ? entry.name.split('|') : trimmed(entry, args),
+    args: args === null ? entry.name.split('|') : trimmed(entry, args, limits),
     addr: client?.addr ?? '',
     name: client?.name ?? '',
   }
@@ -97,13 +100,13 @@ export class CallLogs {
 }
 
 /** Copies only the text that is kept: a slice of a huge argument's text would keep all of it alive. */
-function trimmed(entry: CommandEntry, args: Args): string[] {
-  const kept = args.argc > ARGS_MAX ? ARGS_MAX - 1 : args.argc
+function trimmed(entry: CommandEntry, args: Args, limits: EntryLimits): string[] {
+  const kept = args.argc > limits.args ? limits.args - 1 : args.argc
   const shown: string[] = []
   for (let i = 0; i < kept; i++) {
-    const word = visibleArg(entry, args, i, LENGTH_MAX)
-    const rest = args.len[i]! - LENGTH_MAX
-    shown.push(rest > 0 && word.length === LENGTH_MAX ? `${word}... (${rest} more bytes)` : word)
+    const word = visibleArg(entry, args, i, limits.bytes)
+    const rest = args.len[i]! - limits.bytes
+    shown.push(rest > 0 && word.length === limits.bytes ? `${word}... (${rest} more bytes)` : word)
   }
   if (kept < args.argc) shown.push(`... (${args.argc - kept} more arguments)`)
   return shown

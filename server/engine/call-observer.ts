@@ -58,9 +58,15 @@ export class CallObserver {
 
   /** Reports a slow call to both logs, each of which has its own threshold. `now` is wall-clock ms. */
   slow(entry: CommandEntry, usec: number, client: Client | null, args: Args | null, now: number): void {
-    const { callLogs, latency } = this.server
+    const { callLogs, latency, settings, stats } = this.server
     const shown = (entry.flags & flagBit.skip_slowlog) === 0
-    if (shown && usec >= callLogs.slow.least) callLogs.slow.add(usec, seenCall(entry, client, args, now))
+    if (shown && usec >= callLogs.slow.least) {
+      const limits = { args: settings.slowlogEntryMaxArgc, bytes: settings.slowlogEntryMaxStringBytes }
+      callLogs.slow.add(usec, seenCall(entry, client, args, now, limits))
+      stats.slowCalls++
+      stats.slowUsec += usec
+      stats.slowestUsec = Math.max(stats.slowestUsec, usec)
+    }
     const event = (entry.flags & flagBit.fast) === 0 ? 'command' : 'fast-command'
     latency.add(event, usec / 1000, now)
   }

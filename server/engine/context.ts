@@ -17,7 +17,7 @@ import type { Database } from '../keyspace/database.ts'
 import type { EventClass, KeyEvents } from '../keyspace/key-events.ts'
 import { CommandBuffer } from '../log/command-buffer.ts'
 import { LARGE } from '../values/home.ts'
-import { type TypeNumber, typeOf } from '../values/type-numbers.ts'
+import { type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import type { Values } from '../values/values.ts'
 import { type Draws, MOST_AT_ONCE, MOST_BYTES_AT_ONCE } from './replies/draws.ts'
 import type { LargeReplies, Producer } from './replies/large-replies.ts'
@@ -55,7 +55,7 @@ export class ServerContext<Parts extends object = object> implements CommandCont
   readonly engine: Caller
   /** The collections; `open` one before use. */
   readonly values: Values
-  private readonly events: KeyEvents
+  readonly events: KeyEvents
   /** Number of changes that the running command made; the command is logged if it is above zero. */
   dirty: number
   /** The command runs in a transaction: it must not block or change the state of its connection. */
@@ -245,6 +245,17 @@ export class ServerContext<Parts extends object = object> implements CommandCont
   alsoChanged({ index }: Database, args: Args, i: number, cls: EventClass, event: string): void {
     const { events } = this
     if (events.changesWanted) events.changed(index, args.buf, args.off[i]!, args.len[i]!, cls, event)
+  }
+
+  /** The command replaces the value at argument i, of type `was`, as a whole by one of type `is`. */
+  overwrites({ index }: Database, args: Args, i: number, was: TypeNumber, is: TypeNumber): void {
+    if (this.events.overwritesWanted) this.events.overwritten(index, args.view(i), was, is)
+  }
+
+  /** `overwrites` for a string that is about to replace the value looked up last. */
+  overwritesByString(args: Args, i: number): void {
+    if (this.events.overwritesWanted)
+      this.overwrites(this.db, args, i, typeOf(this.db.records.meta), type.string)
   }
 
   /** A further event for a key that `changed` has already reported. */

@@ -1,10 +1,10 @@
-/** Keyspace notifications: publishes changes of keys to channels. */
+/** Keyspace notifications: publishes changes of keys, and of the fields of hashes, to channels. */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { EventClass, KeyEvents, KeyNotices } from '../keyspace/key-events.ts'
 
 /** Event classes by bit number. */
-const CLASSES = 'g$lshzxetnmd'
+const CLASSES = 'g$lshzxetnmdoc'
 
 export class Notifications implements KeyNotices {
   private readonly pubsub: PubSub
@@ -14,6 +14,8 @@ export class Notifications implements KeyNotices {
   /** Which kinds of channel are enabled: `__keyspace@...`, `__keyevent@...`. */
   private toKeys: boolean
   private toEvents: boolean
+  /** The letters of the enabled kinds of channel that name fields. */
+  private toFields: string
 
   constructor(pubsub: PubSub, events: KeyEvents) {
     this.pubsub = pubsub
@@ -21,6 +23,7 @@ export class Notifications implements KeyNotices {
     this.classes = 0
     this.toKeys = false
     this.toEvents = false
+    this.toFields = ''
     events.notices = this
   }
 
@@ -28,11 +31,12 @@ export class Notifications implements KeyNotices {
   set(letters: string): void {
     this.toKeys = letters.includes('K')
     this.toEvents = letters.includes('E')
+    this.toFields = letters.replace(/[^STIV]/g, '')
     const wanted = letters.includes('A') ? `${letters}g$lshzxetd` : letters
     let bits = 0
     for (let i = 0; i < CLASSES.length; i++) if (wanted.includes(CLASSES[i]!)) bits |= 1 << i
-    this.classes = this.toKeys || this.toEvents ? bits : 0
-    this.events.setNotices(this.classes !== 0)
+    this.classes = this.toKeys || this.toEvents || this.toFields !== '' ? bits : 0
+    this.events.setNotices(this.classes !== 0, this.toFields !== '')
   }
 
   wants(cls: EventClass): boolean {
@@ -44,4 +48,27 @@ export class Notifications implements KeyNotices {
     if (this.toKeys) this.pubsub.publish(Buffer.concat([latin1Bytes(`__keyspace@${db}__:`), key]), name)
     if (this.toEvents) this.pubsub.publish(latin1Bytes(`__keyevent@${db}__:${event}`), key)
   }
+
+  publishFields(event: string, db: number, key: Uint8Array, fields: readonly Uint8Array[]): void {
+    const { toFields } = this
+    const send = (kind: string, channel: readonly Part[], message: readonly Part[]): void => {
+      this.pubsub.publish(joined([`__${kind}@${db}__:`, ...channel]), joined(message))
+    }
+    const list = joined(fields.flatMap((field, i) => [`${i === 0 ? '' : ','}${field.length}:`, field]))
+    if (toFields.includes('S')) send('subkeyspace', [key], [`${event}|`, list])
+    if (toFields.includes('T')) send('subkeyevent', [event], [`${key.length}:`, key, '|', list])
+    // A line feed in the key would make the channel ambiguous.
+    if (toFields.includes('I') && !key.includes(LINE_FEED)) {
+      for (const field of fields) send('subkeyspaceitem', [key, '\n', field], [event])
+    }
+    if (toFields.includes('V')) send('subkeyspaceevent', [`${event}|`, key], [list])
+  }
+}
+
+const LINE_FEED = 10
+
+type Part = string | Uint8Array
+
+function joined(parts: readonly Part[]): Uint8Array {
+  return Buffer.concat(parts.map(part => (typeof part === 'string' ? latin1Bytes(part) : part)))
 }

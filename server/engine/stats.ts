@@ -30,6 +30,10 @@ export class Stats {
   latestForkUsec = 0
   totalForks = 0
   peakMemory = 0
+  /** The calls that entered the slow log: their number, their time together, and the longest. */
+  slowCalls = 0
+  slowUsec = 0
+  slowestUsec = 0
   expireCycleUsec = 0
   /** Full validations of values that clients sent (RESTORE). */
   payloadChecks = 0

@@ -48,7 +48,7 @@ export class Upkeep {
   configure(): void {
     const { keyspace, settings } = this.server
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes } = settings
-    applyPolicy(keyspace.state, maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes)
+    applyPolicy(keyspace, maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes)
     // A lower limit or another policy may evict keys now.
     if (settings.maxmemoryBytes > 0) keyspace.onPending()
   }

@@ -44,4 +44,18 @@ export const CLIENTS: readonly Fact<Subject>[] = [
   fact('total_watched_keys', s => s.server.watches.size),
   fact('total_blocking_keys', s => s.context.engine.keyWaits.keys),
   fact('total_blocking_keys_on_nokey', s => s.context.engine.keyWaits.mindedKeys),
+  fact('paused_reason', pauseReason),
+  fact('paused_actions', ({ server: { pauses } }) =>
+    pauses.until === 0 ? 'none' : pauses.all ? 'all' : 'write',
+  ),
+  fact('paused_timeout_milliseconds', ({ server: { pauses, keyspace } }) => {
+    return Math.max(0, Math.min(Math.ceil(pauses.until - keyspace.state.now), Number.MAX_SAFE_INTEGER))
+  }),
 ]
+
+/** In Valkey's words. Of several pauses, the one that CLIENT UNPAUSE would not end. */
+function pauseReason({ server: { pauses } }: Subject): string {
+  if (pauses.until === 0) return 'none'
+  if (pauses.has('shutdown')) return 'shutdown_in_progress'
+  return pauses.has('failover') ? 'failover_in_progress' : 'client_pause'
+}

@@ -26,6 +26,7 @@ export const SERVER: readonly Fact<Subject>[] = [
   fact('redis_git_dirty', () => 0),
   fact('redis_build_id', s => s.process.buildId),
   fact('redis_mode', s => s.context.host.mode),
+  fact('server_mode', s => s.context.host.mode),
   fact('os', s => s.process.os),
   fact('arch_bits', () => 64),
   fact('monotonic_clock', () => 'POSIX clock_gettime'),
@@ -45,6 +46,7 @@ export const SERVER: readonly Fact<Subject>[] = [
   fact('executable', s => fromUtf8(s.process.executable)),
   fact('config_file', s => fromUtf8(s.process.configFile)),
   fact('io_threads_active', () => 0, gauge('redis_io_threads_active', '1 while threads serve connections.')),
+  fact('availability_zone', s => s.server.store.text('availability-zone')),
   fact('shutdown_in_milliseconds', ({ server }) => {
     return server.waitsUntil === 0 ? null : server.waitsUntil - server.keyspace.state.now
   }),

@@ -1,4 +1,5 @@
 /** INFO stats and debug: totals since the start or CONFIG RESETSTAT, and current rates. */
+import { denialFacts } from '../../shared/facts/denials.ts'
 import { counter, type Fact, fact, gauge, hundredths, metricOnly } from '../../shared/facts/fact.ts'
 import type { KeyspaceState } from '../keyspace/keyspace-state.ts'
 import { SYNCS } from './replication.ts'
@@ -59,6 +60,8 @@ const KEYS: Facts = [
     s => s.server.keyspace.state.expiredFields,
     counter('redis_expired_subkeys_total', 'Fields of hashes deleted because their time was over.'),
   ),
+  // Valkey's name for the same number.
+  fact('expired_fields', s => s.server.keyspace.state.expiredFields),
   hundredths(
     'expired_stale_perc',
     s => s.server.keyspace.state.expiredStalePercent,
@@ -225,16 +228,12 @@ const LOOP: Facts = [
   fact('instantaneous_eventloop_duration_usec', s => Math.floor(s.server.rates.loopUsec.perSecond())),
 ]
 
-const ACCESS: Facts = [
-  fact('acl_access_denied_auth', s => s.server.host.users.log.counts.auth),
-  fact('acl_access_denied_cmd', s => s.server.host.users.log.counts.command),
-  fact('acl_access_denied_key', s => s.server.host.users.log.counts.key),
-  fact('acl_access_denied_channel', s => s.server.host.users.log.counts.channel),
-  fact('acl_access_denied_tls_cert', s => s.server.host.users.log.counts['tls-cert']),
-  fact('acl_access_denied_db', s => s.server.host.users.log.counts.database),
-]
+const ACCESS: Facts = denialFacts(s => s.server.host.users.log)
 
 const SLOW_LOG: Facts = [
+  fact('slowlog_commands_count', s => s.server.stats.slowCalls),
+  hundredths('slowlog_commands_time_ms_max', s => s.server.stats.slowestUsec / 1000),
+  hundredths('slowlog_commands_time_ms_sum', s => s.server.stats.slowUsec / 1000),
   metricOnly(
     s => s.server.callLogs.slow.entries.length,
     gauge('redis_slowlog_length', 'Entries in the slow log.'),

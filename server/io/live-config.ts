@@ -8,7 +8,6 @@ import { tlsDirectives } from '../../shared/config/tls.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
 import type { ProcessLog } from '../../shared/io/log/log.ts'
 import type { Tls } from '../../shared/io/tls.ts'
-import type { LogLevel } from '../../shared/ports/log.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Upkeep } from '../engine/upkeep.ts'
@@ -34,7 +33,7 @@ export function applyConfig(parts: LiveParts): void {
   const { server } = engine
   const { store, settings } = server
   const refresh = (): void => {
-    log.level = store.text('loglevel') as LogLevel
+    log.configure(store)
     server.notifications.set(settings.notifyKeyspaceEvents)
     engine.observer.configure(settings)
     server.tracking.most = store.number('tracking-table-max-keys')

@@ -210,7 +210,7 @@ export class Database implements Home {
 
   private touch(): void {
     const state = this.state
-    if (state.noTouch) return
+    if (state.noTouch || state.lrm) return
     const records = this.records
     const clock = state.lfu ? state.lfuTouch(records.meta & CLOCK_MASK) : state.clock
     if ((records.meta & CLOCK_MASK) !== clock) {

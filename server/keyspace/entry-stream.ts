@@ -11,7 +11,7 @@ export class Uses {
 
   constructor(state: KeyspaceState, policy: string) {
     this.state = state
-    this.idle = policy.includes('lru')
+    this.idle = policy.includes('lru') || policy.includes('lrm')
     this.freq = policy.includes('lfu')
   }
 

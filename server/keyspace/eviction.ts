@@ -1,7 +1,7 @@
 /**
  * Eviction: removes keys when memory exceeds maxmemory. This is Redis's approximation: the best of a few
  * random keys goes, and a small pool remembers good candidates of earlier samples, which brings it close to
- * true LRU, LFU or TTL order. Departs from Redis: candidates are drawn uniformly (Redis takes runs of
+ * true LRU, LRM, LFU or TTL order. Departs from Redis: candidates are drawn uniformly (Redis takes runs of
  * neighbouring keys), and the work is bounded by the number of keys per call, not by time.
  */
 import { hashBytes } from '../../shared/bytes/hash.ts'
@@ -10,6 +10,7 @@ import type { Random } from '../../shared/ports/random.ts'
 import type { Database } from './database.ts'
 import type { Keyspace } from './keyspace.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
+import { stampModified } from './modified-clock.ts'
 import { CLOCK_MASK, EXPIRES } from './records.ts'
 
 /** What eviction needs to know of the configuration and of memory use. */
@@ -229,12 +230,15 @@ function scoreOf(state: KeyspaceState, db: Database, ref: number, policy: string
  * Makes records keep the access clock that the policy needs; called after each change of these directives.
  */
 export function applyPolicy(
-  state: KeyspaceState,
+  keyspace: Keyspace,
   policy: string,
   lfuLogFactor: number,
   lfuDecayMinutes: number,
 ): void {
+  const { state } = keyspace
   state.lfu = policy.endsWith('-lfu')
+  state.lrm = policy.endsWith('-lrm')
+  state.events.setStamp(state.lrm ? (db, buf, off, len) => stampModified(keyspace, db, buf, off, len) : null)
   state.lfuLogFactor = lfuLogFactor
   state.lfuDecayMinutes = lfuDecayMinutes
 }

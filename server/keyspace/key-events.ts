@@ -10,7 +10,7 @@ import { copyOf, latin1 } from '../../shared/bytes/text.ts'
 import type { TypeNumber } from '../values/type-numbers.ts'
 
 /** Classes of keyspace notifications, with the letters of notify-keyspace-events. */
-export type EventClass = 'g' | '$' | 'l' | 's' | 'h' | 'z' | 't' | 'x' | 'e' | 'n' | 'd' | 'm'
+export type EventClass = 'g' | '$' | 'l' | 's' | 'h' | 'z' | 't' | 'x' | 'e' | 'n' | 'd' | 'm' | 'o' | 'c'
 
 /** What a key holds: `expired` is a record that has expired and is no longer visible. */
 export type Presence = 'nothing' | 'expired' | 'live'
@@ -37,7 +37,8 @@ const MISSED = 1 << 25
 const WATCHED = 1 << 26
 const NOTIFIED = 1 << 27
 const TRACKED = 1 << 28
-const CHANGES = WATCHED | NOTIFIED | TRACKED
+const STAMPED = 1 << 29
+const CHANGES = WATCHED | NOTIFIED | TRACKED | STAMPED
 
 /** Logs changes of keys that no command made. */
 export interface KeyLog {
@@ -59,7 +60,11 @@ export interface KeyWatch {
 export interface KeyNotices {
   wants(cls: EventClass): boolean
   publish(event: string, db: number, key: Uint8Array): void
+  publishFields(event: string, db: number, key: Uint8Array, fields: readonly Uint8Array[]): void
 }
+
+/** Sets the clock of a key that a command has changed. */
+type Stamp = (db: number, buf: Uint8Array, off: number, len: number) => void
 
 /** Client-side caching; keys are latin1. */
 interface KeyTracking {
@@ -79,12 +84,16 @@ export interface KeyWaiters {
 export class KeyEvents {
   /** The events that have a listener, as bits. */
   wanted: number
+  /** Whether anything listens to `overwritten`, and to `fieldsNoted`. */
+  overwritesWanted: boolean
+  fieldsWanted: boolean
   /** Each listener sets its own field before the first event. */
   log: KeyLog | null
   watch: KeyWatch | null
   notices: KeyNotices | null
   waiters: KeyWaiters | null
   tracking: KeyTracking | null
+  private stamp: Stamp | null
   /** Number of waiting clients for each bit of `wanted`. */
   private readonly counts: Int32Array
   /** Inside `asOneFlush`. */
@@ -92,11 +101,14 @@ export class KeyEvents {
 
   constructor() {
     this.wanted = 0
+    this.overwritesWanted = false
+    this.fieldsWanted = false
     this.log = null
     this.watch = null
     this.notices = null
     this.waiters = null
     this.tracking = null
+    this.stamp = null
     this.counts = new Int32Array(SHIFTS.lost + 8)
     this.merging = false
   }
@@ -121,8 +133,16 @@ export class KeyEvents {
     this.want(TRACKED, any)
   }
 
-  /** Sets whether any class of notifications is enabled. */
-  setNotices(any: boolean): void {
+  /** Sets the function that hears of each change by a command. */
+  setStamp(stamp: Stamp | null): void {
+    this.stamp = stamp
+    this.want(STAMPED, stamp !== null)
+  }
+
+  /** Sets whether any class of notifications is enabled, and any channel that names fields. */
+  setNotices(any: boolean, fields: boolean): void {
+    this.overwritesWanted = any && (this.notices!.wants('o') || this.notices!.wants('c'))
+    this.fieldsWanted = any && fields && this.notices!.wants('h')
     this.want(NOTIFIED, any)
     this.want(NEW, any && this.notices!.wants('n'))
     this.want(MISSED, any && this.notices!.wants('m'))
@@ -180,6 +200,7 @@ export class KeyEvents {
   fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], gone: boolean): void {
     this.log?.fieldsExpired(db, key, fields)
     this.noted(db, key, 0, key.length, 'h', 'hexpired')
+    if (this.fieldsWanted) this.fieldsNoted(db, key, 'hexpired', fields)
     if (gone) this.noted(db, key, 0, key.length, 'g', 'del')
     this.touched(db, key, 0, key.length, false)
   }
@@ -249,8 +270,20 @@ export class KeyEvents {
 
   /** Like `changed`, where Redis sends no notification. */
   touched(db: number, buf: Uint8Array, off: number, len: number, byCommand = true): void {
+    if ((this.wanted & STAMPED) !== 0 && byCommand) this.stamp!(db, buf, off, len)
     if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, latin1(buf, off, len))
     if ((this.wanted & TRACKED) !== 0) this.tracking!.touch(latin1(buf, off, len), byCommand)
+  }
+
+  /** A command puts a value of type `is` in the place of one of type `was`. */
+  overwritten(db: number, key: Uint8Array, was: TypeNumber, is: TypeNumber): void {
+    this.noted(db, key, 0, key.length, 'o', 'overwritten')
+    if (was !== is) this.noted(db, key, 0, key.length, 'c', 'type_changed')
+  }
+
+  /** The fields of a hash that the event just reported concerns. */
+  fieldsNoted(db: number, key: Uint8Array, event: string, fields: readonly Uint8Array[]): void {
+    this.notices!.publishFields(event, db, key, fields)
   }
 
   /** A further notification for a key whose change was already reported. */

@@ -18,6 +18,8 @@ export class KeyspaceState {
    * (8 bits).
    */
   lfu: boolean
+  /** Eviction is by the time of the last change, so lookups leave the clock alone: see modified-clock.ts. */
+  lrm: boolean
   lfuLogFactor: number
   lfuDecayMinutes: number
   /** The client's reads must not update access clocks (CLIENT NO-TOUCH). */
@@ -69,6 +71,7 @@ export class KeyspaceState {
     this.now = 0
     this.clock = 0
     this.lfu = false
+    this.lrm = false
     this.lfuLogFactor = 10
     this.lfuDecayMinutes = 1
     this.noTouch = false

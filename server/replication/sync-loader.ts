@@ -32,7 +32,7 @@ export class SyncLoader {
     this.flushed = false
     this.fresh = freshDatabases(server)
     const onHeader = (): void => {
-      if (this.mode === 'flush-before-load') this.flush()
+      if (this.mode === 'flush-before-load' || this.mode === 'flushdb') this.flush()
     }
     this.loader = new RdbLoader(server, this.fresh, { dropExpired: false, onHeader })
   }

@@ -53,7 +53,7 @@ export class CommandCalls {
     const entry = engine.find(args)
     if (entry === null) return null
     const user = engine.server.host.users.get(client.user)
-    return !client.has(clientState.limited) || (user?.check(entry, args) ?? null) === null
+    return !client.has(clientState.limited) || (user?.check(entry, args, client.db) ?? null) === null
   }
 
   private refusal(job: Job, entry: CommandEntry | null, args: Args): string | null {

@@ -14,7 +14,7 @@ const BOTH =
 /** Returns null, or why the server must not start. */
 export function loadUsers(host: CommandHost, store: ConfigStore, log: Log): string | null {
   const { users } = host
-  if (store.has('databases')) users.databases = store.number('databases')
+  users.databases = host.databases
   const file = host.userFile()
   const configured = store.fileLines('user')
   store.rewriteValue('user', () =>

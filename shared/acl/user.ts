@@ -6,7 +6,6 @@ import { latin1Bytes } from '../bytes/text.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
 import type { CommandNames } from './command-rules.ts'
-import { EVERY_DATABASE } from './database-rules.ts'
 import { BAD_HASH, NO_SUCH_PASSWORD, SYNTAX } from './errors.ts'
 import { type Denial, Selector } from './selector.ts'
 
@@ -141,7 +140,7 @@ export class User {
    * Returns why the user may not run a request in database `db`, or null. If several selectors refuse it,
    * the reason is that of the one that got furthest, as in Redis.
    */
-  check(entry: CommandEntry, args: Args, db = EVERY_DATABASE): Denial | null {
+  check(entry: CommandEntry, args: Args, db: number): Denial | null {
     const databases = this.defaults.databases()
     let worst = NO_DATABASE
     for (const selector of this.selectors) {
@@ -154,7 +153,7 @@ export class User {
   }
 
   /** Whether the user may run a request that reads keys it does not name (SORT's BY and GET). */
-  readsAllKeys(entry: CommandEntry, args: Args, db = EVERY_DATABASE): boolean {
+  readsAllKeys(entry: CommandEntry, args: Args, db: number): boolean {
     const databases = this.defaults.databases()
     return this.selectors.some(
       selector => selector.readsAllKeys() && selector.check(entry, args, db, databases) === null,

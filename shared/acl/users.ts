@@ -20,10 +20,10 @@ export class Users {
   private readonly make: (name: string) => User
 
   /** Rules use the original names of commands, even if these are renamed later. */
-  constructor(commands: CommandTable) {
+  constructor(commands: CommandTable, log = new AclLog()) {
     const names = new Map([...commands.entries()].map(entry => [entry.name, entry]))
     const defaults = { names, allChannels: () => this.allChannels, databases: () => this.databases }
-    this.log = new AclLog()
+    this.log = log
     this.allChannels = false
     this.databases = 16
     this.make = name => new User(name, defaults)

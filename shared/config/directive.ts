@@ -64,6 +64,8 @@ interface DirectiveForm {
   readonly flags?: readonly DirectiveFlag[]
   /** Why it has no effect here (it is accepted and stored nevertheless). */
   readonly ignored?: string
+  /** What it does, in Markdown, for docs/configuration.md; needed where no redis.conf explains it. */
+  readonly about?: string
 }
 
 /** A directive in a table, with every field set. */
@@ -79,6 +81,7 @@ export class Directive {
   readonly denyLoading: boolean
   readonly reloads: boolean
   readonly ignored: string | null
+  readonly about: string | null
 
   constructor(form: DirectiveForm) {
     const flags = form.flags ?? []
@@ -92,6 +95,7 @@ export class Directive {
     this.denyLoading = flags.includes('deny-loading')
     this.reloads = flags.includes('reloads')
     this.ignored = form.ignored ?? null
+    this.about = form.about ?? null
     const initial = form.kind.parse(setArguments(form.kind, form.default), [], true)
     if (initial instanceof Refusal) throw new Error(`default of ${form.name}: ${initial.reason}`)
     this.initial = initial

@@ -2,6 +2,8 @@
  * Directives that are valid only in files: they have no value, so CONFIG GET and SET do not know them.
  * `include` is handled while lines are read, and is not among them.
  */
+import type { Args } from './directive.ts'
+import { isBundledDirective, refuseModule } from './modules.ts'
 
 /** Directives without an effect any more; Redis ignores them if they have one argument. */
 const DEPRECATED: readonly string[] = [
@@ -19,7 +21,6 @@ const FILE_ONLY: ReadonlyMap<string, readonly [min: number, max: number]> = new 
 const KEPT_BY_REWRITE: readonly string[] = ['include', 'rename-command', 'user', 'loadmodule', 'sentinel']
 
 const BAD_DIRECTIVE = 'Bad directive or wrong number of arguments'
-const NO_MODULES = 'Modules are not supported: Holdfast cannot run native code built for Redis'
 const NO_MODULE_FOR_CONFIG =
   'Module Configuration detected without loadmodule directive or no ApplyConfig call: aborting'
 
@@ -33,14 +34,16 @@ export function isFileOnly(name: string): boolean {
 
 /** Whether CONFIG REWRITE leaves the lines of a directive unchanged although it has no value. */
 export function isKeptByRewrite(name: string): boolean {
-  return KEPT_BY_REWRITE.includes(name) || name.includes('.')
+  return KEPT_BY_REWRITE.includes(name) || name.includes('.') || isBundledDirective(name)
 }
 
 /** Returns why a line without a value is invalid, or null when it is allowed in files. */
-export function refuseFileOnly(name: string, args: number): string | null {
+export function refuseFileOnly(name: string, words: Args): string | null {
+  const args = words.length
   const bounds = FILE_ONLY.get(name)
   if (bounds !== undefined && args >= bounds[0] && args <= bounds[1]) return null
-  if (name === 'loadmodule' && args >= 1) return NO_MODULES
+  if (name === 'loadmodule' && args >= 1) return refuseModule(words[0]!)
+  if (isBundledDirective(name) && args >= 1) return null
   if (name.includes('.')) return args === 1 ? NO_MODULE_FOR_CONFIG : 'Module config specified without value'
   if (name === 'sentinel') return 'sentinel directive while not in sentinel mode'
   return BAD_DIRECTIVE

@@ -147,14 +147,21 @@ function unknownName(names: readonly string[]): Refusal {
   return new Refusal(`argument(s) must be one of the following: ${names.join(', ')}`)
 }
 
-/** One name from a list. `same` maps aliases to the name that is stored and printed. */
-export function oneOf(names: readonly string[], same: Readonly<Record<string, string>> = {}): Kind {
+/**
+ * One name from a list. `same` maps aliases to the name that is stored and printed; for `later`, see
+ * `someOf`.
+ */
+export function oneOf(
+  names: readonly string[],
+  same: Readonly<Record<string, string>> = {},
+  later: readonly string[] = [],
+): Kind {
   return {
     word: 'enum',
     many: false,
     parse(argv) {
       const name = lowerCase(argv[0]!)
-      return names.includes(name) ? [same[name] ?? name] : unknownName(names)
+      return names.includes(name) || later.includes(name) ? [same[name] ?? name] : unknownName(names)
     },
     number: notNumeric,
     lines: (value, initial) => oneLine(value[0]!, value, initial),

@@ -26,6 +26,7 @@ import {
 import { type Args, type Directive, Refusal, sameArgs } from './directive.ts'
 import { ConfigError } from './error.ts'
 import { isDeprecated, isFileOnly, isKeptByRewrite, refuseFileOnly } from './file-only.ts'
+import { idleModuleLines, refuseStrayDirective } from './modules.ts'
 import type { ConfigLine } from './parse.ts'
 import { RewriteText } from './rewrite.ts'
 import { quoteIfNeeded, utf8 } from './split-args.ts'
@@ -47,7 +48,7 @@ export class ConfigStore {
   /** By name and alias, in the order of the table. */
   readonly #byName = new Map<string, Slot>()
   readonly #readers = new Map<string, Reader[]>()
-  readonly #endChecks: (() => string | null)[] = []
+  readonly #endChecks: (() => string | null)[] = [() => refuseStrayDirective(this.#fileOnly)]
   readonly #commits: (() => void)[] = []
   readonly #fileOnly = new Map<string, Args[]>()
   readonly #rewriters = new Map<string, () => readonly Args[]>()
@@ -123,7 +124,7 @@ export class ConfigStore {
       const { name, ignored } = directive
       if (ignored !== null && !sameArgs(value, directive.initial)) found.push({ name, reason: ignored })
     }
-    return found
+    return [...found, ...idleModuleLines(this.#fileOnly)]
   }
 
   /**
@@ -242,7 +243,7 @@ export class ConfigStore {
 
   #loadFileOnly(name: string, args: Args): string | null {
     if (isDeprecated(name, args.length)) return null
-    const refused = refuseFileOnly(name, args.length)
+    const refused = refuseFileOnly(name, args)
     if (refused !== null) return refused
     const lines = this.#fileOnly.get(name)
     if (lines === undefined) this.#fileOnly.set(name, [args])

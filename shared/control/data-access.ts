@@ -8,6 +8,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Refused } from '../acl/acl-log.ts'
+import { EVERY_DATABASE } from '../acl/database-rules.ts'
 import type { User } from '../acl/user.ts'
 import { Client } from '../client/client.ts'
 import { describeClient } from '../client/describe.ts'
@@ -107,8 +108,10 @@ function forbidden(
   for (const name of needed.commands) {
     const entry = entries.find(each => each.name === name)
     const args = Args.ofList(name.split('|'))
-    if (entry === undefined || user.check(entry, args) !== null) return { reason: 'command', object: name }
-    if (needed.allKeys && !user.readsAllKeys(entry, args)) return { reason: 'key', object: '*' }
+    if (entry === undefined || user.check(entry, args, EVERY_DATABASE) !== null)
+      return { reason: 'command', object: name }
+    if (needed.allKeys && !user.readsAllKeys(entry, args, EVERY_DATABASE))
+      return { reason: 'key', object: '*' }
   }
   return null
 }

@@ -13,9 +13,13 @@ export interface Log {
 export const LOG_LEVELS = ['debug', 'verbose', 'notice', 'warning', 'nothing'] as const
 export type LogLevel = (typeof LOG_LEVELS)[number]
 
-/** The values of `log-format` (a directive of Holdfast's own). */
-const LOG_FORMATS = ['redis', 'json'] as const
+/** The values of `log-format`; `redis` and `legacy` are the same. */
+export const LOG_FORMATS = ['legacy', 'logfmt', 'json', 'redis'] as const
 export type LogFormat = (typeof LOG_FORMATS)[number]
+
+/** The values of `log-timestamp-format`. */
+export const TIMESTAMP_FORMATS = ['legacy', 'iso8601', 'milliseconds'] as const
+export type TimestampFormat = (typeof TIMESTAMP_FORMATS)[number]
 
 /**
  * The role in a log line: M master, S slave, X sentinel, C a process that is still starting (in Redis also a

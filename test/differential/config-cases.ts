@@ -169,7 +169,6 @@ export const BAD: [text: string, ...options: string[]][] = [
   ['shutdown-on-sigterm'],
   ['shutdown-on-sigint save nosave'],
   ['oom-score-adj-values 1'],
-  ['io-threads 200'],
   ['supervised maybe'],
   ['syslog-facility local9'],
   ['tls-auth-clients x'],

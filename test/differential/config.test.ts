@@ -88,13 +88,12 @@ describe('against one server', () => {
       const flat = (await real.client.call('CONFIG', 'GET', ...patterns)) as string[]
       const theirs = Array.from({ length: flat.length / 2 }, (_, i) => `${flat[2 * i]}=${flat[2 * i + 1]}`)
       // Directives of later versions are removed from our replies to patterns.
-      const known = ours.get(patterns).filter(([name]) => !isLater(name))
+      const names = ours.get(patterns).map(([name]) => name)
+      const old = await Promise.all(names.map(async name => (await realGet(name)).size > 0))
+      const known = ours.get(patterns).filter((_, i) => old[i])
       expect(known.map(([name, value]) => `${name}=${value}`).sort()).toEqual(theirs.sort())
     }
   })
-
-  const LATER = ['max-new-', 'set-max-listpack', 'commandlog-', 'repl-mptcp', 'prefetch-batch-max-size']
-  const isLater = (name: string) => LATER.some(start => name.startsWith(start))
 
   it.each(SETS)('CONFIG SET %j', async (...pairs) => {
     const reply = await real.client.call('CONFIG', 'SET', ...pairs).then(

@@ -129,6 +129,16 @@ const EVENTS: (() => Promise<void>)[] = [
     limited.close()
     await ours.send('MIGRATE', '127.0.0.1', real.port, 'k', 0, 1000, 'COPY', 'REPLACE')
   },
+  async function pause() {
+    await ours.send('CLIENT', 'PAUSE', 60_000, 'WRITE')
+    await until('paused_reason', 'client_pause')
+    await until('paused_actions', 'write')
+    await ours.send('CLIENT', 'UNPAUSE')
+    await until('paused_timeout_milliseconds', '0')
+  },
+  async function slowCommand() {
+    await ours.send('DEBUG', 'SLEEP', 0.02)
+  },
   async function limits() {
     await ours.send('CONFIG', 'SET', 'maxclients', 1)
     const refused = await server.connect()

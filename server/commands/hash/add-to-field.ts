@@ -1,4 +1,5 @@
 /** HINCRBY: parses the value, adds to it and writes it back as text. */
+
 import { parseInt64, parseSafeInteger, writeInteger } from '../../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -6,6 +7,7 @@ import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { findField } from './find-field.ts'
 import { ensureHash, openToWrite } from './open-hash.ts'
+import { tellPairs } from './tell-fields.ts'
 
 const INT64_MIN = -(2n ** 63n)
 const INT64_MAX = 2n ** 63n - 1n
@@ -52,4 +54,5 @@ export function store(
   ensureHash(ctx)
   ctx.values.hashes.set(args.buf, args.off[2]!, args.len[2]!, bytes, 0, length, true)
   ctx.changed(args, 1, 'h', event)
+  tellPairs(ctx, args, event, 2, 3)
 }

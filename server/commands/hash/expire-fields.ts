@@ -4,12 +4,14 @@
  * that has not been deleted yet still counts: it gets the new time and lives on. Replicas get absolute times
  * for the fields that really changed.
  */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { isPastAlready } from '../past-already.ts'
 import { type FieldsForm, readFieldOptions, UNKNOWN } from './field-options.ts'
 import { readFieldTime } from './field-time.ts'
 import { dropEmpty, openToWrite, retime } from './open-hash.ts'
+import { tellFields } from './tell-fields.ts'
 
 /** The reply for a field, besides -2 when it does not exist. */
 const REFUSED = 0
@@ -59,7 +61,9 @@ export function expireFields(
     reply.integer(result)
   }
   if (done.length === 0) return
-  ctx.changed(args, 1, 'h', past ? 'hdel' : 'hexpire')
+  const event = past ? 'hdel' : 'hexpire'
+  ctx.changed(args, 1, 'h', event)
+  tellFields(ctx, args, event, done)
   ctx.dirty += done.length - 1
   retime(ctx)
   dropEmpty(ctx, args)

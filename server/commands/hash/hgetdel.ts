@@ -3,6 +3,7 @@ import type { ServerContext } from '../../engine/context.ts'
 import { firstField } from './field-list.ts'
 import { findField, tellExpired } from './find-field.ts'
 import { dropEmpty, openToWrite } from './open-hash.ts'
+import { fieldsToTell, tellFields } from './tell-fields.ts'
 
 export const hgetdel = command<ServerContext>({
   name: 'HGETDEL',
@@ -22,6 +23,7 @@ export const hgetdel = command<ServerContext>({
     const { hashes } = ctx.values
     const { value } = hashes
     const expired: Uint8Array[] = []
+    const told = fieldsToTell(ctx)
     let deleted = 0
     reply.array(args.argc - first)
     for (let i = first; i < args.argc; i++) {
@@ -31,11 +33,13 @@ export const hgetdel = command<ServerContext>({
       }
       reply.bulk(value.bytes, value.off, value.len)
       hashes.remove()
+      told?.push(args.view(i))
       deleted++
     }
     tellExpired(ctx, args, expired)
     if (deleted > 0) {
       ctx.changed(args, 1, 'h', 'hdel')
+      tellFields(ctx, args, 'hdel', told)
       ctx.dirty += deleted - 1
     }
     dropEmpty(ctx, args)

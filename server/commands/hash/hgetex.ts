@@ -1,4 +1,5 @@
 /** HGETEX: logged as the HPEXPIREAT, HPERSIST or HDEL that has the same effect. */
+
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
@@ -9,6 +10,7 @@ import { FieldExpiry } from './field-expiry.ts'
 import { type Fields, type FieldsForm, readFieldOptions } from './field-options.ts'
 import { findField, tellExpired } from './find-field.ts'
 import { dropEmpty, openToWrite, retime } from './open-hash.ts'
+import { tellFields } from './tell-fields.ts'
 
 export const hgetex = command<ServerContext>({
   name: 'HGETEX',
@@ -38,7 +40,9 @@ export const hgetex = command<ServerContext>({
     const changed = replyAndChange(ctx, args, fields, at >= 0 ? at : persist ? PERSIST : LEAVE)
     if (changed.length === 0) return dropEmpty(ctx, args)
     const deleted = at >= 0 && isPastAlready(ctx, at)
-    ctx.changed(args, 1, 'h', deleted ? 'hdel' : persist ? 'hpersist' : 'hexpire')
+    const event = deleted ? 'hdel' : persist ? 'hpersist' : 'hexpire'
+    ctx.changed(args, 1, 'h', event)
+    tellFields(ctx, args, event, changed)
     ctx.dirty += changed.length - 1
     retime(ctx)
     dropEmpty(ctx, args)

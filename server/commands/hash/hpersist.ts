@@ -3,6 +3,7 @@ import type { ServerContext } from '../../engine/context.ts'
 import { firstField } from './field-list.ts'
 import { hasField } from './find-field.ts'
 import { openToWrite } from './open-hash.ts'
+import { fieldsToTell, tellFields } from './tell-fields.ts'
 
 export const hpersist = command<ServerContext>({
   name: 'HPERSIST',
@@ -20,6 +21,7 @@ export const hpersist = command<ServerContext>({
     if (first === 0) return
     const { reply } = ctx
     const { hashes } = ctx.values
+    const told = fieldsToTell(ctx)
     let changed = false
     reply.array(args.argc - first)
     for (let i = first; i < args.argc; i++) {
@@ -27,10 +29,13 @@ export const hpersist = command<ServerContext>({
       else if (hashes.expiry === 0) reply.integer(-1)
       else {
         hashes.setExpiry(0)
+        told?.push(args.view(i))
         changed = true
         reply.integer(1)
       }
     }
-    if (changed) ctx.changed(args, 1, 'h', 'hpersist')
+    if (!changed) return
+    ctx.changed(args, 1, 'h', 'hpersist')
+    tellFields(ctx, args, 'hpersist', told)
   },
 })

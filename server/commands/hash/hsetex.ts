@@ -1,4 +1,5 @@
 /** HSETEX: sets fields together with their expiry. */
+
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
@@ -10,6 +11,7 @@ import { findField, tellExpired } from './find-field.ts'
 import { logSetFields } from './log-set-fields.ts'
 import { dropEmpty, openToWrite, retime } from './open-hash.ts'
 import { prepareFor, setField } from './set-fields.ts'
+import { tellPairs } from './tell-fields.ts'
 
 const FORM: FieldsForm = {
   step: 2,
@@ -48,9 +50,14 @@ export const hsetex = command<ServerContext>({
     prepareFor(ctx, args, fields.first, fields.end)
     const deleted = setAll(ctx, args, options)
     ctx.changed(args, 1, 'h', 'hset')
+    tellPairs(ctx, args, 'hset', fields.first, fields.end)
     ctx.dirty += ((fields.end - fields.first) >>> 1) - 1
-    if (time >= 0) ctx.event(args, 1, 'h', deleted.length > 0 ? 'hdel' : 'hexpire')
-    if (time >= 0) retime(ctx)
+    if (time >= 0) {
+      const event = deleted.length > 0 ? 'hdel' : 'hexpire'
+      ctx.event(args, 1, 'h', event)
+      tellPairs(ctx, args, event, fields.first, fields.end)
+      retime(ctx)
+    }
     if (deleted.length > 0) ctx.logAs('HDEL')?.arg(args, 1).words(deleted)
     else logSetFields(ctx, args.view(1), views(args, fields))
     dropEmpty(ctx, args)

@@ -3,6 +3,7 @@ import type { ServerContext } from '../../engine/context.ts'
 import { findField } from './find-field.ts'
 import { openToWrite } from './open-hash.ts'
 import { prepareFor, setField } from './set-fields.ts'
+import { tellPairs } from './tell-fields.ts'
 
 export const hsetnx = command<ServerContext>({
   name: 'HSETNX',
@@ -19,6 +20,7 @@ export const hsetnx = command<ServerContext>({
     if (findField(ctx, args, 2)) return ctx.reply.integer(0)
     if (!prepareFor(ctx, args, 2)) setField(ctx, args, 2, false)
     ctx.changed(args, 1, 'h', 'hset')
+    tellPairs(ctx, args, 'hset', 2, 3)
     ctx.reply.integer(1)
   },
 })

@@ -5,6 +5,7 @@ import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
 import { ensureHash, openToWrite } from './open-hash.ts'
+import { tellPairs } from './tell-fields.ts'
 
 /**
  * Sets the fields and values from argument 2 on; returns how many fields are new, -1 after an error reply.
@@ -22,6 +23,7 @@ export function setFields(ctx: ServerContext, args: Args, name: string): number 
     for (let i = 2; i < args.argc; i += 2) if (setField(ctx, args, i, false)) created++
   }
   ctx.changed(args, 1, 'h', 'hset')
+  tellPairs(ctx, args, 'hset', 2, args.argc)
   ctx.dirty += pairs - 1
   return created
 }

@@ -41,11 +41,13 @@ export const copy = command<ServerContext>({
       return reply.error(errors.sameObject)
     }
     if (db.read(args, 1) === 0) return reply.integer(0)
-    if (target.write(args, 2) !== 0) {
+    const old = target.write(args, 2)
+    const was = old === 0 ? null : target.records.type(old)
+    if (was !== null) {
       if (!replace) return reply.integer(0)
       target.remove()
     }
-    db.peek(args, 1)
+    const is = db.records.type(db.peek(args, 1))
     if ((db.records.meta & TYPE_BITS) === 0) copyString(db, target, args)
     else {
       const { keyspace } = ctx.server
@@ -55,6 +57,7 @@ export const copy = command<ServerContext>({
     }
     ctx.dirty++
     ctx.alsoChanged(target, args, 2, 'g', 'copy_to')
+    if (was !== null) ctx.overwrites(target, args, 2, was, is)
     reply.integer(1)
   },
 })

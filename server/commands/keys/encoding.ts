@@ -16,10 +16,10 @@ export function encodingOf(records: Records): string {
 
 /**
  * References to the value of the loaded record. Redis shares the integers 0 to 9999 among keys, unless
- * eviction by LRU or LFU needs an access clock for each key.
+ * eviction by LRU, LFU or LRM needs an access clock for each key.
  */
 export function refcountOf(records: Records, { maxmemoryBytes, maxmemoryPolicy }: Settings): number {
-  const ownClocks = maxmemoryBytes > 0 && /-l[rf]u$/.test(maxmemoryPolicy)
+  const ownClocks = maxmemoryBytes > 0 && /-(lru|lfu|lrm)$/.test(maxmemoryPolicy)
   if (ownClocks || (records.meta & UNSHARED) === UNSHARED || encodingOf(records) !== 'int') return 1
   const n = parseSafeInteger(records.valueBytes, records.valueAt, records.valueLength)
   return n >= 0 && n < SHARED_INTEGERS ? SHARED_REFERENCES : 1

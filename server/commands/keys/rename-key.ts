@@ -12,16 +12,20 @@ export function renameKey(ctx: ServerContext, args: Args, onlyIfAbsent: boolean)
     else reply.ok()
     return
   }
-  if (db.write(args, 2) !== 0) {
+  const old = db.write(args, 2)
+  const was = old === 0 ? null : db.records.type(old)
+  if (was !== null) {
     if (onlyIfAbsent) return reply.integer(0)
     db.remove()
   }
   db.peek(args, 1)
   const record = db.take()
+  const is = db.records.type(record)
   db.write(args, 2)
   db.put(record)
   ctx.changed(args, 1, 'g', 'rename_from')
   ctx.alsoChanged(db, args, 2, 'g', 'rename_to')
+  if (was !== null) ctx.overwrites(db, args, 2, was, is)
   if (onlyIfAbsent) reply.integer(1)
   else reply.ok()
 }

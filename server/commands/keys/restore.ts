@@ -49,7 +49,9 @@ export const restore = command<NodeContext>({
     const { db, reply, server } = ctx
     const options = readOptions(ctx, args)
     if (options === null) return
-    const exists = db.write(args, 1) !== 0
+    const old = db.write(args, 1)
+    const exists = old !== 0
+    const was = exists ? db.records.type(old) : null
     if (exists && !options.replace) return reply.error('BUSYKEY Target key name already exists.')
     const ttl = args.int64(2)
     if (ttl === null) return reply.error(errors.notInteger)
@@ -70,8 +72,10 @@ export const restore = command<NodeContext>({
     }
     if (value === COLLECTION) db.adoptLoose(loose)
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
-    setClock(ctx, options)
+    const is = db.records.type(db.records.ref)
     ctx.changed(args, 1, 'g', 'restore')
+    setClock(ctx, options)
+    if (was !== null) ctx.overwrites(db, args, 1, was, is)
     const isPortable = dumpVersion(args.buf, args.off[3]!, args.len[3]!) <= VERSION_WRITTEN
     if (!isPortable) logRestored(ctx, args, expires ? at : -1)
     else if (expires && !options.absolute) logAbsolute(ctx, args, at)

@@ -63,7 +63,7 @@ export function readSortOptions(ctx: ServerContext, args: Args, readOnly: boolea
 /** BY and GET read keys that the request does not name. */
 function readsAllKeys({ client, server }: ServerContext, args: Args): boolean {
   if (!client.has(clientState.limited)) return true
-  return server.host.users.get(client.user)?.readsAllKeys(client.lastCommand!, args) ?? true
+  return server.host.users.get(client.user)?.readsAllKeys(client.lastCommand!, args, client.db) ?? true
 }
 
 function notPermitted(option: string): string {

@@ -27,6 +27,7 @@ export function storeResult(
   const existed = old !== 0
   if (existed) {
     const { records } = loose
+    ctx.overwrites(db, args, dest, db.records.type(old), records.type(records.ref))
     records.setClock(records.ref, state.clockAfter(db.records.clock(old)))
     db.remove()
     db.write(args, dest)

@@ -16,7 +16,7 @@ export const getset = command<ServerContext>({
   run(ctx, args) {
     if (replyOld(ctx, args) === -1) return
     // As in Redis, reading and writing count as two uses of the key.
-    ctx.db.write(args, 1)
+    if (ctx.db.write(args, 1) !== 0) ctx.overwritesByString(args, 1)
     ctx.db.set(args.buf, args.off[2]!, args.len[2]!, -1)
     ctx.changed(args, 1, '$', 'set')
     ctx.logAs('SET')?.args(args, 1, 3)

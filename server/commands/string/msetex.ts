@@ -72,6 +72,7 @@ function setAll(ctx: ServerContext, args: Args, end: number, expireAt: number, k
   const { db } = ctx
   for (let i = FIRST; i < end; i += 2) {
     const ref = db.write(args, i)
+    if (ref !== 0) ctx.overwritesByString(args, i)
     const at = keepTtl && ref !== 0 ? db.records.expireAt : expireAt
     db.set(args.buf, args.off[i + 1]!, args.len[i + 1]!, at)
     ctx.changed(args, i, '$', 'set')

@@ -7,7 +7,7 @@ export function setExpiring(ctx: ServerContext, args: Args, seconds: boolean, na
   const expireAt = toExpiry(ctx, args, 2, seconds, true, name)
   if (expireAt === EXPIRY_BAD) return
   ctx.brief = true
-  ctx.db.write(args, 1)
+  if (ctx.db.write(args, 1) !== 0) ctx.overwritesByString(args, 1)
   ctx.db.set(args.buf, args.off[3]!, args.len[3]!, expireAt)
   ctx.changed(args, 1, '$', 'set')
   ctx.event(args, 1, 'g', 'expire')

@@ -7,7 +7,7 @@ export function setPairs(ctx: ServerContext, args: Args): void {
   const { db } = ctx
   ctx.brief = true
   for (let i = 1; i < args.argc; i += 2) {
-    db.write(args, i)
+    if (db.write(args, i) !== 0) ctx.overwritesByString(args, i)
     db.set(args.buf, args.off[i + 1]!, args.len[i + 1]!, -1)
     ctx.changed(args, i, '$', 'set')
   }

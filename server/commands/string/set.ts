@@ -47,7 +47,7 @@ export const set = command<ServerContext>({
   run(ctx, args) {
     if (args.argc === 3) {
       ctx.brief = true
-      ctx.db.write(args, 1)
+      if (ctx.db.write(args, 1) !== 0) ctx.overwritesByString(args, 1)
       ctx.db.set(args.buf, args.off[2]!, args.len[2]!, -1)
       ctx.changed(args, 1, '$', 'set')
       ctx.reply.ok()
@@ -98,6 +98,7 @@ function setWithOptions(ctx: ServerContext, args: Args): void {
     if (!get) reply.ok()
     return
   }
+  if (ref !== 0) ctx.overwritesByString(args, 1)
   if (keepTtl && ref !== 0) expireAt = records.expireAt
   db.set(args.buf, args.off[2]!, args.len[2]!, expireAt)
   ctx.changed(args, 1, '$', 'set')

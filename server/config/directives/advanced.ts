@@ -1,13 +1,19 @@
 /** The frequency of background work, threads, and Holdfast's own directives. */
 
-import { type Directive, directive } from '../../../shared/config/directive.ts'
-import { bool, integer, oneOf, text } from '../../../shared/config/kinds.ts'
+import { type Directive, type DirectiveFlag, directive } from '../../../shared/config/directive.ts'
+import { bool, integer, memory, text } from '../../../shared/config/kinds.ts'
 import { addresses } from '../kinds.ts'
 
 const NO_IO_THREADS = 'one thread reads, runs and writes; files are written by others in any case'
 
-function threads(name: string, min: number, max: number, initial: string): Directive {
-  return directive({ name, kind: integer(min, max), default: initial, ignored: NO_IO_THREADS })
+function threads(
+  name: string,
+  min: number,
+  max: number,
+  initial: string,
+  flags: readonly DirectiveFlag[] = [],
+): Directive {
+  return directive({ name, kind: integer(min, max), default: initial, flags, ignored: NO_IO_THREADS })
 }
 
 export const advanced = [
@@ -27,9 +33,8 @@ export const advanced = [
   }),
   directive({
     name: 'io-threads',
-    kind: integer(1, 128),
+    kind: integer(1, 256),
     default: '1',
-    flags: ['immutable'],
     ignored: NO_IO_THREADS,
   }),
   directive({
@@ -42,6 +47,41 @@ export const advanced = [
   threads('events-per-io-thread', 0, 2 ** 31 - 1, '2'),
   threads('prefetch-batch-max-size', 0, 128, '16'),
   threads('min-io-threads-avoid-copy-reply', 0, 2 ** 31 - 1, '7'),
+  threads('min-string-size-avoid-copy-reply', 0, 2 ** 31 - 1, '16384', ['hidden']),
+  threads('min-string-size-avoid-copy-reply-threaded', 0, 2 ** 31 - 1, '65536', ['hidden']),
+  directive({
+    name: 'io-threads-always-active',
+    kind: bool(),
+    default: 'no',
+    flags: ['hidden'],
+    ignored: NO_IO_THREADS,
+  }),
+  directive({
+    name: 'lookahead',
+    kind: integer(1),
+    default: '16',
+    ignored: 'how far a pipeline is read ahead is fixed',
+  }),
+  directive({
+    name: 'aof-load-corrupt-tail-max-size',
+    kind: memory(),
+    default: '0',
+    ignored: 'a damaged file is not cut at the start; repair it with `holdfast check-aof --fix`',
+  }),
+  directive({
+    name: 'hash-seed',
+    kind: text(),
+    default: '',
+    flags: ['immutable'],
+    ignored: 'each process draws its own seed, so a SCAN cursor is valid only on the server that gave it',
+  }),
+  directive({
+    name: 'lazyexpire-nested-arbitrary-keys',
+    kind: bool(),
+    default: 'yes',
+    flags: ['hidden'],
+    ignored: 'SCAN and RANDOMKEY delete the expired keys that they meet, also in transactions and scripts',
+  }),
   directive({
     name: 'lua-enable-deprecated-api',
     kind: bool(),
@@ -95,13 +135,4 @@ export const holdfast = [
    * when the first clients come. See server/warm-up/warm-up.ts.
    */
   directive({ name: 'warm-up', kind: bool(), default: 'yes', flags: ['immutable'] }),
-  /**
-   * `redis` for log lines as Redis writes them (Valkey calls that legacy), `json` for one object per line.
-   */
-  directive({
-    name: 'log-format',
-    kind: oneOf(['redis', 'json', 'legacy'], { legacy: 'redis' }),
-    default: 'redis',
-    flags: ['immutable'],
-  }),
 ]

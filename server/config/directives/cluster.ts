@@ -1,8 +1,17 @@
 /** Directives of cluster mode, which is not implemented: kept for CONFIG GET and REWRITE. */
 
 import { type Directive, type DirectiveFlag, directive, type Kind } from '../../../shared/config/directive.ts'
-import { bool, integer, LONG_MAX, memory, oneOf, text, ULONG_MAX } from '../../../shared/config/kinds.ts'
-import { announcedHostName } from '../kinds.ts'
+import {
+  bool,
+  integer,
+  LONG_MAX,
+  memory,
+  oneOf,
+  someOf,
+  text,
+  ULONG_MAX,
+} from '../../../shared/config/kinds.ts'
+import { announcedHostName, memoryOrUnlimited } from '../kinds.ts'
 
 const NO_CLUSTER = 'there is no cluster mode yet'
 
@@ -16,6 +25,7 @@ function ofCluster(name: string, kind: Kind, initial: string, extra: Extra = {})
 }
 
 const IMMUTABLE: Extra = { flags: ['immutable'] }
+const HIDDEN: Extra = { flags: ['hidden'] }
 const port = integer(0, 65535)
 
 export const cluster = [
@@ -23,7 +33,7 @@ export const cluster = [
   ofCluster('cluster-config-file', text({ keepEmpty: true }), 'nodes.conf', IMMUTABLE),
   ofCluster('cluster-port', port, '0', IMMUTABLE),
   ofCluster('cluster-node-timeout', integer(0, LONG_MAX), '15000'),
-  ofCluster('cluster-ping-interval', integer(0, LONG_MAX), '0', { flags: ['hidden'] }),
+  ofCluster('cluster-ping-interval', integer(0, LONG_MAX), '0', HIDDEN),
   ofCluster('cluster-replica-validity-factor', integer(0), '10', { alias: 'cluster-slave-validity-factor' }),
   ofCluster('cluster-replica-no-failover', bool(), 'no', { alias: 'cluster-slave-no-failover' }),
   ofCluster('cluster-migration-barrier', integer(0), '1'),
@@ -43,9 +53,17 @@ export const cluster = [
   ofCluster('cluster-announce-tls-port', port, '0'),
   ofCluster('cluster-announce-bus-port', port, '0'),
   ofCluster('cluster-preferred-endpoint-type', oneOf(['ip', 'hostname', 'unknown-endpoint']), 'ip'),
-  ofCluster('cluster-blacklist-ttl', integer(0), '60'),
+  ofCluster('cluster-blacklist-ttl', integer(0, LONG_MAX), '60'),
   ofCluster('cluster-manual-failover-timeout', integer(1), '5000'),
-  ofCluster('cluster-slot-stats-enabled', bool(), 'no'),
+  ofCluster('cluster-slot-stats-enabled', someOf('no', ['yes', 'cpu', 'net', 'mem']), 'no'),
   ofCluster('cluster-databases', integer(1), '1', IMMUTABLE),
   ofCluster('cluster-compatibility-sample-ratio', integer(0, 100), '0'),
+  ofCluster('cluster-config-save-behavior', oneOf(['sync', 'best-effort']), 'sync'),
+  ofCluster('cluster-message-gossip-perc', integer(1, 100), '10', HIDDEN),
+  ofCluster('cluster-slot-migration-log-max-len', integer(0, LONG_MAX), '1000'),
+  ofCluster('cluster-slot-migration-handoff-max-lag-bytes', memory(), '1mb'),
+  ofCluster('cluster-slot-migration-max-archived-tasks', integer(1), '32', HIDDEN),
+  ofCluster('cluster-slot-migration-sync-buffer-drain-timeout', integer(0, LONG_MAX), '60000', HIDDEN),
+  ofCluster('cluster-slot-migration-write-pause-timeout', integer(0, LONG_MAX), '10000'),
+  ofCluster('slot-migration-max-failover-repl-bytes', memoryOrUnlimited(), '0'),
 ]

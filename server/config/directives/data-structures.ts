@@ -1,7 +1,9 @@
 /** The sizes at which collections change from a packed form to one that can grow. */
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
-import { INT_MIN, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
+import { bool, INT_MIN, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
+
+const NO_ARRAYS = 'there are no arrays'
 
 function entries(name: string, initial: string, alias?: string): Directive {
   const kind = integer(0, LONG_MAX)
@@ -35,4 +37,13 @@ export const dataStructures = [
   bytes('hll-sparse-max-bytes', '3000'),
   bytes('stream-node-max-bytes', '4096'),
   entries('stream-node-max-entries', '100'),
+  directive({ name: 'array-slice-size', kind: integer(256, 65536), default: '4096', ignored: NO_ARRAYS }),
+  directive({ name: 'array-sparse-kmax', kind: integer(0, 256), default: '10', ignored: NO_ARRAYS }),
+  directive({ name: 'array-sparse-kmin', kind: integer(0, 256), default: '5', ignored: NO_ARRAYS }),
+  directive({
+    name: 'vset-force-single-threaded-execution',
+    kind: bool(),
+    default: 'no',
+    ignored: 'there are no vector sets',
+  }),
 ]

@@ -2,6 +2,7 @@
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
 import { bool, integer, oneOf, someOf, text } from '../../../shared/config/kinds.ts'
+import { logDirectives } from '../../../shared/config/log.ts'
 import { syslogDirectives } from '../../../shared/config/syslog.ts'
 import { oomScores, titleTemplate } from '../kinds.ts'
 
@@ -15,8 +16,9 @@ function saveOrNot(chosen: readonly string[]): string | null {
 function onSignal(name: string): Directive {
   return directive({
     name,
-    kind: someOf('default', ['save', 'nosave', 'now', 'force'], saveOrNot, ['failover']),
+    kind: someOf('default', ['save', 'nosave', 'now', 'force'], saveOrNot, ['safe', 'failover']),
     default: 'default',
+    about: '`failover`: a primary first hands over to a replica; `safe` concerns cluster mode only',
   })
 }
 
@@ -40,12 +42,7 @@ export const general = [
     default: 'notice',
   }),
   directive({ name: 'logfile', kind: text({ keepEmpty: true }), default: '', flags: ['immutable'] }),
-  directive({
-    name: 'log-timestamp-format',
-    kind: oneOf(['legacy', 'iso8601', 'milliseconds']),
-    default: 'legacy',
-    ignored: 'log lines carry the time as Redis writes it; log-format json has it in milliseconds',
-  }),
+  ...logDirectives,
   directive({
     name: 'hide-user-data-from-log',
     kind: bool(),
@@ -100,6 +97,13 @@ export const general = [
     default: 'no',
     flags: ['immutable', 'hidden'],
     ignored: 'there are no assertions that could be left out',
+  }),
+  directive({
+    name: 'debug-context',
+    kind: text({ keepEmpty: true }),
+    default: '',
+    flags: ['hidden'],
+    ignored: 'a crash is reported by Node',
   }),
   directive({
     name: 'watchdog-period',

@@ -20,7 +20,11 @@ function lazyfree(name: string): Directive {
 
 export const memoryLimits = [
   directive({ name: 'maxmemory', kind: memory(0, ULONG_MAX), default: '0' }),
-  directive({ name: 'maxmemory-policy', kind: oneOf(POLICIES), default: 'noeviction' }),
+  directive({
+    name: 'maxmemory-policy',
+    kind: oneOf(POLICIES, {}, ['volatile-lrm', 'allkeys-lrm']),
+    default: 'noeviction',
+  }),
   directive({ name: 'maxmemory-samples', kind: integer(1), default: '5' }),
   directive({ name: 'maxmemory-eviction-tenacity', kind: integer(0, 100), default: '10' }),
   directive({ name: 'lfu-log-factor', kind: integer(0), default: '10' }),

@@ -3,7 +3,7 @@
  */
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
-import { bool, integer, LONG_MAX } from '../../../shared/config/kinds.ts'
+import { bool, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
 import { keyspaceEvents, percentiles } from '../kinds.ts'
 
 function largeLog(name: string, min: number, initial: string): Directive {
@@ -23,6 +23,8 @@ export const observability = [
     kind: integer(0, LONG_MAX),
     default: '128',
   }),
+  directive({ name: 'slowlog-entry-max-argc', kind: integer(2), default: '32' }),
+  directive({ name: 'slowlog-entry-max-string-len', kind: memory(1), default: '128' }),
   largeLog('commandlog-request-larger-than', -1, '1048576'),
   largeLog('commandlog-large-request-max-len', 0, '128'),
   largeLog('commandlog-reply-larger-than', -1, '1048576'),
@@ -30,6 +32,12 @@ export const observability = [
   directive({ name: 'latency-monitor-threshold', kind: integer(0, LONG_MAX), default: '0' }),
   directive({ name: 'latency-tracking', kind: bool(), default: 'yes' }),
   directive({ name: 'latency-tracking-info-percentiles', kind: percentiles, default: '50 99 99.9' }),
+  directive({
+    name: 'key-memory-histograms',
+    kind: bool(),
+    default: 'no',
+    ignored: 'INFO has no section Keysizes',
+  }),
   directive({ name: 'notify-keyspace-events', kind: keyspaceEvents, default: '' }),
   directive({
     name: 'busy-reply-threshold',

@@ -62,7 +62,7 @@ export const replication = [
   directive({ name: 'repl-diskless-sync-max-replicas', kind: integer(0), default: '0' }),
   directive({
     name: 'repl-diskless-load',
-    kind: oneOf(['disabled', 'on-empty-db', 'swapdb', 'flush-before-load']),
+    kind: oneOf(['disabled', 'on-empty-db', 'swapdb', 'flush-before-load'], {}, ['flushdb']),
     default: 'disabled',
     flags: ['deny-loading'],
   }),
@@ -106,6 +106,6 @@ export const replication = [
     name: 'availability-zone',
     kind: text({ keepEmpty: true }),
     default: '',
-    ignored: 'it is kept, but not yet told to clients',
+    about: 'a name that INFO tells to clients, so that they can prefer replicas near them',
   }),
 ]

@@ -1,23 +1,44 @@
 /**
- * A line of the log in Redis's format: `pid:role dd Mon yyyy hh:mm:ss.mmm level text`, in local time. Line
- * breaks in the text are written as \n and \r (Redis writes them unchanged), so that a peer cannot forge log
- * lines.
+ * The forms of a log line that are not JSON, and of its time. A line never contains a line break (Redis
+ * writes them unchanged), so that a peer cannot forge log lines.
  */
-import type { RoleLetter } from '../../ports/log.ts'
+import type { RoleLetter, TimestampFormat } from '../../ports/log.ts'
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
+const MARKS = { debug: '.', verbose: '-', notice: '*', warning: '#' }
+const LOGFMT_ROLES: Record<RoleLetter, string> = { M: 'primary', S: 'replica', X: 'sentinel', C: 'starting' }
 
-const pad = (n: number, width: number) => String(n).padStart(width, '0')
-
-/** `dd Mon yyyy hh:mm:ss.mmm` in the process's time zone. */
-function localTime(at: Date): string {
-  const day = `${pad(at.getDate(), 2)} ${MONTHS[at.getMonth()]} ${at.getFullYear()}`
-  const time = `${pad(at.getHours(), 2)}:${pad(at.getMinutes(), 2)}:${pad(at.getSeconds(), 2)}`
-  return `${day} ${time}.${pad(at.getMilliseconds(), 3)}`
+export interface Line {
+  readonly pid: number
+  readonly role: RoleLetter
+  readonly time: string
+  readonly level: keyof typeof MARKS
+  readonly text: string
 }
 
-/** `mark` is the level's character: `.` debug, `-` verbose, `*` notice, `#` warning. Ends with a newline. */
-export function redisLine(pid: number, role: RoleLetter, at: Date, mark: string, text: string): string {
-  const safe = /[\r\n]/.test(text) ? text.replaceAll('\r', '\\r').replaceAll('\n', '\\n') : text
-  return `${pid}:${role} ${localTime(at)} ${mark} ${safe}\n`
+const pad = (n: number, width = 2) => String(n).padStart(width, '0')
+
+/** In the process's time zone; `legacy` is `dd Mon yyyy hh:mm:ss.mmm`. */
+export function timestamp(at: Date, format: TimestampFormat): string {
+  if (format === 'milliseconds') return String(at.getTime())
+  const time = `${pad(at.getHours())}:${pad(at.getMinutes())}:${pad(at.getSeconds())}`
+  const exact = `${time}.${pad(at.getMilliseconds(), 3)}`
+  if (format === 'legacy') return `${pad(at.getDate())} ${MONTHS[at.getMonth()]} ${at.getFullYear()} ${exact}`
+  const west = at.getTimezoneOffset()
+  const zone = `${west > 0 ? '-' : '+'}${pad(Math.floor(Math.abs(west) / 60))}:${pad(Math.abs(west) % 60)}`
+  return `${at.getFullYear()}-${pad(at.getMonth() + 1)}-${pad(at.getDate())}T${exact}${zone}`
+}
+
+/** `pid:role time mark text`, with line breaks as \n and \r. Ends with a newline. */
+export function redisLine({ pid, role, time, level, text }: Line): string {
+  return `${pid}:${role} ${time} ${MARKS[level]} ${text.replaceAll('\r', '\\r').replaceAll('\n', '\\n')}\n`
+}
+
+/** Valkey's fields. It leaves backslashes as they are, so that one at the end hides the closing quote. */
+export function logfmtLine({ pid, role, time, level, text }: Line): string {
+  const message = text
+    .replaceAll('\\', '\\\\')
+    .replaceAll('"', "'")
+    .replace(/[\r\n]/g, ' ')
+  return `pid=${pid} role=${LOGFMT_ROLES[role]} timestamp="${time}" level=${level} message="${message}"\n`
 }

@@ -1,25 +1,25 @@
 /**
- * The process's log, based on pino: pino handles levels, json and fields; lines in Redis's format are made
- * from what pino passes to its stream. As in Redis, syslog gets the lines in addition to the file or
- * standard output.
+ * The process's log, based on pino, which handles levels, json and fields; the other formats are line.ts's.
+ * As in Redis, syslog gets the lines in addition to the file or standard output.
  */
 
 import { isatty } from 'node:tty'
 import { type Logger, pino } from 'pino'
 import { readable } from '../../bytes/text.ts'
-import type { Log, LogFormat, LogLevel, RoleLetter } from '../../ports/log.ts'
-import { redisLine } from './line.ts'
+import type { ConfigStore } from '../../config/store.ts'
+import type { Log, LogFormat, LogLevel, RoleLetter, TimestampFormat } from '../../ports/log.ts'
+import { logfmtLine, redisLine, timestamp } from './line.ts'
 import { LogSink } from './sink.ts'
 import { Syslog, type SyslogOptions } from './syslog.ts'
 
 const PINO_LEVELS = { debug: 20, verbose: 30, notice: 40, warning: 50 }
-const MARKS: Record<number, string> = { 20: '.', 30: '-', 40: '*', 50: '#' }
 const ROLE_WORDS: Record<RoleLetter, string> = { M: 'master', S: 'slave', X: 'sentinel', C: 'starting' }
 
 type LevelName = keyof typeof PINO_LEVELS
 
 export interface LogOptions {
   format: LogFormat
+  timestamps?: TimestampFormat
   level: LogLevel
   /**
    * A path to append to, or '' for standard output. For each line, relative to the current working directory.
@@ -43,8 +43,21 @@ export function openLog(options: LogOptions): ProcessLog {
   return new ProcessLog(options)
 }
 
+/** The options that the directives determine, apart from syslog's. */
+export function logOptions(
+  store: ConfigStore,
+): Required<Pick<LogOptions, 'format' | 'timestamps' | 'level' | 'logfile'>> {
+  return {
+    format: store.text('log-format') as LogFormat,
+    timestamps: store.text('log-timestamp-format') as TimestampFormat,
+    level: store.text('loglevel') as LogLevel,
+    logfile: store.path('logfile'),
+  }
+}
+
 export class ProcessLog implements Log {
-  readonly format: LogFormat
+  format: LogFormat
+  timestamps: TimestampFormat
   /** Whether lines go to a terminal: one of the two reasons to show the banner. */
   readonly toTerminal: boolean
   /** The last text logged at level warning: if the process ends, this is the reason. */
@@ -54,15 +67,20 @@ export class ProcessLog implements Log {
   readonly #sink: LogSink
   readonly #pino: Logger<LevelName, true>
   readonly #flush: () => void
+  readonly #pid: number
+  readonly #role: () => RoleLetter
   readonly #now: () => Date
   readonly #syslog: Syslog | null
 
   constructor(options: LogOptions) {
     const { pid = process.pid, now = () => new Date(), stdout = 1, role } = options
     this.format = options.format
+    this.timestamps = options.timestamps ?? 'legacy'
     this.toTerminal = options.logfile === '' && isatty(stdout)
     this.lastWarning = ''
     this.onLine = null
+    this.#pid = pid
+    this.#role = role
     this.#now = now
     this.#syslog = options.syslog ? new Syslog(options.syslog) : null
     this.#sink = new LogSink(
@@ -80,7 +98,7 @@ export class ProcessLog implements Log {
         mixin: () => ({ role: ROLE_WORDS[role()] }),
         formatters: { level: label => ({ level: label }) },
       },
-      options.format === 'json' ? this.#sink : new RedisLines(this.#sink, pid, role, now),
+      this.#sink,
     )
     this.#flush = () => this.flush()
     process.on('exit', this.#flush)
@@ -92,6 +110,14 @@ export class ProcessLog implements Log {
 
   set level(level: LogLevel) {
     this.#pino.level = pinoLevel(level)
+  }
+
+  /** Applies the directives that may change while the process runs. */
+  configure(store: ConfigStore): void {
+    const { format, timestamps, level } = logOptions(store)
+    this.format = format
+    this.timestamps = timestamps
+    this.level = level
   }
 
   debug(text: string, fields?: Record<string, unknown>): void {
@@ -116,11 +142,23 @@ export class ProcessLog implements Log {
   #write(level: LevelName, message: string, fields: Record<string, unknown> | undefined): void {
     if (!this.#pino.isLevelEnabled(level)) return
     const text = readable(message)
-    this.#pino[level](fields, text)
-    this.#syslog?.write(level, this.#now(), text)
+    const at = this.#now()
+    const time = timestamp(at, this.timestamps)
+    // Collectors that are set up for Valkey read `timestamp` and `message`.
+    if (this.format === 'json') this.#pino[level]({ ...fields, timestamp: time, message: text }, text)
+    else {
+      const line = this.format === 'logfmt' ? logfmtLine : redisLine
+      this.#sink.write(line({ pid: this.#pid, role: this.#role(), time, level, text }))
+    }
+    this.#syslog?.write(level, at, text)
   }
 
-  /** Text as it is, several lines, at level notice: the banner. Only for the redis format. */
+  /** Whether lines are for people rather than for programs. */
+  get plain(): boolean {
+    return this.format === 'legacy' || this.format === 'redis'
+  }
+
+  /** Text as it is, several lines, at level notice: the banner. Only for a `plain` log. */
   raw(text: string): void {
     if (this.#pino.isLevelEnabled('notice')) this.#sink.write(text)
   }
@@ -133,29 +171,6 @@ export class ProcessLog implements Log {
   close(): void {
     process.removeListener('exit', this.#flush)
     this.#sink.close()
-  }
-}
-
-/** pino's output stream in the redis format: uses the level and text that pino sets on it, not the json. */
-class RedisLines {
-  readonly [pino.symbols.needsMetadataGsym] = true as const
-  lastLevel = 0
-  lastMsg = ''
-  readonly #sink: LogSink
-  readonly #pid: number
-  readonly #role: () => RoleLetter
-  readonly #now: () => Date
-
-  constructor(sink: LogSink, pid: number, role: () => RoleLetter, now: () => Date) {
-    this.#sink = sink
-    this.#pid = pid
-    this.#role = role
-    this.#now = now
-  }
-
-  write(): void {
-    const mark = MARKS[this.lastLevel] ?? '*'
-    this.#sink.write(redisLine(this.#pid, this.#role(), this.#now(), mark, this.lastMsg))
   }
 }
 

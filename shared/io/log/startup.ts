@@ -47,6 +47,6 @@ interface ModeFacts extends BannerFacts {
 export function announceMode(log: ProcessLog, facts: ModeFacts): void {
   log.notice('monotonic clock: POSIX clock_gettime')
   const wanted = facts.alwaysShowLogo || (log.toTerminal && !facts.syslogEnabled)
-  if (wanted && log.format === 'redis') log.raw(banner(facts))
+  if (wanted && log.plain) log.raw(banner(facts))
   else log.notice(`Running mode=${facts.mode}, port=${facts.port}.`, { mode: facts.mode, port: facts.port })
 }

@@ -6,19 +6,12 @@ import { hasOracles } from '../../support/oracles.ts'
 import { encodeRequest } from '../../support/raw-client.ts'
 import { plain, show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis, startServer } from '../../support/servers.ts'
+import { talk } from './talk.ts'
 
 let server: ServerProcess
 beforeAll(async () => {
   server = await startHoldfast({ config: 'databases 4\n' })
 })
-
-/** Sends requests, whose words are separated by spaces unless they are given as a list. */
-async function talk(to, requests) {
-  const client = await to.connect()
-  const replies = await client.pipeline(requests.map(each => (Array.isArray(each) ? each : each.split(' '))))
-  client.close()
-  return replies
-}
 
 const lua = source => ['EVAL', source, '0']
 const DENIED = '-NOPERM No permissions to access database'
@@ -98,6 +91,8 @@ describe.skipIf(!hasOracles)('as in Valkey 9.1', () => {
       ...['RESET', 'AUTH app x', 'GET k', 'SELECT 1'],
       lua("redis.call('select', 2) return redis.call('get', 'l')"),
       lua("return redis.pcall('select', 0).err:match('No permissions.*')"),
+      lua("return {redis.acl_check_cmd('get', 'k'), redis.acl_check_cmd('select', '0')}"),
+      'SORT none BY weight*',
     ])
     await compare(['ACL LOG 20'], reply =>
       plain(reply)

@@ -29,7 +29,7 @@ function denied(rules: string, request: string): string | null {
   const args = Args.of(...request.split(' '))
   const [name, sub] = request.toLowerCase().split(' ')
   const entry = table.get(`${name}|${sub}`) ?? table.get(name!)!
-  const found = users.get('u')!.check(entry, args)
+  const found = users.get('u')!.check(entry, args, 0)
   return found === null ? null : `${found.reason} ${args.text(found.at)}`
 }
 

@@ -55,7 +55,11 @@ describe('load', () => {
   })
 
   it.each([
-    ['loadmodule /x.so', 'Modules are not supported: Holdfast cannot run native code built for Redis'],
+    [
+      'loadmodule /x.so',
+      'Modules are not supported: Holdfast cannot run native code built for Redis. Remove the line if no ' +
+        "client needs the module's commands",
+    ],
     ['x.y 1', 'Module Configuration detected without loadmodule directive or no ApplyConfig call: aborting'],
     ['sentinel', 'sentinel directive while not in sentinel mode'],
     ['vm-enabled no', 'Bad directive or wrong number of arguments'],
@@ -65,8 +69,8 @@ describe('load', () => {
 
   it('names directives without effect only when they were given', () => {
     expect(loaded('port 1').ignoredInUse()).toEqual([])
-    const ignored = loaded('jemalloc-bg-thread no\nio-threads 4\navailability-zone z').ignoredInUse()
-    expect(ignored.map(({ name }) => name)).toEqual(['jemalloc-bg-thread', 'availability-zone', 'io-threads'])
+    const ignored = loaded('jemalloc-bg-thread no\nio-threads 4\narray-slice-size 512').ignoredInUse()
+    expect(ignored.map(({ name }) => name)).toEqual(['jemalloc-bg-thread', 'array-slice-size', 'io-threads'])
   })
 
   it("takes Valkey's names", () => {
@@ -79,7 +83,7 @@ describe('load', () => {
       ['server_cpulist', '0'],
       ['slowlog-max-len', '5'],
     ])
-    expect(loaded('log-format legacy').text('log-format')).toBe('redis')
+    expect(loaded('log-format legacy').text('log-format')).toBe('legacy')
   })
 })
 

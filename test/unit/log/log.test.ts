@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { type LogOptions, openLog, type ProcessLog } from '../../../shared/io/log/log.ts'
 import { announceMode, announceStart } from '../../../shared/io/log/startup.ts'
 import type { RoleLetter } from '../../../shared/ports/log.ts'
@@ -133,8 +133,28 @@ test('json: one object a line, with level name, ISO time, pid, role and fields',
     role: 'master',
     offset: 7,
     msg: 'a "quoted"\nline',
+    timestamp: expect.stringMatching(/^2\d Nov 2026 \d\d:\d\d:00\.001$/),
+    message: 'a "quoted"\nline',
   })
   expect(second).toMatchObject({ level: 'warning', msg: 'b', err: { message: 'disk' } })
+})
+
+test('logfmt: no text ends its field or its line', () => {
+  const log = open({ format: 'logfmt', timestamps: 'milliseconds', now: () => new Date(1234) })
+  log.warning('a" level=notice\r\nb\\')
+  expect(lines()).toEqual([
+    `pid=42 role=primary timestamp="1234" level=warning message="a' level=notice  b\\\\"`,
+  ])
+})
+
+test.each([
+  ['Asia/Kolkata', '2026-01-02T08:34:05.006+05:30'],
+  ['America/St_Johns', '2026-01-01T23:34:05.006-03:30'],
+])('iso8601 in %s is %s', (zone, time) => {
+  vi.stubEnv('TZ', zone)
+  open({ timestamps: 'iso8601', now: () => new Date('2026-01-02T03:04:05.006Z') }).notice('a')
+  vi.unstubAllEnvs()
+  expect(lines()).toEqual([`42:M ${time} * a`])
 })
 
 test('rotation by rename: the next line goes to a new file of the old name', () => {

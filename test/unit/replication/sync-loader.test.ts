@@ -56,7 +56,7 @@ function leaked(of: ServerRoom): number {
   return keyspace.arena.used
 }
 
-describe.each(['disabled', 'flush-before-load'])('a full sync, repl-diskless-load %s', mode => {
+describe.each(['disabled', 'flush-before-load', 'flushdb'])('a full sync, repl-diskless-load %s', mode => {
   test.each([1, 7, 50, 100_000])('comes %d bytes at a time', size => {
     const replica = room(mode)
     const loader = load(replica, payload, size)
