@@ -79,6 +79,8 @@ export class Settings {
   hllSparseMaxBytes = 0
   streamNodeMaxBytes = 0
   streamNodeMaxEntries = 0
+  streamIdmpDuration = 0
+  streamIdmpMaxsize = 0
   // Watching
   slowlogLogSlowerThanMicros = 0
   slowlogMaxLen = 0
@@ -172,6 +174,8 @@ export class Settings {
     this.hllSparseMaxBytes = store.number('hll-sparse-max-bytes')
     this.streamNodeMaxBytes = store.number('stream-node-max-bytes')
     this.streamNodeMaxEntries = store.number('stream-node-max-entries')
+    this.streamIdmpDuration = store.number('stream-idmp-duration')
+    this.streamIdmpMaxsize = store.number('stream-idmp-maxsize')
   }
 
   #watching(store: ConfigStore): void {

@@ -15,6 +15,8 @@ const TRIM_MS = 10_000
 /** The percentage of time that active expiry may take at effort 1, and how much each further effort adds. */
 const EXPIRE_PERCENT = 25
 const EXPIRE_PERCENT_STEP = 2
+/** The most IDs of idempotent producers that one step of an expire cycle removes. */
+const FORGOTTEN_PER_STEP = 128
 
 export class Upkeep {
   readonly eviction: Eviction
@@ -96,8 +98,10 @@ export class Upkeep {
     this.finish(more)
   }
 
-  /** Expires keys first, then fields of hashes. */
+  /** Expires the IDs that streams remember of idempotent producers, then keys, then fields of hashes. */
   private expireStep(effort: number): boolean {
+    const { state, values } = this.server.keyspace
+    if (!state.paused && values.streams.producers.forgetDue(state.now, FORGOTTEN_PER_STEP)) return true
     if (this.server.keyspace.state.isReplica) return this.ownCycle.step()
     if (this.keysDone) return this.fieldCycle.step()
     this.keysDone = !this.cycle.step(effort)

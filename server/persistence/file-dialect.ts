@@ -6,15 +6,16 @@ import {
   dialectFor,
   type Features,
   lacking,
-  NO_FEATURES,
   TARGETS,
   type Target,
   type TargetName,
 } from '../rdb/dialect.ts'
 
 /** The features that any key uses; no key is visited. */
-export function featuresInUse({ databases }: Keyspace): Features {
-  return { ...NO_FEATURES, fieldExpiry: databases.some(db => db.timedHashes.count > 0) }
+export function featuresInUse({ databases, values }: Keyspace): Features {
+  const { ledgers, released } = values.streams.registry
+  const fieldExpiry = databases.some(db => db.timedHashes.count > 0)
+  return { fieldExpiry, idempotency: ledgers > 0, nack: released > 0 }
 }
 
 export function fileTarget({ store }: Server): Target {

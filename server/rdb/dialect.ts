@@ -90,11 +90,6 @@ export function lacking(target: Target, used: Features): Feature[] {
  * result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
-  // `StreamWriter` knows one type, which is valid in every version.
-  return { ...newestNeeded(target, used), streamType: TYPE_STREAM_LISTPACKS_2 }
-}
-
-function newestNeeded(target: Target, used: Features): Dialect {
   if (target.newest === VERSION_VALKEY) return dialectOf(used.fieldExpiry ? VERSION_VALKEY : target.oldest)
   const needed = FEATURES.filter(
     feature => used[feature.name] && (feature.name === 'fieldExpiry' || holds(target, feature)),

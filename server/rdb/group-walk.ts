@@ -11,8 +11,9 @@ import type { Walk } from '../memory/walks.ts'
 import { Slice } from '../values/slice.ts'
 import { PENDING_BYTES, PendingEntry } from '../values/stream/pending-entry.ts'
 import type { Streams } from '../values/stream/stream.ts'
+import { NO_NAME } from '../values/stream/stream-groups.ts'
 import { StreamId } from '../values/stream/stream-id.ts'
-import type { StreamSink } from './image.ts'
+import type { StreamSink } from './stream-sink.ts'
 
 /** A piece ends after this many entries. */
 const PIECE_ENTRIES = 1000
@@ -21,6 +22,7 @@ const ENTRY_WORDS = PENDING_BYTES >>> 2
 interface Consumer {
   readonly name: Uint8Array
   readonly seen: number
+  readonly active: number
   readonly pending: Int32Array
 }
 
@@ -30,6 +32,7 @@ export class GroupWalk implements Walk {
   readonly read: bigint
   private readonly streams: Streams
   private readonly pending: Int32Array
+  private readonly released: Int32Array
   private readonly consumers: Consumer[]
   /** The positions of copied entries in `words`, by reference. */
   private readonly copies: Map<number, number>
@@ -51,6 +54,7 @@ export class GroupWalk implements Walk {
     this.read = streams.read
     this.streams = streams
     this.pending = streams.pending.toArray()
+    this.released = streams.released.toArray()
     this.consumers = []
     this.copies = new Map()
     this.words = new Int32Array(0)
@@ -62,7 +66,12 @@ export class GroupWalk implements Walk {
       streams.consumerName(name, ref)
       streams.openOwn(ref)
       const copy = copyOf(name.bytes, name.off, name.len)
-      this.consumers.push({ name: copy, seen: streams.seen(ref), pending: own.toArray() })
+      this.consumers.push({
+        name: copy,
+        seen: streams.seen(ref),
+        active: streams.active(ref),
+        pending: own.toArray(),
+      })
     }
   }
 
@@ -78,19 +87,29 @@ export class GroupWalk implements Walk {
   }
 
   private *parts(to: StreamSink): Generator<undefined> {
-    const { pending, consumers } = this
+    const { pending, released, consumers } = this
     to.group(this.name, this.delivered, this.read, pending.length)
-    for (let i = 0; i < pending.length; i++) {
-      if (i % PIECE_ENTRIES === PIECE_ENTRIES - 1) yield
-      to.pending(this.load(pending[i]!))
-    }
+    yield* this.each(pending, entry => to.pending(entry))
+    const lends = to.needsOwners && released.length > 0
+    // The empty name is the first.
+    const hasStandIn = lends && consumers[0]?.name.length !== 0
+    if (hasStandIn) consumers.unshift({ name: NO_NAME, seen: 0, active: 0, pending: new Int32Array(0) })
     to.consumers(consumers.length)
-    for (const { name, seen, pending } of consumers) {
-      to.consumer(name, seen, pending.length)
-      for (let i = 0; i < pending.length; i++) {
-        if (i % PIECE_ENTRIES === PIECE_ENTRIES - 1) yield
-        to.owned(this.load(pending[i]!))
-      }
+    for (const { name, seen, active, pending } of consumers) {
+      const lent = lends && name.length === 0 ? released.length : 0
+      to.consumer(name, seen, active, pending.length + lent)
+      yield* this.each(pending, entry => to.owned(entry))
+      if (lent > 0) yield* this.each(released, entry => to.owned(entry))
+    }
+    to.releases(released.length)
+    yield* this.each(released, entry => to.released(entry))
+    to.endGroup(hasStandIn)
+  }
+
+  private *each(refs: Int32Array, write: (entry: PendingEntry) => void): Generator<undefined> {
+    for (let i = 0; i < refs.length; i++) {
+      if (i % PIECE_ENTRIES === PIECE_ENTRIES - 1) yield
+      write(this.load(refs[i]!))
     }
   }
 

@@ -11,11 +11,8 @@ import type { Home } from '../values/home.ts'
 import type { QuicklistNode } from '../values/list/quicklist-node.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
-import type { PendingEntry } from '../values/stream/pending-entry.ts'
-import type { Streams } from '../values/stream/stream.ts'
-import { StreamId } from '../values/stream/stream-id.ts'
-import type { StreamNode } from '../values/stream/stream-node.ts'
 import type { Values } from '../values/values.ts'
+import type { StreamSink } from './stream-sink.ts'
 
 /** Takes `chunk[0, length)`, which is valid only during the call. */
 export type ImageSink = (chunk: Uint8Array, length: number) => void
@@ -43,43 +40,6 @@ export interface Shape {
 
 /** In place of that time: the fields of this hash do not expire. */
 export const UNTIMED = -1
-
-/** A stream without its nodes and groups, and the number of groups. */
-export interface StreamState {
-  readonly length: number
-  readonly last: StreamId
-  readonly first: StreamId
-  readonly maxDeleted: StreamId
-  readonly added: bigint
-  readonly groups: number
-}
-
-/** The state of the open stream. */
-export function streamState(streams: Streams): StreamState {
-  const last = new StreamId()
-  const first = new StreamId()
-  const maxDeleted = new StreamId()
-  streams.readLast(last)
-  streams.readFirst(first)
-  streams.readMaxDeleted(maxDeleted)
-  const { length, added, groups } = streams
-  return { length, last, first, maxDeleted, added, groups: groups.size }
-}
-
-/**
- * Writes a stream from its parts: the nodes, the state, then each group, followed by its pending entries and
- * its consumers, each of which is followed by the entries that it owns.
- */
-export interface StreamSink {
-  node(node: StreamNode): void
-  state(state: StreamState): void
-  group(name: Uint8Array, delivered: StreamId, read: bigint, pending: number): void
-  pending(entry: PendingEntry): void
-  consumers(count: number): void
-  /** `seen` in ms since 1970. */
-  consumer(name: Uint8Array, seen: number, pending: number): void
-  owned(entry: PendingEntry): void
-}
 
 /** Encoded output. An incomplete entry is continued by the next call. */
 export interface Image {

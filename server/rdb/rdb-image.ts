@@ -5,16 +5,9 @@ import type { QuicklistNode } from '../values/list/quicklist-node.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
 import type { Values } from '../values/values.ts'
-import {
-  type EntryHead,
-  type Image,
-  type ImageForm,
-  type ImageSink,
-  type Shape,
-  type StreamSink,
-  UNTIMED,
-} from './image.ts'
+import { type EntryHead, type Image, type ImageForm, type ImageSink, type Shape, UNTIMED } from './image.ts'
 import type { RdbWriter } from './rdb-writer.ts'
+import type { StreamSink } from './stream-sink.ts'
 import { rdbType, ValueWriter } from './write-value.ts'
 
 /** The image form that uses `writer`. */

@@ -1,6 +1,7 @@
 /**
- * Reads streams of the three versions of the type: nodes, then the state, then the groups, each with its
- * pending entries followed by its consumers, each of which lists the entries that it owns. An empty stream is
+ * Reads streams of the five versions of the type: nodes, then the state, then the groups, then (since the
+ * fourth) the idempotent producers, then our extras. A group has its pending entries, its consumers, each of
+ * which lists the entries that it owns, and (in the fifth) the entries that are released. An empty stream is
  * a valid value.
  */
 
@@ -9,14 +10,39 @@ import { UNKNOWN_READ } from '../values/stream/stream-groups.ts'
 import { ID_BYTES, StreamId } from '../values/stream/stream-id.ts'
 import { type } from '../values/type-numbers.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
-import { TYPE_STREAM_LISTPACKS, TYPE_STREAM_LISTPACKS_3 } from './rdb-format.ts'
+import {
+  TYPE_STREAM_LISTPACKS,
+  TYPE_STREAM_LISTPACKS_3,
+  TYPE_STREAM_LISTPACKS_4,
+  TYPE_STREAM_LISTPACKS_5,
+} from './rdb-format.ts'
 import type { RdbEntry, RdbValueRun } from './rdb-reader.ts'
 import { checkStreamNode } from './stream-check.ts'
+import { EXTRAS } from './stream-extras.ts'
+import { LaterState, readId } from './stream-later-state.ts'
 import type { Reading } from './value-reading.ts'
 
 const INT64_MAX = 2n ** 63n - 1n
 
-type Stage = 'count' | 'nodes' | 'state' | 'group' | 'pending' | 'consumers' | 'consumer' | 'own' | 'done'
+type Stage =
+  | 'count'
+  | 'nodes'
+  | 'state'
+  | 'group'
+  | 'pending'
+  | 'consumers'
+  | 'consumer'
+  | 'own'
+  | 'releases'
+  | 'released'
+  | 'settings'
+  | 'producers'
+  | 'producer'
+  | 'ids'
+  | 'remembered'
+  | 'counts'
+  | 'extras'
+  | 'done'
 
 export class StreamRun implements RdbValueRun {
   private readonly reading: Reading
@@ -24,17 +50,19 @@ export class StreamRun implements RdbValueRun {
   private readonly onValue: (entry: RdbEntry) => void
   private stage: Stage
   /**
-   * How many nodes, groups, consumers, and pending entries of the current group or consumer are still to
-   * come.
+   * How many nodes, groups, consumers and producers are still to come, and how many entries or IDs of the
+   * current group, consumer or producer.
    */
   private nodes: number
   private groups: number
   private consumers: number
+  private producers: number
   private pending: number
   /** The current group, and its current consumer. */
   private group: number
   private consumer: number
   private readonly id: StreamId
+  private readonly later: LaterState
 
   constructor(reading: Reading, entry: RdbEntry, onValue: (entry: RdbEntry) => void) {
     this.reading = reading
@@ -44,10 +72,12 @@ export class StreamRun implements RdbValueRun {
     this.nodes = 0
     this.groups = 0
     this.consumers = 0
+    this.producers = 0
     this.pending = 0
     this.group = 0
     this.consumer = 0
     this.id = new StreamId()
+    this.later = new LaterState(reading.builder.values.streams)
   }
 
   advance(cursor: RdbCursor): boolean {
@@ -76,7 +106,7 @@ export class StreamRun implements RdbValueRun {
       case 'state':
         return this.state(cursor, streams)
       case 'group':
-        return this.groups === 0 ? 'done' : this.beginGroup(cursor, streams)
+        return this.groups === 0 ? 'settings' : this.beginGroup(cursor, streams)
       case 'pending':
         return this.pendingEntry(cursor, streams)
       case 'consumers':
@@ -86,6 +116,35 @@ export class StreamRun implements RdbValueRun {
         return this.beginConsumer(cursor, streams)
       case 'own':
         return this.ownEntry(cursor, streams)
+      case 'releases':
+        this.pending = this.entry.type >= TYPE_STREAM_LISTPACKS_5 ? cursor.length() : 0
+        return 'released'
+      case 'released':
+        return this.pending === 0 ? this.endGroup(cursor, streams) : this.releasedEntry(cursor)
+      case 'settings':
+        if (this.entry.type < TYPE_STREAM_LISTPACKS_4) return 'extras'
+        this.later.settings(cursor)
+        return 'producers'
+      case 'producers':
+        this.producers = cursor.length()
+        return 'producer'
+      case 'producer':
+        if (this.producers === 0) return 'counts'
+        this.later.producer(cursor)
+        this.producers--
+        return 'ids'
+      case 'ids':
+        this.pending = cursor.length()
+        return this.pending === 0 ? 'producer' : 'remembered'
+      case 'remembered':
+        this.later.remembered(cursor)
+        return --this.pending === 0 ? 'producer' : 'remembered'
+      case 'counts':
+        // Settings that differ from the directives count as a use of XCFGSET.
+        this.later.counts(cursor, !streams.hasIdmpOf(streams.limits))
+        return 'extras'
+      case 'extras':
+        return this.extras(cursor)
       case 'done':
         return 'done'
     }
@@ -131,16 +190,16 @@ export class StreamRun implements RdbValueRun {
       cursor.fail('nodes of a stream that overlap', at, 'Stream listpack integrity check failed.')
     // The actual number of entries counts, even if the file contains another.
     streams.length = entries
-    this.readId(cursor)
+    readId(cursor, id)
     streams.setLast(id)
     if (entry.type === TYPE_STREAM_LISTPACKS) {
       // Old versions have no such fields: it is assumed that nothing was deleted.
       streams.added = BigInt(entries)
       streams.findFirst()
     } else {
-      this.readId(cursor)
+      readId(cursor, id)
       streams.setFirst(id)
-      this.readId(cursor)
+      readId(cursor, id)
       streams.setMaxDeleted(id)
       streams.added = cursor.length64()
     }
@@ -153,7 +212,7 @@ export class StreamRun implements RdbValueRun {
     const { element } = this.reading
     const at = cursor.offset()
     cursor.string(element)
-    this.readId(cursor)
+    readId(cursor, id)
     let read = UNKNOWN_READ
     if (this.entry.type === TYPE_STREAM_LISTPACKS) read = streams.addedUpTo(id)
     else {
@@ -184,12 +243,12 @@ export class StreamRun implements RdbValueRun {
 
   private beginConsumer(cursor: RdbCursor, streams: Streams): Stage {
     const { element } = this.reading
-    if (this.consumers === 0) return this.endGroup(cursor, streams)
+    if (this.consumers === 0) return 'releases'
     const at = cursor.offset()
     cursor.string(element)
     const { bytes, off, len }: ByteSlice = element
     const seen = cursor.int64LE()
-    const active = this.entry.type === TYPE_STREAM_LISTPACKS_3 ? cursor.int64LE() : seen
+    const active = this.entry.type >= TYPE_STREAM_LISTPACKS_3 ? cursor.int64LE() : seen
     this.pending = cursor.length()
     if (streams.findConsumer(bytes, off, len) !== 0) {
       cursor.fail('a consumer is twice in a group', at, 'Duplicate stream consumer detected.')
@@ -214,17 +273,27 @@ export class StreamRun implements RdbValueRun {
     return --this.pending === 0 ? 'consumer' : 'own'
   }
 
+  private releasedEntry(cursor: RdbCursor): Stage {
+    const at = cursor.offset()
+    this.rawId(cursor)
+    this.later.release(cursor, at, this.id, 0)
+    this.pending--
+    return 'released'
+  }
+
+  private extras(cursor: RdbCursor): Stage {
+    const { other } = this.reading
+    const at = cursor.offset()
+    if (!cursor.takeAux(EXTRAS, other)) return 'done'
+    this.later.extras(cursor, at, other)
+    return 'extras'
+  }
+
   private endGroup(cursor: RdbCursor, streams: Streams): Stage {
     this.consumer = 0
     this.group = 0
     if (streams.hasUnowned()) cursor.fail('a pending entry has no consumer')
     return 'group'
-  }
-
-  /** Reads an ID stored as two numbers. */
-  private readId(cursor: RdbCursor): void {
-    const ms = cursor.length64()
-    this.id.setBigInts(ms, cursor.length64())
   }
 
   /** Reads an ID stored as 16 bytes. */

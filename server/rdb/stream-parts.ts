@@ -2,7 +2,8 @@
 import type { Streams } from '../values/stream/stream.ts'
 import { StreamNode } from '../values/stream/stream-node.ts'
 import { GroupWalk } from './group-walk.ts'
-import { type StreamSink, streamState } from './image.ts'
+import { ProducerWalk } from './stream-producer-walk.ts'
+import { type StreamSink, streamState } from './stream-sink.ts'
 
 /** Writes the stream that is open. */
 export function writeStreamParts(streams: Streams, sink: StreamSink): void {
@@ -17,4 +18,10 @@ export function writeStreamParts(streams: Streams, sink: StreamSink): void {
     streams.openGroup(ref)
     new GroupWalk(streams).write(sink)
   }
+  sink.endGroups()
+  if (streams.ledger !== 0) {
+    const producers = new ProducerWalk(streams.producers)
+    while (producers.step(sink));
+  }
+  sink.end()
 }

@@ -1,7 +1,7 @@
 /**
  * Writes a stream in pieces, as it was when the walk began, while commands change it: its nodes in order, its
- * state, its groups. A node that changes before its turn is copied first, and a removed one is kept; each
- * group has a walk of its own, which begins with its turn or before its first change.
+ * state, its groups, its producers. A node that changes before its turn is copied first, and a removed one is
+ * kept; each group has a walk of its own, which begins with its turn or before its first change.
  */
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import { Loan } from '../memory/loan.ts'
@@ -12,7 +12,9 @@ import type { Streams } from '../values/stream/stream.ts'
 import { StreamId } from '../values/stream/stream-id.ts'
 import { StreamNode } from '../values/stream/stream-node.ts'
 import { GroupWalk } from './group-walk.ts'
-import { type EntryHead, type Image, type Shape, type StreamState, streamState, UNTIMED } from './image.ts'
+import { type EntryHead, type Image, type Shape, UNTIMED } from './image.ts'
+import { ProducerWalk } from './stream-producer-walk.ts'
+import { type StreamState, streamState } from './stream-sink.ts'
 import type { ValueWalk, WalkTools } from './walk-tools.ts'
 
 /** A piece ends after this many nodes or bytes. */
@@ -40,6 +42,10 @@ export class StreamWalk implements ValueWalk, Walk {
   private readonly groups: number[]
   private groupAt: number
   private readonly groupWalks: Map<number, GroupWalk>
+  /** Is informed of changes under the reference that the ledger had at the start. */
+  private readonly producerWalk: ProducerWalk
+  private readonly ledger: number
+  private groupsEnded: boolean
   /** Nodes and groups that were added since the walk began. */
   private readonly fresh: RefSet
   private readonly id: StreamId
@@ -76,6 +82,10 @@ export class StreamWalk implements ValueWalk, Walk {
     this.groups = []
     for (let ref = streams.groups.first(); ref !== 0; ref = streams.groups.next()) this.groups.push(ref)
     this.state = streamState(streams)
+    this.producerWalk = new ProducerWalk(streams.producers)
+    this.ledger = streams.ledger
+    this.groupsEnded = false
+    if (this.ledger !== 0) streams.arena.walks.open(this.ledger, this.producerWalk)
     this.shape = { head, parts: n, elements: streams.length, earliest: UNTIMED }
   }
 
@@ -101,6 +111,10 @@ export class StreamWalk implements ValueWalk, Walk {
       this.writeGroup(out)
       return true
     }
+    if (!this.groupsEnded) out.streams.endGroups()
+    this.groupsEnded = true
+    if (this.producerWalk.step(out.streams)) return true
+    out.streams.end()
     out.close(this.shape)
     return false
   }
@@ -206,6 +220,7 @@ export class StreamWalk implements ValueWalk, Walk {
     this.at = this.nodes.length
     for (const [ref, walk] of this.groupWalks) this.streams.arena.walks.close(ref, walk)
     this.groupWalks.clear()
+    this.streams.arena.walks.close(this.ledger, this.producerWalk)
   }
 
   /** Whether a node, other than a new one, is still to be written and not kept yet. */

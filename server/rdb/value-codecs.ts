@@ -22,6 +22,8 @@ import {
   TYPE_STREAM_LISTPACKS,
   TYPE_STREAM_LISTPACKS_2,
   TYPE_STREAM_LISTPACKS_3,
+  TYPE_STREAM_LISTPACKS_4,
+  TYPE_STREAM_LISTPACKS_5,
   TYPE_ZSET,
   TYPE_ZSET_2,
   TYPE_ZSET_LISTPACK,
@@ -80,6 +82,8 @@ const FORMS: { readonly [n in TypeNumber]: readonly (readonly [typeByte: number,
     [TYPE_STREAM_LISTPACKS, StreamRun],
     [TYPE_STREAM_LISTPACKS_2, StreamRun],
     [TYPE_STREAM_LISTPACKS_3, StreamRun],
+    [TYPE_STREAM_LISTPACKS_4, StreamRun],
+    [TYPE_STREAM_LISTPACKS_5, StreamRun],
   ],
 }
 

@@ -8,6 +8,7 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
+import { unwrapOptional } from '../log/optional-commands.ts'
 import type { Wiring } from './wiring.ts'
 
 const ENDED = clientState.closed | clientState.closeAfterReply
@@ -53,7 +54,7 @@ export class StreamApplier {
         wrong = `an inline command, '${parser.args.text(0, 64)}'`
         break
       }
-      this.run(parser.args)
+      this.run(unwrapOptional(parser.args))
       if (server.divergence.command !== null) break
       if (!client.has(clientState.multi)) applied = this.received - parser.unparsed()
     }

@@ -14,7 +14,14 @@ export interface Limits {
   readonly zsetMaxListpackValue: number
   readonly streamNodeMaxBytes: number
   readonly streamNodeMaxEntries: number
+  /** What a new stream remembers of idempotent producers: for how many seconds, and how many IDs of each. */
+  readonly streamIdmpDuration: number
+  readonly streamIdmpMaxsize: number
 }
+
+/** The largest values of these two, in the directives too. */
+export const IDMP_DURATION_MAX = 86_400
+export const IDMP_MAXSIZE_MAX = 10_000
 
 /** Redis's defaults. */
 export const defaultLimits: Limits = {
@@ -29,4 +36,6 @@ export const defaultLimits: Limits = {
   zsetMaxListpackValue: 64,
   streamNodeMaxBytes: 4096,
   streamNodeMaxEntries: 100,
+  streamIdmpDuration: 100,
+  streamIdmpMaxsize: 100,
 }

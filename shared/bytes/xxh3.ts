@@ -12,7 +12,7 @@ const SECRET_TEXT =
   'a8fa763fe39c343ff9dcbbc7c70b4f1d8a51e04bcdb45931c89f7ec9d9787364eac5ac8334d3ebc3c581a0fffa1363eb' +
   '170ddd51b7f0da49d316552629d4689e2b16be587d47a1fc8ff8b8d17ad031ce45cb3a8f95160428afd7fbcabb4b407e'
 
-const secret = viewOf(Buffer.from(SECRET_TEXT, 'hex'))
+export const secret = viewOf(Buffer.from(SECRET_TEXT, 'hex'))
 
 /** Size of a stripe, and of a block of 16 stripes, after which the lanes are scrambled. */
 const STRIPE = 64
@@ -140,8 +140,17 @@ export class Xxh3 {
     for (let key = 0; at < last; key += 8, at += STRIPE) this.accumulate(at, key)
     this.accumulate(last, LAST_STRIPE_AT)
     this.begin(len)
+    this.merge(MERGE_AT)
+  }
+
+  /**
+   * Adds the lanes of the last hash of more than 240 bytes to the result, with the secret's bytes from
+   * `keyAt` on, and finishes it. The upper half of the 128-bit variant is a second merge.
+   */
+  merge(keyAt: number): void {
+    const { lanesLow, lanesHigh } = this
     for (let i = 0; i < 8; i += 2) {
-      const key = MERGE_AT + 8 * i
+      const key = keyAt + 8 * i
       this.addProduct(
         lanesHigh[i]! ^ secret.getInt32(key + 4, true),
         lanesLow[i]! ^ secret.getInt32(key, true),

@@ -139,9 +139,6 @@ const onPurpose: Reasons = {
   ],
   'a script in an append only file, which only Redis 6 and older write, is not interrupted for LOADING errors':
     ['EVAL timeout with slow verbatim Lua script from AOF'],
-  'streams are written so that Redis 7.0 reads them, which keeps one of two times': [
-    'Consumer seen-time and active-time',
-  ],
 }
 
 /** The reason why a test fails, by its name. */

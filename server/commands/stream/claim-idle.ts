@@ -1,7 +1,7 @@
 /**
  * XREADGROUP CLAIM, as in Redis 8.4: before new entries, the consumer gets entries of any consumer that have
- * been pending for long enough, the longest first. The reply shows how long each was pending and how often it
- * was delivered.
+ * been pending for long enough, first those that XNACK has released, then the longest. The reply shows how
+ * long each was pending (a released one: since 1970) and how often it was delivered.
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -46,13 +46,12 @@ export function replyIdle(
   const { reply, now } = ctx
   const { streams } = ctx.values
   for (const ref of refs) {
-    const deliveries = streams.deliveries(ref)
     streams.cursor.find(streams.pendingId(ref))
     streams.cursor.reply(reply, 4)
     reply.integer(now - streams.deliveredAt(ref))
-    reply.bigInteger(deliveries)
+    reply.bigInteger(streams.deliveries(ref))
     streams.movePending(ref, consumer)
-    streams.setDelivery(ref, now, deliveries + 1n)
+    streams.setDelivery(ref, now, streams.nextDeliveries(ref))
     streams.setActive(consumer, now)
     log.claim(args, keyAt, groupAt, streams, ref)
   }

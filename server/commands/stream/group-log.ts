@@ -37,6 +37,13 @@ export class GroupLog {
     logId(log, id)
   }
 
+  /** Logs that a pending entry of the open group is about to be removed, because its entry was deleted. */
+  dropped(args: Args, keyAt: number, groupAt: number, streams: Streams, ref: number): void {
+    if (!streams.isReleased(ref)) return this.claim(args, keyAt, groupAt, streams, ref)
+    const log = this.ctx.logAs('XACK')
+    if (log !== null) logId(log.arg(args, keyAt).arg(args, groupAt), streams.pendingId(ref))
+  }
+
   /** Logs the last delivered ID of the open group. */
   delivered(args: Args, keyAt: number, groupAt: number, streams: Streams): void {
     const log = this.ctx.logAs('XGROUP')

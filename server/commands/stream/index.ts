@@ -7,10 +7,13 @@ import { xack } from './xack.ts'
 import { xackdel } from './xackdel.ts'
 import { xadd } from './xadd.ts'
 import { xautoclaim } from './xautoclaim.ts'
+import { xcfgset } from './xcfgset.ts'
 import { xclaim } from './xclaim.ts'
 import { xdel } from './xdel.ts'
 import { xdelex } from './xdelex.ts'
+import { xidmprecord } from './xidmprecord.ts'
 import { xlen } from './xlen.ts'
+import { xnack } from './xnack.ts'
 import { xpending } from './xpending.ts'
 import { xrange } from './xrange.ts'
 import { xread } from './xread.ts'
@@ -24,12 +27,15 @@ export const streamCommands: Command<ServerContext>[] = [
   xackdel,
   xadd,
   xautoclaim,
+  xcfgset,
   xclaim,
   xdel,
   xdelex,
   xgroup,
+  xidmprecord,
   xinfo,
   xlen,
+  xnack,
   xpending,
   xrange,
   xread,

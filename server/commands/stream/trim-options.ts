@@ -1,4 +1,4 @@
-/** The options of XADD and XTRIM that remove entries from the beginning of a stream. */
+/** The options of XADD and XTRIM that remove entries from the beginning of a stream, and XADD's others. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -6,6 +6,7 @@ import type { CommandBuffer } from '../../log/command-buffer.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { logId } from './log-id.ts'
+import { isFromLog } from './optional-log.ts'
 import { type IdForm, INVALID_ID, parseNewId, readStrictId } from './read-id.ts'
 import { readReferences } from './references.ts'
 import { type References, Removal } from './removal.ts'
@@ -36,6 +37,9 @@ export class TrimOptions {
   idForm: IdForm | 'auto'
   readonly id: StreamId
   idAt: number
+  /** For XADD: the arguments of the producer's ID and of the idempotent ID; 0 for each that is missing. */
+  pidAt: number
+  iidAt: number
 
   constructor() {
     this.minId = new StreamId()
@@ -51,6 +55,8 @@ export class TrimOptions {
     this.removal = null
     this.idForm = 'auto'
     this.idAt = 0
+    this.pidAt = 0
+    this.iidAt = 0
   }
 
   private reset(): void {
@@ -62,6 +68,7 @@ export class TrimOptions {
     this.referencesAt = 0
     this.removal = null
     this.idForm = 'auto'
+    this.pidAt = 0
   }
 
   /** Parses the options of XADD, up to its ID, or of XTRIM; false after an error reply. */
@@ -85,7 +92,10 @@ export class TrimOptions {
         this.limit = Number(limit)
         limited = true
       } else if (isAdd && args.is(i, 'NOMKSTREAM')) this.noMakeStream = true
-      else {
+      else if (isAdd && ((args.is(i, 'IDMP') && more > 1) || (args.is(i, 'IDMPAUTO') && more > 0))) {
+        if (!this.readProducer(ctx, args, i)) return false
+        i = Math.max(this.pidAt, this.iidAt)
+      } else {
         const references = this.referencesAt === 0 ? readReferences(args, i) : null
         if (references !== null) {
           this.referencesAt = i
@@ -93,12 +103,27 @@ export class TrimOptions {
         } else if (isAdd) {
           this.idForm = parseNewId(args, i, this.id)
           if (this.idForm === 'invalid') return fail(ctx, INVALID_ID)
+          if (this.pidAt !== 0 && !isFromLog(ctx)) {
+            return fail(ctx, 'ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs')
+          }
           break
         } else return fail(ctx, errors.syntax)
       }
     }
     this.idAt = i
     return this.settle(ctx, isAdd, limited)
+  }
+
+  /** Parses IDMP or IDMPAUTO at argument i; false after an error reply. */
+  private readProducer(ctx: ServerContext, args: Args, i: number): boolean {
+    if (this.pidAt !== 0) return fail(ctx, 'ERR syntax error, IDMP/IDMPAUTO specified multiple times')
+    const option = args.is(i, 'IDMP') ? 'IDMP' : 'IDMPAUTO'
+    this.pidAt = i + 1
+    this.iidAt = option === 'IDMP' ? i + 2 : 0
+    if (args.len[i + 1] === 0)
+      return fail(ctx, `ERR syntax error, ${option} requires a non-empty producer ID`)
+    if (option === 'IDMPAUTO' || args.len[i + 2] !== 0) return true
+    return fail(ctx, 'ERR syntax error, IDMP requires a non-empty idempotent ID')
   }
 
   /** Parses MAXLEN or MINID at argument i; returns the argument of the threshold, -1 after an error reply. */
@@ -127,7 +152,7 @@ export class TrimOptions {
   }
 
   private settle(ctx: ServerContext, isAdd: boolean, limited: boolean): boolean {
-    const { state, limits } = ctx.server.keyspace
+    const { limits } = ctx.server.keyspace
     if (this.kind === 'none') {
       if (this.limit > 0) {
         const what = 'LIMIT cannot be used without specifying a trimming strategy'
@@ -136,7 +161,7 @@ export class TrimOptions {
       if (!isAdd) return fail(ctx, 'ERR syntax error, XTRIM must be called with a trimming strategy')
     }
     // Our primary, and a log that is being loaded, state exactly what to remove.
-    if (state.applying || state.loading) this.limit = 0
+    if (isFromLog(ctx)) this.limit = 0
     else if (limited && !this.approximate) {
       return fail(ctx, 'ERR syntax error, LIMIT cannot be used without the special ~ option')
     } else if (!limited && this.approximate) {

@@ -7,11 +7,13 @@ import type { Streams } from '../../values/stream/stream.ts'
 import { NODE_BYTES_MAX } from '../../values/stream/stream-entries.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { type } from '../../values/type-numbers.ts'
+import { IdempotentAdd } from './idempotent-add.ts'
 import { logId } from './log-id.ts'
 import { TrimOptions } from './trim-options.ts'
 import { writeStream } from './write-stream.ts'
 
 const options = new TrimOptions()
+const idempotent = new IdempotentAdd()
 const id = new StreamId()
 
 export const xadd = command<ServerContext>({
@@ -22,7 +24,8 @@ export const xadd = command<ServerContext>({
   summary: 'Appends a new entry to a stream',
   complexity: 'O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.',
   syntax:
-    'key [NOMKSTREAM@6.2.0] condition=[KEEPREF|DELREF|ACKED]@8.2.0 trim=[strategy=(MAXLEN|MINID@6.2.0) ' +
+    'key [NOMKSTREAM@6.2.0] condition=[KEEPREF|DELREF|ACKED]@8.2.0 ' +
+    'idmp=[IDMPAUTO pid|idmp=IDMP (pid iid)]@8.6.0 trim=[strategy=(MAXLEN|MINID@6.2.0) ' +
     'operator=[equal="="|approximately="~"] threshold [LIMIT count:integer@6.2.0]] ' +
     'id-or-auto=(auto-id="*"|id) field-value=(field value)...',
   flags: ['write', 'denyoom', 'fast'],
@@ -58,13 +61,19 @@ export const xadd = command<ServerContext>({
       db.create(type.stream, 4, -1)
       streams.create(db)
     } else streams.open(db)
+    const isIdempotent = options.pidAt !== 0
+    if (isIdempotent) {
+      idempotent.take(args, options.pidAt, options.iidAt, from)
+      if (ref !== 0 && options.idForm === 'auto' && idempotent.answerDuplicate(ctx, args, streams)) return
+    }
     const error = newId(streams, ctx.now)
     if (error !== null) return reply.error(error)
     streams.append(id, args, from)
     replyId(reply, id)
     ctx.changed(args, 1, 't', 'xadd')
-    if (options.kind !== 'none') trim(ctx, args, streams)
-    log(ctx, args, streams)
+    const trimmed = options.kind !== 'none' && trim(ctx, args, streams)
+    if (isIdempotent) remember(ctx, args, streams, trimmed)
+    else log(ctx, args, streams)
     db.grew()
   },
 })
@@ -99,9 +108,25 @@ function newId(streams: Streams, now: number): string | null {
 
 const NOT_ABOVE = 'ERR The ID specified in XADD is equal or smaller than the target stream top item'
 
-function trim(ctx: ServerContext, args: Args, streams: Streams): void {
+/** Returns whether any entry was removed. */
+function trim(ctx: ServerContext, args: Args, streams: Streams): boolean {
   ctx.db.changing()
-  if (options.apply(streams) > 0) ctx.event(args, 1, 't', 'xtrim')
+  const trimmed = options.apply(streams) > 0
+  if (trimmed) ctx.event(args, 1, 't', 'xtrim')
+  return trimmed
+}
+
+/**
+ * Remembers the new entry. Logs a plain XADD, which every replica accepts, and the trimming last: Redis
+ * remembers only an entry that exists.
+ */
+function remember(ctx: ServerContext, args: Args, streams: Streams, trimmed: boolean): void {
+  const { idAt, removal } = options
+  const logged = ctx.logAs()
+  if (logged !== null) logId(logged.args(args, 0, 2), id).args(args, idAt + 1)
+  idempotent.remember(ctx, args, streams, id)
+  if (removal !== null) removal.log(ctx, args)
+  else if (trimmed) ctx.logAs('XTRIM')?.arg(args, 1).text('MAXLEN').number(streams.length)
 }
 
 /** Logs the generated ID, and exactly what was trimmed. */

@@ -82,16 +82,16 @@ function run(ctx: ServerContext, args: Args, streams: Streams, { minIdle, most, 
     const id = new StreamId()
     id.set(streams.pendingId(ref))
     if (!cursor.find(id)) {
-      log.claim(args, 1, 2, streams, ref)
+      log.dropped(args, 1, 2, streams, ref)
       ctx.dirty++
       gone.push(id)
       streams.removePending(id)
       ref = pending.current
       continue
     }
-    if (now - streams.deliveredAt(ref) >= minIdle || minIdle === 0) {
+    if (streams.isIdle(ref, minIdle, now)) {
       streams.movePending(ref, consumer)
-      streams.setDelivery(ref, now, streams.deliveries(ref) + (justId ? 0n : 1n))
+      streams.setDelivery(ref, now, justId ? streams.deliveries(ref) : streams.nextDeliveries(ref))
       streams.setActive(consumer, now)
       log.claim(args, 1, 2, streams, ref)
       ctx.dirty++

@@ -130,14 +130,14 @@ function run(ctx: ServerContext, args: Args, streams: Streams, claim: Claim): vo
     let ref = streams.pending.get(id)
     if (!streams.cursor.find(id) && !(restores && ref === 0)) {
       if (ref === 0) continue
-      log.claim(args, 1, 2, streams, ref)
+      log.dropped(args, 1, 2, streams, ref)
       streams.removePending(id)
     } else {
       if (ref === 0 && !claim.force) continue
       if (ref === 0) ref = addForced(streams, id, consumer)
-      else if (claim.minIdle > 0 && ctx.now - streams.deliveredAt(ref) < claim.minIdle) continue
-      const before = streams.deliveries(ref)
-      const after = claim.deliveries >= 0n ? claim.deliveries : claim.justId ? before : before + 1n
+      else if (!streams.isIdle(ref, claim.minIdle, ctx.now)) continue
+      const counted = claim.justId ? streams.deliveries(ref) : streams.nextDeliveries(ref)
+      const after = claim.deliveries >= 0n ? claim.deliveries : counted
       streams.movePending(ref, consumer)
       streams.setDelivery(ref, claim.deliveredAt, after)
       streams.setActive(consumer, ctx.now)

@@ -126,7 +126,7 @@ function replyEntries(ctx: ServerContext, args: Args, streams: Streams, filter: 
     replyId(reply, streams.pendingId(ref))
     streams.consumerName(name, streams.consumerOf(ref))
     reply.bulk(name.bytes, name.off, name.len)
-    reply.integer(Math.max(0, now - streams.deliveredAt(ref)))
+    reply.integer(streams.isReleased(ref) ? -1 : Math.max(0, now - streams.deliveredAt(ref)))
     reply.bigInteger(streams.deliveries(ref))
   }
 }
@@ -136,7 +136,7 @@ function select(streams: Streams, index: IdIndex, { minIdle, most }: Filter, now
   index.find(from)
   for (let ref = index.current; ref !== 0 && found.length < most; ref = index.next()) {
     if (index.compare(to, ref) < 0) break
-    if (minIdle === 0 || now - streams.deliveredAt(ref) >= minIdle) found.push(ref)
+    if (streams.isIdle(ref, minIdle, now)) found.push(ref)
   }
   return found
 }

@@ -228,7 +228,7 @@ function replyHistory(
     const pendingId = streams.pendingId(ref)
     if (cursor.find(pendingId)) {
       cursor.reply(reply)
-      streams.setDelivery(ref, now, streams.deliveries(ref) + 1n)
+      streams.setDelivery(ref, now, streams.nextDeliveries(ref))
       log.claim(args, keyAt, groupAt, streams, ref)
       ctx.dirty++
       continue

@@ -16,6 +16,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
+import { unwrapOptional } from '../../log/optional-commands.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
@@ -255,7 +256,7 @@ export class AofLoader {
     if (first === STAR) {
       if (end - this.at !== args.end - args.start) this.refuse('a command without a name')
       if (!endsRight(args)) this.refuse('an argument that does not end where it should')
-      this.take(args)
+      this.take(unwrapOptional(args))
       this.place = null
       this.diverged = null
       this.offset += end - this.at

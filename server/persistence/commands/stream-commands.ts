@@ -1,32 +1,46 @@
 /**
  * The commands that recreate a stream: XADD for each entry, XSETID, XGROUP, and XCLAIM for each pending
- * entry.
+ * entry. XNACK, XCFGSET and XIDMPRECORD have the form that older servers pass over.
  */
-import type { EntryHead, StreamSink, StreamState } from '../../rdb/image.ts'
+import { NACK_IDS_MAX, OPTIONAL, OPTIONAL_NACK } from '../../log/optional-commands.ts'
+import type { EntryHead } from '../../rdb/image.ts'
+import type { StreamSink, StreamState } from '../../rdb/stream-sink.ts'
+import type { Limits } from '../../values/limits.ts'
 import type { Slice } from '../../values/slice.ts'
 import { EntryCursor } from '../../values/stream/entry-cursor.ts'
 import type { PendingEntry } from '../../values/stream/pending-entry.ts'
+import type { Producer } from '../../values/stream/producers.ts'
 import type { Streams } from '../../values/stream/stream.ts'
+import { NO_NAME } from '../../values/stream/stream-groups.ts'
 import type { StreamId } from '../../values/stream/stream-id.ts'
 import { StreamNode } from '../../values/stream/stream-node.ts'
+import { DELIVERIES_MAX } from '../../values/stream/stream-pending.ts'
 import type { CommandWriter } from './command-writer.ts'
 
-const NO_NAME = new Uint8Array(0)
-
 export class StreamCommands implements StreamSink {
+  readonly needsOwners = false
   /** The entry of the current stream; set by the owner. */
   head: EntryHead | null
   private readonly writer: CommandWriter
+  private readonly limits: Limits
   private readonly cursor: EntryCursor
   private groupName: Uint8Array
   private consumerName: Uint8Array
+  private current: StreamState | null
+  /** Released entries that are not written yet, and the number of deliveries that all of them have. */
+  private readonly run: string[]
+  private runDeliveries: bigint
 
   constructor(writer: CommandWriter, streams: Streams) {
     this.head = null
     this.writer = writer
+    this.limits = streams.limits
     this.cursor = new EntryCursor(streams.nodes, new StreamNode(streams.arena))
     this.groupName = NO_NAME
     this.consumerName = NO_NAME
+    this.current = null
+    this.run = []
+    this.runDeliveries = 0n
   }
 
   node(node: StreamNode): void {
@@ -44,7 +58,9 @@ export class StreamCommands implements StreamSink {
     }
   }
 
-  state({ length, last, maxDeleted, added }: StreamState): void {
+  state(state: StreamState): void {
+    const { length, last, maxDeleted, added } = state
+    this.current = state
     // Adding an entry and trimming it at once leaves an empty stream.
     if (length === 0) this.words('XADD', 'MAXLEN', '0', '0-1', 'x', 'y')
     const counts = ['ENTRIESADDED', String(added), 'MAXDELETEDID', maxDeleted.toString()]
@@ -68,7 +84,7 @@ export class StreamCommands implements StreamSink {
 
   consumers(): void {}
 
-  consumer(name: Uint8Array, _seen: number, pending: number): void {
+  consumer(name: Uint8Array, _seen: number, _active: number, pending: number): void {
     this.consumerName = name
     if (pending > 0) return
     this.writer.request(5, 'XGROUP')
@@ -91,6 +107,63 @@ export class StreamCommands implements StreamSink {
     writer.text(String(deliveries))
     writer.text('JUSTID')
     writer.text('FORCE')
+  }
+
+  releases(): void {}
+
+  released({ id, deliveries }: PendingEntry): void {
+    if (deliveries !== this.runDeliveries || this.run.length === NACK_IDS_MAX) this.writeRun()
+    this.runDeliveries = deliveries
+    this.run.push(id.toString())
+  }
+
+  endGroup(): void {
+    this.writeRun()
+  }
+
+  private writeRun(): void {
+    const { run, runDeliveries } = this
+    if (run.length === 0) return
+    // A count above the largest RETRYCOUNT can come from a payload.
+    const count = runDeliveries < 0n ? DELIVERIES_MAX : runDeliveries
+    const words = ['FAIL', 'IDS', String(run.length), ...run, 'RETRYCOUNT', String(count), 'FORCE', 'EXACT']
+    this.beginOptional(3 + words.length, 'XNACK', OPTIONAL_NACK)
+    this.whole(this.groupName)
+    for (const word of words) this.writer.text(word)
+    run.length = 0
+  }
+
+  endGroups(): void {
+    const { idmpDuration, idmpMaxsize, ledger } = this.current!
+    const { streamIdmpDuration, streamIdmpMaxsize } = this.limits
+    if (ledger !== null || idmpDuration !== streamIdmpDuration || idmpMaxsize !== streamIdmpMaxsize)
+      this.configure('IDMP-DURATION', idmpDuration, 'IDMP-MAXSIZE', idmpMaxsize)
+  }
+
+  producer({ name, ids }: Producer): void {
+    for (const { iid, id } of ids) {
+      this.beginOptional(5, 'XIDMPRECORD')
+      this.whole(name)
+      this.whole(iid)
+      this.writer.text(id.toString())
+    }
+  }
+
+  end(): void {
+    const { ledger } = this.current!
+    if (ledger !== null) this.configure('IIDS-ADDED', ledger.added, 'IIDS-DUPLICATES', ledger.duplicates)
+  }
+
+  private configure(...words: (string | number)[]): void {
+    this.beginOptional(2 + words.length, 'XCFGSET')
+    for (const word of words) this.writer.text(String(word))
+  }
+
+  /** `begin` for a command that older servers lack. */
+  private beginOptional(argc: number, name: string, script = OPTIONAL): void {
+    this.writer.request(3 + argc, 'EVAL')
+    for (const word of [script, '0', name]) this.writer.text(word)
+    this.key()
   }
 
   private words(name: string, ...words: string[]): void {

@@ -1,20 +1,41 @@
 /**
- * Compacts a stream: its nodes, its groups with their consumers and pending entries, and the ordered sets of
- * all these. A walk knows groups and pending entries by their references, so under a walk only nodes move.
+ * Compacts a stream: its nodes, its groups with their consumers and pending entries, its producers with
+ * their IDs, and the ordered sets of all these. A walk knows groups, pending entries and producers by their
+ * references, so under a walk only nodes move.
  */
 import { copyOf } from '../../../shared/bytes/text.ts'
-import { SEGMENT_MASK } from '../../memory/arena.ts'
 import type { Compactor, Mover } from '../../memory/mover.ts'
 import type { Limits } from '../limits.ts'
 import { Slice } from '../slice.ts'
 import type { NameIndex } from './indexes.ts'
 import { COUNT, DIRECTORY, LEAF_HEAD, LEAVES, PLACES, ROOM, START } from './ordered-refs.ts'
 import { P_CONSUMER, PENDING_BYTES } from './pending-entry.ts'
-import { C_PENDING, CONSUMER_NAME, G_CONSUMERS, G_DELIVERIES, G_PENDING } from './stream-groups.ts'
+import {
+  ID_NAME,
+  L_PRODUCERS,
+  LEDGER_BYTES,
+  PRODUCER_BY_AGE,
+  PRODUCER_BY_NAME,
+  PRODUCER_LEDGER,
+  PRODUCER_NAME,
+  Producers,
+  wordAt,
+} from './producers.ts'
+import {
+  C_PENDING,
+  CONSUMER_NAME,
+  G_CONSUMERS,
+  G_DELIVERIES,
+  G_PENDING,
+  G_RELEASED,
+} from './stream-groups.ts'
 import { StreamPending } from './stream-pending.ts'
 import { GROUP_NAME, GROUPS, NODES, ROOT_BYTES } from './stream-root.ts'
 
-/** Each pending entry refers to its consumer: one that has more of them than this stays where it is. */
+/**
+ * Each pending entry refers to its consumer, and each producer to its ledger: one that has more of them than
+ * this stays where it is.
+ */
 const OWN_MAX = 16_384
 /** The work of searching an ordered set, for `Mover.work`. */
 const SEARCH_WORK = 16
@@ -28,16 +49,20 @@ export class StreamCompactor extends StreamPending implements Compactor {
   readonly rootBytes: number
   private readonly mover: Mover
   private readonly name: Slice
+  private readonly producers: Producers
 
   constructor(mover: Mover, limits: Limits) {
     super(mover.arena, limits)
     this.rootBytes = ROOT_BYTES
     this.mover = mover
     this.name = new Slice()
+    this.producers = new Producers(this)
   }
 
   *compact(root: number): Generator<void> {
     this.openRoot(root)
+    // Before any pause: the root may have just moved, and the ledger refers to it.
+    if (this.ledger !== 0) yield* this.compactLedger()
     yield* this.sweep(() => root, NODES, this.moveNode)
     yield* this.sweep(() => root, GROUPS, this.moveGroup)
     for (let ref = this.groups.first(); ref !== 0; ) {
@@ -48,10 +73,36 @@ export class StreamCompactor extends StreamPending implements Compactor {
     }
   }
 
+  private *compactLedger(): Generator<void> {
+    const { producers } = this
+    const ledger = (): number => (producers.open() ? this.ledger : 0)
+    const name = new Slice()
+    this.moveLedger()
+    yield* this.sweep(ledger, L_PRODUCERS, this.moveProducer)
+    for (let ref = ledger() && producers.all.first(); ref !== 0; ) {
+      const kept = producers.copyName(ref, PRODUCER_NAME)
+      name.set(kept, 0, kept.length)
+      yield* this.sweep(() => producers.findProducer(name), PRODUCER_BY_NAME, stays)
+      yield* this.sweep(() => producers.findProducer(name), PRODUCER_BY_AGE, this.moveRemembered)
+      ref = ledger() && after(producers.all, kept)
+    }
+  }
+
+  private moveLedger(): void {
+    const { ledger, producers } = this
+    const { all } = producers
+    const to = producers.count > OWN_MAX ? ledger : this.moveUnwalked(ledger, LEDGER_BYTES)
+    producers.attach(to)
+    if (to === ledger) return
+    for (let p = all.first(); p !== 0; p = all.next()) this.wordsOf(p)[wordAt(p) + PRODUCER_LEDGER] = to
+    this.mover.work += all.size
+  }
+
   /** `group` opens the group, and returns 0 once it is gone. */
   private *compactGroup(group: () => number): Generator<void> {
     yield* this.sweep(group, G_PENDING, this.moveEntry)
     yield* this.sweep(group, G_DELIVERIES, stays)
+    yield* this.sweep(group, G_RELEASED, stays)
     yield* this.sweep(group, G_CONSUMERS, this.moveConsumer)
     for (let ref = group() && this.consumers.first(); ref !== 0; ) {
       this.consumerName(this.name, ref)
@@ -131,24 +182,42 @@ export class StreamCompactor extends StreamPending implements Compactor {
     return to
   }
 
+  private readonly moveProducer: Move = ref => {
+    const to = this.moveUnwalked(ref, this.namedBytes(ref, PRODUCER_NAME))
+    // The copy knows its slot.
+    if (to !== ref) this.registry.due.replace(to, to)
+    return to
+  }
+
+  /** Moves an ID of the open producer. */
+  private readonly moveRemembered: Move = ref => {
+    const { mover, producers } = this
+    if (!mover.takesUnwalked(ref, this.root)) return ref
+    producers.seek(producers.byName, ref, ID_NAME)
+    const to = mover.move(ref, this.namedBytes(ref, ID_NAME))
+    producers.byName.replace(to)
+    mover.work += SEARCH_WORK
+    return to
+  }
+
   /** Moves a pending entry of the open group. */
   private readonly moveEntry: Move = ref => {
-    const { mover, own, byDelivery } = this
+    const { mover, own, byDelivery, released } = this
     if (!mover.takesUnwalked(ref, this.root)) return ref
-    this.openOwn(this.consumerOf(ref))
-    own.find(this.pendingId(ref))
-    const isListed = byDelivery.find(ref)
+    const isReleased = this.isReleased(ref)
+    if (isReleased) released.find(ref)
+    else {
+      this.openOwn(this.consumerOf(ref))
+      own.find(this.pendingId(ref))
+    }
+    const isListed = !isReleased && byDelivery.find(ref)
     const to = mover.move(ref, PENDING_BYTES)
-    own.replace(to)
+    if (isReleased) released.replace(to)
+    else own.replace(to)
     if (isListed) byDelivery.replace(to)
     mover.work += SEARCH_WORK
     return to
   }
-}
-
-/** The index of a block's first word. */
-function wordAt(ref: number): number {
-  return (ref & SEGMENT_MASK) << 1
 }
 
 /** The block with the first name after `name`, 0 for none. */

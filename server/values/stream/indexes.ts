@@ -1,4 +1,4 @@
-/** The two kinds of ordered sets in a stream: by ID (nodes, pending entries), and by name. */
+/** Kinds of ordered sets in a stream: by ID (nodes, pending entries), by name, and by arrival. */
 import { compareBytes } from '../../../shared/bytes/text.ts'
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { OrderedRefs } from './ordered-refs.ts'
@@ -76,5 +76,39 @@ export class NameIndex extends OrderedRefs {
     this.off = off
     this.len = len
     return this.seek() ? this.current : 0
+  }
+}
+
+/** Blocks in the order in which they were added; each stores its rank as a double at word `rankAt`. */
+export class Queue extends OrderedRefs {
+  private readonly rankAt: number
+  private rank: number
+
+  constructor(arena: Arena, rankAt: number) {
+    super(arena)
+    this.rankAt = rankAt >>> 1
+    this.rank = 0
+  }
+
+  protected order(ref: number): number {
+    return this.rank - this.rankOf(ref)
+  }
+
+  private rankOf(ref: number): number {
+    return this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + this.rankAt]!
+  }
+
+  /** Adds a block after all others. */
+  push(ref: number): void {
+    const last = this.last()
+    const rank = last === 0 ? 0 : this.rankOf(last) + 1
+    this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + this.rankAt] = rank
+    this.append(ref)
+  }
+
+  /** Moves to a block that is in the queue. */
+  find(ref: number): void {
+    this.rank = this.rankOf(ref)
+    this.seek()
   }
 }

@@ -1,18 +1,21 @@
 /**
  * A pending entry of a group, read from where it lies:
  *
- *   0 ID | 4 delivered (ms, a double) | 6 deliveries (64 bits) | 8 the consumer
+ *   0 ID | 4 delivered (ms, a double) | 6 deliveries (64 bits) | 8 the consumer | 9 whether it is released
+ *
+ * A released entry (XNACK) has no consumer, and in place of the time its rank in the group's queue of them.
  */
 import { StreamId } from './stream-id.ts'
 
 export const P_TIME = 4
 export const P_COUNT = 6
 export const P_CONSUMER = 8
+export const P_RELEASED = 9
 export const PENDING_BYTES = 40
 
 export class PendingEntry {
   readonly id: StreamId
-  /** Time of the last delivery, ms since 1970, and number of deliveries. */
+  /** Time of the last delivery, ms since 1970 (0 when it is released), and number of deliveries. */
   deliveredAt: number
   deliveries: bigint
 
@@ -25,7 +28,7 @@ export class PendingEntry {
   /** Reads the entry at `words[w]`; `doubles` is the same memory. */
   load(words: Int32Array, doubles: Float64Array, w: number): void {
     this.id.load(words, w)
-    this.deliveredAt = doubles[(w + P_TIME) >>> 1]!
+    this.deliveredAt = words[w + P_RELEASED] === 0 ? doubles[(w + P_TIME) >>> 1]! : 0
     this.deliveries = readInt64(words, w + P_COUNT)
   }
 }

@@ -5,7 +5,7 @@
  *   group     length of the name | 1 the group that this was removed from, or 0 | 2 last delivered ID
  *             | 6 entries read (64 bits, signed; -1: unknown) | 8 pending entries | 12 consumers (heads)
  *             | 16 pending entries by delivery (a head), 20 whether that set is maintained
- *             | 22 total size in bytes (a double) | 24 the name
+ *             | 22 total size in bytes (a double) | 24 released pending entries (a head) | 28 the name
  *   consumer  length of the name | - | 2 seen (ms, a double) | 4 active (a double, -1: never)
  *             | 6 pending entries (a head) | 10 the name
  */
@@ -14,8 +14,8 @@ import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Limits } from '../limits.ts'
 import type { Slice } from '../slice.ts'
 import { DeliveryIndex } from './delivery-index.ts'
-import { IdIndex, NameIndex } from './indexes.ts'
-import { readInt64, writeInt64 } from './pending-entry.ts'
+import { IdIndex, NameIndex, Queue } from './indexes.ts'
+import { P_TIME, readInt64, writeInt64 } from './pending-entry.ts'
 import { StreamEntries } from './stream-entries.ts'
 import type { StreamId } from './stream-id.ts'
 import { GROUP_NAME } from './stream-root.ts'
@@ -30,11 +30,14 @@ export const G_PENDING = 8
 export const G_CONSUMERS = 12
 export const G_DELIVERIES = 16
 const G_BYTES = 22
+export const G_RELEASED = 24
 
 const C_SEEN = 2
 const C_ACTIVE = 4
 export const C_PENDING = 6
 export const CONSUMER_NAME = 40
+
+export const NO_NAME = new Uint8Array(0)
 
 export class StreamGroups extends StreamEntries {
   /** The open group, 0 for none; its pending entries, and its consumers by name. */
@@ -43,7 +46,8 @@ export class StreamGroups extends StreamEntries {
   readonly consumers: NameIndex
   /** Pending entries of the consumer that was opened last. */
   readonly own: IdIndex
-  /** The group's pending entries, in order of delivery. */
+  /** The group's pending entries that XNACK has released, in that order; the others in order of delivery. */
+  readonly released: Queue
   protected readonly byDelivery: DeliveryIndex
 
   constructor(arena: Arena, limits: Limits) {
@@ -52,6 +56,7 @@ export class StreamGroups extends StreamEntries {
     this.pending = new IdIndex(arena)
     this.consumers = new NameIndex(arena, CONSUMER_NAME)
     this.own = new IdIndex(arena)
+    this.released = new Queue(arena, P_TIME)
     this.byDelivery = new DeliveryIndex(arena)
   }
 
@@ -76,6 +81,7 @@ export class StreamGroups extends StreamEntries {
     this.pending.open(words, w + G_PENDING)
     this.consumers.open(words, w + G_CONSUMERS)
     this.byDelivery.open(words, w + G_DELIVERIES)
+    this.released.open(words, w + G_RELEASED)
   }
 
   /** Creates and opens a group; false when the name exists, whose group is then open. */
@@ -161,13 +167,21 @@ export class StreamGroups extends StreamEntries {
     return ref
   }
 
+  /** Removes the consumer that was found last, which has no pending entries. */
+  removeConsumer(ref: number): void {
+    this.consumers.remove()
+    this.freeBlock(ref, this.namedBytes(ref, CONSUMER_NAME))
+  }
+
   /** Opens the pending entries of a consumer. */
   openOwn(ref: number): void {
     this.own.open(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + C_PENDING)
   }
 
+  /** The name is empty for 0, the consumer of a released entry. */
   consumerName(name: Slice, ref: number): void {
-    this.readName(name, ref, CONSUMER_NAME)
+    if (ref === 0) name.set(NO_NAME, 0, 0)
+    else this.readName(name, ref, CONSUMER_NAME)
   }
 
   /** When the consumer last made a request, ms since 1970. */
@@ -219,7 +233,7 @@ export class StreamGroups extends StreamEntries {
     return head + this.wordsOf(ref)[(ref & SEGMENT_MASK) << 1]!
   }
 
-  protected release(ref: number, bytes: number): void {
+  protected freeBlock(ref: number, bytes: number): void {
     this.arena.free(ref, bytes)
     this.addGroupBytes(-this.arena.goodSize(bytes))
     this.countBytes()
@@ -227,13 +241,14 @@ export class StreamGroups extends StreamEntries {
 
   /** Adds the growth of the group's and the consumer's sets of references to the group's size. */
   protected countBytes(): void {
-    const { pending, consumers, own, byDelivery } = this
-    const grown = pending.grown + consumers.grown + own.grown + byDelivery.grown
+    const { pending, consumers, own, byDelivery, released } = this
+    const grown = pending.grown + consumers.grown + own.grown + byDelivery.grown + released.grown
     if (grown === 0) return
     pending.grown = 0
     consumers.grown = 0
     own.grown = 0
     byDelivery.grown = 0
+    released.grown = 0
     this.addGroupBytes(grown)
   }
 

@@ -1,13 +1,23 @@
 /**
  * The pending entries of the open group (`pending-entry.ts`). Each is in two sets ordered by ID: its group's
- * and its consumer's.
+ * and its consumer's. One that XNACK has released has no consumer, and waits in the group's queue instead.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { SEGMENT_MASK } from '../../memory/arena.ts'
 import { Slice } from '../slice.ts'
-import { P_CONSUMER, P_COUNT, P_TIME, PENDING_BYTES, readInt64, writeInt64 } from './pending-entry.ts'
+import {
+  P_CONSUMER,
+  P_COUNT,
+  P_RELEASED,
+  P_TIME,
+  PENDING_BYTES,
+  readInt64,
+  writeInt64,
+} from './pending-entry.ts'
 import { StreamGroups } from './stream-groups.ts'
 import { StreamId } from './stream-id.ts'
+
+export const DELIVERIES_MAX = 2n ** 63n - 1n
 
 export class StreamPending extends StreamGroups {
   private readonly pendingAt = new StreamId()
@@ -56,6 +66,7 @@ export class StreamPending extends StreamGroups {
     words[w + P_COUNT] = 1
     words[w + P_COUNT + 1] = 0
     words[w + P_CONSUMER] = consumer
+    words[w + P_RELEASED] = 0
     this.byDelivery.enter(ref)
     if (this.arena.walks.size !== 0) this.arena.walks.entered(this.group, ref)
     this.addGroupBytes(this.arena.goodSize(PENDING_BYTES))
@@ -63,7 +74,7 @@ export class StreamPending extends StreamGroups {
   }
 
   /**
-   * For RDB: makes an ID pending before its consumer is known; false when it already is. See `adoptUnowned`.
+   * Makes an ID pending without a consumer; false when it already is. `adoptUnowned` or `release` follows.
    */
   addUnowned(id: StreamId, ms: number, count: bigint): boolean {
     if (this.pending.find(id)) return false
@@ -86,9 +97,9 @@ export class StreamPending extends StreamGroups {
     return 'adopted'
   }
 
-  /** For RDB: whether the open group has pending entries without a consumer. */
+  /** For RDB: whether the open group has pending entries with no consumer that are not released. */
   hasUnowned(): boolean {
-    let owned = 0
+    let owned = this.released.size
     for (let ref = this.consumers.first(); ref !== 0; ref = this.consumers.next()) {
       this.openOwn(ref)
       owned += this.own.size
@@ -103,30 +114,77 @@ export class StreamPending extends StreamGroups {
     this.changing()
     this.entryChanging(ref)
     this.pending.remove()
-    this.byDelivery.leave(ref)
-    this.openOwn(this.consumerOf(ref))
-    this.own.find(id)
-    this.own.remove()
-    this.release(ref, PENDING_BYTES)
-    this.countBytes()
+    if (!this.isReleased(ref)) this.byDelivery.leave(ref)
+    this.disown(ref)
+    this.freeBlock(ref, PENDING_BYTES)
     return true
   }
 
-  /** Moves a pending entry to the consumer `to`, whose entries are then open. Call `changing` first. */
+  /** Takes a pending entry from its consumer, or out of the queue of released entries. */
+  private disown(ref: number): void {
+    const { own, released } = this
+    const consumer = this.consumerOf(ref)
+    if (consumer !== 0) {
+      this.openOwn(consumer)
+      own.find(this.pendingId(ref))
+      own.remove()
+    } else if (this.isReleased(ref)) {
+      released.find(ref)
+      released.remove()
+      this.registry.released--
+    }
+  }
+
+  /**
+   * Moves a pending entry to the consumer `to`, whose entries are then open. Call `changing` first, and
+   * `setDelivery` afterwards.
+   */
   movePending(ref: number, to: number): void {
-    const id = this.pendingId(ref)
+    if (this.consumerOf(ref) === to) return this.openOwn(to)
+    this.entryChanging(ref)
+    this.disown(ref)
+    this.setOwner(ref, to)
+    this.openOwn(to)
+    this.own.find(this.pendingId(ref))
+    this.own.insert(ref)
+    this.countBytes()
+  }
+
+  /** Puts a pending entry at the end of the released ones, with this number of deliveries. */
+  release(ref: number, count: bigint): void {
+    this.changing()
+    this.entryChanging(ref)
+    if (!this.isReleased(ref)) this.byDelivery.leave(ref)
+    this.disown(ref)
+    this.setOwner(ref, 0)
+    this.released.push(ref)
+    this.registry.released++
+    this.noteNack()
+    writeInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT, count)
+    this.countBytes()
+  }
+
+  /** `release` for an ID that is not pending. */
+  releaseNew(id: StreamId, count: bigint): void {
+    this.changing()
+    this.addUnowned(id, 0, count)
+    this.release(this.pending.get(id), count)
+  }
+
+  private setOwner(ref: number, consumer: number): void {
     const words = this.wordsOf(ref)
-    const at = ((ref & SEGMENT_MASK) << 1) + P_CONSUMER
-    if (words[at] !== to) {
-      this.openOwn(words[at]!)
-      this.own.find(id)
-      this.own.remove()
-      words[at] = to
-      this.openOwn(to)
-      this.own.find(id)
-      this.own.insert(ref)
-      this.countBytes()
-    } else this.openOwn(to)
+    const w = (ref & SEGMENT_MASK) << 1
+    words[w + P_CONSUMER] = consumer
+    words[w + P_RELEASED] = consumer === 0 ? 1 : 0
+  }
+
+  isReleased(ref: number): boolean {
+    return this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_RELEASED] !== 0
+  }
+
+  /** Whether a pending entry may be claimed by someone who asks for this idle time. */
+  isIdle(ref: number, minIdle: number, now: number): boolean {
+    return minIdle === 0 || this.isReleased(ref) || now - this.deliveredAt(ref) >= minIdle
   }
 
   /** Whether an entry is pending in any group, or any group has still to read it. May open another group. */
@@ -166,16 +224,22 @@ export class StreamPending extends StreamGroups {
     return this.pendingAt
   }
 
-  /** Time of its last delivery, ms since 1970, and number of deliveries. */
+  /** Time of its last delivery, ms since 1970 (0 when it is released), and number of deliveries. */
   deliveredAt(ref: number): number {
-    return this.time(ref, P_TIME)
+    return this.isReleased(ref) ? 0 : this.time(ref, P_TIME)
   }
 
   deliveries(ref: number): bigint {
     return readInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT)
   }
 
-  /** Changes these for an entry of the open group. */
+  /** The number after one more delivery. It stays at its maximum, which marks an entry as XNACK FATAL. */
+  nextDeliveries(ref: number): bigint {
+    const count = this.deliveries(ref)
+    return count === DELIVERIES_MAX ? count : count + 1n
+  }
+
+  /** Changes these for an entry of the open group that is not released. */
   setDelivery(ref: number, ms: number, count: bigint): void {
     this.entryChanging(ref)
     this.byDelivery.leave(ref)
@@ -192,12 +256,16 @@ export class StreamPending extends StreamGroups {
 
   /**
    * The open group's pending entries that were delivered at `until` or earlier, at most `most`, in order of
-   * delivery; and when the next one was. Omits entries that no longer exist in the stream.
+   * delivery, which begins with the released ones; and when the next one was. Omits entries that no longer
+   * exist in the stream.
    */
   deliveredUntil(until: number, most: number): { refs: number[]; next: number } {
-    const { byDelivery, cursor } = this
-    byDelivery.keep(() => this.pending.toArray())
+    const { byDelivery, cursor, released } = this
+    byDelivery.keep(() => this.pending.toArray().filter(ref => !this.isReleased(ref)))
     const refs: number[] = []
+    for (let ref = released.first(); ref !== 0 && refs.length < most && until >= 0; ref = released.next()) {
+      if (cursor.find(this.pendingId(ref))) refs.push(ref)
+    }
     let ref = byDelivery.first()
     while (ref !== 0 && refs.length < most && this.deliveredAt(ref) <= until) {
       if (cursor.find(this.pendingId(ref))) {

@@ -1,14 +1,15 @@
 /**
- * Removes large parts of a stream at once, and frees them gradually: a group, a consumer, or everything. A
- * removed part becomes a separate stream without a record, which the keyspace discards like any large value.
+ * Removes large parts of a stream at once, and frees them gradually: a group, a consumer, the producers, or
+ * everything. A removed part becomes a separate stream without a record, which the keyspace discards like any
+ * large value.
  */
 import { SEGMENT_MASK } from '../../memory/arena.ts'
 import { PENDING_BYTES } from './pending-entry.ts'
-import { CONSUMER_NAME, G_ORIGIN, G_PENDING } from './stream-groups.ts'
+import { Producers } from './producers.ts'
+import { CONSUMER_NAME, G_ORIGIN, G_PENDING, NO_NAME } from './stream-groups.ts'
 import { StreamPending } from './stream-pending.ts'
 import { GROUP_NAME } from './stream-root.ts'
 
-const NO_NAME = new Uint8Array(0)
 /**
  * Searching for one pending entry in its group takes as long as skipping this many, when those of a consumer
  * are removed together.
@@ -16,6 +17,8 @@ const NO_NAME = new Uint8Array(0)
 const SWEEP_RATIO = 256
 
 export class StreamRemoval extends StreamPending {
+  readonly producers = new Producers(this)
+
   /**
    * Removes the group that was found last, however large. Returns the root of a new stream that contains only
    * this group, for the keyspace to discard; that stream is then open.
@@ -33,7 +36,7 @@ export class StreamRemoval extends StreamPending {
    * `takeGroup`; there the entries belong to a group without a name.
    */
   takeConsumer(consumer: number): number {
-    const { arena, group, pending, own, consumers, byDelivery } = this
+    const { arena, group, pending, own, byDelivery } = this
     this.changing()
     const bytes = own.size * arena.goodSize(PENDING_BYTES) + own.bytes
     if (own.size < pending.size / SWEEP_RATIO) {
@@ -58,10 +61,22 @@ export class StreamRemoval extends StreamPending {
     const at = (heir & SEGMENT_MASK) << 1
     this.wordsOf(heir)[at + G_ORIGIN] = group
     own.moveTo(this.wordsOf(heir), at + G_PENDING)
-    consumers.remove()
-    this.release(consumer, this.namedBytes(consumer, CONSUMER_NAME))
+    this.removeConsumer(consumer)
     this.addGroupBytes(-bytes)
     return this.rootOf(heir, bytes + arena.goodSize(GROUP_NAME))
+  }
+
+  /** Removes all producers, however many, but keeps the counts. Returns the same as `takeGroup`. */
+  takeProducers(): number {
+    const { ledger, producers } = this
+    const { added, duplicates, bytes } = producers
+    this.ledger = 0
+    this.addBytes(-bytes)
+    producers.setCounts(added, duplicates)
+    const root = this.createRoot()
+    if (ledger !== 0) producers.attach(ledger)
+    this.addBytes(bytes)
+    return root
   }
 
   /** Creates a stream that contains only a group of `bytes` bytes. */
@@ -81,7 +96,8 @@ export class StreamRemoval extends StreamPending {
     const { arena, pending, consumers, own, group } = this
     const { walks } = arena
     const origin = this.wordsOf(group)[((group & SEGMENT_MASK) << 1) + G_ORIGIN]!
-    budget -= this.byDelivery.clear()
+    this.registry.released -= this.released.size
+    budget -= this.byDelivery.clear() + this.released.clear()
     for (let ref = pending.takeLast(); ref !== 0; ref = pending.takeLast()) {
       if (walks.size !== 0) walks.changing(origin === 0 ? group : origin, ref)
       arena.free(ref, PENDING_BYTES)
@@ -102,7 +118,8 @@ export class StreamRemoval extends StreamPending {
   dismantle(root: number, budget: number): boolean {
     this.openRoot(root)
     const { node, nodes, groups } = this
-    let left = budget
+    let left = this.producers.dismantle(budget)
+    if (left < 0) return false
     for (let ref = nodes.takeLast(); ref !== 0; ref = nodes.takeLast()) {
       node.load(ref)
       node.free()

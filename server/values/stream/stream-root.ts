@@ -5,13 +5,15 @@
  *
  *   0 last ID | 4 first ID | 8 highest deleted ID | 12 number of entries (a double) | 14 entries ever added
  *   (64 bits, low word first) | 16 nodes | 20 groups (heads of sets of references) | 24 total size in bytes
- *   (a double)
+ *   (a double) | 26 IDMP-DURATION (17 bits), IDMP-MAXSIZE (14 bits), whether XNACK was used
+ *   | 27 the ledger of idempotent producers (`producers.ts`), or 0
  */
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { type Home, LARGE, readRoot, writeRoot } from '../home.ts'
 import type { Limits } from '../limits.ts'
 import { IdIndex, NameIndex } from './indexes.ts'
 import type { StreamId } from './stream-id.ts'
+import { type StreamRegistry, streamRegistry } from './stream-registry.ts'
 
 const LAST = 0
 const FIRST = 4
@@ -21,16 +23,23 @@ const ADDED = 14
 export const NODES = 16
 export const GROUPS = 20
 const BYTES = 24
-export const ROOT_BYTES = 104
+const SETTINGS = 26
+const LEDGER = 27
+export const ROOT_BYTES = 112
+
+const DURATION_BITS = 17
+const DURATION_MASK = (1 << DURATION_BITS) - 1
+const USED_NACK = 1 << 31
 
 /** Position of a group's name in its block. */
-export const GROUP_NAME = 96
+export const GROUP_NAME = 112
 
 const NO_WORDS = new Int32Array(ROOT_BYTES >>> 2)
 
 export class StreamRoot {
   readonly arena: Arena
   readonly limits: Limits
+  readonly registry: StreamRegistry
   root: number
   /** Nodes by ID, groups by name. */
   readonly nodes: IdIndex
@@ -42,6 +51,7 @@ export class StreamRoot {
   constructor(arena: Arena, limits: Limits) {
     this.arena = arena
     this.limits = limits
+    this.registry = streamRegistry(arena)
     this.root = 0
     this.nodes = new IdIndex(arena)
     this.groups = new NameIndex(arena, GROUP_NAME)
@@ -79,6 +89,7 @@ export class StreamRoot {
     const w = (root & SEGMENT_MASK) << 1
     this.arena.words[root >>> SEGMENT_SHIFT]!.fill(0, w, w + (ROOT_BYTES >>> 2))
     this.openRoot(root)
+    this.setIdmp(this.limits.streamIdmpDuration, this.limits.streamIdmpMaxsize)
     this.addBytes(this.arena.goodSize(ROOT_BYTES))
     return root
   }
@@ -166,6 +177,43 @@ export class StreamRoot {
     const at = this.w + ADDED
     this.words[at] = (this.words[at]! + 1) | 0
     if (this.words[at] === 0) this.words[at + 1] = (this.words[at + 1]! + 1) | 0
+  }
+
+  /** For how many seconds the ID of an idempotent XADD is remembered. */
+  get idmpDuration(): number {
+    return this.words[this.w + SETTINGS]! & DURATION_MASK
+  }
+
+  /** How many IDs of each producer are remembered. */
+  get idmpMaxsize(): number {
+    return (this.words[this.w + SETTINGS]! & ~USED_NACK) >>> DURATION_BITS
+  }
+
+  setIdmp(duration: number, maxsize: number): void {
+    const at = this.w + SETTINGS
+    this.words[at] = (this.words[at]! & USED_NACK) | (maxsize << DURATION_BITS) | duration
+  }
+
+  /** Whether these two are the values in `limits`. */
+  hasIdmpOf(limits: Limits): boolean {
+    return this.idmpDuration === limits.streamIdmpDuration && this.idmpMaxsize === limits.streamIdmpMaxsize
+  }
+
+  /** Whether a pending entry was ever released. */
+  get usedNack(): boolean {
+    return (this.words[this.w + SETTINGS]! & USED_NACK) !== 0
+  }
+
+  noteNack(): void {
+    this.words[this.w + SETTINGS]! |= USED_NACK
+  }
+
+  get ledger(): number {
+    return this.words[this.w + LEDGER]!
+  }
+
+  set ledger(ref: number) {
+    this.words[this.w + LEDGER] = ref
   }
 
   /** Size of all blocks in bytes. */

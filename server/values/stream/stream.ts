@@ -28,6 +28,9 @@ export class Streams extends StreamRemoval {
     this.setFirst(id)
     from.readMaxDeleted(id)
     this.setMaxDeleted(id)
+    this.setIdmp(from.idmpDuration, from.idmpMaxsize)
+    if (from.usedNack) this.noteNack()
+    this.producers.copy(from.producers)
     for (let ref = from.groups.first(); ref !== 0; ref = from.groups.next()) this.copyGroup(from, ref)
   }
 
@@ -47,6 +50,20 @@ export class Streams extends StreamRemoval {
         this.setDelivery(copy, from.deliveredAt(p), from.deliveries(p))
       }
     }
+    for (let p = from.released.first(); p !== 0; p = from.released.next()) {
+      this.releaseNew(from.pendingId(p), from.deliveries(p))
+    }
+  }
+
+  /** Whether any group has a released entry. May open another group. */
+  hasReleased(): boolean {
+    const { groups } = this
+    if (!this.usedNack) return false
+    for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
+      this.openGroup(ref)
+      if (this.released.size > 0) return true
+    }
+    return false
   }
 
   footprint(root: number): number {

@@ -12,9 +12,10 @@ import type { SnapshotWorker } from '../../../server/keyspace/snapshot-worker.ts
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
-import { type ImageForm, streamState } from '../../../server/rdb/image.ts'
+import type { ImageForm } from '../../../server/rdb/image.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import { streamState } from '../../../server/rdb/stream-sink.ts'
 import { SyncLoader } from '../../../server/replication/sync-loader.ts'
 import type { Home } from '../../../server/values/home.ts'
 import { Slice } from '../../../server/values/slice.ts'
@@ -87,6 +88,10 @@ export class Subject {
         this.say('XREADGROUP', 'GROUP', group, consumer, 'COUNT', 150, 'STREAMS', key, '>')
       }
     }
+    if (key !== 'stream1') return
+    const released = Array.from({ length: 100 }, (_, n) => `${1 + ((n * 37) % 300)}-1`)
+    this.say('XNACK', key, 'two', 'FAIL', 'IDS', released.length, ...released)
+    for (let n = 0; n < size / 2; n++) this.say('XADD', key, 'IDMP', `p${n % 30}`, `id ${n}`, '*', 'field', n)
   }
 
   /** Deletes all but one of the keys that `fill` created. */
@@ -211,8 +216,16 @@ export class Subject {
     const group = this.pick('one', 'two', 'three')
     const consumer = this.pick('a', 'b', 'c')
     const id = `${n}-1`
+    const ids = this.run('', n % 300).map(word => `${word.trim()}-1`)
+    // A snapshot may lack IDs whose time has come meanwhile.
+    if (!this.keyspace.snapshotRunning) this.keyspace.values.streams.producers.forgetDue(this.room.now, 100)
     this.say(
       ...this.pick<Words>(
+        ['XADD', key, 'IDMP', `p${n % 40}`, `id ${n}`, '*', 'field', n],
+        ['XADD', key, 'IDMPAUTO', `p${n % 40}`, '*', 'field', n % 80],
+        ['XCFGSET', key, 'IDMP-MAXSIZE', this.pick(100, 100, 100, 3)],
+        ['XNACK', key, group, this.pick('SILENT', 'FATAL'), 'IDS', ids.length, ...ids, 'FORCE'],
+        ['XREADGROUP', 'GROUP', group, consumer, 'COUNT', 20, 'CLAIM', 0, 'STREAMS', key, '>'],
         ['XADD', key, '*', 'field', `added ${n}`],
         ['XADD', key, '*', 'other', 'long '.repeat(1 + this.random.below(300)), 'fields', n],
         ['XADD', key, 'MAXLEN', this.pick('~', '='), 500 + this.random.below(1500), '*', 'field', n],
@@ -221,7 +234,7 @@ export class Subject {
         ['XTRIM', key, 'MAXLEN', this.random.below(10) === 0 ? 0 : 2000],
         ['XREADGROUP', 'GROUP', group, consumer, 'COUNT', 1 + this.random.below(20), 'STREAMS', key, '>'],
         ['XREADGROUP', 'GROUP', group, consumer, 'COUNT', 5, 'STREAMS', key, 0],
-        ['XACK', key, group, ...this.run('', n % 300).map(word => `${word.trim()}-1`)],
+        ['XACK', key, group, ...ids],
         ['XCLAIM', key, group, consumer, 0, id, 'FORCE'],
         ['XAUTOCLAIM', key, group, consumer, 0, id, 'COUNT', 10],
         ['XGROUP', 'CREATE', key, group, this.pick('0', '$'), 'MKSTREAM'],
@@ -366,7 +379,14 @@ export function contents(keyspace: Keyspace): string {
  */
 function besideEntries({ others: { streams } }: Keyspace, db: Home): string {
   streams.open(db)
-  const state = { ...streamState(streams), groups: [] as string[] }
+  const { producers } = streams
+  const state = {
+    ...streamState(streams),
+    // Commands do not restore that.
+    usedNack: null,
+    groups: [] as string[],
+    producers: producers.open() ? Array.from(producers.all.toArray(), ref => producers.read(ref)) : [],
+  }
   const name = new Slice()
   const id = new StreamId()
   const text = () => latin1(name.bytes, name.off, name.len)
@@ -381,6 +401,7 @@ function besideEntries({ others: { streams } }: Keyspace, db: Home): string {
       streams.consumerName(name, streams.consumerOf(p))
       state.groups.push(`${text()} ${id} ${streams.deliveries(p)}`)
     }
+    for (const p of streams.released.toArray()) state.groups.push(`released ${streams.pendingId(p)}`)
   }
   return JSON.stringify(state, (_, value) => (typeof value === 'bigint' ? String(value) : value))
 }

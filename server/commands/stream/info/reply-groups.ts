@@ -10,18 +10,21 @@ import { replyProgress } from './reply-progress.ts'
 const name = new Slice()
 const id = new StreamId()
 
-export function replyGroups(reply: ReplyWriter, streams: Streams, shown: number): void {
+/** `later`: with the field of Redis 8.8. */
+export function replyGroups(reply: ReplyWriter, streams: Streams, shown: number, later: boolean): void {
   const { groups, pending, consumers, own } = streams
   reply.array(groups.size)
   for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
     streams.openGroup(ref)
     streams.groupName(name)
     streams.readDelivered(id)
-    reply.map(7)
+    reply.map(later ? 8 : 7)
     replyName(reply)
     reply.bulkText('last-delivered-id')
     replyId(reply, id)
     replyProgress(reply, streams)
+    replyCount(reply, 'pel-count', pending.size)
+    if (later) replyCount(reply, 'nacked-count', streams.released.size)
     replyPending(reply, streams, pending, shown, true)
     reply.bulkText('consumers')
     reply.array(consumers.size)
@@ -34,6 +37,7 @@ export function replyGroups(reply: ReplyWriter, streams: Streams, shown: number)
       reply.integer(streams.seen(consumer))
       reply.bulkText('active-time')
       reply.integer(streams.active(consumer))
+      replyCount(reply, 'pel-count', own.size)
       replyPending(reply, streams, own, shown, false)
     }
   }
@@ -44,7 +48,12 @@ function replyName(reply: ReplyWriter): void {
   reply.bulk(name.bytes, name.off, name.len)
 }
 
-/** Replies with two fields: the number of pending entries, and the first of them. */
+function replyCount(reply: ReplyWriter, field: string, count: number): void {
+  reply.bulkText(field)
+  reply.integer(count)
+}
+
+/** Replies with the field that has the first pending entries. */
 function replyPending(
   reply: ReplyWriter,
   streams: Streams,
@@ -52,8 +61,6 @@ function replyPending(
   shown: number,
   withConsumer: boolean,
 ): void {
-  reply.bulkText('pel-count')
-  reply.integer(index.size)
   reply.bulkText('pending')
   const count = Math.min(index.size, shown)
   reply.array(count)

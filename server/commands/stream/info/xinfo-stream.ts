@@ -1,10 +1,14 @@
-/** XINFO STREAM. */
+/**
+ * XINFO STREAM. Departs from Redis 8.8 in that the fields of idempotency and XNACK appear only for a stream
+ * that uses either: clients that were written for 7.2, go-redis among them, fail at a field they do not know.
+ */
 import { command } from '../../../../shared/command/command.ts'
 import { subcommandSyntax } from '../../../../shared/command/help.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../../memory/arena.ts'
+import { defaultLimits } from '../../../values/limits.ts'
 import { replyId } from '../../../values/stream/reply-id.ts'
 import type { Streams } from '../../../values/stream/stream.ts'
 import { StreamId } from '../../../values/stream/stream-id.ts'
@@ -44,9 +48,15 @@ export const xinfoStream = command<ServerContext>({
     const shown = readShown(ctx, args)
     if (shown === null) return
     const full = args.argc > 3
-    ctx.reply.map(full ? 9 : 10)
+    const later = streams.ledger !== 0 || streams.usedNack || !streams.hasIdmpOf(defaultLimits)
+    const fields = later ? idempotency(streams) : []
+    ctx.reply.map((full ? 9 : 10) + fields.length)
     replyState(ctx, streams)
-    if (full) replyFull(ctx, streams, shown)
+    for (const [name, value] of fields) {
+      ctx.reply.bulkText(name)
+      ctx.reply.integer(value)
+    }
+    if (full) replyFull(ctx, streams, shown, later)
     else replyEnds(ctx, streams)
   },
 })
@@ -94,6 +104,17 @@ function replyState({ reply }: ServerContext, streams: Streams): void {
   replyId(reply, id)
 }
 
+function idempotency({ idmpDuration, idmpMaxsize, producers }: Streams): [string, number][] {
+  return [
+    ['idmp-duration', idmpDuration],
+    ['idmp-maxsize', idmpMaxsize],
+    ['pids-tracked', producers.count],
+    ['iids-tracked', producers.tracked],
+    ['iids-added', producers.added],
+    ['iids-duplicates', producers.duplicates],
+  ]
+}
+
 function replyEnds({ reply }: ServerContext, streams: Streams): void {
   const { cursor, groups } = streams
   reply.bulkText('groups')
@@ -109,7 +130,7 @@ function replyEnds({ reply }: ServerContext, streams: Streams): void {
   }
 }
 
-function replyFull(ctx: ServerContext, streams: Streams, shown: number): void {
+function replyFull(ctx: ServerContext, streams: Streams, shown: number, later: boolean): void {
   const { reply } = ctx
   const { cursor } = streams
   id.setNumbers(0, 0)
@@ -119,5 +140,5 @@ function replyFull(ctx: ServerContext, streams: Streams, shown: number): void {
   cursor.start(null, null, false)
   for (let left = count; left > 0 && cursor.next(); left--) cursor.reply(reply)
   reply.bulkText('groups')
-  replyGroups(reply, streams, shown)
+  replyGroups(reply, streams, shown, later)
 }

@@ -1,0 +1,52 @@
+/** The options IDMP and IDMPAUTO of XADD, which make a repeated request add nothing. */
+import type { Args } from '../../../shared/resp/args.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import { Slice } from '../../values/slice.ts'
+import { replyId } from '../../values/stream/reply-id.ts'
+import type { Streams } from '../../values/stream/stream.ts'
+import { StreamId } from '../../values/stream/stream-id.ts'
+import { contentId } from './content-id.ts'
+import { logId } from './log-id.ts'
+import { isFromLog, logOptional, logSettings } from './optional-log.ts'
+
+const first = new StreamId()
+
+export class IdempotentAdd {
+  /** The producer's ID and the idempotent ID. */
+  readonly pid = new Slice()
+  readonly iid = new Slice()
+
+  /** Takes them from these arguments; without `iidAt` (0), the second from the entry at `entryAt`. */
+  take(args: Args, pidAt: number, iidAt: number, entryAt: number): void {
+    const { buf, off, len } = args
+    this.pid.set(buf, off[pidAt]!, len[pidAt]!)
+    if (iidAt !== 0) return this.iid.set(buf, off[iidAt]!, len[iidAt]!)
+    const content = contentId(args, entryAt)
+    this.iid.set(content, 0, content.length)
+  }
+
+  /**
+   * If the open stream has had this entry, replies with its ID and returns true. Redis logs a duplicate as it
+   * came, with `*`, and only a duplicate: so such a request of a log adds nothing, even if we have forgotten.
+   */
+  answerDuplicate(ctx: ServerContext, args: Args, { producers }: Streams): boolean {
+    const isKnown = producers.find(this.pid, this.iid, first) && producers.dueAt(first) > ctx.now
+    if (!isKnown && !isFromLog(ctx)) return false
+    producers.setCounts(producers.added, producers.duplicates + 1)
+    replyId(ctx.reply, first)
+    // As a write, so that WAIT and `appendfsync always` cover the first request, whose client never heard.
+    ctx.dirty++
+    logOptional(ctx, 'XCFGSET', args)?.text('IIDS-DUPLICATES').number(producers.duplicates)
+    return true
+  }
+
+  /** Remembers an entry of the open stream, and logs that. */
+  remember(ctx: ServerContext, args: Args, streams: Streams, id: StreamId): void {
+    const { pid, iid } = this
+    // A replica has created the stream with the values of its own directives.
+    if (streams.producers.added === 0) logSettings(ctx, args, streams)
+    streams.producers.remember(pid, iid, id)
+    const log = logOptional(ctx, 'XIDMPRECORD', args)
+    if (log !== null) logId(log.bytes(pid.bytes, pid.off, pid.len).bytes(iid.bytes, iid.off, iid.len), id)
+  }
+}
