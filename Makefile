@@ -32,10 +32,10 @@ dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file 
 	@$(BIN)/node bundle/main.ts
 
 up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data]
-	@exec $(BIN)/node shared/io/appliance/main.ts up $(PORT) $(SENTINEL_PORT) "$(DATA)"
+	@exec $(BIN)/node cli/appliance/main.ts up $(PORT) $(SENTINEL_PORT) "$(DATA)"
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
-	@exec $(BIN)/node shared/io/appliance/main.ts down "$(DATA)"
+	@exec $(BIN)/node cli/appliance/main.ts down "$(DATA)"
 
 bench: $(INSTALLED) ## measure side by side with redis-server
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts

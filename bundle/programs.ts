@@ -17,7 +17,7 @@ const BUNDLES: Record<string, string> = {
   'sentinel/main.ts': 'sentinel/main.js',
   'sentinel/boot.ts': 'sentinel/boot.js',
   'cli/main.ts': 'cli/main.js',
-  'shared/io/kubernetes/main.ts': 'kubernetes/main.js',
+  'cli/kubernetes/main.ts': 'kubernetes/main.js',
   'shared/io/health-check.ts': 'health-check/main.js',
   'shared/io/bundled-modules.ts': 'shared/bundled-modules.js',
 }

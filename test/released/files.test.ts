@@ -2,7 +2,7 @@
 import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { askServer, showingNote } from '../../shared/io/kubernetes/last-primary.ts'
+import { askServer, showingNote } from '../../cli/kubernetes/last-primary.ts'
 import { foldersOfEachTest } from '../integration/saving-fixture.ts'
 import { freePorts } from '../support/free-port.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'

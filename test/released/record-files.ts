@@ -168,10 +168,11 @@ async function writeSentinels() {
 function writeNote() {
   const dataFolder = join(top, 'pod')
   mkdirSync(dataFolder)
+  const folder = existsSync(join(root, 'cli')) ? 'cli' : 'shared/io'
   contents.note = { host: 'holdfast-1.holdfast-data.default.svc.cluster.local', port: 6379 }
   evaluate(
     root,
-    `const { primaryNotes } = await import('./shared/io/kubernetes/last-primary.ts')
+    `const { primaryNotes } = await import('./${folder}/kubernetes/last-primary.ts')
      primaryNotes(${JSON.stringify({ dataFolder })}, console.error)(${JSON.stringify(contents.note)})`,
   )
 }

@@ -53,7 +53,7 @@ function* inFiles(root) {
   yield* named('alert', matches(read('grafana/alerts/*.yaml'), /- alert: "(\w+)"/g))
   yield* named('recorded series', matches(read('grafana/alerts/*.yaml'), /- record: "([\w:]+)"/g))
   yield* named('dashboard', matches(read('grafana/dashboards/*.json'), /^ {2}"uid": "(.+)"/gm))
-  yield* named('environment', matches(read('{shared,server,sentinel}/**/*.ts'), /\b(HOLDFAST_[A-Z_]+)/g))
+  yield* named('environment', matches(read('{shared,server,sentinel,cli}/**/*.ts'), /\b(HOLDFAST_[A-Z_]+)/g))
   // Names with a hash of the content are parts that only the programs load.
   yield* named(
     'path',

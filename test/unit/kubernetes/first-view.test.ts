@@ -1,7 +1,7 @@
 /* Which primary a sentinel without state begins with. */
 import { expect, test } from 'vitest'
-import { choosePrimary } from '../../../shared/io/kubernetes/first-view.ts'
-import { RUNNING } from '../../../shared/io/kubernetes/last-primary.ts'
+import { choosePrimary } from '../../../cli/kubernetes/first-view.ts'
+import { RUNNING } from '../../../cli/kubernetes/last-primary.ts'
 
 const pod = (number: number) => ({ host: `d-${number}`, port: 6379 })
 const noted = (number: number, since: number) => ({ primary: pod(number), since })

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { samePeer } from '../../../shared/io/kubernetes/find-primary.ts'
-import { readPod } from '../../../shared/io/kubernetes/pod.ts'
-import { renderSentinel, renderServer } from '../../../shared/io/kubernetes/render.ts'
+import { samePeer } from '../../../cli/kubernetes/find-primary.ts'
+import { readPod } from '../../../cli/kubernetes/pod.ts'
+import { renderSentinel, renderServer } from '../../../cli/kubernetes/render.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-pod-'))
 const configPath = join(folder, 'mounted.conf')

@@ -1,6 +1,6 @@
 /* The label of a pod follows its server's role, through an API that accepts, refuses, or does not respond. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { RoleLabel } from '../../../shared/io/kubernetes/role-label.ts'
+import { RoleLabel } from '../../../cli/kubernetes/role-label.ts'
 
 class Scene {
   readonly did: string[] = []

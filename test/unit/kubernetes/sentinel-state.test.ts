@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import type { Pod } from '../../../cli/kubernetes/pod.ts'
+import { forgetRemovedSentinels, writeFirstState } from '../../../cli/kubernetes/sentinel-state.ts'
 import { formatSaved, mergeSaved, parseSaved } from '../../../sentinel/config/saved-state.ts'
 import { findSaved } from '../../../sentinel/io/config-file.ts'
-import type { Pod } from '../../../shared/io/kubernetes/pod.ts'
-import { forgetRemovedSentinels, writeFirstState } from '../../../shared/io/kubernetes/sentinel-state.ts'
 
 const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-state-'))
 const configPath = join(dataFolder, 'sentinel.conf')

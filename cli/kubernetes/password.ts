@@ -3,7 +3,7 @@
  * addition to the current one, and only then do they use it among themselves. So when pods are restarted with
  * the new one, all others accept it, and the set needs no downtime (the chart's README has the steps).
  */
-import { type Answer, Conversation, type Peer } from '../conversation.ts'
+import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
 import type { Pod } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000

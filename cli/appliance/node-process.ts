@@ -8,11 +8,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { trimEnd } from '../../bytes/ascii.ts'
+import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { removePid, writePid } from './folder.ts'
 import type { Node } from './layout.ts'
 
-const projectRoot = join(import.meta.dirname, '../../..')
+const projectRoot = join(import.meta.dirname, '../..')
 /** A server saves its data before it ends. */
 const stopPatienceMs = 120_000
 

@@ -6,10 +6,10 @@
 
 import { chmodSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { trimEnd } from '../../bytes/ascii.ts'
-import { fromUtf8, quoteArg } from '../../config/split-args.ts'
-import { readEdited } from '../config-files.ts'
-import type { Peer } from '../conversation.ts'
+import { trimEnd } from '../../shared/bytes/ascii.ts'
+import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
+import { readEdited } from '../../shared/io/config-files.ts'
+import type { Peer } from '../../shared/io/conversation.ts'
 import { type Pod, TLS_FILES } from './pod.ts'
 
 /** A directive and its arguments as one line (latin1, the encoding of configuration files). */

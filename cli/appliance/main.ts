@@ -9,8 +9,8 @@ import { existsSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
-import { trim, trimEnd } from '../../bytes/ascii.ts'
-import { systemReason } from '../config-files.ts'
+import { trim, trimEnd } from '../../shared/bytes/ascii.ts'
+import { systemReason } from '../../shared/io/config-files.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
   folderProblem,

@@ -6,10 +6,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
-import { trim, wordsOf } from '../../bytes/ascii.ts'
-import { utf8 } from '../../config/split-args.ts'
-import { readEdited } from '../config-files.ts'
-import type { Peer } from '../conversation.ts'
+import { trim, wordsOf } from '../../shared/bytes/ascii.ts'
+import { utf8 } from '../../shared/config/split-args.ts'
+import { readEdited } from '../../shared/io/config-files.ts'
+import type { Peer } from '../../shared/io/conversation.ts'
 
 /** Files in a Secret for TLS, with cert-manager's names. */
 export const TLS_FILES = { ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' } as const

@@ -5,9 +5,9 @@
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { splitArgs } from '../../config/split-args.ts'
-import { readEdited } from '../config-files.ts'
-import type { Peer } from '../conversation.ts'
+import { splitArgs } from '../../shared/config/split-args.ts'
+import { readEdited } from '../../shared/io/config-files.ts'
+import type { Peer } from '../../shared/io/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
 

@@ -9,8 +9,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { lowerCase } from '../../bytes/ascii.ts'
-import { Conversation, type Peer } from '../conversation.ts'
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { Conversation, type Peer } from '../../shared/io/conversation.ts'
 import type { Pod, Sentinels } from './pod.ts'
 
 export interface NamedPrimary extends Peer {

@@ -6,7 +6,7 @@
  * system, and waits before a restart so that a node returns after the failover has ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemReason } from '../config-files.ts'
+import { systemReason } from '../../shared/io/config-files.ts'
 import { askSentinel, askServer, health, Probe, type SentinelView } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'

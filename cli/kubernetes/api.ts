@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { type RequestOptions, request } from 'node:https'
 import { join } from 'node:path'
-import { trim } from '../../bytes/ascii.ts'
+import { trim } from '../../shared/bytes/ascii.ts'
 import { required } from './pod.ts'
 
 /** Returns null, or an error that begins with the status (`404 ...`) if there was one. */

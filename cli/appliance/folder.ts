@@ -16,8 +16,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { trim } from '../../bytes/ascii.ts'
-import { readEdited, systemReason } from '../config-files.ts'
+import { trim } from '../../shared/bytes/ascii.ts'
+import { readEdited, systemReason } from '../../shared/io/config-files.ts'
 import { host, type Layout, makeCommand, type Node } from './layout.ts'
 
 /** @returns an error text when the directory belongs to an appliance on other ports, else undefined */

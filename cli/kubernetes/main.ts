@@ -7,10 +7,10 @@
  * init or second process is needed.
  */
 import { subscribe } from 'node:diagnostics_channel'
-import { extname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../role-news.ts'
+import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../../shared/io/role-news.ts'
+import { become } from '../become.ts'
 import { podLabels } from './api.ts'
 import { awaitArrival } from './arrival.ts'
 import { check } from './check.ts'
@@ -24,8 +24,6 @@ import { makePrimaryLast } from './primary-last.ts'
 import { renderSentinel, renderServer } from './render.ts'
 import { RoleLabel } from './role-label.ts'
 import { forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
-
-const root = join(import.meta.dirname, '../../..')
 
 function log(text: string): void {
   console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
@@ -53,7 +51,7 @@ async function startServer(): Promise<void> {
   void awaitArrival(pod, 'REPLICAS', foundWithinMs(process.env), log)
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
   // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
-  await become('server/main', '--include', config)
+  await become('server', ['--include', config])
 }
 
 /** Sentinels that do not answer may be waiting for this pod's note. */
@@ -74,7 +72,7 @@ async function startSentinel(): Promise<void> {
     if (primary !== null) writeFirstState(pod, primary, servers)
   }
   void awaitArrival(pod, 'SENTINELS', foundWithinMs(process.env), log)
-  await become('sentinel/main', renderSentinel(pod))
+  await become('sentinel', [renderSentinel(pod)])
 }
 
 function keepLabel(pod: Pod, label: string): void {
@@ -96,16 +94,6 @@ function keepLabel(pod: Pod, label: string): void {
     keeper.hear(news.role)
     former.hear(news)
   })
-}
-
-/**
- * Runs an entry point as if this process had been started with it; the path of its file has the same ending
- * as this one's.
- */
-async function become(entry: string, ...args: string[]): Promise<void> {
-  const path = join(root, entry + extname(import.meta.filename))
-  process.argv = [process.execPath, path, ...args]
-  await import(path)
 }
 
 /** As the first process of a container, this one receives only signals that it listens to. */
