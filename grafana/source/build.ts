@@ -4,6 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { Document, visit } from 'yaml'
 import { buildBoard } from './board.ts'
 import { overview } from './boards/overview.ts'
 import { persistenceMemory } from './boards/persistence-memory.ts'
@@ -13,7 +14,6 @@ import { memory, persistence } from './rules/data.ts'
 import { recordings } from './rules/recording.ts'
 import { replication, sentinels } from './rules/replication.ts'
 import { type Alert, expression } from './rules/rule.ts'
-import { yaml } from './yaml.ts'
 
 export const boards = [overview, replicationFailover, persistenceMemory]
 
@@ -36,6 +36,17 @@ export function alertRule(alert: Alert) {
       runbook_url: `docs/runbook.md#${name.toLowerCase()}`,
     },
   }
+}
+
+/** Readable in a diff: expressions of several lines as block text, other values in double quotes. */
+function yaml(value: object): string {
+  const document = new Document(value, { aliasDuplicateObjects: false })
+  visit(document, {
+    Scalar(place, scalar) {
+      if (place !== 'key') scalar.type = String(scalar.value).includes('\n') ? 'BLOCK_LITERAL' : 'QUOTE_DOUBLE'
+    },
+  })
+  return document.toString({ lineWidth: 0 })
 }
 
 /** Text by path below grafana/. */
