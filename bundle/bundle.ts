@@ -24,10 +24,14 @@ export async function bundle(): Promise<boolean> {
   const labelOf = (of: string) => JSON.stringify({ name: 'holdfast', version, commit, madeOf: of }, null, 2)
   const label = labelOf(madeOf)
   if (read(join(dist, 'package.json')) === label) return false
-  const { bundlePrograms } = await import('./programs.ts')
+  const [{ bundlePrograms }, { bundlePage }] = await Promise.all([
+    import('./programs.ts'),
+    import('./page.ts'),
+  ])
   const fresh = join(root, `dist.${process.pid}.tmp`)
   try {
     await bundlePrograms(root, fresh)
+    await bundlePage(root, fresh)
     const files = filesBelow(fresh)
     put(fresh, 'package.json', labelOf('several builds, until this one is complete'))
     for (const file of files) {

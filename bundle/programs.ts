@@ -27,7 +27,7 @@ const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
 
 /** Files and folders that the programs read but do not import. They keep their places. */
-const READ = ['LICENSE', 'sentinel/control/page/built', 'server/scripting/lua/lua.wasm']
+const READ = ['LICENSE', 'server/scripting/lua/lua.wasm']
 
 const LUA_LICENSES = 'server/scripting/lua/native/LICENSES'
 

@@ -43,7 +43,8 @@ function yaml(value: object): string {
   const document = new Document(value, { aliasDuplicateObjects: false })
   visit(document, {
     Scalar(place, scalar) {
-      if (place !== 'key') scalar.type = String(scalar.value).includes('\n') ? 'BLOCK_LITERAL' : 'QUOTE_DOUBLE'
+      if (place !== 'key')
+        scalar.type = String(scalar.value).includes('\n') ? 'BLOCK_LITERAL' : 'QUOTE_DOUBLE'
     },
   })
   return document.toString({ lineWidth: 0 })

@@ -19,8 +19,9 @@ interface SentinelControlOptions extends SentinelApi {
   secure?: TlsOptions | null
 }
 
-/** The files of the topology page, made by `npm run page`. */
-const PAGE_FOLDER = join(import.meta.dirname, 'page/built')
+/** The files of the topology page. `make dist` makes them, also for a sentinel that runs from the sources. */
+const DIST = import.meta.filename.endsWith('.ts') ? '../../dist' : '../..'
+const PAGE_FOLDER = join(import.meta.dirname, DIST, 'sentinel/control/page/built')
 
 /** Closing the control plane also stops the samplers. */
 export function createSentinelControl(options: SentinelControlOptions): Control {

@@ -1,21 +1,10 @@
-/**
- * The topology page: its texts for a state and for an event, its plots, and that its files are up to date.
- */
-import { readFileSync } from 'node:fs'
+/** The topology page: its texts for a state and for an event, and its plots. */
 import { expect, test } from 'vitest'
-import { buildPage } from '../../../sentinel/control/page/build.ts'
 import { told } from '../../../sentinel/control/page/event-words.ts'
 import { aligned, nothingPlotted, withPoints } from '../../../sentinel/control/page/history.ts'
 import { bytes, short } from '../../../sentinel/control/page/numbers.ts'
 import { shortenPods } from '../../../sentinel/control/page/pod-names.ts'
 import { type Master, verdictOf } from '../../../sentinel/control/page/topology.ts'
-
-test('the committed files are what the sources make: `npm run page`', async () => {
-  const folder = new URL('../../../sentinel/control/page/built/', import.meta.url)
-  for (const [name, text] of Object.entries(await buildPage())) {
-    expect(readFileSync(new URL(name, folder), 'utf8') === text, name).toBe(true)
-  }
-})
 
 const peer = (port: number, ...flags: string[]) => ({ address: `10.0.0.1:${port}`, run_id: `${port}`, flags })
 const replica = (port: number, ...flags: string[]) => {
