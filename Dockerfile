@@ -4,6 +4,7 @@
 #
 #   docker run -v data:/data -p 6379:6379 holdfast server/main.js --dir /data --requirepass SECRET
 #   docker run -v state:/data -p 26379:26379 holdfast sentinel/main.js /data/sentinel.conf
+#   docker run --network host holdfast cli/main.js status
 #
 # Without arguments it is a server without a password, which answers only inside its container.
 #
@@ -31,6 +32,9 @@ ENV NODE_ENV=production
 WORKDIR /app
 # The bundles need nothing beside them: no npm package, no source.
 COPY --from=build /build/dist ./
+# For `docker exec ... holdfast status` and the other tools.
+ENV PATH=/app/bin:$PATH
+RUN mkdir bin && ln -s ../cli/main.js bin/holdfast
 # A volume that is made for the image gets this folder's owner.
 RUN install -d -o 65532 -g 65532 -m 0750 /data
 USER 65532:65532

@@ -32,10 +32,10 @@ dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file 
 	@$(BIN)/node bundle/main.ts
 
 up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data]
-	@exec $(BIN)/node cli/appliance/main.ts up $(PORT) $(SENTINEL_PORT) "$(DATA)"
+	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)"
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
-	@exec $(BIN)/node cli/appliance/main.ts down "$(DATA)"
+	@exec $(BIN)/node cli/main.ts down --from-make --data "$(DATA)"
 
 bench: $(INSTALLED) ## measure side by side with redis-server
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts
@@ -50,7 +50,7 @@ peer-tests: dist ## run Valkey's own tests against ours: make peer-tests [UNITS=
 # interrupted installation starts again.
 $(INSTALLED): package.json package-lock.json
 	@echo 'Installing the dependencies ...'
-	@if said=$$(npm ci --no-audit --no-fund --loglevel=error 2>&1 && npm run --silent prepare 2>&1 && touch $@ 2>&1); \
+	@if said=$$(npm ci --ignore-scripts --no-audit --no-fund --loglevel=error 2>&1 && npm run --silent link-node 2>&1 && touch $@ 2>&1); \
 	then :; else \
 	  why=$$(printf '%s\n' "$$said" | sed -En 's/^npm (ERR!|error) //; /^(code|errno|syscall|path|dest) /d; /./{p;q;}'); \
 	  echo "The dependencies could not be installed: $$why (npm ci says more)." >&2; exit 1; \

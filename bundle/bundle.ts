@@ -16,6 +16,8 @@ const dist = join(root, 'dist')
 const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'cli', 'server', 'sentinel', 'shared']
 /** Parts of earlier bundles are kept for this long, for running servers that load them later. */
 const KEPT_MS = 24 * 3600 * 1000
+/** Where the programs keep their compiled code. */
+const COMPILE_CACHE = 'node_modules/'
 
 /** Builds dist/ unless it is up to date; returns whether it was built. */
 export async function bundle(): Promise<boolean> {
@@ -38,7 +40,7 @@ export async function bundle(): Promise<boolean> {
       mkdirSync(dirname(join(dist, file)), { recursive: true })
       renameSync(join(fresh, file), join(dist, file))
     }
-    removeOld(new Set([...files, 'package.json']))
+    removeOld(fresh, new Set([...files, 'package.json', '.npmignore']))
     put(fresh, 'package.json', label)
   } finally {
     rmSync(fresh, { recursive: true, force: true })
@@ -75,11 +77,15 @@ function filesBelow(folder: string): string[] {
     .sort()
 }
 
-function removeOld(current: ReadonlySet<string>): void {
-  for (const file of filesBelow(dist)) {
+/** What is kept of earlier builds is listed in .npmignore, so that it stays out of the package. */
+function removeOld(draft: string, current: ReadonlySet<string>): void {
+  const kept: string[] = []
+  for (const file of filesBelow(dist).filter(file => !current.has(file))) {
     const path = join(dist, file)
-    if (!current.has(file) && Date.now() - statSync(path).mtimeMs > KEPT_MS) rmSync(path)
+    if (Date.now() - statSync(path).mtimeMs > KEPT_MS) rmSync(path)
+    else if (!file.startsWith(COMPILE_CACHE)) kept.push(file)
   }
+  put(draft, '.npmignore', [COMPILE_CACHE, ...kept].map(file => `/${file}\n`).join(''))
 }
 
 function read(path: string): string | null {

@@ -1,12 +1,12 @@
 /**
- * Bundles the programs that ship: each becomes one minified file below dist/, and one more for every part that it
- * loads only when needed. None of them needs node_modules.
+ * Bundles the programs that ship: each becomes one minified file below dist/, and one more for every part
+ * that it loads only when needed. None of them needs node_modules.
  *
  * A bundled module takes itself to stand where its source would stand below dist/, so a path that begins with
- * `import.meta` leads to the same place in both forms. `new URL('./name.ts', import.meta.url)` is the program of a
- * worker thread, and becomes a bundle of its own.
+ * `import.meta` leads to the same place in both forms. `new URL('./name.ts', import.meta.url)` is the program
+ * of a worker thread, and becomes a bundle of its own.
  */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 
@@ -17,10 +17,21 @@ const BUNDLES: Record<string, string> = {
   'sentinel/main.ts': 'sentinel/main.js',
   'sentinel/boot.ts': 'sentinel/boot.js',
   'cli/main.ts': 'cli/main.js',
+  'cli/server.ts': 'cli/server.js',
+  'cli/sentinel.ts': 'cli/sentinel.js',
+  'cli/library/index.ts': 'library/index.js',
   'cli/kubernetes/main.ts': 'kubernetes/main.js',
   'shared/io/health-check.ts': 'health-check/main.js',
   'shared/io/bundled-modules.ts': 'shared/bundled-modules.js',
 }
+
+/**
+ * The programs in the package's "bin": each is a shell script, too, which runs itself with the right Node.
+ */
+const COMMANDS = ['cli/main.ts', 'cli/server.ts', 'cli/sentinel.ts']
+const LAUNCHER = 'cli/launch/launcher.sh'
+/** These are loaded by the user's Node, which may lack process.getBuiltinModule(). */
+const FOR_NODE_20 = [...COMMANDS, 'cli/library/index.ts']
 
 /** Makes Node run the sources; a bundle uses its counterpart instead. */
 const SOURCES_FORM = 'shared/io/typescript-modules.ts'
@@ -43,6 +54,8 @@ export async function bundlePrograms(root: string, folder: string): Promise<void
       if (name !== undefined) packages.add(name)
     }
   }
+  for (const source of COMMANDS) chmodSync(join(folder, BUNDLES[source]!), 0o755)
+  cpSync(join(root, 'cli/library/api.d.ts'), join(folder, 'library/index.d.ts'))
   for (const path of READ) cpSync(join(root, path), join(folder, path), { recursive: true })
   const texts = [...licences(root, [...packages].sort()), readFileSync(join(root, LUA_LICENSES), 'utf8')]
   writeFileSync(join(folder, 'THIRD-PARTY-LICENSES'), texts.join(`\n${'-'.repeat(80)}\n\n`))
@@ -61,7 +74,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     tsconfig: false,
     preserveEntrySignatures: 'allow-extension',
     checks: { pluginTimings: false },
-    plugins: [inPlace(place), lateBuiltins, usedParts],
+    plugins: [inPlace(place), !FOR_NODE_20.includes(source) && lateBuiltins, usedParts],
   })
   const { output } = await build.write({
     dir: place.folder,
@@ -71,6 +84,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     // The name depends on the content, so a running server still finds its own parts after its files were
     // replaced.
     chunkFileNames: '[name]-[hash].js',
+    postBanner: ({ isEntry }) => (isEntry && COMMANDS.includes(source) ? launcher(place.root) : ''),
     sourcemap: true,
     sourcemapExcludeSources: true,
     // Keeps the names of functions and classes, for stack traces.
@@ -78,6 +92,13 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
   })
   await build.close()
   return output.filter(each => each.type === 'chunk')
+}
+
+/** For a shell, the second line does nothing; for JavaScript, it begins a comment that hides the script. */
+function launcher(root: string): string {
+  const script = readFileSync(join(root, LAUNCHER), 'utf8')
+  if (script.includes('*/')) throw new Error(`${LAUNCHER} must not contain the end of a JavaScript comment`)
+  return `#!/bin/sh\n':' /*\n${script}*/;`
 }
 
 /**

@@ -2,8 +2,9 @@
 import { Command, CommanderError } from 'commander'
 import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { readBuild } from '../shared/io/build.ts'
-import { become } from './become.ts'
+import { addAppliance } from './appliance/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
+import { runNode } from './run-node.ts'
 import { addTools } from './tools/index.ts'
 
 /** @param args the arguments after the program's name */
@@ -26,6 +27,7 @@ function holdfast(): Command {
     .enablePositionalOptions()
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(`${sentence(text)}\n`) })
+  addAppliance(program)
   addNodes(program)
   addTools(program)
   addVersion(program)
@@ -40,7 +42,7 @@ function addNodes(program: Command): void {
       .description(`run a ${kind}; takes the arguments of redis-${kind}`)
       .argument('[arguments...]', 'a configuration file, then --directive value ..., then - to read stdin')
       .allowUnknownOption()
-      .action(args => become(kind, args))
+      .action(args => runNode(kind, args))
   }
 }
 

@@ -10,11 +10,15 @@ export async function busyPorts(nodes: Node[]): Promise<string[]> {
   ])
   const busy: string[] = []
   for (const { port, who } of wanted) {
-    if ((await answers(port)) || !(await canListen(port))) {
+    if (!(await isFree(port))) {
       busy.push(`Port ${port}, wanted for ${who}, is already in use on ${host}.`)
     }
   }
   return busy
+}
+
+export async function isFree(port: number): Promise<boolean> {
+  return !(await answers(port)) && (await canListen(port))
 }
 
 /** Some systems allow a second program to listen on loopback while another uses the port on all addresses. */
@@ -31,8 +35,8 @@ function answers(port: number): Promise<boolean> {
 
 function canListen(port: number): Promise<boolean> {
   return new Promise(resolve => {
-    const server = createServer()
+    const server = createServer(socket => socket.destroy())
     server.once('error', () => resolve(false))
-    server.listen({ host, port }, () => server.close(() => resolve(true)))
+    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)))
   })
 }

@@ -15,25 +15,48 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { readEdited, systemReason } from '../../shared/io/config-files.ts'
-import { host, type Layout, makeCommand, type Node } from './layout.ts'
+import { Mistake } from '../mistake.ts'
+import { host, type Layout, layout, type Node } from './layout.ts'
+import { commandFor, setting, USUAL, type Words } from './wording.ts'
+
+/** The title of the supervisor's process. */
+export const supervisorTitle = 'holdfast up'
+/** The supervisors of releases without `holdfast up` are known by their file. */
+const supervisorMarks = [supervisorTitle, 'appliance/main.ts']
+
+/** The absolute path of the directory that the user has named. */
+export function resolveFolder(data: string, words: Words): string {
+  if (trim(data) !== '') return resolve(data)
+  const example = setting(words, 'data', USUAL.data)
+  throw new Mistake(`${words.names.data} is empty: it must name a folder, for example ${example}.`)
+}
+
+/** The first ports of an earlier run in this directory. */
+export function keptPorts(dataFolder: string): Record<'port' | 'sentinelPort', number | undefined> {
+  const { nodes } = layout(0, 0, dataFolder)
+  const first = (kind: Node['kind']) => keptPort(nodes.find(node => node.kind === kind)!.configPath)
+  return { port: first('server'), sentinelPort: first('sentinel') }
+}
 
 /** @returns an error text when the directory belongs to an appliance on other ports, else undefined */
-export function keptConfigProblem({ nodes, dataFolder }: Layout, data: string): string | undefined {
+export function keptConfigProblem(
+  { nodes, dataFolder }: Layout,
+  data: string,
+  words: Words,
+): string | undefined {
   const other = nodes.find(({ configPath, port }) => ![port, undefined].includes(keptPort(configPath)))
   if (other === undefined) return undefined
-  const first = (kind: Node['kind']) => nodes.find(node => node.kind === kind) as Node
-  const port = keptPort(first('server').configPath)
-  const sentinelPort = keptPort(first('sentinel').configPath)
+  const { port, sentinelPort } = keptPorts(dataFolder)
   const again =
     port === undefined || sentinelPort === undefined
       ? 'use the ports of that run again'
-      : `say ${makeCommand('up', { port, sentinelPort, data })}`
+      : `say ${commandFor(words, 'up', { port, sentinelPort, data })}`
   return (
     `${other.configPath} was written for port ${keptPort(other.configPath)}, not ${other.port}: ${again}, ` +
-    `choose another folder with DATA=..., or remove ${dataFolder} to start afresh.`
+    `choose another folder with ${setting(words, 'data', '...')}, or remove ${dataFolder} to start afresh.`
   )
 }
 
@@ -44,17 +67,17 @@ function keptPort(configPath: string): number | undefined {
 }
 
 /** @returns an error text when the data directory is not a directory or not writable, else undefined */
-export function folderProblem(data: string, dataFolder: string): string | undefined {
-  if (trim(data) === '') return 'DATA is empty: it must name a folder, for example DATA=data.'
+export function folderProblem(data: string, dataFolder: string, words: Words): string | undefined {
+  const given = setting(words, 'data', data)
   try {
     makeFolder(dataFolder)
-    if (!statSync(dataFolder).isDirectory()) return `DATA=${data} is not a folder; choose another one.`
+    if (!statSync(dataFolder).isDirectory()) return `${given} is not a folder; choose another one.`
     accessSync(dataFolder, constants.R_OK | constants.W_OK | constants.X_OK)
     return undefined
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code === 'EEXIST' || code === 'ENOTDIR') return `DATA=${data} is not a folder; choose another one.`
-    return `DATA=${data} cannot be used: ${systemReason(error)}; choose another folder.`
+    if (code === 'EEXIST' || code === 'ENOTDIR') return `${given} is not a folder; choose another one.`
+    return `${given} cannot be used: ${systemReason(error)}; choose another folder.`
   }
 }
 
@@ -87,16 +110,31 @@ export function removePid(path: string): void {
   rmSync(path, { force: true })
 }
 
+export function supervisorPid({ pidPath }: Layout): number | undefined {
+  return runningPid(pidPath, supervisorMarks)
+}
+
+export function nodePid({ pidPath, configPath, folder }: Node): number | undefined {
+  return runningPid(pidPath, [configPath], folder)
+}
+
+/** The nodes that are running; call this when there is no supervisor. */
+export function orphans(nodes: Node[]): Node[] {
+  return nodes.filter(node => nodePid(node) !== undefined)
+}
+
 /**
  * The process in a pid file, if it is still running. The pid may now belong to another program, so its
- * command line must contain `mark` or, because a server may change its title, its working directory must be
- * `folder`.
+ * command line must contain one of `marks` or, because a server may change its title, its working directory
+ * must be `folder`.
  */
-export function runningPid(path: string, mark: string, folder?: string): number | undefined {
+function runningPid(path: string, marks: readonly string[], folder?: string): number | undefined {
   if (!existsSync(path)) return undefined
   const pid = Number.parseInt(readFileSync(path, 'utf8'), 10)
   if (!(pid > 1)) return undefined
-  const ours = commandLine(pid).includes(mark) || (folder !== undefined && workingFolder(pid) === folder)
+  const line = commandLine(pid)
+  const ours =
+    marks.some(mark => line.includes(mark)) || (folder !== undefined && workingFolder(pid) === folder)
   return ours ? pid : undefined
 }
 

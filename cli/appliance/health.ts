@@ -5,20 +5,25 @@ import { host, masterName, type Node } from './layout.ts'
 const reconnectMs = 100
 const answerWithinMs = 1000
 
-/** A connection to a node, maintained while the supervisor runs. */
-export class Probe {
-  readonly node: Node
+type Probed = Pick<Node, 'kind' | 'name' | 'port'>
+
+/** A connection to a node, maintained until close(). */
+export class Probe<N extends Probed = Node> {
+  readonly node: N
   private readonly redis: Redis
 
-  constructor(node: Node) {
+  constructor(node: N, password?: string) {
     this.node = node
     this.redis = new Redis({
       host,
       port: node.port,
+      password,
       retryStrategy: () => reconnectMs,
       reconnectOnError: () => false,
       connectTimeout: answerWithinMs,
       commandTimeout: answerWithinMs,
+      // Otherwise a timer keeps the process alive after close() if the node is down.
+      disconnectTimeout: 0,
       enableReadyCheck: false,
       enableOfflineQueue: false,
       maxRetriesPerRequest: 0,
@@ -33,6 +38,16 @@ export class Probe {
       return await this.redis.call(command, ...args)
     } catch {
       return undefined
+    }
+  }
+
+  /** @returns why a command has failed, or undefined if it has not */
+  async refusal(command: string, ...args: string[]): Promise<string | undefined> {
+    try {
+      await this.redis.call(command, ...args)
+      return undefined
+    } catch (error) {
+      return (error as Error).message
     }
   }
 
@@ -59,7 +74,7 @@ interface ServerView {
 }
 
 /** @returns undefined when the server does not reply (yet) */
-export async function askServer(probe: Probe): Promise<ServerView | undefined> {
+export async function askServer(probe: Probe<Probed>): Promise<ServerView | undefined> {
   const [pong, info] = await Promise.all([probe.ask('PING'), probe.ask('INFO', 'replication')])
   if (pong !== 'PONG' || typeof info !== 'string') return undefined
   const field = (name: string) => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1]
@@ -77,43 +92,52 @@ export interface SentinelView {
   /** The epoch of the failover that promoted this primary: a higher epoch is newer. */
   configEpoch: number
   flags: string
+  /** Those that it could promote. */
   replicas: number
   otherSentinels: number
 }
 
 /** @returns undefined when the sentinel does not reply (yet) */
-export async function askSentinel(probe: Probe): Promise<SentinelView | undefined> {
-  const [address, fields] = await Promise.all([
-    probe.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName),
-    probe.ask('SENTINEL', 'MASTER', masterName),
+export async function askSentinel(
+  probe: Probe<Probed>,
+  name = masterName,
+): Promise<SentinelView | undefined> {
+  const [address, fields, replicas] = await Promise.all([
+    probe.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name),
+    probe.ask('SENTINEL', 'MASTER', name),
+    probe.ask('SENTINEL', 'REPLICAS', name),
   ])
-  const pairs = Array.isArray(fields) ? (fields as string[]) : []
-  const field = (name: string) => pairs[pairs.indexOf(name) + 1] ?? ''
-  if (pairs.length === 0) return undefined
+  if (!Array.isArray(fields) || !Array.isArray(replicas)) return undefined
+  const field = (key: string, pairs: string[] = fields) => pairs[pairs.indexOf(key) + 1] ?? ''
+  const isWell = (replica: string[]) =>
+    field('flags', replica) === 'slave' && field('master-link-status', replica) === 'ok'
   return {
     primaryPort: Array.isArray(address) ? Number(address[1]) : undefined,
     configEpoch: Number(field('config-epoch')),
     flags: field('flags'),
-    replicas: Number(field('num-slaves')),
+    replicas: replicas.filter(isWell).length,
     otherSentinels: Number(field('num-other-sentinels')),
   }
 }
 
-export interface Health {
+interface Health<N> {
   /** One phrase per problem; empty when everything is well. */
   problems: string[]
-  primary: Node | undefined
+  primary: N | undefined
 }
 
 /**
- * Queries every node. Healthy means: one primary, all links up, and three sentinels that agree and know each
+ * Queries every node. Healthy means: one primary, all links up, and sentinels that agree and know each
  * other.
  */
-export async function health(probes: Probe[]): Promise<Health> {
+export async function health<N extends Probed>(
+  probes: Probe<N>[],
+  primaryName = masterName,
+): Promise<Health<N>> {
   const servers = probes.filter(probe => probe.node.kind === 'server')
   const sentinels = probes.filter(probe => probe.node.kind === 'sentinel')
   const problems: string[] = []
-  const primaries: Node[] = []
+  const primaries: N[] = []
 
   for (const probe of servers) {
     const { name } = probe.node
@@ -130,11 +154,12 @@ export async function health(probes: Probe[]): Promise<Health> {
 
   for (const probe of sentinels) {
     const { name } = probe.node
-    const view = await askSentinel(probe)
+    const view = await askSentinel(probe, primaryName)
     if (!view) problems.push(`${name} does not answer`)
     else if (primary && view.primaryPort !== primary.port) problems.push(`${name} names another primary`)
     else if (view.flags !== 'master') problems.push(`${name} sees the primary as ${view.flags}`)
-    else if (view.replicas < servers.length - 1) problems.push(`${name} knows ${view.replicas} replicas`)
+    else if (view.replicas < servers.length - 1)
+      problems.push(`${name} sees ${view.replicas} healthy replicas`)
     else if (view.otherSentinels < sentinels.length - 1) {
       problems.push(`${name} knows ${view.otherSentinels} other sentinels`)
     }

@@ -1,9 +1,10 @@
 /*
- * The nodes of `make up`: three servers and three sentinels on loopback, with their ports, files and initial
- * configuration.
+ * The nodes of `holdfast up`: three servers and three sentinels on loopback, with their ports, files and
+ * initial configuration.
  */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
+import { type Settings, setting, type Words } from './wording.ts'
 
 export const host = '127.0.0.1'
 
@@ -62,45 +63,25 @@ export function layout(firstPort: number, firstSentinelPort: number, dataFolder:
   return { dataFolder, pidPath: join(dataFolder, 'appliance.pid'), nodes }
 }
 
-/** The user's arguments to make, repeated in hints. */
-export interface Given {
-  readonly port: number
-  readonly sentinelPort: number
-  readonly data: string
-}
-
-const usual: Given = { port: 6379, sentinelPort: 26379, data: 'data' }
-
-/**
- * The command `make up` or `make down` for an appliance, with all arguments that differ from the defaults.
- */
-export function makeCommand(verb: 'up' | 'down', { port, sentinelPort, data }: Given): string {
-  const words = ['make', verb]
-  if (verb === 'up' && port !== usual.port) words.push(`PORT=${port}`)
-  if (verb === 'up' && sentinelPort !== usual.sentinelPort) words.push(`SENTINEL_PORT=${sentinelPort}`)
-  if (data !== usual.data) words.push(/^[\w./~+-]+$/.test(data) ? `DATA=${data}` : `DATA='${data}'`)
-  return words.join(' ')
-}
-
 /** @returns an error text when the two base ports cannot be used together, else undefined */
-export function portProblem(firstPort: number, firstSentinelPort: number): string | undefined {
+export function portProblem(settings: Settings, words: Words): string | undefined {
   const highest = 65535 - controlOffset - nodesPerKind + 1
-  for (const [name, port] of [
-    ['PORT', firstPort],
-    ['SENTINEL_PORT', firstSentinelPort],
-  ] as const) {
+  for (const name of ['port', 'sentinelPort'] as const) {
+    const port = settings[name]
     if (!Number.isInteger(port) || port < 1 || port > highest) {
-      return `${name} must be a number from 1 to ${highest}.`
+      return `${words.names[name]} must be a number from 1 to ${highest}.`
     }
   }
-  const ports = layout(firstPort, firstSentinelPort, '').nodes.flatMap(node => [node.port, node.controlPort])
+  const { port, sentinelPort } = settings
+  const ports = layout(port, sentinelPort, '').nodes.flatMap(node => [node.port, node.controlPort])
   if (new Set(ports).size === ports.length) return undefined
-  return `PORT=${firstPort} and SENTINEL_PORT=${firstSentinelPort} share ports; choose them further apart.`
+  const both = `${setting(words, 'port', port)} and ${setting(words, 'sentinelPort', sentinelPort)}`
+  return `${both} share ports; choose them further apart.`
 }
 
 function serverConfig(port: number, primaryPort: number): string {
   const lines = [
-    '# Written by the first `make up` and kept from then on: failovers rewrite it.',
+    '# Written by the first `holdfast up` and kept from then on: failovers rewrite it.',
     `bind ${host}`,
     `port ${port}`,
     '# Every write is on the disk within a second; with always it is there before its reply.',
@@ -113,7 +94,7 @@ function serverConfig(port: number, primaryPort: number): string {
   return `${lines.join('\n')}\n`
 }
 
-/** All users of this machine may read; the link that `make up` prints passes the token to the page. */
+/** All users of this machine may read; the link that `holdfast up` prints passes the token to the page. */
 function controlConfig(port: number, token: string): string {
   const lines = [
     `control-bind ${host}`,
@@ -128,7 +109,7 @@ function controlConfig(port: number, token: string): string {
 
 function sentinelConfig(port: number, primaryPort: number): string {
   const lines = [
-    '# Written by the first `make up` and kept from then on: the sentinel saves its state here.',
+    '# Written by the first `holdfast up` and kept from then on: the sentinel saves its state here.',
     `bind ${host}`,
     `port ${port}`,
     '# Two of the three sentinels must agree that the primary is down.',

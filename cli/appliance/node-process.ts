@@ -7,12 +7,11 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
+import { entryPoint } from '../become.ts'
 import { removePid, writePid } from './folder.ts'
 import type { Node } from './layout.ts'
 
-const projectRoot = join(import.meta.dirname, '../..')
 /** A server saves its data before it ends. */
 const stopPatienceMs = 120_000
 
@@ -34,7 +33,7 @@ export class NodeProcess {
   start(): void {
     const { kind, configPath, logPath, folder, pidPath } = this.node
     const log = openSync(logPath, 'a')
-    const child = spawn(process.execPath, [join(projectRoot, 'dist', kind, 'main.js'), configPath], {
+    const child = spawn(process.execPath, [entryPoint(kind), configPath], {
       cwd: folder,
       detached: true,
       stdio: ['ignore', log, log],

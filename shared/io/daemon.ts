@@ -5,19 +5,15 @@
  */
 import { spawn } from 'node:child_process'
 import { closeSync, writeSync } from 'node:fs'
+import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from './daemon-report.ts'
 
-/** Set in the daemon's environment; the daemon removes it. */
-const MARK = 'HOLDFAST_DAEMON'
-/** The daemon's end of the pipe to the process that started it. */
-const PIPE = 3
-const READY = 'ready'
 /** Redis's default path for the pid file of a daemon. */
 export const DAEMON_PIDFILE = '/var/run/redis.pid'
 
 /** Before the directive `dir` changes it, because the daemon reads the same configuration again. */
 const startFolder = process.cwd()
-const isDaemon = process.env[MARK] !== undefined
-delete process.env[MARK]
+const isDaemon = process.env[DAEMON_MARK] !== undefined
+delete process.env[DAEMON_MARK]
 
 /** Reports from the daemon to the process that started it; does nothing in other processes. */
 export class Daemon {
@@ -37,8 +33,8 @@ export class Daemon {
     if (!this.open) return
     this.open = false
     try {
-      writeSync(PIPE, word)
-      closeSync(PIPE)
+      writeSync(REPORT_PIPE, word)
+      closeSync(REPORT_PIPE)
     } catch {
       // The process that started us did not wait.
     }
@@ -63,7 +59,7 @@ export async function startDaemon(stdin: string | null): Promise<never> {
   const daemon = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     cwd: startFolder,
     detached: true,
-    env: { ...process.env, [MARK]: '1' },
+    env: { ...process.env, [DAEMON_MARK]: '1' },
     stdio: [stdin === null ? 'ignore' : 'pipe', 'ignore', 'ignore', 'pipe'],
   })
   daemon.stdin?.end(stdin, 'latin1')
@@ -75,9 +71,7 @@ export async function startDaemon(stdin: string | null): Promise<never> {
       )
     })
   })
-  let word = ''
-  const pipe = daemon.stdio[PIPE] as NodeJS.ReadableStream
-  for await (const piece of pipe) word += piece
+  const word = await readReport(daemon.stdio[REPORT_PIPE] as NodeJS.ReadableStream)
   if (word === READY) process.exit(0)
   process.stderr.write(`${word || (await ended)}\n`)
   process.exit(1)

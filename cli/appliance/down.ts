@@ -1,0 +1,44 @@
+/* `holdfast down`: stops the supervisor, or else the nodes that it has left behind. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Mistake } from '../mistake.ts'
+import { nodePid, orphans, removePid, resolveFolder, supervisorPid } from './folder.ts'
+import { layout } from './layout.ts'
+import type { Words } from './wording.ts'
+
+/** Sentinels, replicas and the primary are stopped one after the other, and servers save their data first. */
+const stopPatienceMs = 400_000
+
+export async function down(data: string, words: Words): Promise<void> {
+  const plan = layout(0, 0, resolveFolder(data, words))
+  const running = supervisorPid(plan)
+  if (running) {
+    process.kill(running, 'SIGTERM')
+    const gone = await waitUntil(() => supervisorPid(plan) === undefined)
+    if (!gone) throw new Mistake(`The appliance, pid ${running}, does not stop.`)
+    return console.log('Stopped.')
+  }
+  const left = orphans(plan.nodes)
+  if (left.length === 0) return console.log(`No appliance is running in ${data}.`)
+  console.log(`The supervisor is gone; stopping what it left: ${left.map(node => node.name).join(', ')}.`)
+  // Without a supervisor it is unknown which server is the primary, but it matters only that sentinels stop
+  // first.
+  for (const kind of ['sentinel', 'server']) {
+    const group = left.filter(node => node.kind === kind)
+    for (const node of group) {
+      const pid = nodePid(node)
+      if (pid) process.kill(pid, 'SIGTERM')
+    }
+    if (!(await waitUntil(() => orphans(group).length === 0))) {
+      throw new Mistake(`These do not stop: ${orphans(group).map(node => node.name)}.`)
+    }
+  }
+  for (const path of [plan.pidPath, ...left.map(node => node.pidPath)]) removePid(path)
+  console.log('Stopped.')
+}
+
+async function waitUntil(done: () => boolean): Promise<boolean> {
+  for (const limit = performance.now() + stopPatienceMs; performance.now() < limit; await sleep(50)) {
+    if (done()) return true
+  }
+  return done()
+}

@@ -1,0 +1,34 @@
+/* `holdfast up` and `holdfast down`, as subcommands. */
+import { type Command, Option } from 'commander'
+import { holdfastWords, makeWords, USUAL } from './wording.ts'
+
+interface Options {
+  readonly port?: string
+  readonly sentinelPort?: string
+  readonly data: string
+  readonly fromMake?: boolean
+}
+
+export function addAppliance(program: Command): void {
+  const declare = (name: string, description: string) =>
+    program
+      .command(name)
+      .description(description)
+      .option(
+        '-d, --data <directory>',
+        'where the appliance keeps its configuration, data and logs',
+        USUAL.data,
+      )
+      .addOption(new Option('--from-make', 'give hints as make commands, and stop when make ends').hideHelp())
+  const wordsOf = ({ fromMake }: Options) => (fromMake ? makeWords : holdfastWords)
+  const firstOf = (what: string, port: number) =>
+    `the first of the three ${what}' ports (default: that of the last run, else ${port})`
+
+  declare('up', 'run a primary, two replicas and three sentinels on loopback')
+    .option('-p, --port <port>', firstOf('servers', USUAL.port))
+    .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
+    .action(async (options: Options) => (await import('./up.ts')).up(options, wordsOf(options)))
+  declare('down', 'stop the appliance that "holdfast up" runs').action(async (options: Options) =>
+    (await import('./down.ts')).down(options.data, wordsOf(options)),
+  )
+}

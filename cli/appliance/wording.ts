@@ -1,0 +1,46 @@
+/* Errors and hints name settings and commands as the user types them: to `holdfast`, or to make. */
+
+export interface Settings {
+  readonly port: number
+  readonly sentinelPort: number
+  readonly data: string
+}
+
+export const USUAL: Settings = { port: 6379, sentinelPort: 26379, data: 'data' }
+
+export interface Words {
+  readonly program: 'holdfast' | 'make'
+  readonly names: Readonly<Record<keyof Settings, string>>
+  /** Between a name and its value. */
+  readonly separator: string
+  /** A program that sends a command to a server. */
+  readonly client: string
+}
+
+export const holdfastWords: Words = {
+  program: 'holdfast',
+  names: { port: '--port', sentinelPort: '--sentinel-port', data: '--data' },
+  separator: ' ',
+  client: 'holdfast cli',
+}
+
+export const makeWords: Words = {
+  program: 'make',
+  names: { port: 'PORT', sentinelPort: 'SENTINEL_PORT', data: 'DATA' },
+  separator: '=',
+  client: 'redis-cli',
+}
+
+/** `--port 7001` or `PORT=7001`, quoted for a shell. */
+export function setting({ names, separator }: Words, name: keyof Settings, value: string | number): string {
+  const text = String(value)
+  const quoted = /^[\w./~+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
+  return `${names[name]}${separator}${quoted}`
+}
+
+/** The command that starts or stops an appliance, with all settings that differ from the usual ones. */
+export function commandFor(words: Words, verb: 'up' | 'down', settings: Settings): string {
+  const names = verb === 'up' ? (['port', 'sentinelPort', 'data'] as const) : (['data'] as const)
+  const unusual = names.filter(name => settings[name] !== USUAL[name])
+  return [words.program, verb, ...unusual.map(name => setting(words, name, settings[name]))].join(' ')
+}

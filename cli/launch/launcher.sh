@@ -1,0 +1,20 @@
+# The first lines of each program in the package's "bin"; bundle/programs.ts hides them from JavaScript.
+#
+# Node 20 cannot replace itself with another program, but a shell can. So the process that an init system
+# starts, and whose pid it knows, is the server itself. The Node that came with the package is preferred: it is
+# in the package's node_modules, or in one that the package is in.
+holdfast_folder=$(command -p readlink -f -- "$0" 2>/dev/null || readlink -f -- "$0")
+holdfast_folder=${holdfast_folder%/dist/cli/?*}
+while :; do
+  for holdfast_node in "$holdfast_folder"/node_modules/node-*64/bin/node; do
+    case $("$holdfast_node" -v 2>/dev/null </dev/null) in
+      v2[6-9].* | v[3-9][0-9].*) exec "$holdfast_node" "$0" "$@" ;;
+    esac
+  done
+  [ "$holdfast_folder" != "${holdfast_folder%/node_modules/?*}" ] || break
+  holdfast_folder=${holdfast_folder%/node_modules/?*}
+done
+# Any other Node runs the program, or looks further (launch.ts).
+command -v node >/dev/null && exec node "$0" "$@"
+echo 'Holdfast needs Node 26 or newer, but there is no node on the PATH and none came with the package.' >&2
+exit 1

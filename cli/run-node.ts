@@ -1,0 +1,14 @@
+/*
+ * `holdfast server` and `holdfast sentinel`. Their arguments follow Redis's rules, so no library parses them.
+ */
+import { become, type Kind } from './become.ts'
+
+/**
+ * The help goes to stdout with exit code 0, like that of the other subcommands.
+ * @param program as for become()
+ */
+export async function runNode(kind: Kind, args: readonly string[], program?: string): Promise<void> {
+  if (args[0] !== '--help' && args[0] !== '-h') return become(kind, args, program)
+  const { sentinelUsage, usage } = await import('../shared/config/command-line.ts')
+  process.stdout.write((kind === 'server' ? usage : sentinelUsage)(`holdfast ${kind}`))
+}

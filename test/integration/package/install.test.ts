@@ -1,0 +1,129 @@
+/*
+ * The package as a new user gets it: installed outside the checkout with the host's Node and npm, from a
+ * tarball and from git. It needs the registry, or npm's cache.
+ */
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { freePorts } from '../../support/free-port.ts'
+import { node } from '../../support/programs.ts'
+import { ask, eventually, outputOf, root, start, usersEnv } from './processes.ts'
+
+const top = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-install-')))
+afterAll(() => rmSync(top, { recursive: true }))
+
+/** A slow registry may take minutes. */
+const INSTALL_MS = 6 * 60_000
+const env = { ...usersEnv, npm_config_prefer_offline: 'true', npm_config_update_notifier: 'false' }
+
+/** @returns a new project, and a function that runs a program in it */
+async function install(name, ...args) {
+  const cwd = join(top, name)
+  mkdirSync(cwd)
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }')
+  const here = (program, ...words) => outputOf(program, words, { cwd, env })
+  await here('npm', 'install', '--no-audit', '--no-fund', ...args)
+  const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
+  expect(packages).toEqual(['holdfast', expect.stringMatching(/^node-.*64$/)])
+  expect(await here('npx', '--no', '--', 'holdfast', '--version')).toMatch(/^holdfast \d/)
+  return { cwd, here }
+}
+
+/** A repository with one commit: the files of this checkout as they are now. */
+async function repository() {
+  const folder = join(top, 'holdfast.git')
+  const git = (...args) =>
+    outputOf('git', [`--git-dir=${folder}`, `--work-tree=${root}`, ...args], { cwd: root })
+  await outputOf('git', ['init', '--quiet', '--bare', folder])
+  await git('add', '--all')
+  await git(
+    '-c',
+    'user.name=test',
+    '-c',
+    'user.email=test@localhost',
+    'commit',
+    '--no-gpg-sign',
+    '-qm',
+    'All',
+  )
+  return folder
+}
+
+test.concurrent(
+  'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
+  async ({ onTestFinished }) => {
+    const { cwd, here } = await install('from-git', `git+file://${await repository()}`)
+    const holdfast = join(cwd, 'node_modules/.bin/holdfast')
+    onTestFinished(() => here(holdfast, 'down'))
+    const [port, sentinelPort] = [await freePorts(3), await freePorts(3)]
+    const ports = ['--port', String(port), '--sentinel-port', String(sentinelPort)]
+    const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], { cwd, env })
+    onTestFinished(up.end)
+    await up.says(/or holdfast down elsewhere, stops everything/)
+    expect(await (await fetch(`http://127.0.0.1:${sentinelPort + 3000}/ui/page.js`)).text()).toContain(
+      'Failing over',
+    )
+    await ask(port, 'EVAL', "redis.call('SET', 'greeting', 'hello')", 0)
+    for (const replica of [port + 1, port + 2]) {
+      await eventually(async () => expect(await ask(replica, 'GET', 'greeting')).toBe('hello'))
+    }
+
+    process.kill(Number(/^primary +\S+ +(\d+)/m.exec(up.said.stdout)[1]), 'SIGKILL')
+    await up.says(/the sentinels made server-[23] /)
+    const [, promoted] = await ask(sentinelPort, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster')
+    expect(await ask(Number(promoted), 'APPEND', 'greeting', '!')).toBe(6)
+    expect(await outputOf(holdfast, ['down', '--data', join(cwd, 'data')], { cwd: '/' })).toBe('Stopped.')
+    expect(await up.ended).toMatchObject({ code: 0 })
+
+    const again = start(holdfast, ['up'], { cwd, env })
+    onTestFinished(again.end)
+    await again.says(new RegExp(`^primary +127.0.0.1:${promoted} `, 'm'))
+    again.child.kill('SIGINT')
+    expect(await again.ended).toMatchObject({ code: 0, stderr: '' })
+  },
+  INSTALL_MS,
+)
+
+test.concurrent(
+  'from a tarball, without scripts: the library fails over, and the example has its types and passes',
+  async () => {
+    const packed = await outputOf('npm', ['pack', '--silent', '--pack-destination', top], { cwd: root, env })
+    const files = (await outputOf('tar', ['tzf', join(top, packed)])).split('\n')
+    expect(
+      files.filter(file => !file.startsWith('package/dist/') || file.includes('node_modules')).sort(),
+    ).toEqual(['LICENSE', 'README.md', 'package.json'].map(file => `package/${file}`))
+    const { cwd, here } = await install('from-tarball', '--ignore-scripts', join(top, packed))
+    expect(await here('npx', '--no', '--', 'holdfast-server', '-v')).toMatch(/^Redis server v=/)
+    expect(await here('npx', '--no', '--', 'holdfast-sentinel', '-v')).toMatch(/^Redis \w+ v=/)
+
+    // It forgets to stop the appliance, and ends all the same.
+    const script = `import { startAppliance } from 'holdfast'
+      const appliance = await startAppliance({ replicas: 1, sentinels: 1 })
+      const dead = await appliance.kill()
+      console.log(appliance.servers.indexOf(dead), appliance.servers.indexOf(await appliance.primary()))`
+    expect(await here('node', '--input-type=module', '-e', script)).toBe('0 1')
+    expect(await here('node', '-p', "typeof require('holdfast').startServer")).toBe('function')
+
+    for (const name of ['vitest', 'ioredis', '@types']) {
+      symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
+    }
+    copyFileSync(join(root, 'examples/failover.test.ts'), join(cwd, 'failover.test.ts'))
+    const tool = (name, ...args) => here(node, join(root, 'node_modules/.bin', name), ...args)
+    await tool(
+      'tsc',
+      ...'--noEmit --strict --skipLibCheck --module nodenext --types node failover.test.ts'.split(' '),
+    )
+    expect(await tool('vitest', 'run', '--no-color')).toMatch(/Tests +2 passed/)
+  },
+  INSTALL_MS,
+)
