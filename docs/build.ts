@@ -7,6 +7,9 @@ import { join } from 'node:path'
 import { sentinelCommands } from '../sentinel/commands/list.ts'
 import { sentinelDirectives } from '../sentinel/config/directives.ts'
 import { allCommands } from '../server/commands/all.ts'
+import { clusterDisabled } from '../server/commands/cluster/disabled.ts'
+import { refuseModule } from '../server/commands/server/module/load-refused.ts'
+import { moduleUnload } from '../server/commands/server/module/module-unload.ts'
 import { advanced, holdfast } from '../server/config/directives/advanced.ts'
 import { cluster } from '../server/config/directives/cluster.ts'
 import { dataStructures } from '../server/config/directives/data-structures.ts'
@@ -18,10 +21,12 @@ import { observability } from '../server/config/directives/observability.ts'
 import { persistence } from '../server/config/directives/persistence.ts'
 import { replication } from '../server/config/directives/replication.ts'
 import { security } from '../server/config/directives/security.ts'
+import { directives } from '../server/config/table.ts'
 import type { Command } from '../shared/command/command.ts'
 import { type Argument, parseSyntax } from '../shared/command/syntax.ts'
 import type { Directive } from '../shared/config/directive.ts'
 import { tlsDirectives } from '../shared/config/tls.ts'
+import { ABSENT_CATEGORIES, ABSENT_INFO, ABSENT_SENTINEL_INFO, type Absent } from './absent.ts'
 
 const CHAPTERS: readonly [string, readonly Directive[]][] = [
   ['Holdfast’s own', holdfast],
@@ -66,10 +71,14 @@ function configuration(): string {
 
 ${GENERATED}
 
-Directives stand in a file (\`server/main.js redis.conf\`) or on the command line (\`--maxmemory 2gb\`). \`CONFIG SET\` changes
+Directives stand in a file (\`holdfast server redis.conf\`) or on the command line (\`--maxmemory 2gb\`). \`CONFIG SET\` changes
 those that are not marked *at start*, and \`CONFIG REWRITE\` writes them into the file. Names, defaults and bounds are
-those of Redis 7.2 and Valkey 8, whose \`redis.conf\` explains each. A directive without an effect here is accepted and
-kept, so existing files work; the log names those in use.
+those of Redis 7.2. The directives that Redis 8.8 and Valkey 9.1 add exist too; their own files explain them. A directive
+without an effect here is accepted and kept, so existing files work; the log names those in use.
+
+Holdfast runs no modules. \`loadmodule\` of a module that comes with Redis 8 or with Valkey's bundle (JSON, search, time
+series, Bloom filters) is logged and skipped, and so are that module's directives; its commands are unknown, and its
+keys stop a load. Any other \`loadmodule\` stops the start.
 
 ## Server
 
@@ -77,21 +86,31 @@ ${chapters.join('\n\n')}
 
 ## Sentinel
 
-\`sentinel monitor <name> <host> <port> <quorum>\` and all other \`sentinel ...\` lines are those of Redis Sentinel. Other
-directives of a server's file are accepted, too, and do nothing.
+\`sentinel monitor <name> <host> <port> <quorum>\` and all other \`sentinel ...\` lines are those of Redis Sentinel, also
+in Valkey's spelling. Two are Holdfast's own:
+
+| line | default | |
+|---|---|---|
+| \`sentinel refused-after-milliseconds <name> <ms>\` | \`0\` | a server that refuses connections is down after this time; 0: after \`down-after-milliseconds\` |
+| \`sentinel reboot-guard <name> <yes or no>\` | \`yes\` | whether a primary that restarted with less data than its replicas is replaced |
+
+A sentinel uses the directives below. Other directives of a server's file are accepted, too, and do nothing.
 
 ${directiveTable(sentinelDirectives.filter(({ ignored }) => ignored === null))}
 `
 }
 
-function directiveTable(directives: readonly Directive[]): string {
-  const rows = directives
+/** A sentinel's directive means what the server's of that name does. */
+const described = (name: string) => directives.find(each => each.name === name)?.about ?? ''
+
+function directiveTable(members: readonly Directive[]): string {
+  const rows = members
     .filter(({ hidden }) => !hidden)
     .map(({ name, aliases, kind, initial, immutable, ignored }) => [
       [name, ...aliases].map(code).join(', '),
       code(initial.join(' ')),
       kind.word.replaceAll('-', ' '),
-      [immutable ? 'at start' : '', ignored === null ? '' : `no effect: ${ignored}`]
+      [described(name), immutable ? 'at start' : '', ignored === null ? '' : `no effect: ${ignored}`]
         .filter(Boolean)
         .join('; '),
     ])
@@ -113,6 +132,7 @@ function commands(): string {
 ${GENERATED}
 
 What \`COMMAND DOCS\` answers, as a page. The column *since* names the version of Redis or Valkey that a command came with.
+A command marked **disabled** exists for clients that look for it, and answers with an error.
 
 ## Server
 
@@ -121,8 +141,37 @@ ${chapters.join('\n\n')}
 ## Sentinel
 
 ${commandTable(sentinelCommands as readonly AnyCommand[])}
+
+## Missing from INFO and ACL CAT
+
+INFO has the fields of Redis 8.8 and of Valkey 9.1, except these. \`N\` stands for a number, and \`line.part\` for a part of
+a line.
+
+${absentTable('fields', ABSENT_INFO)}
+
+A sentinel also lacks these:
+
+${absentTable('fields', ABSENT_SENTINEL_INFO)}
+
+ACL categories have the commands that they have there, except these:
+
+${absentTable('category and command', ABSENT_CATEGORIES)}
 `
 }
+
+function absentTable(what: string, list: readonly Absent[]): string {
+  return table(
+    [what, 'why'],
+    list.map(({ names, reason }) => [names.map(code).join(', '), reason]),
+  )
+}
+
+/** The handlers that only refuse. */
+const DISABLED = new Map<unknown, string>([
+  [clusterDisabled, '**Disabled**: there is no cluster mode. '],
+  [moduleUnload.run, '**Disabled**: there are no modules. '],
+  [refuseModule, '**Disabled**: there are no modules. '],
+])
 
 const title = (group: string) => group.charAt(0).toUpperCase() + group.slice(1).replaceAll('-', ' ')
 
@@ -137,14 +186,14 @@ function commandTable(members: readonly AnyCommand[]): string {
   return table(['command', 'what it does', 'since'], rows)
 }
 
-function row({ name, syntax, summary, since }: AnyCommand, container: string): string[] {
+function row({ name, syntax, summary, since, run }: AnyCommand, container: string): string[] {
   return [
     code(
       `${container}${name} ${parseSyntax(syntax ?? '')
         .map(written)
         .join(' ')}`.trim(),
     ),
-    summary ?? '',
+    `${DISABLED.get(run) ?? ''}${summary ?? ''}`,
     since ?? '',
   ]
 }

@@ -154,6 +154,7 @@ async function run(given: Given, build: Build): Promise<void> {
     descriptors,
     supervision,
   })
+  world.tls = tls
   if (control !== null && metrics !== undefined && events !== null) {
     await orExit(log, control.openControlPlane({ log, engine, turns, events, metrics, descriptors, tls }))
   }

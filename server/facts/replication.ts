@@ -19,6 +19,7 @@ function ofLink<Value>(
 }
 
 const syncing = (_: PrimaryLink, { syncInProgress }: PrimaryFacts): boolean => syncInProgress
+const up = (_: PrimaryLink, { linkUp }: PrimaryFacts): boolean => linkUp
 const down = (_: PrimaryLink, { linkUp }: PrimaryFacts): boolean => !linkUp
 const guarding = ({ guard }: PrimaryLink): boolean => guard.active
 
@@ -79,6 +80,22 @@ const LINK: Facts = [
     ofLink(({ downSince }, _, { replication }) => {
       return downSince === 0 ? -1 : wholeSeconds(replication!.wiring.now() - downSince)
     }, down),
+  ),
+  fact(
+    'master_link_up_since_seconds',
+    ofLink(({ record }, _, s) => wholeSeconds(s.wallMs - record.upSince), up),
+  ),
+  fact(
+    'master_current_sync_attempts',
+    ofLink(({ record }) => record.recentAttempts),
+  ),
+  fact(
+    'master_total_sync_attempts',
+    ofLink(({ record }) => record.attempts),
+  ),
+  fact(
+    'total_disconnect_time_sec',
+    ofLink(({ record }, _, s) => wholeSeconds(record.downMs(s.wallMs))),
   ),
   fact(
     'master_lineage_guard',

@@ -2,6 +2,7 @@
 import { type Fact, fact } from '../../shared/facts/fact.ts'
 import type { Section } from '../../shared/facts/info.ts'
 import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
+import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { MEMORY } from './memory.ts'
 import { PERSISTENCE } from './persistence.ts'
@@ -17,6 +18,7 @@ const CLUSTER: readonly Fact<Subject>[] = [
 
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, facts: [...SERVER, ...READINESS] },
+  { title: 'TLS', usual: false, facts: CERTIFICATES },
   { title: 'Clients', usual: true, facts: CLIENTS },
   { title: 'Memory', usual: true, facts: MEMORY },
   { title: 'Persistence', usual: true, facts: PERSISTENCE },

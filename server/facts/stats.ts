@@ -60,6 +60,8 @@ const KEYS: Facts = [
     s => s.server.keyspace.state.expiredFields,
     counter('redis_expired_subkeys_total', 'Fields of hashes deleted because their time was over.'),
   ),
+  fact('expired_keys_active', s => s.server.keyspace.state.expiredActively),
+  fact('expired_subkeys_active', s => s.server.keyspace.state.expiredFieldsActively),
   // Valkey's name for the same number.
   fact('expired_fields', s => s.server.keyspace.state.expiredFields),
   hundredths(

@@ -10,9 +10,11 @@ const MICROS = 1e-6
 export class SystemWorld implements World {
   /** Absolute path, or '' for none. */
   readonly configFile: string
+  tls: Pick<ProcessFacts, 'certificates'> | null
   private readonly build: Build
 
   constructor(configFile: string, build: Build) {
+    this.tls = null
     this.build = build
     this.configFile = configFile
   }
@@ -38,6 +40,7 @@ export class SystemWorld implements World {
       version,
       commit,
       buildId: `${version}-${commit}`,
+      certificates: this.tls?.certificates ?? null,
     }
   }
 

@@ -89,6 +89,7 @@ export class ExpireCycle {
       } else ttl += expireAt - now
     }
     if (drawn > stale) this.average(db, ttl / (drawn - stale))
+    this.keyspace.state.expiredActively += stale
     this.drawn += drawn
     this.stale += stale
     return (stale * 100) / drawn

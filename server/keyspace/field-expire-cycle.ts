@@ -79,6 +79,7 @@ export class FieldExpireCycle {
     }
     db.writeRecord(ref)
     const fields = reclaimFields(state, db, hashes, FIELDS_AT_ONCE)
+    state.expiredFieldsActively += fields
     if (hashes.isNone) return fields
     const next = hashes.nextExpiry()
     // A hash with more expired fields goes after all others that have some.

@@ -45,6 +45,9 @@ export class KeyspaceState {
   exceededMs: number
   /** Number of hash fields deleted because they had expired. */
   expiredFields: number
+  /** How many of the expired keys, and of the fields, the expire cycles found. */
+  expiredActively: number
+  expiredFieldsActively: number
   /**
    * Compaction: the blocks and keys that were moved (hits) and left; wall-clock ms at which the last pass
    * began, and total ms of those that have ended.
@@ -88,6 +91,8 @@ export class KeyspaceState {
     this.exceededSince = 0
     this.exceededMs = 0
     this.expiredFields = 0
+    this.expiredActively = 0
+    this.expiredFieldsActively = 0
     this.defrag = { hits: 0, misses: 0, keyHits: 0, keyMisses: 0, since: 0, ms: 0 }
     this.events = new KeyEvents()
     this.replying = 0
@@ -101,6 +106,8 @@ export class KeyspaceState {
     this.misses = 0
     this.expired = 0
     this.expiredFields = 0
+    this.expiredActively = 0
+    this.expiredFieldsActively = 0
     this.expiredStalePercent = 0
     this.expiredTimeCapReached = 0
     this.evicted = 0

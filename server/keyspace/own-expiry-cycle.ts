@@ -70,6 +70,7 @@ export class OwnExpiryCycle {
     records.load(ref)
     if (records.expireAt >= 0 && hasPassed(records.expireAt, this.keyspace.state.now)) {
       db.dropExpired(ref)
+      this.keyspace.state.expiredActively++
       return false
     }
     const timed = isTimedHash(records.meta)

@@ -5,6 +5,7 @@
  * payload contains data that we cannot store. The log's end is what was applied; the next link continues from
  * there.
  */
+
 import { latin1 } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
@@ -13,6 +14,7 @@ import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { Handshake, request, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
+import { LinkRecord } from './link-record.ts'
 import { guarded } from './our-lineage.ts'
 import { type Payload, readFraming } from './payload.ts'
 import { ANNOUNCED, RETRY, ResyncPace, retryWait } from './retry.ts'
@@ -46,6 +48,7 @@ export class PrimaryLink {
   /** Wall-clock ms: of the last byte, and since when the link has been down (0: it was never up). */
   lastIo: number
   downSince: number
+  record: LinkRecord
   /** Protects our data from a primary that came back without it. */
   readonly guard: LineageGuard
   /** The payload of the last full sync could not be loaded. */
@@ -78,6 +81,7 @@ export class PrimaryLink {
     this.failover = false
     this.lastIo = 0
     this.downSince = 0
+    this.record = new LinkRecord()
     this.guard = new LineageGuard(guarded(wiring), wiring.server.notice)
     this.payloadRefused = false
     this.resyncs = new ResyncPace()
@@ -141,6 +145,7 @@ export class PrimaryLink {
     this.host = ''
     this.port = 0
     this.downSince = 0
+    this.record = new LinkRecord()
     this.failover = false
     this.payloadRefused = false
   }
@@ -166,6 +171,7 @@ export class PrimaryLink {
       closed: reason => mine() && this.closed(reason),
     }
     this.attempt = attempt
+    this.record.attempted()
     this.phase = 'connecting'
     this.lastIo = this.wiring.now()
     server.notice.notice(this.announcement.replace('%', `${this.host}:${this.port}`))
@@ -258,6 +264,7 @@ export class PrimaryLink {
     this.client = null
     this.streamDb = client.db
     this.downSince = this.wiring.now()
+    this.record.lost(this.downSince)
     this.guard.lost(this.lastIo)
     if (client.has(clientState.multi)) gates.discard(client)
     engine.disconnected(client)
@@ -399,6 +406,7 @@ export class PrimaryLink {
     this.handshake = null
     this.connecting = null
     this.phase = 'connected'
+    this.record.established(this.wiring.now())
     this.payloadRefused = false
     this.failures = 0
     this.guard.continued(this.address)

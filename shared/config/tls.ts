@@ -16,8 +16,12 @@ export const tlsDirectives: readonly Directive[] = [
     kind: oneOf(['cn', 'uri', 'off'], { cn: 'CN', uri: 'URI' }),
     default: 'off',
   }),
-  /** Seconds between two looks for changed files; 0: none. Valkey's default is 0, and Redis never looks. */
-  directive({ name: 'tls-auto-reload-interval', kind: integer(0), default: '60' }),
+  directive({
+    name: 'tls-auto-reload-interval',
+    kind: integer(0),
+    default: '60',
+    about: "seconds between two looks for changed files; 0, Valkey's default: none",
+  }),
   directive({ name: 'tls-prefer-server-ciphers', kind: bool(), default: 'no' }),
   directive({ name: 'tls-session-caching', kind: bool(), default: 'yes' }),
   directive({ name: 'tls-session-cache-size', kind: integer(0), default: '20480', ignored: NO_LIMIT }),

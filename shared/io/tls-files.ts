@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Certificate } from '../ports/process.ts'
 import { systemReason } from './config-files.ts'
 import { failureOf } from './dial.ts'
 import { elementsOf, subjectHash } from './subject-hash.ts'
@@ -114,6 +115,12 @@ export class TlsFiles {
     if (found.size > FILE_MAX_BYTES) throw new Error(`it is larger than ${FILE_MAX_BYTES} bytes`)
     return readFileSync(path)
   }
+}
+
+/** Of the first certificate of a text in PEM format. */
+export function summaryOf(pem: Buffer | string): Certificate {
+  const { serialNumber, validToDate } = certificatesIn(Buffer.from(pem))[0]!.parsed
+  return { serial: serialNumber, expiresAt: validToDate.getTime() }
 }
 
 /** @throws unless there is a certificate, and all are intact */

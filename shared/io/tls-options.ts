@@ -3,7 +3,8 @@ import { resolve } from 'node:path'
 import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { lowerCase, trim, wordsOf } from '../bytes/ascii.ts'
 import type { ConfigStore } from '../config/store.ts'
-import { explained, TlsFiles } from './tls-files.ts'
+import type { Certificates } from '../ports/process.ts'
+import { explained, summaryOf, TlsFiles } from './tls-files.ts'
 
 const VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'] as const
 const SWITCHES = ['SSL_OP_NO_TLSv1', 'SSL_OP_NO_TLSv1_1', 'SSL_OP_NO_TLSv1_2', 'SSL_OP_NO_TLSv1_3'] as const
@@ -29,6 +30,7 @@ export interface Material {
   readonly options: SecureContextOptions
   readonly server: SecureContext
   readonly client: SecureContext
+  readonly certificates: Certificates
   readonly warnings: readonly string[]
   /** The same with the current content of the CA directories. */
   withDirectoriesReread(): Material
@@ -101,6 +103,11 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
       options: { ...options, ca },
       server: tls().createSecureContext({ ...options, ca }),
       client: tls().createSecureContext({ ...asClient, ca }),
+      certificates: {
+        server: summaryOf(common.cert),
+        client: asClient === common ? null : summaryOf(asClient.cert),
+        ca: ca.map(summaryOf).sort((a, b) => a.expiresAt - b.expiresAt)[0] ?? null,
+      },
       warnings: files.warnings,
       withDirectoriesReread: () => make(new TlsFiles(false)),
     }))

@@ -10,6 +10,7 @@ import type { ConnectionOptions, Server, TLSSocket, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../config/change.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { Log } from '../ports/log.ts'
+import type { Certificates } from '../ports/process.ts'
 import { checkComplete, type Material, pathsOf, readMaterial, type TlsPaths } from './tls-options.ts'
 
 /** A change of these directives leaves the certificates as they were read. */
@@ -52,6 +53,10 @@ export class Tls {
         return current().client
       },
     }
+  }
+
+  get certificates(): Certificates | null {
+    return this.loaded?.material.certificates ?? null
   }
 
   /** Reads all files at start. False when something is invalid, which is logged. */

@@ -1,5 +1,15 @@
 /** The process that a server runs in. */
 
+export interface Certificate {
+  /** In hexadecimal. */
+  readonly serial: string
+  /** Wall-clock ms. */
+  readonly expiresAt: number
+}
+
+/** The certificates in use: shown to clients, shown to other servers, and the CA that expires first. */
+export type Certificates = Readonly<Record<'server' | 'client' | 'ca', Certificate | null>>
+
 export interface ProcessFacts {
   pid: number
   rss: number
@@ -19,4 +29,6 @@ export interface ProcessFacts {
   version: string
   commit: string
   buildId: string
+  /** Null or missing while nothing uses TLS. */
+  certificates?: Certificates | null
 }

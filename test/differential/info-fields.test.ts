@@ -89,7 +89,7 @@ const EVENTS: (() => Promise<void>)[] = [
     ])
     const payload = Buffer.from(plain(await ours.send('DUMP', 's')) as string, 'latin1')
     await ours.send('RESTORE', 's', 0, payload, 'REPLACE')
-    await until('expired_keys', '1')
+    await until('expired_keys_active', '1')
     await until('expired_subkeys', '1')
     await until('lazyfree_pending_objects', '0')
   },

@@ -41,6 +41,9 @@ export const CONSTANT: Record<string, string> = {
   cluster_enabled: NO_CLUSTER,
   mem_cluster_links: NO_CLUSTER,
   acl_access_denied_tls_cert: `${HELD}a certificate that names no user`,
+  tls_server_cert_expires_in_seconds: `${HELD}TLS`,
+  tls_client_cert_expires_in_seconds: `${HELD}TLS`,
+  tls_ca_cert_expires_in_seconds: `${HELD}TLS`,
   evicted_clients: `${HELD}connections over maxmemory-clients`,
   io_threaded_reads_processed: NO_THREADS,
   io_threaded_writes_processed: NO_THREADS,
@@ -56,6 +59,7 @@ export const CONSTANT: Record<string, string> = {
   replica_divergences: `${HELD}an error in the stream of a primary`,
   aof_rewrites_consecutive_failures: `${HELD}a disk that fails`,
   rdb_last_load_keys_expired: `${HELD}a start with a file`,
+  rdb_last_load_keys_skipped: `${HELD}a file with a type that we lack`,
   second_repl_offset: `${HELD}a change of roles`,
 }
 

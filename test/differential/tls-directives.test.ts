@@ -199,6 +199,7 @@ describe.for(['holdfast', 'redis-8.8'] as const)('%s', maker => {
     expect(await whoIs('client')).toContain('client')
     for (const shows of ['server', 'rsa', null]) expect(await whoIs(shows)).toContain('default')
     expect(show(await admin.send('ACL', 'LOG'))).toMatch(/tls-cert.*rsa.*tls-cert.*server/s)
+    expect(show(await admin.send('INFO', 'stats'))).toContain('acl_access_denied_tls_cert:2')
     if (maker === 'holdfast') {
       // Redis 8.8.0 ends the name at the zero byte.
       files.makeWithZero('zero', 'client\0other')

@@ -27,9 +27,6 @@ const notBuilt: Reasons = {
     'EVAL - Scripts do not block on waitaof',
     'Test selective replication of certain commands from Lua',
   ],
-  'log-format cannot be changed yet while the server runs, and the test does not know later directives': [
-    'CONFIG sanity',
-  ],
 }
 
 const asRedis: Reasons = {

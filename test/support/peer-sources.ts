@@ -30,6 +30,12 @@ const DIALECT: readonly (readonly [RegExp, string])[] = [
   [/\{set foo1 bar pxat \*\}/g, '{set foo1 bar PXAT *}'],
   [/Unable to AUTH to PRIMARY/g, 'Unable to AUTH to MASTER'],
   [/Invalid primary port/g, 'Invalid master port'],
+  // Further directives that cannot be set while the server runs: our own, and those of other versions.
+  [
+    /(set skip_configs \{\n)(?! *control-port)/,
+    '$1control-port control-bind control-tls primary-port warm-up cluster-databases hash-seed mptcp ' +
+      'io-threads-do-reads\n',
+  ],
   // A tenth of this loop is long enough for the test.
   [/i=1,3000000000 /g, 'i=1,300000000 '],
   // The time limits are too short for a busy machine.

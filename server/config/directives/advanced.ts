@@ -104,35 +104,76 @@ export const advanced = [
 ]
 
 export const holdfast = [
-  /** Port of the HTTP control plane; 0 is off. */
-  directive({ name: 'control-port', kind: integer(0, 65535), default: '0', flags: ['immutable'] }),
-  /** Addresses of the HTTP control plane. */
-  directive({ name: 'control-bind', kind: addresses(), default: '127.0.0.1', flags: ['immutable'] }),
-  /** The bearer token of the control plane; without one, nothing can be changed there. */
-  directive({ name: 'control-token', kind: text(), default: '', flags: ['sensitive'] }),
-  /**
-   * Whether control-port speaks HTTPS, with the certificate of tls-cert-file. Clients need no certificate.
-   */
-  directive({ name: 'control-tls', kind: bool(), default: 'no', flags: ['immutable'] }),
-  /** Whether clients without credentials may read from the control plane, despite a token or a password. */
-  directive({ name: 'control-anonymous-reads', kind: bool(), default: 'no' }),
-  /** Further host names under which the control plane shows data without credentials. */
-  directive({ name: 'control-hosts', kind: addresses(), default: '' }),
-  /** A port that a primary serves and a replica relays to its primary; 0 for none. */
-  directive({ name: 'primary-port', kind: integer(0, 65535), default: '0', flags: ['immutable'] }),
-  /** The replica, as host:port, to which `shutdown-on-sigterm failover` hands over if it can. */
-  directive({ name: 'shutdown-successor', kind: text(), default: '' }),
-  /**
-   * If its primary restarts without the data set, a replica keeps its own for this many seconds, so that
-   * sentinels can fail over; then it resynchronises. 0 turns this off: the replica resynchronises at once, as
-   * in Redis. See server/replication/lineage-guard.ts.
-   */
-  directive({ name: 'replica-lineage-guard-seconds', kind: integer(0), default: '20' }),
-  /** Whether REPLICAOF NO ONE is accepted by a replica that has diverged. See server/engine/divergence.ts. */
-  directive({ name: 'replica-promote-diverged', kind: bool(), default: 'no' }),
-  /**
-   * Whether an idle server rehearses the common commands once it is ready, so that their code is compiled
-   * when the first clients come. See server/warm-up/warm-up.ts.
-   */
-  directive({ name: 'warm-up', kind: bool(), default: 'yes', flags: ['immutable'] }),
+  directive({
+    name: 'control-port',
+    kind: integer(0, 65535),
+    default: '0',
+    flags: ['immutable'],
+    about: 'the HTTP port for metrics, probes and the API; 0: none',
+  }),
+  directive({
+    name: 'control-bind',
+    kind: addresses(),
+    default: '127.0.0.1',
+    flags: ['immutable'],
+    about: 'the addresses of `control-port`',
+  }),
+  directive({
+    name: 'control-token',
+    kind: text(),
+    default: '',
+    flags: ['sensitive'],
+    about: 'the bearer token of `control-port`; without one, nothing can be changed there',
+  }),
+  directive({
+    name: 'control-tls',
+    kind: bool(),
+    default: 'no',
+    flags: ['immutable'],
+    about: 'whether `control-port` speaks HTTPS, with `tls-cert-file`; clients need no certificate',
+  }),
+  directive({
+    name: 'control-anonymous-reads',
+    kind: bool(),
+    default: 'no',
+    about: 'whether `control-port` shows data without credentials, despite a token or a password',
+  }),
+  directive({
+    name: 'control-hosts',
+    kind: addresses(),
+    default: '',
+    about: 'further host names under which `control-port` shows data without credentials',
+  }),
+  directive({
+    name: 'primary-port',
+    kind: integer(0, 65535),
+    default: '0',
+    flags: ['immutable'],
+    about: 'a port that a primary serves and a replica relays to its primary; 0: none',
+  }),
+  directive({
+    name: 'shutdown-successor',
+    kind: text(),
+    default: '',
+    about: 'the replica, as `host:port`, to which `shutdown-on-sigterm failover` hands over if it can',
+  }),
+  directive({
+    name: 'replica-lineage-guard-seconds',
+    kind: integer(0),
+    default: '20',
+    about: 'how long a replica keeps its data if its primary restarts without any; 0: as in Redis',
+  }),
+  directive({
+    name: 'replica-promote-diverged',
+    kind: bool(),
+    default: 'no',
+    about: 'whether a replica that could not apply a command accepts REPLICAOF NO ONE',
+  }),
+  directive({
+    name: 'warm-up',
+    kind: bool(),
+    default: 'yes',
+    flags: ['immutable'],
+    about: 'whether an idle server rehearses common commands at the start, so that they are compiled',
+  }),
 ]

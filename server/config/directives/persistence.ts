@@ -27,11 +27,24 @@ export const persistence = [
   directive({ name: 'save', kind: savePoints, default: '3600 1 300 100 60 10000' }),
   directive({ name: 'rdbcompression', kind: bool(), default: 'yes' }),
   directive({ name: 'rdbchecksum', kind: bool(), default: 'yes', flags: ['immutable'] }),
-  /** Who must be able to read files and payloads, and the replicas that do not tell their version. */
-  directive({ name: 'rdb-dialect', kind: dialect, default: 'auto' }),
-  directive({ name: 'repl-dialect', kind: dialect, default: 'auto' }),
-  /** Whether a load leaves out keys of types that this server lacks, instead of failing. */
-  directive({ name: 'skip-unsupported-keys', kind: bool(), default: 'no' }),
+  directive({
+    name: 'rdb-dialect',
+    kind: dialect,
+    default: 'auto',
+    about: 'the server that must be able to read RDB files, append only files and DUMP payloads',
+  }),
+  directive({
+    name: 'repl-dialect',
+    kind: dialect,
+    default: 'auto',
+    about: 'the same for the full sync of replicas that do not tell their version',
+  }),
+  directive({
+    name: 'skip-unsupported-keys',
+    kind: bool(),
+    default: 'no',
+    about: 'whether a load skips and counts keys of types that Holdfast lacks, instead of failing',
+  }),
   directive({ name: 'rdb-save-incremental-fsync', kind: bool(), default: 'yes' }),
   directive({
     name: 'rdb-version-check',

@@ -1,5 +1,7 @@
 // What the later directives of Redis 8.8 and Valkey 9.1 do, compared with the peer that has them.
-import { beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { Certificates } from '../../support/certificates.ts'
+import { freePort } from '../../support/free-port.ts'
 import { hasOracles } from '../../support/oracles.ts'
 import { plain, show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel, startServer } from '../../support/servers.ts'
@@ -177,4 +179,38 @@ test('a sentinel follows log-format, acl-pubsub-default and acllog-max-len, and 
   expect(log).toHaveLength(1)
   expect(users[1]).toContain('&*')
   expect(stats).toContain('acl_access_denied_auth:2')
+})
+
+test('a replica counts its attempts to connect', async () => {
+  const replica = await startHoldfast({ args: ['--replicaof', '127.0.0.1', String(server.port)] })
+  await ask(server, 'CONFIG SET repl-diskless-sync-delay 0')
+  const link = async () =>
+    (await ask(replica, 'INFO replication')).match(/(?<=(link_status|sync_attempts):)\w+/g)
+  await expect.poll(link).toEqual(['up', '1', '1'])
+  await ask(server, 'CLIENT KILL TYPE replica')
+  await expect.poll(link).toEqual(['up', '1', '2'])
+})
+
+test.skipIf(!hasOracles)('INFO tls names the certificates in use, as in Valkey 9.1', async () => {
+  const files = new Certificates()
+  onTestFinished(() => files.remove())
+  const factsOf = async to => {
+    const names = {
+      cert: 'server.crt',
+      key: 'server.key',
+      'client-cert': 'client.crt',
+      'client-key': 'client.key',
+      'ca-cert': 'ca.crt',
+    }
+    const pairs = Object.entries(names).flatMap(([name, file]) => [`tls-${name}-file`, files.path(file)])
+    const before = await ask(to, 'INFO tls')
+    expect(await ask(to, ['CONFIG', 'SET', ...pairs, 'tls-port', await freePort()])).toBe('OK')
+    const inDays = (await ask(to, 'INFO tls')).replace(/(?<=seconds:)\d+/g, seconds =>
+      Math.round(seconds / 86400),
+    )
+    return [before, inDays, (await ask(to, 'INFO')).includes('# TLS')]
+  }
+  const ours = await factsOf(server)
+  expect(ours[1]).not.toContain('none')
+  expect(ours).toEqual(await factsOf(await startServer('valkey-9.1')))
 })
