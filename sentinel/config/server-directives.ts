@@ -42,7 +42,7 @@ cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-max-archived
 cluster-slot-migration-sync-buffer-drain-timeout cluster-slot-migration-write-pause-timeout
 slot-migration-max-failover-repl-bytes array-slice-size array-sparse-kmax array-sparse-kmin
 vset-force-single-threaded-execution hash-seed lazyexpire-nested-arbitrary-keys key-memory-histograms
-aof-load-corrupt-tail-max-size
+aof-load-corrupt-tail-max-size stream-idmp-duration stream-idmp-maxsize
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
