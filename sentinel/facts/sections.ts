@@ -38,6 +38,7 @@ const SERVER: Facts = [
   fact('arch_bits', () => 64),
   fact('monotonic_clock', () => 'POSIX clock_gettime'),
   fact('multiplexing_api', () => 'libuv'),
+  fact('holdfast_version', s => s.process.version),
   fact('node_version', s => s.process.nodeVersion),
   fact('process_id', s => s.process.pid, gauge('redis_process_id', 'Process ID.')),
   fact('process_supervised', () => 'no'),
