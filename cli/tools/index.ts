@@ -1,4 +1,161 @@
-/* The operator's tools, as subcommands of `holdfast`. */
-import type { Command } from 'commander'
+/* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { printable } from '../../shared/bytes/printable.ts'
+import { Mistake } from '../mistake.ts'
+import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
 
-export function addTools(_program: Command): void {}
+/** The exit code of a process that SIGPIPE has ended. */
+const CLOSED_PIPE = 141
+
+export function addTools(program: Command): void {
+  for (const add of [addStatus, addFailover, addBackup, addRestore, addCli, addCheck, addFileChecks])
+    add(program)
+}
+
+/** A subcommand whose errors do not repeat a password that was typed in the wrong place. */
+function tool(program: Command, name: string, summary: string, exitCodes: string): Command {
+  const command = program
+    .command(name)
+    .description(summary)
+    .addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
+  const { outputError } = command.configureOutput()
+  const withoutSecrets = (text: string) =>
+    text
+      .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
+      .replace(/(too many arguments.* but got \d+).*/s, '$1')
+      .replace(/:\/\/.*@/, '://')
+  return command.configureOutput({
+    outputError: (text, write) => outputError!(printable(withoutSecrets(text), '\n'), write),
+  })
+}
+
+/** Runs a tool, which returns its exit code. */
+async function run(work: () => Promise<number | undefined>): Promise<void> {
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code === 'EPIPE') process.exit(CLOSED_PIPE)
+    console.error(`Cannot write the output: ${error.message}.`)
+    process.exit(1)
+  })
+  // Progress that nobody reads is no reason to stop half way.
+  process.stderr.on('error', () => {})
+  try {
+    process.exitCode = (await work()) ?? process.exitCode
+  } catch (error) {
+    throw error instanceof Mistake ? new Mistake(printable(error.message), error.exitCode) : error
+  }
+}
+
+function addStatus(program: Command): void {
+  const summary = 'show the primary, replicas and sentinels, and what is wrong'
+  const command = tool(program, 'status', summary, '0 healthy, 2 problems, 1 no sentinel could be asked')
+    .argument('[sentinels]', 'the target: one or more sentinels of Holdfast, Redis or Valkey')
+    .option('--json', 'print JSON; with --watch one line each time')
+    .option('-w, --watch', 'repeat until interrupted')
+    .option('-i, --interval <seconds>', 'the pause of --watch', seconds, 1)
+    .option('--max-lag <seconds>', 'the longest silence of a replica that is no problem', seconds, 10)
+    .option('--max-lag-bytes <bytes>', 'the largest lag that is no problem', wholeNumber, 64 * 1024 * 1024)
+    .action((target, flags) => run(async () => (await import('./status/status.ts')).status(target, flags)))
+  addTargetFlags(command)
+}
+
+function addFailover(program: Command): void {
+  const summary = 'make a replica the primary, without losing writes where possible'
+  const command = tool(program, 'failover', summary, '0 there is a new primary, 1 otherwise')
+    .argument('[sentinels]', 'the target: one or more sentinels')
+    .option('--to <address>', 'the replica to promote')
+    .option('--coordinated', 'refuse a failover that could lose writes')
+    .option('--wait <seconds>', 'how long to wait for its end', seconds, 60)
+    .option('--json', 'print the result as JSON')
+    .action((target, flags) => run(async () => (await import('./failover.ts')).failover(target, flags)))
+  addTargetFlags(command)
+}
+
+function addBackup(program: Command): void {
+  const summary = 'save a snapshot of a running server as an RDB file'
+  const command = tool(program, 'backup', summary, '0 the file is complete and on disk, 1 otherwise')
+    .argument('<file>', 'the file to write; - for stdout')
+    .argument('[target]', 'a server, or sentinels for their primary')
+    .option('--replica', 'take it from a replica')
+    .option('-f, --force', 'overwrite the file if it exists')
+    .option('-q, --quiet', 'print only errors')
+    .action((file, target, flags) =>
+      run(async () => (await import('./backup.ts')).backup(file, target, flags)),
+    )
+  addTargetFlags(command)
+}
+
+function addRestore(program: Command): void {
+  const summary = 'load an RDB file into a running primary and its replicas'
+  const command = tool(program, 'restore', summary, '0 everything was restored, 1 otherwise')
+    .argument('<file>', 'the RDB file')
+    .argument('[target]', 'a primary, or its sentinels')
+    .addOption(new Option('--replace', 'delete all keys and functions first').conflicts('merge'))
+    .option('--merge', 'keep the keys and functions that the file does not have')
+    .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
+    .option('-q, --quiet', 'print only errors')
+    .action((file, target, flags) =>
+      run(async () => (await import('./restore/restore.ts')).restore(file, target, flags)),
+    )
+  addTargetFlags(command)
+}
+
+function addCli(program: Command): void {
+  const repeats = (text: string) => {
+    if (/^(-1|\d{1,15})$/.test(text)) return Number(text)
+    throw new InvalidArgumentError('It must be a whole number, or -1.')
+  }
+  const summary = 'run a command, the commands on stdin, or a prompt, like redis-cli'
+  const command = tool(program, 'cli', summary, '0 no reply was an error, 1 otherwise')
+    .argument('[command...]', 'a command with its arguments; flags come before it')
+    .helpOption('--help')
+    .passThroughOptions()
+    .option('-n, --db <number>', 'the database')
+    .option('-2, --resp2', 'speak RESP2 (the default, except with --json)')
+    .option('-3, --resp3', 'speak RESP3')
+    .option('-x, --stdin-argument', 'read the last argument from stdin')
+    .option('-r, --repeat <times>', 'repeat the command; -1 for ever', repeats, 1)
+    .option('-i, --interval <seconds>', 'the pause between repetitions', seconds)
+    .option('--raw', 'print replies as they are (the default unless stdout is a terminal)')
+    .option('--no-raw', 'print replies with types and quotes')
+    .option('--csv', 'print replies as CSV')
+    .option('--json', 'print replies as JSON')
+    .option('--scan', 'list the keys')
+    .option('--pattern <pattern>', 'the keys that --scan lists', '*')
+    .addOption(new Option('--pipe', 'send stdin as it is, and count the replies').conflicts('scan'))
+    // Scripts pass these to redis-cli, to get what is the rule here.
+    .addOption(new Option('-e').hideHelp())
+    .addOption(new Option('--no-auth-warning').hideHelp())
+    .action((words, flags) => run(async () => (await import('./prompt/cli.ts')).cli(words, flags)))
+  addTargetFlags(command, '-h, --host <host>')
+}
+
+function addCheck(program: Command): void {
+  const summary = 'tell before a migration what would not come over; changes nothing'
+  const command = tool(
+    program,
+    'check',
+    summary,
+    '0 everything comes over, 2 not everything, 1 no check was made',
+  )
+    .argument(
+      '[source]',
+      'a server or its sentinels; or an RDB file, an append only file or its directory, a redis.conf, ' +
+        'a sentinel.conf or an ACL file',
+    )
+    .option('--no-keys', "do not scan a server's keys for their types")
+    .option('--json', 'print JSON')
+    .action((source, flags) => run(async () => (await import('./check/check.ts')).check(source, flags)))
+  addTargetFlags(command)
+}
+
+function addFileChecks(program: Command): void {
+  tool(program, 'check-rdb', 'check an RDB file, and count what it holds', '0 valid, 1 otherwise')
+    .argument('<file>', 'the RDB file')
+    .action(file => run(async () => (await import('./check-rdb.ts')).checkRdb(file)))
+  const until = new Option('--truncate-to-timestamp <time>', 'cut off what was written after this Unix time')
+  tool(program, 'check-aof', 'check an append only file, or repair it', '0 valid or repaired, 1 otherwise')
+    .argument('<path>', 'a manifest, its directory, or a single file')
+    .option('--fix', 'cut off a damaged end, after asking')
+    .addOption(until.argParser(wholeNumber).conflicts('fix'))
+    .action((path, flags) => run(async () => (await import('./check-aof.ts')).checkAof(path, flags)))
+}

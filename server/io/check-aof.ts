@@ -9,7 +9,9 @@
 
 import { accessSync, closeSync, openSync, readFileSync, readSync, statSync, truncateSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { isAbsent } from '../../shared/acl/absent-commands.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { printable } from '../../shared/bytes/printable.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
 import type { Engine } from '../engine/engine.ts'
 import { AofError, AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
@@ -59,32 +61,32 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
   } catch (error) {
     const { errno } = error as NodeJS.ErrnoException
     if (errno === undefined && !(error instanceof ManifestError)) throw error
-    console.log(`${asked.path}: ${error instanceof ManifestError ? error.message : systemReason(error)}`)
+    say(`${asked.path}: ${error instanceof ManifestError ? error.message : systemReason(error)}`)
     return 1
   }
 }
 
 function checkSingle(asked: Asked, engine: Engine): boolean {
-  console.log('Start checking Old-Style AOF')
+  say('Start checking Old-Style AOF')
   return checkPart({ path: asked.path, kind: 'AOF', isLast: true }, asked, engine)
 }
 
 /** Checks the files that a manifest names, in the order in which they are loaded. */
 function checkManifest(asked: Asked, engine: Engine): boolean {
-  console.log('Start checking Multi Part AOF')
+  say('Start checking Multi Part AOF')
   const { base, incremental } = parseManifest(readFileSync(asked.path, 'latin1'))
   const pathOf = ({ name }: { name: string }): string => join(dirname(asked.path), name)
   if (base !== null) {
     const path = pathOf(base)
-    console.log(`Start to check BASE AOF (${beginsWithImage(path) ? 'RDB' : 'RESP'} format).`)
+    say(`Start to check BASE AOF (${beginsWithImage(path) ? 'RDB' : 'RESP'} format).`)
     if (!checkPart({ path, kind: 'BASE AOF', isLast: incremental.length === 0 }, asked, engine)) return false
   }
-  if (incremental.length > 0) console.log('Start to check INCR files.')
+  if (incremental.length > 0) say('Start to check INCR files.')
   for (const part of incremental) {
     const isLast = part === incremental.at(-1)
     if (!checkPart({ path: pathOf(part), kind: 'INCR AOF', isLast }, asked, engine)) return false
   }
-  console.log('All AOF files and manifest are valid')
+  say('All AOF files and manifest are valid')
   return true
 }
 
@@ -93,25 +95,31 @@ function checkPart(part: Part, { fix, until }: Asked, engine: Engine): boolean {
   const { path, kind } = part
   const { size } = statSync(path)
   if (size === 0) {
-    console.log(`${kind} ${path} is empty`)
+    say(`${kind} ${path} is empty`)
     return true
   }
   const loader = new AofLoader(engine, until)
   const reason = load(path, loader)
+  if (reason instanceof AofError) {
+    say(
+      `${path} holds data that Holdfast lacks: ${reason.message}. That is no damage, and nothing is cut off.`,
+    )
+    return false
+  }
   const { valid, image } = loader
-  if (image?.done) console.log('RDB preamble is OK, proceeding with AOF tail...')
-  else if (image !== null) console.log('RDB preamble of AOF file is not sane, aborting.')
-  console.log(
+  if (image?.done) say('RDB preamble is OK, proceeding with AOF tail...')
+  else if (image !== null) say('RDB preamble of AOF file is not sane, aborting.')
+  say(
     `AOF analyzed: filename=${path}, size=${size}, ok_up_to=${valid}, ` +
       `ok_up_to_line=${lineAt(path, valid)}, diff=${size - valid}`,
   )
   if (valid === size) {
-    console.log(`${kind} ${path} is valid`)
+    say(`${kind} ${path} is valid`)
     return true
   }
-  if (reason !== null) console.log(`${path}: ${reason}`)
+  if (reason !== null) say(`${path}: ${reason}`)
   if (fix) return cutOff(part, size, valid, loader.done ? until : null)
-  console.log(`AOF ${path} is not valid. Use the --fix option to try fixing it.`)
+  say(`AOF ${path} is not valid. Use the --fix option to try fixing it.`)
   return false
 }
 
@@ -120,18 +128,16 @@ function cutOff({ path, isLast }: Part, size: number, valid: number, until: numb
   const what = until === null ? `AOF ${path}` : `AOF ${path} to timestamp ${until}`
   if (!isLast || valid === 0) {
     const why = isLast ? 'nothing would be left, aborting...' : 'it is not the last file'
-    console.log(`Failed to truncate ${what} because ${why}`)
+    say(`Failed to truncate ${what} because ${why}`)
     return false
   }
-  console.log(
-    `This will shrink the AOF ${path} from ${size} bytes, with ${size - valid} bytes, to ${valid} bytes`,
-  )
+  say(`This will shrink the AOF ${path} from ${size} bytes, with ${size - valid} bytes, to ${valid} bytes`)
   if (until === null && !confirmed()) {
-    console.log('Aborting...')
+    say('Aborting...')
     return false
   }
   truncateSync(path, valid)
-  console.log(`Successfully truncated ${what}`)
+  say(`Successfully truncated ${what}`)
   return true
 }
 
@@ -163,8 +169,8 @@ function lineAt(path: string, offset: number): number {
   return line
 }
 
-/** Loads the file with `loader`; returns an error text, or null. */
-function load(path: string, loader: AofLoader): string | null {
+/** Loads the file with `loader`; returns null, a text about damage, or the error if it is none. */
+function load(path: string, loader: AofLoader): string | AofError | null {
   try {
     for (const piece of piecesOf(path)) {
       loader.push(piece, 0, piece.length)
@@ -173,8 +179,19 @@ function load(path: string, loader: AofLoader): string | null {
     return loader.finish().torn && !loader.done ? 'it ends inside a command or a transaction' : null
   } catch (error) {
     if (!(error instanceof AofError)) throw error
-    return `${error.message} at byte offset ${error.offset}`
+    return isForeign(error) ? error : `${error.message} at byte offset ${error.offset}`
   }
+}
+
+/** Whether the file is sound, but has a version, a type or a command that only Redis or Valkey knows. */
+function isForeign({ image, message }: AofError): boolean {
+  if (image !== null) return image.fault === 'unsupported' || image.fault === 'version'
+  return isAbsent(lowerCase(/^unknown command '(.*?)'/.exec(message)?.[1] ?? ''))
+}
+
+/** Names of files and commands come from the file, which may hold anything. */
+function say(line: string): void {
+  console.log(printable(line))
 }
 
 function confirmed(): boolean {

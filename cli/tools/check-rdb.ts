@@ -1,0 +1,35 @@
+/** `holdfast check-rdb`: reads a whole RDB file, and says what it holds, or where and how it is damaged. */
+import { readable } from '../../shared/bytes/text.ts'
+import { Mistake } from '../mistake.ts'
+import { exitCodes } from './failure.ts'
+import { count, print, size } from './output.ts'
+import { withProgress } from './progress.ts'
+import { type Contents, damageText, OpenFile, readRdb, writerOf } from './rdb-file.ts'
+
+export async function checkRdb(path: string): Promise<number> {
+  using file = new OpenFile(path)
+  const progress = { label: 'Checking', total: file.size, quiet: !process.stderr.isTTY }
+  const contents = await withProgress(progress, advance => readRdb(file, advance))
+  if (contents.version > 0) print(...describe(contents))
+  if (contents.damage !== null) throw new Mistake(damageText(path, contents))
+  if (contents.length < file.size) {
+    print(`${size(file.size - contents.length)} follow the RDB data; check-aof checks an append only file.`)
+  }
+  print(`${path} is valid; ${contents.hasChecksum ? 'its checksum is right' : 'it has no checksum'}.`)
+  return exitCodes.ok
+}
+
+function describe(contents: Contents): string[] {
+  const { version, aux, keys, expiring, expired, byType, byDb, libraries } = contents
+  const written = new Date(Number(aux.get('ctime')) * 1000)
+  const when = Number.isNaN(written.getTime()) ? '' : ` at ${written.toISOString().replace('.000', '')}`
+  return [
+    readable(`RDB version ${version}, written by ${writerOf(contents)}${when}`),
+    `${count(keys, 'key')} read, ${expiring} with an expiry, ${expired} already expired`,
+    ...[...byDb].map(([db, n]) => `  database ${db}: ${count(n, 'key')}`),
+    ...[...byType].sort().map(([name, n]) => `  ${name}: ${count(n, 'key')}`),
+    count(libraries.length, 'function library', 'function libraries'),
+    ...contents.unsupported.describe().map(keys => `Holdfast cannot load ${keys}.`),
+    ...[...contents.ignored].map(what => `Holdfast skips ${what}.`),
+  ]
+}

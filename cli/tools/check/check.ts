@@ -1,0 +1,71 @@
+/**
+ * `holdfast check`: what of a server, a deployment or a file would not come over to Holdfast. The answers
+ * come from the server's own tables and readers.
+ */
+import { statSync } from 'node:fs'
+import { Mistake } from '../../mistake.ts'
+import { findAof } from '../aof-files.ts'
+import { readTarget } from '../connect/target.ts'
+import { exitCodes } from '../failure.ts'
+import type { TargetFlags } from '../flags.ts'
+import { count, print, printJson } from '../output.ts'
+import { OpenFile } from '../rdb-file.ts'
+import { checkConfigFile, checkUserFile } from './configuration.ts'
+import { beginsWithRdb, checkDataFile, checkManifest } from './data-files.ts'
+import { Findings } from './findings.ts'
+import { checkLive } from './live.ts'
+
+interface CheckFlags extends TargetFlags {
+  readonly keys: boolean
+  readonly json?: boolean
+}
+
+/** No configuration is longer. */
+const TEXT_MAX = 64 * 1024 * 1024
+
+export async function check(source: string | undefined, flags: CheckFlags): Promise<number> {
+  const findings = new Findings()
+  if (source !== undefined && isPath(source)) await checkFile(findAof(source), findings)
+  else await checkLive(readTarget(source, flags, 'server'), flags.keys, findings)
+  const { checked, all } = findings
+  const [blockers, unchecked] = ['blocker', 'unchecked'].map(
+    s => all.filter(({ severity }) => severity === s).length,
+  )
+  const ok = blockers === 0 && unchecked === 0
+  if (flags.json) printJson({ ok, checked, findings: all })
+  else {
+    const lines = all.map(({ severity, message, places }) => `${severity}: ${message} [${places.join(', ')}]`)
+    const verdict = blockers
+      ? `${count(blockers, 'thing')} would not come over.`
+      : 'Not everything could be checked.'
+    print(...checked, ...lines, ok ? 'Nothing was found that would not come over.' : verdict)
+  }
+  return ok ? exitCodes.ok : exitCodes.problems
+}
+
+/** A missing file is told from a host by its looks. */
+function isPath(source: string): boolean {
+  if (source.includes('://') || source.includes('@')) return false
+  try {
+    return !statSync(source).isSocket()
+  } catch {
+    return /\/|\.(rdb|aof|manifest|conf|acl)$/.test(source)
+  }
+}
+
+async function checkFile(path: string, findings: Findings): Promise<void> {
+  if (path.endsWith('.manifest')) return checkManifest(path, findings)
+  using file = new OpenFile(path)
+  const start = file.read(0).latin1Slice()
+  if (beginsWithRdb(file) || /^(#[A-Z][^ \n]*:[^\n]*\r\n)*\*\d+\r\n\$/.test(start) || path.endsWith('.aof')) {
+    return checkDataFile(path, findings)
+  }
+  const isUtf16 = /^(\xff\xfe|\xfe\xff)/.test(start)
+  if (path.endsWith('.rdb') || file.size > TEXT_MAX || (start.includes('\0') && !isUtf16)) {
+    throw new Mistake(`${path} is not an RDB file, an append only file or a configuration.`)
+  }
+  const lines = start.split('\n').filter(line => /[^ \t\r]/.test(line))
+  const isAcl = path.endsWith('.acl') || (lines.length > 0 && lines.every(line => /^ *user /.test(line)))
+  if (isAcl) checkUserFile(path, 'server', findings)
+  else checkConfigFile(path, findings)
+}

@@ -1,0 +1,127 @@
+/** Checks RDB files and append only files. Nothing is kept in memory, and no command is run. */
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { LOGGED_BULK_MAX } from '../../../server/log/command-log.ts'
+import { MAGICS } from '../../../server/persistence/aof/aof-loader.ts'
+import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
+import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
+import { readable } from '../../../shared/bytes/text.ts'
+import { withView } from '../../../shared/bytes/view.ts'
+import type { CommandTable } from '../../../shared/command/table.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { BAD, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
+import { Mistake } from '../../mistake.ts'
+import { orCannot, sentence } from '../failure.ts'
+import { count } from '../output.ts'
+import { withProgress } from '../progress.ts'
+import { damageText, keyText, OpenFile, readRdb, writerOf } from '../rdb-file.ts'
+import { commandsOf } from './configuration.ts'
+import type { Findings } from './findings.ts'
+
+const STAR = 42
+const HASH = 35
+/** A damaged file can name any number of commands. */
+const NAMES_MAX = 500
+
+export async function checkManifest(path: string, findings: Findings): Promise<void> {
+  try {
+    const { base, incremental } = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
+    for (const part of [base, ...incremental]) {
+      if (part !== null) await checkDataFile(join(dirname(path), readable(part.name)), findings)
+    }
+  } catch (error) {
+    throw error instanceof ManifestError ? new Mistake(sentence(`${path}: ${error.message}`)) : error
+  }
+}
+
+export function beginsWithRdb(file: OpenFile): boolean {
+  return MAGICS.some(magic => file.read(0, magic.length).latin1Slice() === magic)
+}
+
+/** RDB data, commands, or the one followed by the other. */
+export async function checkDataFile(path: string, findings: Findings): Promise<void> {
+  using file = new OpenFile(path)
+  const progress = { label: 'Reading', total: file.size, quiet: !process.stderr.isTTY }
+  await withProgress(progress, async advance => {
+    const end = beginsWithRdb(file) ? await checkRdbData(file, advance, findings) : 0
+    if (end < file.size || end === 0) checkCommands(file, end, advance, findings)
+  })
+}
+
+/** Returns where to go on reading. */
+async function checkRdbData(file: OpenFile, advance: (done: number) => void, findings: Findings) {
+  const { path } = file
+  const contents = await readRdb(file, advance)
+  const { version, keys, damage } = contents
+  const form = version === 0 ? 'RDB data' : `RDB version ${version} of ${writerOf(contents)}`
+  findings.checked.push(`${path}: ${form}, ${count(keys, 'key')} that Holdfast can store`)
+  findings.addUnsupported(path, contents.unsupported)
+  for (const what of contents.ignored) findings.add('note', 'module', path, `Holdfast skips ${what}.`)
+  if (damage === null) return contents.length
+  findings.add('blocker', damage.fault === 'version' ? 'version' : 'data', path, damageText(path, contents))
+  return file.size
+}
+
+function checkCommands(file: OpenFile, from: number, advance: (done: number) => void, findings: Findings) {
+  const { path } = file
+  const commands = commandsOf('server')
+  const lacking = new Map<string, { uses: number; example: string }>()
+  let total = 0
+  const end = eachCommand(file, from, advance, args => {
+    total++
+    const name = whatIsLacking(commands, args)
+    if (name === null || (lacking.size === NAMES_MAX && !lacking.has(name))) return
+    const example = args.argc > 1 ? `, first for ${keyText(Buffer.from(args.text(1, 101), 'latin1'))}` : ''
+    const found = lacking.get(name) ?? { uses: 0, example }
+    lacking.set(name, found)
+    found.uses++
+  })
+  findings.checked.push(`${path}: ${count(total, 'command')}`)
+  for (const [name, { uses, example }] of lacking) {
+    findings.add('blocker', 'command', path, `Holdfast lacks ${name}, used ${count(uses, 'time')}${example}.`)
+  }
+  if (end.isDamaged) findings.add('blocker', 'data', path, `${path} is damaged at byte offset ${end.offset}.`)
+  else if (end.offset < file.size) {
+    findings.add('note', 'data', path, `${path} ends inside a command, at byte offset ${end.offset}.`)
+  }
+}
+
+/** Returns the end of the last complete command. */
+function eachCommand(
+  file: OpenFile,
+  from: number,
+  advance: (done: number) => void,
+  visit: (args: Args) => void,
+) {
+  const parser = new RequestParser()
+  parser.maxBulk = LOGGED_BULK_MAX
+  let offset = from
+  for (let fed = from, piece = file.read(fed); piece.length > 0; piece = file.read(fed)) {
+    fed += piece.length
+    parser.feed(withView(piece), piece.length)
+    for (;;) {
+      const first = parser.peek()
+      const found = first < 0 || first === STAR || first === HASH ? parser.next() : BAD
+      if (found === BAD) return { offset, isDamaged: true }
+      if (found !== REQUEST) break
+      if (first === STAR) visit(parser.args)
+      offset = fed - parser.unparsed()
+    }
+    parser.retain()
+    advance(fed)
+  }
+  return { offset, isDamaged: false }
+}
+
+/** The name of a command or of a form of it that the server does not have, or null. */
+function whatIsLacking(commands: CommandTable, args: Args): string | null {
+  const named = (words: number) =>
+    readable(upperCase(Array.from({ length: words }, (_, at) => args.text(at, 64)).join(' ')))
+  const container = commands.find(args)
+  if (container === null) return named(1)
+  const hasSubcommand = container.subcommands !== null && args.argc > 1
+  const entry = hasSubcommand ? container.subcommands!.get(lowerCase(args.text(1))) : container
+  if (entry === undefined) return named(2)
+  const fits = entry.arity > 0 ? args.argc === entry.arity : args.argc >= -entry.arity
+  return fits ? null : `${named(hasSubcommand ? 2 : 1)} with ${count(args.argc - 1, 'argument')}`
+}

@@ -1,0 +1,166 @@
+/** Checks running servers and sentinels, with commands that only read. */
+import { ARENA_BYTES_MAX } from '../../../server/memory/arena.ts'
+import { verifyDumpPayload } from '../../../server/rdb/dump-payload.ts'
+import { type } from '../../../server/values/type-numbers.ts'
+import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
+import { refuseModule } from '../../../shared/config/modules.ts'
+import { Mistake } from '../../mistake.ts'
+import type { Address } from '../connect/address.ts'
+import {
+  type Fields,
+  isSentinel,
+  keyCount,
+  linesOf,
+  parseInfo,
+  parseRows,
+  product,
+} from '../connect/fields.ts'
+import { locate } from '../connect/locate.ts'
+import type { Kind } from '../connect/log-in.ts'
+import { Declined, Session } from '../connect/session.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt, sentence } from '../failure.ts'
+import { KeysByType } from '../keys-by-type.ts'
+import { count, size } from '../output.ts'
+import { keyText } from '../rdb-file.ts'
+import { surveyAll } from '../status/survey.ts'
+import { checkSettings, checkUsers, commandsOf } from './configuration.ts'
+import type { Findings } from './findings.ts'
+
+const SCAN_COUNT = '1000'
+
+/** Of a deployment every process is checked, but only the primary's keys. */
+export async function checkLive(target: Target, scans: boolean, findings: Findings): Promise<void> {
+  const check = (address: Address, kind: Kind, withKeys: boolean) =>
+    Session.with(address, kind, target, session => checkProcess(session, withKeys, findings))
+  if (!target.sentinels && target.addresses.length <= 1) {
+    const { address, through } = await locate(target, true)
+    const isServer = async (session: Session) => !isSentinel(await session.info('server'))
+    if (through === null && (await Session.with(address, 'either', target, isServer))) {
+      return check(address, 'either', scans)
+    }
+  }
+  for (const { servers, sentinels } of await surveyAll(target)) {
+    const processes = [
+      ...servers.map((server, at) => ({ ...server, kind: 'server' as const, withKeys: scans && at === 0 })),
+      ...sentinels.map(sentinel => ({ ...sentinel, kind: 'sentinel' as const, withKeys: false })),
+    ]
+    for (const { address, where, answer, kind, withKeys } of processes) {
+      const result = answer instanceof Mistake ? answer : await attempt(check(address, kind, withKeys))
+      if (result instanceof Mistake) findings.add('unchecked', 'access', where, result.message)
+    }
+  }
+}
+
+async function checkProcess(session: Session, withKeys: boolean, findings: Findings): Promise<void> {
+  const { where } = session
+  const info = await session.info()
+  const program = isSentinel(info) ? 'sentinel' : 'server'
+  const major = Number.parseInt(info.redis_version ?? '', 10)
+  /** The reply; null if it is refused, which is a finding unless the command came after `since`. */
+  const read = async <T>(what: string, since: number, words: string[], binary = false): Promise<T | null> => {
+    if (major < since) return null
+    const reply = await session.request<T>(words, binary)
+    if (!(reply instanceof Declined)) return reply
+    const why = sentence(reply.text.split(', with args')[0]!)
+    findings.add('unchecked', 'access', where, `Could not check ${what}: ${why}`)
+    return null
+  }
+  const users = (await read<Buffer[]>('the users', program === 'server' ? 6 : 7, ['ACL', 'LIST'], true)) ?? []
+  checkUsers(
+    users.map(line => [line.latin1Slice(), where]),
+    program,
+    findings,
+  )
+  const keys = program === 'sentinel' ? 'a sentinel' : count(keyCount(info), 'key')
+  findings.checked.push(
+    `${where}: ${product(info)}, ${keys}${withKeys || program === 'sentinel' ? '' : ' (not scanned)'}`,
+  )
+  if (program === 'sentinel') return
+  checkCalls(
+    parseInfo((await read<string>('the commands', 0, ['INFO', 'commandstats'])) ?? ''),
+    where,
+    findings,
+  )
+  // This payload ends with the version of RDB that the server writes.
+  const payload = await read<Buffer>('the version of RDB', 7, ['FUNCTION', 'DUMP'], true)
+  if (payload !== null && !verifyDumpPayload(payload, 0, payload.length, false)) {
+    findings.add('blocker', 'version', where, `Holdfast cannot read the version of RDB of ${product(info)}.`)
+  }
+  for (const library of parseRows(await read('the functions', 7, ['FUNCTION', 'LIST']))) {
+    if (lowerCase(library.engine ?? '') === 'lua') continue
+    findings.add('blocker', 'module', where, `The library ${library.library_name} is not written in Lua.`)
+  }
+  const bytes = Number(info.used_memory_dataset)
+  if (bytes > ARENA_BYTES_MAX) {
+    const sizes = `${size(bytes)}, and Holdfast holds ${size(ARENA_BYTES_MAX)} at most`
+    findings.add('blocker', 'data', where, `The data takes ${sizes}.`)
+  }
+  if (info.cluster_enabled === '1')
+    findings.add('blocker', 'directive', where, 'Holdfast has no cluster mode.')
+  checkModules(parseRows(await read('the modules', 4, ['MODULE', 'LIST'])), where, findings)
+  const words = (await read<Buffer[]>('the directives', 0, ['CONFIG', 'GET', '*'], true)) ?? []
+  const texts = words.map(word => word.latin1Slice())
+  checkSettings(
+    texts.flatMap((name, at): [string, string][] => (at % 2 === 0 ? [[name, texts[at + 1]!]] : [])),
+    where,
+    findings,
+  )
+  const scanned = withKeys ? await attempt(scanTypes(session, info, findings)) : null
+  if (scanned instanceof Mistake) findings.add('unchecked', 'access', where, scanned.message)
+}
+
+/** Counts reach back to the server's start, or to CONFIG RESETSTAT. */
+function checkCalls(stats: Fields, where: string, findings: Findings): void {
+  const commands = commandsOf('server')
+  for (const [name, { calls }] of linesOf(stats, /^cmdstat_(.*)$/)) {
+    if (Number(calls) === 0 || commands.get(lowerCase(name)) !== undefined) continue
+    const called = `${upperCase(name.replace('|', ' '))}, called ${count(Number(calls), 'time')}`
+    findings.add('blocker', 'command', where, `Holdfast lacks ${called}.`)
+  }
+}
+
+/** One that is built in or bundled is only noted: what is used of it shows in keys and commands. */
+function checkModules(modules: Fields[], where: string, findings: Findings): void {
+  for (const { name, path } of modules) {
+    // Valkey lists its Lua engine.
+    if (name === 'lua') continue
+    const severity = path === '' || (path !== undefined && refuseModule(path) === null) ? 'note' : 'blocker'
+    findings.add(
+      severity,
+      'module',
+      where,
+      `The module ${name} is loaded; Holdfast lacks its commands and types.`,
+    )
+  }
+}
+
+/** TYPE does not count as a use of the key. */
+async function scanTypes(session: Session, info: Fields, findings: Findings): Promise<void> {
+  const unsupported = new KeysByType()
+  const known = new Set([...Object.keys(type), 'none'])
+  const must = <T>(reply: T | Declined): T => {
+    if (reply instanceof Declined) throw new Mistake(sentence(`Could not check all keys: ${reply.text}`))
+    return reply
+  }
+  try {
+    for (const [db] of linesOf(info, /^db(\d+)$/)) {
+      if (db !== '0') must(await session.request(['SELECT', db]))
+      let cursor = '0'
+      do {
+        const [next, keys] = must(
+          await session.request<[Buffer, Buffer[]]>(['SCAN', cursor, 'COUNT', SCAN_COUNT], true),
+        )
+        const types = await Promise.all(
+          session.together(() => keys.map(key => session.request<string>(['TYPE', key]))),
+        )
+        for (const [at, name] of types.map(reply => must(reply)).entries()) {
+          if (!known.has(name)) unsupported.add(name, keyText(keys[at]!), Number(db))
+        }
+        cursor = String(next)
+      } while (cursor !== '0')
+    }
+  } finally {
+    findings.addUnsupported(session.where, unsupported)
+  }
+}

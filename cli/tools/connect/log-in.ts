@@ -1,0 +1,60 @@
+/**
+ * Authenticates a new connection. Servers and sentinels have passwords of their own, but often the same: a
+ * process that demands one, and for which none was given, is offered the other kind's.
+ */
+import { Mistake } from '../../mistake.ts'
+import { sentence } from '../failure.ts'
+import type { Address, Login } from './address.ts'
+import type { Target } from './target.ts'
+
+/** What the process at an address is expected to be. */
+export type Kind = 'server' | 'sentinel' | 'either'
+
+interface Peer {
+  readonly where: string
+  /** The text of the error reply to a request, or null if it has another reply. */
+  errorOf(...words: string[]): Promise<string | null>
+}
+
+/** Thrown when the process needs a password and none was given. */
+export class NoPassword extends Mistake {}
+
+export async function logIn(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
+  const { url, server, sentinel } = target.logins
+  const given = (...logins: (Login | undefined)[]) => logins.filter(login => login !== undefined)
+  const byKind = given(kind === 'sentinel' ? sentinel : server)
+  const isNamed = url !== undefined && target.addresses.includes(address)
+  const own = isNamed && !(kind === 'sentinel' && sentinel !== undefined) ? [url] : byKind
+  let denied: string | null = null
+  for (const login of own) denied = await authenticate(peer, login)
+  if (own.length > 0 && denied === null) return
+  const greeting = await greet(peer, 'PING')
+  if (greeting === null || !greeting.startsWith('NOAUTH')) {
+    // The servers' user need not exist on a sentinel that is open to all.
+    if (denied === null || (kind === 'either' && (await peer.errorOf('SENTINEL', 'MYID')) === null)) return
+  } else {
+    for (const login of kind === 'server' ? given(url) : given(sentinel, url, server)) {
+      if (own.includes(login)) continue
+      denied = await authenticate(peer, login)
+      if (denied === null) return
+    }
+  }
+  const how =
+    kind === 'sentinel' ? '--sentinel-password or HOLDFAST_SENTINEL_PASSWORD' : '-a or HOLDFAST_PASSWORD'
+  if (denied === null) throw new NoPassword(`${peer.where} needs a password; give it with ${how}.`)
+  throw new Mistake(`${peer.where} ${denied}; check ${how}.`)
+}
+
+/** Null, or what went wrong. Only the start of an error is looked at: its rest may repeat the password. */
+async function authenticate(peer: Peer, { user, password }: Login): Promise<string | null> {
+  const error = await greet(peer, 'AUTH', ...(user === '' ? [] : [user]), password)
+  if (error === null || /without any password configured|no password is set/.test(error)) return null
+  return user === '' ? 'refused the password' : `refused the user ${user} or its password`
+}
+
+/** Like `errorOf`, for a request that may be the first: a server that turns us away says so at once. */
+async function greet(peer: Peer, ...words: string[]): Promise<string | null> {
+  const error = await peer.errorOf(...words)
+  if (error === null || !/^(DENIED|ERR max number of clients)/.test(error)) return error
+  throw new Mistake(sentence(`${peer.where} refuses the connection: ${error.split('. ')[0]}`))
+}

@@ -1,0 +1,133 @@
+/**
+ * Questions to one server or sentinel, through ioredis. It gets a socket that is open already and never
+ * reconnects: a tool wants to know whether this process answered, and if not, why.
+ */
+import type { Socket } from 'node:net'
+import { Redis, type RedisOptions } from 'ioredis'
+import { Mistake } from '../../mistake.ts'
+import { sentence } from '../failure.ts'
+import { type Address, addressText } from './address.ts'
+import { type Fields, parseInfo } from './fields.ts'
+import { type Kind, logIn } from './log-in.ts'
+import { deadline, lost, notResp, openSocket, silent } from './socket.ts'
+import type { Target } from './target.ts'
+
+/** An error reply. */
+export class Declined {
+  readonly text: string
+
+  constructor(text: string) {
+    this.text = text
+  }
+}
+
+export class Session {
+  readonly address: Address
+  readonly where: string
+  private readonly socket: Socket
+  private readonly redis: Redis
+  private readonly timeoutMs: number
+  private answered = false
+  private failure: Mistake | null = null
+
+  private constructor(address: Address, socket: Socket, target: Target) {
+    this.address = address
+    this.where = addressText(address)
+    this.socket = socket
+    this.timeoutMs = target.timeoutMs
+    const end = (error: Error | null) => {
+      this.failure ??= lost(this.where, 'encrypted' in socket, this.answered, error)
+    }
+    socket.on('error', end).on('close', () => end(null))
+    class Opened {
+      check = () => true
+      connect = async () => socket
+      disconnect = () => socket.destroy()
+    }
+    this.redis = new Redis({
+      Connector: Opened as unknown as NonNullable<RedisOptions['Connector']>,
+      protocol: 2,
+      disableClientInfo: true,
+      enableReadyCheck: false,
+      retryStrategy: null,
+    })
+    this.redis.on('error', () => this.fail(notResp(this.where)))
+  }
+
+  static async open(address: Address, kind: Kind, target: Target): Promise<Session> {
+    const session = new Session(address, await openSocket(address, target), target)
+    try {
+      await logIn(session, address, kind, target)
+      return session
+    } catch (error) {
+      session.close()
+      throw error
+    }
+  }
+
+  /** Opens a session for the time of `use`. */
+  static async with<T>(
+    address: Address,
+    kind: Kind,
+    target: Target,
+    use: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    const session = await Session.open(address, kind, target)
+    try {
+      return await use(session)
+    } finally {
+      session.close()
+    }
+  }
+
+  /** The reply to a request, with strings decoded as UTF-8, or as Buffers if `binary`. */
+  async request<T>([name, ...args]: readonly (string | Buffer)[], binary = false): Promise<T | Declined> {
+    const cancel = deadline(this.timeoutMs, () => this.fail(silent(this.where, this.timeoutMs)))
+    try {
+      const reply = await this.redis[binary ? 'callBuffer' : 'call'](String(name), args)
+      this.answered = true
+      return reply as T
+    } catch (error) {
+      if ((error as Error).name !== 'ReplyError') throw this.failure ?? notResp(this.where)
+      this.answered = true
+      return new Declined((error as Error).message)
+    } finally {
+      cancel()
+    }
+  }
+
+  /** Like `request`, but an error reply is a Mistake. */
+  async ask<T>(...words: string[]): Promise<T> {
+    const reply = await this.request<T>(words)
+    if (!(reply instanceof Declined)) return reply
+    throw new Mistake(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
+  }
+
+  /** Sends what `ask` requests in a single write. */
+  together<T>(ask: () => T): T {
+    this.socket.cork()
+    try {
+      return ask()
+    } finally {
+      this.socket.uncork()
+    }
+  }
+
+  async errorOf(...words: string[]): Promise<string | null> {
+    const reply = await this.request(words)
+    return reply instanceof Declined ? reply.text : null
+  }
+
+  async info(...sections: string[]): Promise<Fields> {
+    return parseInfo(String(await this.ask('INFO', ...sections)))
+  }
+
+  close(): void {
+    this.fail(new Mistake(`The connection to ${this.where} was closed.`))
+  }
+
+  private fail(failure: Mistake): void {
+    this.failure ??= failure
+    this.socket.destroy()
+  }
+}

@@ -1,0 +1,80 @@
+/** Opens a socket within the deadline, and says in one sentence why a connection failed. */
+import { connect, isIP, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { failureOf } from '../../../shared/io/dial.ts'
+import { Mistake } from '../../mistake.ts'
+import { sentence } from '../failure.ts'
+import { type Address, addressText } from './address.ts'
+import type { Target } from './target.ts'
+
+/**
+ * Calls `late` after `ms`, unless the function that it returns is called first. What has arrived meanwhile is
+ * read before: this process may have been the one that stood still.
+ */
+export function deadline(ms: number, late: () => void): () => void {
+  if (ms === Infinity) return () => {}
+  let last: NodeJS.Immediate | undefined
+  const timer = setTimeout(() => {
+    last = setImmediate(late)
+  }, ms)
+  return () => {
+    clearTimeout(timer)
+    clearImmediate(last)
+  }
+}
+
+/** A unix socket never has TLS. The caller listens for errors of the socket that it gets. */
+export function openSocket(address: Address, { tls, timeoutMs }: Target): Promise<Socket> {
+  const where = addressText(address)
+  const secure = tls !== null && 'host' in address
+  const sni = secure && isIP(address.host) === 0 ? { servername: address.host } : {}
+  const socket = secure ? connectTls({ ...sni, ...tls, ...address }) : connect(address)
+  return new Promise((resolve, reject) => {
+    let connected = false
+    const fail = (text: string) => {
+      cancel()
+      socket.destroy()
+      reject(new Mistake(text))
+    }
+    const noTls = (why: string) => `${where} does not seem to speak TLS (${why}); try without TLS.`
+    const cancel = deadline(timeoutMs, () => {
+      const late = `no answer within ${timeoutMs / 1000} s`
+      fail(connected ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
+    })
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      const unknownHost = error.syscall === 'getaddrinfo'
+      const why = unknownHost ? 'the host name cannot be resolved' : failureOf(error)
+      if (!connected) fail(`Cannot connect to ${where}: ${why}.`)
+      else if (/WRONG_VERSION|PACKET_LENGTH|ECONNRESET/.test(error.code ?? '')) fail(noTls(why))
+      else if (error.code?.startsWith('ERR_SSL')) fail(lost(where, true, false, error).message)
+      else fail(`The certificate of ${where} is not trusted (${why}); see --cacert and --sni.`)
+    })
+    socket.once('connect', () => {
+      connected = true
+    })
+    socket.once(secure ? 'secureConnect' : 'connect', () => {
+      cancel()
+      resolve(socket.setNoDelay(true).setKeepAlive(true, 15_000))
+    })
+  })
+}
+
+/** Why a connection ended. One that ends before the first answer usually disagrees about TLS. */
+export function lost(where: string, secure: boolean, answered: boolean, error: Error | null): Mistake {
+  const why = error === null ? '' : ` (${failureOf(error)})`
+  if (answered) return new Mistake(`The connection to ${where} was lost${why}.`)
+  const hint = secure
+    ? 'it may want a client certificate that it trusts (--cert and --key)'
+    : 'if it expects TLS, use rediss:// or --tls'
+  return new Mistake(sentence(`${where} closed the connection without an answer${why}; ${hint}`))
+}
+
+export function silent(where: string, ms: number): Mistake {
+  return new Mistake(`${where} did not answer within ${ms / 1000} s.`)
+}
+
+export function notResp(where: string): Mistake {
+  return new Mistake(
+    `${where} does not speak the Redis protocol; check the port, and whether it expects TLS.`,
+  )
+}

@@ -1,0 +1,175 @@
+/**
+ * A connection without a client library, for what a library hides: the type of each reply (`cli`), the
+ * payload after SYNC (`backup`), and requests that are encoded already (`restore`). It reads only when asked,
+ * so a slow consumer slows the server down instead of filling memory.
+ */
+import type { Socket } from 'node:net'
+import type { Mistake } from '../../mistake.ts'
+import { type Address, addressText } from './address.ts'
+import { deadline, lost, notResp, openSocket, silent } from './socket.ts'
+import type { Target } from './target.ts'
+
+const SCALARS = {
+  '+': 'status',
+  '-': 'error',
+  ':': 'integer',
+  ',': 'double',
+  '(': 'big',
+  '#': 'boolean',
+  _: 'null',
+} as const
+const STRINGS = { $: 'bulk', '=': 'verbatim', '!': 'error' } as const
+const AGGREGATES = { '*': 'array', '~': 'set', '%': 'map', '>': 'push', '|': 'attribute' } as const
+
+type ValueOf<T> = T[keyof T]
+
+export type Reply =
+  | { readonly kind: ValueOf<typeof SCALARS> | ValueOf<typeof STRINGS>; readonly bytes: Buffer }
+  /** The items of a map are key, value, key, value. */
+  | { readonly kind: ValueOf<typeof AGGREGATES>; readonly items: Reply[] }
+
+const NOTHING: Buffer = Buffer.alloc(0)
+const MAX_LINE = 16 * 1024 * 1024
+const MAX_DEPTH = 1024
+
+/** The text of a reply that is no aggregate, one character per byte. */
+export function textOf(reply: Reply | undefined): string {
+  return reply !== undefined && 'bytes' in reply ? reply.bytes.latin1Slice() : ''
+}
+
+export class Wire {
+  readonly where: string
+  /** How long to wait for the next bytes; Infinity for no limit. */
+  patienceMs: number
+  private readonly socket: Socket
+  private unread = NOTHING
+  private answered = false
+  private failure: Mistake | null = null
+  private wake = () => {}
+
+  private constructor(where: string, socket: Socket, patienceMs: number) {
+    this.where = where
+    this.socket = socket
+    this.patienceMs = patienceMs
+    const end = (error: Error | null) => {
+      this.failure ??= lost(where, 'encrypted' in socket, this.answered, error)
+      this.wake()
+    }
+    socket.on('error', end).on('close', () => end(null))
+    socket.on('readable', () => this.wake())
+  }
+
+  /** The caller logs in. */
+  static async open(address: Address, target: Target): Promise<Wire> {
+    return new Wire(addressText(address), await openSocket(address, target), target.timeoutMs)
+  }
+
+  get isOpen(): boolean {
+    return this.failure === null
+  }
+
+  write(bytes: Uint8Array): void {
+    this.socket.write(bytes)
+  }
+
+  /** Resolves when the bytes have left, or the connection has ended. */
+  writeAll(bytes: Uint8Array): Promise<void> {
+    return new Promise(resolve => this.socket.write(bytes, () => resolve()))
+  }
+
+  /** Also for a wait that has begun. */
+  limitPatience(ms: number): void {
+    this.patienceMs = ms
+    this.wake()
+  }
+
+  send(words: readonly (string | Buffer)[]): void {
+    const parts = words.flatMap(word => [`$${Buffer.byteLength(word)}\r\n`, word, '\r\n'])
+    this.write(Buffer.concat([`*${words.length}\r\n`, ...parts].map(part => Buffer.from(part))))
+  }
+
+  ask(...words: (string | Buffer)[]): Promise<Reply> {
+    this.send(words)
+    return this.reply()
+  }
+
+  async errorOf(...words: (string | Buffer)[]): Promise<string | null> {
+    const reply = await this.ask(...words)
+    return reply.kind === 'error' ? reply.bytes.toString() : null
+  }
+
+  /** The next reply, in RESP2 or RESP3; attributes are skipped. */
+  async reply(depth = 0): Promise<Reply> {
+    if (this.unread.length === 0) this.unread = await this.receive()
+    const mark = String.fromCharCode(this.unread[0]!)
+    if (!(mark in SCALARS || mark in STRINGS || mark in AGGREGATES) || depth > MAX_DEPTH) this.garbled()
+    this.answered = true
+    const rest = (await this.line()).subarray(1)
+    if (mark in SCALARS) return { kind: SCALARS[mark as keyof typeof SCALARS], bytes: rest }
+    if (!/^(-1|\d{1,10})$/.test(rest.latin1Slice())) this.garbled()
+    const length = Number(rest.latin1Slice())
+    if (length < 0) return { kind: 'null', bytes: NOTHING }
+    if (mark in STRINGS) {
+      const bytes = (await this.exactly(length + 2)).subarray(mark === '=' ? 'txt:'.length : 0, length)
+      return { kind: STRINGS[mark as keyof typeof STRINGS], bytes }
+    }
+    const kind = AGGREGATES[mark as keyof typeof AGGREGATES]
+    const items: Reply[] = []
+    const total = kind === 'map' || kind === 'attribute' ? 2 * length : length
+    while (items.length < total) items.push(await this.reply(depth + 1))
+    return kind === 'attribute' ? this.reply(depth + 1) : { kind, items }
+  }
+
+  /** The next line, without its end. */
+  async line(): Promise<Buffer> {
+    let end = this.unread.indexOf(10)
+    while (end < 0) {
+      if (this.unread.length > MAX_LINE) this.garbled()
+      this.unread = Buffer.concat([this.unread, await this.receive()])
+      end = this.unread.indexOf(10)
+    }
+    const line = this.unread.subarray(0, this.unread[end - 1] === 13 ? end - 1 : end)
+    this.unread = this.unread.subarray(end + 1)
+    return line
+  }
+
+  /** The next bytes: at least one, at most `limit`. */
+  async some(limit = Infinity): Promise<Buffer> {
+    const bytes = this.unread.length > 0 ? this.unread : await this.receive()
+    this.unread = bytes.subarray(limit)
+    return bytes.subarray(0, limit)
+  }
+
+  close(): void {
+    this.socket.destroy()
+  }
+
+  private async exactly(length: number): Promise<Buffer> {
+    const pieces: Buffer[] = []
+    for (let left = length; left > 0; left -= pieces.at(-1)!.length) pieces.push(await this.some(left))
+    return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)
+  }
+
+  private async receive(): Promise<Buffer> {
+    for (;;) {
+      const bytes: Buffer | null = this.socket.read()
+      if (bytes !== null) return bytes
+      if (this.failure !== null) throw this.failure
+      const cancel = deadline(this.patienceMs, () => this.fail(silent(this.where, this.patienceMs)))
+      await new Promise<void>(resolve => {
+        this.wake = resolve
+      })
+      cancel()
+    }
+  }
+
+  private garbled(): never {
+    this.fail(notResp(this.where))
+    throw notResp(this.where)
+  }
+
+  private fail(failure: Mistake): void {
+    this.failure ??= failure
+    this.socket.destroy()
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * `holdfast failover`: asks a sentinel for a planned failover, and waits until the deployment has settled. A
+ * coordinated one loses no write. Our sentinels and those of Valkey 9 can lead it, Redis's cannot.
+ */
+import { lookup } from 'node:dns/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Mistake } from '../mistake.ts'
+import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
+import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
+import { choosePrimary, findSentinels } from './connect/locate.ts'
+import { Session } from './connect/session.ts'
+import { readTarget, type Target } from './connect/target.ts'
+import { attempt, exitCodes, sentence } from './failure.ts'
+import type { TargetFlags } from './flags.ts'
+import { print, printJson, warn } from './output.ts'
+import { answerOf, askSentinels, isSameServer, type View } from './status/survey.ts'
+
+interface FailoverFlags extends TargetFlags {
+  readonly to?: string
+  readonly coordinated?: boolean
+  /** Seconds. */
+  readonly wait: number
+  readonly json?: boolean
+}
+
+interface Plan {
+  readonly target: Target
+  readonly name: string
+  /** The sentinels that answer; the first leads the failover. */
+  readonly sentinels: readonly Address[]
+  /** What the first one said before. */
+  readonly before: View
+}
+
+const POLL_MS = 100
+
+const REFUSALS: Readonly<Record<string, string>> = {
+  INPROG: 'A failover is in progress already.',
+  NOGOODSLAVE: 'The sentinel finds no replica fit to be promoted; "holdfast status" shows why.',
+}
+
+export async function failover(argument: string | undefined, flags: FailoverFlags): Promise<number> {
+  const wanted = flags.to === undefined ? null : parseAddress(flags.to, SERVER_PORT)
+  const plan = await makePlan(readTarget(argument, flags, 'sentinel'))
+  const { name, before } = plan
+  const former = whereIs(before.primary)
+  const tell = (primary: string, coordinated: boolean, line: string) => {
+    if (flags.json) printJson({ name, primary, formerPrimary: former, coordinated })
+    else print(line)
+    return exitCodes.ok
+  }
+  const successor = wanted === null ? null : await findServer(wanted, plan)
+  if (successor === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
+  const coordinated = await withLeader(plan, leader => begin(leader, plan, successor, flags))
+  const deadline = performance.now() + flags.wait * 1000
+  const promoted = await withLeader(plan, leader => untilPromoted(leader, plan, deadline))
+  const primary = whereIs(promoted)
+  await untilSettled(plan, promoted, deadline)
+  if (successor !== null && !isSameServer(promoted, successor)) {
+    throw new Mistake(`The primary of ${name} is now ${primary}, not ${whereIs(successor)}.`)
+  }
+  const loss = coordinated ? '; no write was lost' : ''
+  return tell(primary, coordinated, `The primary of ${name} is now ${primary} (it was ${former})${loss}.`)
+}
+
+function whereIs(row: Fields): string {
+  return addressText(addressIn(row))
+}
+
+function withLeader<T>({ sentinels, target }: Plan, use: (leader: Session) => Promise<T>): Promise<T> {
+  return Session.with(sentinels[0]!, 'sentinel', target, use)
+}
+
+/** The most capable of the sentinels that are up to date leads. */
+async function makePlan(target: Target): Promise<Plan> {
+  const { found } = await findSentinels(target)
+  const { name, sentinel } = choosePrimary(found, target)
+  const asked = await askSentinels(name, [sentinel, ...found.map(({ address }) => address)], target)
+  const answering = asked.flatMap(each => {
+    const view = answerOf(each)
+    return view === null ? [] : [{ address: each.address, view }]
+  })
+  const epoch = ({ primary }: View) => Number(primary['config-epoch'])
+  const skill = ({ info }: View) => {
+    if (info.sentinel_tilt === '1') return -1
+    return isOurs(info) ? 2 : Number(info.valkey_version !== undefined)
+  }
+  if (answering.some(({ view }) => hasFlag(view.primary, 'failover_in_progress'))) {
+    throw new Mistake(REFUSALS.INPROG!)
+  }
+  answering.sort((a, b) => epoch(b.view) - epoch(a.view) || skill(b.view) - skill(a.view))
+  return { target, name, sentinels: answering.map(({ address }) => address), before: answering[0]!.view }
+}
+
+/** The sentinel's row about the server that the user means, who may know it by another name. */
+async function findServer(wanted: Address, { target, name, before }: Plan): Promise<Fields> {
+  const namesOf = async (host: string) => {
+    const resolved = await Promise.race([
+      lookup(host, { all: true }).catch(() => []),
+      sleep(target.timeoutMs, [], { ref: false }),
+    ])
+    return [host, ...resolved.map(({ address }) => address)]
+  }
+  if ('host' in wanted) {
+    const names = await namesOf(wanted.host)
+    for (const row of [before.primary, ...before.replicas]) {
+      const { host, port } = addressIn(row)
+      if (port === wanted.port && (await namesOf(host)).some(each => names.includes(each))) return row
+    }
+  }
+  const replicas = before.replicas.map(whereIs).join(', ') || 'none'
+  throw new Mistake(`${addressText(wanted)} is not a replica of ${name}, which has ${replicas}.`)
+}
+
+/** Starts the failover; returns whether it is coordinated. */
+async function begin(leader: Session, plan: Plan, successor: Fields | null, flags: FailoverFlags) {
+  const { name, before } = plan
+  const request = (...words: string[]) => leader.errorOf('SENTINEL', 'FAILOVER', name, ...words)
+  const refused = (error: string) =>
+    new Mistake(REFUSALS[error.split(' ')[0]!] ?? sentence(`${leader.where} refused the failover: ${error}`))
+  const isNamed = successor !== null && before.replicas.length > 1
+  const error = await (isNamed ? request('TO', successor.ip!, successor.port!) : request('COORDINATED'))
+  if (error === null) return true
+  const isUnknown = /^ERR (wrong number|unknown|syntax)/i.test(error)
+  if (!isUnknown && !error.startsWith('NOGOODPRIMARY')) throw refused(error)
+  const why = isUnknown
+    ? `The sentinel ${leader.where} cannot coordinate a failover`
+    : `The primary ${whereIs(before.primary)} is down or cannot hand over`
+  if (isNamed) {
+    const cannot = isUnknown ? `The sentinel ${leader.where} cannot fail over to a given replica` : why
+    throw new Mistake(`${cannot}; give that replica the lowest replica-priority, and leave out --to.`)
+  }
+  if (flags.coordinated) throw new Mistake(`${why}, so nothing was changed.`)
+  const plainError = await request()
+  if (plainError !== null) throw refused(plainError)
+  warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost.`)
+  return false
+}
+
+/** Waits until the leader has ended the failover, and returns its row about the new primary. */
+async function untilPromoted(leader: Session, { name, before }: Plan, deadline: number): Promise<Fields> {
+  for (;;) {
+    const row = parsePairs(await leader.ask('SENTINEL', 'MASTER', name))
+    if (!hasFlag(row, 'failover_in_progress')) {
+      if (!isSameServer(row, before.primary)) return row
+      throw new Mistake(`The sentinel ${leader.where} gave up, and ${whereIs(row)} is still the primary.`)
+    }
+    if (performance.now() > deadline) {
+      const state = row['failover-state']
+      throw new Mistake(
+        `The failover has not ended in time (${state}); "holdfast status --watch" follows it.`,
+      )
+    }
+    await sleep(POLL_MS)
+  }
+}
+
+/** Waits until no sentinel that answers names another primary, and the old one takes no more writes. */
+async function untilSettled({ target, name, sentinels, before }: Plan, promoted: Fields, deadline: number) {
+  const until = async (address: Address, what: string, holds: (session: Session) => Promise<boolean>) => {
+    const kind = sentinels.includes(address) ? 'sentinel' : 'server'
+    while ((await attempt(Session.with(address, kind, target, holds))) === false) {
+      if (performance.now() > deadline) {
+        throw new Mistake(`${whereIs(promoted)} was promoted, but ${addressText(address)} still ${what}.`)
+      }
+      await sleep(POLL_MS)
+    }
+  }
+  const agrees = async (session: Session) =>
+    isSameServer(parsePairs(await session.ask('SENTINEL', 'MASTER', name)), promoted)
+  const isReplica = async (session: Session) => (await session.info('replication')).role !== 'master'
+  await Promise.all([
+    ...sentinels.map(sentinel => until(sentinel, 'names the old primary', agrees)),
+    hasFlag(before.primary, 's_down') || until(addressIn(before.primary), 'acts as a primary', isReplica),
+  ])
+}

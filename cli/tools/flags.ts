@@ -1,0 +1,72 @@
+/** The flags by which every tool names its target; connect/target.ts gives them their meaning. */
+import { type Command, InvalidArgumentError, Option } from 'commander'
+
+export interface TargetFlags {
+  readonly url?: string
+  readonly host?: string
+  readonly port?: string
+  readonly socket?: string
+  readonly sentinel?: string[]
+  readonly name?: string
+  readonly db?: string
+  readonly user?: string
+  readonly password?: string
+  readonly pass?: string
+  readonly sentinelUser?: string
+  readonly sentinelPassword?: string
+  readonly tls?: boolean
+  readonly cacert?: string
+  readonly cert?: string
+  readonly key?: string
+  readonly sni?: string
+  readonly insecure?: boolean
+  /** Seconds. */
+  readonly timeout?: number
+}
+
+const MAX_SECONDS = 86_400
+
+export function seconds(text: string): number {
+  const value = /^\d*\.?\d+$/.test(text) ? Number(text) : 0
+  if (value > 0 && value <= MAX_SECONDS) return value
+  throw new InvalidArgumentError(`It must be a number of seconds above 0, at most ${MAX_SECONDS}.`)
+}
+
+export function wholeNumber(text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text)
+  throw new InvalidArgumentError('It must be a whole number.')
+}
+
+const TARGET_HELP = `
+A target is host:port, ./path of a socket, or a URL: redis://user:password@host:port/db,
+rediss:// (TLS), valkey://, unix:///path, redis+sentinel://host:port,host:port/name.
+List several sentinels with commas. The default is HOLDFAST_URL, else what "holdfast up" runs.`
+
+export function addTargetFlags(command: Command, hostFlags = '--host <host>'): Command {
+  const collect = (value: string, before: string[] = []) => [...before, value]
+  return command
+    .optionsGroup('Target:')
+    .option('-u, --url <target>', 'the target')
+    .option(hostFlags, 'its host (default: 127.0.0.1)')
+    .option('-p, --port <port>', 'its port')
+    .option('-s, --socket <path>', 'its unix socket')
+    .option('--sentinel <address>', 'a sentinel to ask; may be repeated', collect)
+    .option('--name <name>', "the primary's name, if the sentinels monitor several (HOLDFAST_NAME)")
+    .option('--user <user>', 'the user on servers (HOLDFAST_USER)')
+    .option('-a, --password <password>', 'its password (HOLDFAST_PASSWORD, REDISCLI_AUTH)')
+    .addOption(new Option('--pass <password>').hideHelp())
+    .option('--sentinel-user <user>', 'the user on sentinels (HOLDFAST_SENTINEL_USER)')
+    .option('--sentinel-password <password>', 'its password (HOLDFAST_SENTINEL_PASSWORD)')
+    .option('--tls', 'connect with TLS')
+    .option('--cacert <file>', "the CA that signed the servers' certificates")
+    .option('--cert <file>', 'a client certificate')
+    .option('--key <file>', 'its private key')
+    .option('--sni <name>', 'the name to ask for, and to expect in the certificate')
+    .option('--insecure', 'accept any certificate')
+    .addOption(
+      new Option('-t, --timeout <seconds>', 'the longest wait for an answer: 5, and 60 in a transfer')
+        .env('HOLDFAST_TIMEOUT')
+        .argParser(seconds),
+    )
+    .addHelpText('after', TARGET_HELP)
+}

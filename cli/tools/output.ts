@@ -1,0 +1,48 @@
+/**
+ * What the tools print. Every line passes through `printable`, because names and errors come from servers and
+ * files that may not be trusted. Results go to stdout; progress, warnings and failures to stderr.
+ */
+import { printable } from '../../shared/bytes/printable.ts'
+
+export function print(...lines: string[]): void {
+  process.stdout.write(lines.map(line => `${printable(line)}\n`).join(''))
+}
+
+export function warn(line: string): void {
+  process.stderr.write(`${printable(line)}\n`)
+}
+
+/** JSON.stringify escapes only the control characters below the space. */
+export function printJson(value: unknown, indent = 2): void {
+  const escaped = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  const text = JSON.stringify(value, null, indent).replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, escaped)
+  process.stdout.write(`${text}\n`)
+}
+
+/** Writes to stdout, and waits while its reader is behind. */
+export async function writeOut(bytes: Uint8Array | string): Promise<void> {
+  if (!process.stdout.write(bytes)) await new Promise(resolve => process.stdout.once('drain', resolve))
+}
+
+/** Rows as lines, with their columns aligned. */
+export function table(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map(row => row.map(cell => printable(cell)))
+  const width = (column: number) => Math.max(...cells.map(row => row[column]?.length ?? 0))
+  return cells.map(row =>
+    row
+      .map((cell, column) => cell.padEnd(width(column)))
+      .join('  ')
+      .replace(/ +$/, ''),
+  )
+}
+
+/** `1 key`, `2,000 keys`. */
+export function count(n: number, one: string, many = `${one}s`): string {
+  return `${n.toLocaleString('en-US')} ${n === 1 ? one : many}`
+}
+
+/** `12 B`, `1.5 MiB`. */
+export function size(bytes: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
+  return power === 0 ? `${bytes} B` : `${(bytes / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
+}

@@ -1,0 +1,201 @@
+/**
+ * Runs the commands of `holdfast cli` and prints their replies. It follows what they change about the
+ * connection (database, user, protocol, transaction), to show it in the prompt and to restore it after a
+ * reconnection.
+ */
+import { randomUUID } from 'node:crypto'
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { printable } from '../../../shared/bytes/printable.ts'
+import { Mistake } from '../../mistake.ts'
+import { locate } from '../connect/locate.ts'
+import { logIn, NoPassword } from '../connect/log-in.ts'
+import type { Target } from '../connect/target.ts'
+import { type Reply, textOf, Wire } from '../connect/wire.ts'
+import { attempt, sentence } from '../failure.ts'
+import { print, warn, writeOut } from '../output.ts'
+import { formatted, raw } from './format.ts'
+
+interface ClientOptions {
+  readonly format: (reply: Reply) => string
+  readonly resp3: boolean
+  /** The longest wait for a reply; Infinity for no limit. */
+  readonly patienceMs: number
+}
+
+/** Commands whose reply is a page of text. */
+const PROSE = /^(info|lolwut|client (list|info)|memory (doctor|malloc-stats)|latency (doctor|graph))( |$)/
+/** Commands after which the server goes on sending. */
+const ENDLESS = /^([ps]?subscribe|monitor)( |$)/
+const UNSUBSCRIBE = /^[ps]?unsubscribe( |$)/
+
+export class Client {
+  private readonly target: Target
+  private readonly options: ClientOptions
+  private wire: Wire | null = null
+  private db: number
+  /** The last AUTH and HELLO that succeeded. */
+  private readonly greetings = new Map<string, Buffer[]>()
+  private inTransaction = false
+  private repliesAreOff = false
+  private skipsReply = false
+
+  constructor(target: Target, options: ClientOptions) {
+    this.target = target
+    this.options = options
+    this.db = target.db
+  }
+
+  get prompt(): string {
+    if (this.wire?.isOpen !== true) return 'not connected> '
+    return printable(
+      `${this.wire.where}${this.db === 0 ? '' : `[${this.db}]`}${this.inTransaction ? '(TX)' : ''}> `,
+    )
+  }
+
+  async connect(): Promise<Wire> {
+    const { target, options } = this
+    const { address, through } = await locate(target, true)
+    const wire = await Wire.open(address, target)
+    this.wire = wire
+    this.repliesAreOff = false
+    const setUp = async (...words: (string | Buffer)[]) => {
+      const error = await wire.errorOf(...words)
+      if (error !== null) throw new Mistake(sentence(`${wire.where} refused ${words[0]}: ${error}`))
+    }
+    try {
+      // Without a password the user can still send AUTH.
+      const failure = await attempt(logIn(wire, address, through === null ? 'either' : 'server', target))
+      if (failure instanceof Mistake && !(failure instanceof NoPassword)) throw failure
+      for (const words of this.greetings.values()) await setUp(...words)
+      if (options.resp3 && !this.greetings.has('hello')) await setUp('HELLO', '3')
+      if (this.db !== 0) await setUp('SELECT', String(this.db))
+    } catch (error) {
+      this.close()
+      throw error
+    }
+    wire.patienceMs = options.patienceMs
+    return wire
+  }
+
+  /** Returns false after an error reply. A command is never sent twice. */
+  async run(words: Buffer[]): Promise<boolean> {
+    const wire = this.wire?.isOpen ? this.wire : await this.reconnect()
+    const command = lowerCase(
+      words
+        .slice(0, 3)
+        .map(word => word.subarray(0, 32).latin1Slice())
+        .join(' '),
+    )
+    if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backup" to get a snapshot.')
+    wire.send(words)
+    if (!this.expectsReply(command)) return true
+    const reply = await attempt(this.answer(wire, ENDLESS.test(command) || UNSUBSCRIBE.test(command)))
+    if (reply instanceof Mistake) {
+      if (/^shutdown( |$)/.test(command) && reply.message.includes('was lost')) return true
+      throw reply
+    }
+    await this.show(reply, PROSE.test(command) && this.options.format === formatted ? raw : undefined)
+    const isQueued = this.inTransaction
+    this.follow(command, words, reply)
+    if (reply.kind === 'error' || isQueued) return reply.kind !== 'error'
+    if (ENDLESS.test(command)) await this.listen(wire)
+    // Each channel is confirmed by a reply of its own.
+    if (UNSUBSCRIBE.test(command)) for (let n = words.length; n > 2; n--) await this.show(await wire.reply())
+    return true
+  }
+
+  /** `--scan`: prints the keys that match a pattern. */
+  async scan(pattern: string): Promise<boolean> {
+    for (let cursor = '0'; ; ) {
+      const reply = await this.wire!.ask('SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000')
+      if (!('items' in reply)) throw new Mistake(sentence(`SCAN was refused: ${textOf(reply)}`))
+      const [next, keys] = reply.items
+      if (keys !== undefined && 'items' in keys) for (const key of keys.items) await this.show(key)
+      cursor = textOf(next)
+      if (cursor === '0') return true
+    }
+  }
+
+  /** `--pipe`: sends requests that are encoded already, without waiting for replies, and prints errors. */
+  async pipe(input: AsyncIterable<Buffer>): Promise<boolean> {
+    const wire = this.wire!
+    const mark = randomUUID()
+    const send = async () => {
+      for await (const bytes of input) await wire.writeAll(bytes)
+      // The input's last line may lack its end.
+      wire.write(Buffer.from('\r\n'))
+      wire.send(['ECHO', mark])
+      wire.limitPatience(this.target.patienceMs)
+    }
+    const counts = { errors: 0, replies: 0 }
+    const receive = async () => {
+      for (let reply = await wire.reply(); textOf(reply) !== mark; reply = await wire.reply()) {
+        counts.replies++
+        if (reply.kind !== 'error') continue
+        counts.errors++
+        warn(reply.bytes.toString())
+      }
+    }
+    await Promise.all([send(), receive()])
+    print(`errors: ${counts.errors}, replies: ${counts.replies}`)
+    return counts.errors === 0
+  }
+
+  close(): void {
+    this.wire?.close()
+    this.wire = null
+  }
+
+  private async reconnect(): Promise<Wire> {
+    if (!this.inTransaction) return this.connect()
+    this.inTransaction = false
+    throw new Mistake('The connection was lost, and with it the transaction.')
+  }
+
+  /** CLIENT REPLY silences the server. */
+  private expectsReply(command: string): boolean {
+    const isSkipped = this.skipsReply
+    this.skipsReply = command === 'client reply skip'
+    if (command === 'client reply on' || command === 'reset') this.repliesAreOff = false
+    else if (command === 'client reply off') this.repliesAreOff = true
+    return command === 'client reply on' || !(this.repliesAreOff || this.skipsReply || isSkipped)
+  }
+
+  /** The reply to the last command; what the server pushes before it is printed. */
+  private async answer(wire: Wire, isPushed: boolean): Promise<Reply> {
+    for (;;) {
+      const reply = await wire.reply()
+      if (reply.kind !== 'push' || (isPushed && /subscribe$/.test(textOf(reply.items[0])))) return reply
+      await this.show(reply)
+    }
+  }
+
+  private async listen(wire: Wire): Promise<never> {
+    wire.patienceMs = Infinity
+    if (process.stdout.isTTY) warn('Reading messages; Ctrl-C ends it.')
+    for (;;) await this.show(await wire.reply())
+  }
+
+  private follow(command: string, words: Buffer[], reply: Reply): void {
+    const [name = '', argument] = command.split(' ')
+    if (name === 'exec' || name === 'discard') this.inTransaction = false
+    if (reply.kind === 'error' || textOf(reply) === 'QUEUED') return
+    if (name === 'multi') this.inTransaction = true
+    else if (name === 'select') this.db = Number(argument)
+    else if (name === 'auth' || (name === 'hello' && argument !== undefined)) this.greetings.set(name, words)
+    else if (name === 'reset') {
+      this.inTransaction = false
+      this.db = 0
+      this.greetings.clear()
+    }
+  }
+
+  /** Only the raw form, on its way to a file or a pipe, may contain control characters. */
+  private show(reply: Reply, format = this.options.format): Promise<void> {
+    const text = format(reply)
+    const isPage = format !== this.options.format && text.endsWith('\n')
+    const bytes = Buffer.from(isPage ? text : `${text}\n`, 'latin1')
+    const isExact = this.options.format !== formatted && !process.stdout.isTTY
+    return writeOut(isExact ? bytes : printable(bytes.toString().replaceAll('\r\n', '\n'), '\n\t'))
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Reads an RDB file key by key, with the server's own reader. Each value is built, shown to a visitor and
+ * freed, so memory is bounded by the largest value.
+ */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { Keyspace } from '../../server/keyspace/keyspace.ts'
+import { ValueBuilder } from '../../server/rdb/build-value.ts'
+import { RdbError } from '../../server/rdb/rdb-error.ts'
+import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/rdb-reader.ts'
+import { valueCodecs } from '../../server/rdb/value-codecs.ts'
+import type { Home } from '../../server/values/home.ts'
+import { type, typeOf } from '../../server/values/type-numbers.ts'
+import type { Values } from '../../server/values/values.ts'
+import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { systemRandom } from '../../shared/io/system.ts'
+import { Mistake } from '../mistake.ts'
+import { orCannot } from './failure.ts'
+import { KeysByType } from './keys-by-type.ts'
+
+const PIECE_BYTES = 256 * 1024
+const IGNORED_MAX = 32
+const TYPE_NAMES = new Map(Object.entries(type).map(([name, number]) => [number, name]))
+
+/** A key with its value, valid during the visit. */
+export interface Visited {
+  readonly db: number
+  readonly key: Uint8Array
+  /** Milliseconds since 1970, -1 for never. */
+  readonly expireAtMs: number
+  /** The least memory that the key and its value take. */
+  readonly bytes: number
+  /** A string's bytes, or the record of a collection. */
+  readonly value: Uint8Array | { readonly values: Values; readonly home: Home }
+}
+
+/** What has been read of a file. */
+export class Contents {
+  version = 0
+  readonly aux = new Map<string, string>()
+  keys = 0
+  /** Keys with an expiry, and those of them whose time has passed. */
+  expiring = 0
+  expired = 0
+  readonly byType = new Map<string, number>()
+  readonly byDb = new Map<number, number>()
+  readonly libraries: Uint8Array[] = []
+  /** Keys of types that Holdfast lacks, which the counts above leave out, and other data that it skips. */
+  readonly unsupported = new KeysByType()
+  readonly ignored = new Set<string>()
+  /** The last key that was read whole. */
+  lastKey: Uint8Array | null = null
+  /** Where the RDB data ends. */
+  length = 0
+  hasChecksum = false
+  damage: RdbError | null = null
+}
+
+/** A file that is read more than once: it stays the same one even if its name is given to another. */
+export class OpenFile implements Disposable {
+  readonly path: string
+  readonly size: number
+  private readonly fd: number
+
+  constructor(path: string) {
+    this.path = path
+    this.fd = orCannot(`read ${path}`, () => openSync(path, 'r'))
+    const stat = fstatSync(this.fd)
+    this.size = stat.size
+    if (stat.isFile()) return
+    closeSync(this.fd)
+    throw new Mistake(`Cannot read ${path}: it is not a regular file.`)
+  }
+
+  /** Fewer bytes at the end of the file. */
+  read(position: number, length = PIECE_BYTES): Buffer {
+    const bytes = Buffer.allocUnsafeSlow(length)
+    return bytes.subarray(
+      0,
+      orCannot(`read ${this.path}`, () => readSync(this.fd, bytes, { position })),
+    )
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.fd)
+  }
+}
+
+/**
+ * Reads up to the end of the RDB data, or up to damage, which is part of the result.
+ * @param afterPiece gets the number of bytes read; the next piece waits for it
+ */
+export async function readRdb(
+  file: OpenFile,
+  afterPiece: (done: number) => void | Promise<void>,
+  visit: (key: Visited) => void = () => {},
+): Promise<Contents> {
+  const contents = new Contents()
+  const reader = readerFor(contents, visit)
+  try {
+    while (!reader.done) {
+      const piece = file.read(contents.length)
+      if (piece.length === 0) reader.finish()
+      contents.length += reader.push(piece)
+      await afterPiece(contents.length)
+    }
+    contents.hasChecksum = contents.version >= 5 && file.read(contents.length - 8, 8).some(byte => byte !== 0)
+  } catch (error) {
+    if (!(error instanceof RdbError)) throw error
+    contents.damage = error
+  }
+  return contents
+}
+
+function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader {
+  const keyspace = new Keyspace(1, systemRandom)
+  const { values, limits } = keyspace
+  const home = keyspace.newLoose()
+  const idle = keyspace.arena.used
+  const now = Date.now()
+  let db = 0
+  const found = (typeName: string, key: Visited) => {
+    contents.keys++
+    if (key.expireAtMs >= 0) contents.expiring++
+    if (key.expireAtMs >= 0 && key.expireAtMs < now) contents.expired++
+    contents.byType.set(typeName, (contents.byType.get(typeName) ?? 0) + 1)
+    contents.byDb.set(db, (contents.byDb.get(db) ?? 0) + 1)
+    contents.lastKey = key.key
+    visit(key)
+  }
+  const collection = ({ key, expireAtMs }: RdbEntry) => {
+    const typeName = TYPE_NAMES.get(typeOf(home.records.meta))!
+    found(typeName, { db, key, expireAtMs, bytes: keyspace.arena.used - idle, value: { values, home } })
+    home.discard()
+    while (keyspace.reclaim());
+  }
+  const handler: RdbHandler = {
+    header(version) {
+      contents.version = version
+    },
+    aux: (name, value) => contents.aux.set(name, value),
+    selectDb(number) {
+      db = number
+    },
+    resizeDb() {},
+    string(key, { bytes, off, len }, expireAtMs) {
+      const value = bytes.subarray(off, off + len)
+      found('string', { db, key: key.copy(), expireAtMs, bytes: key.len + len, value })
+    },
+    functionLibrary: code => contents.libraries.push(code),
+    end() {},
+  }
+  // A server skips collections without elements, too.
+  const codecs = valueCodecs(new ValueBuilder(home, values, limits), collection, () => {})
+  return new RdbReader(handler, {
+    codecs,
+    onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, db),
+    onIgnored: what => contents.ignored.size < IGNORED_MAX && contents.ignored.add(what),
+  })
+}
+
+/** The name of a key for a message: in quotes, and not too long. */
+export function keyText(key: Uint8Array): string {
+  const text = Buffer.from(key.subarray(0, 100)).toString()
+  return `"${text}${key.length > 100 ? '...' : ''}"`
+}
+
+/** The program that wrote a file, such as `Valkey 9.1.0`. */
+export function writerOf({ aux }: Contents): string {
+  if (aux.has('valkey-ver')) return `Valkey ${aux.get('valkey-ver')}`
+  if (aux.get('redis-ver') === REDIS_VERSION) return `Holdfast or Redis ${REDIS_VERSION}`
+  return aux.has('redis-ver') ? `Redis ${aux.get('redis-ver')}` : 'an unknown program'
+}
+
+/** One sentence about a file that could not be read to its end. */
+export function damageText(path: string, { damage, lastKey }: Contents): string {
+  const { fault, message, offset } = damage!
+  if (fault === 'signature' || (fault === 'short' && offset === 0)) return `${path} is not an RDB file.`
+  const after = lastKey === null || fault === 'checksum' ? '' : `, after the key ${keyText(lastKey)}`
+  return `${path} ${fault === 'version' ? 'cannot be read' : 'is damaged'}: ${message}${after}.`
+}

@@ -1,0 +1,226 @@
+/** The primary into which a file is restored: whether it can take the file, and that it keeps it. */
+import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { TARGETS } from '../../../server/rdb/dialect.ts'
+import { dumpValue } from '../../../server/rdb/dump-payload.ts'
+import { featuresOfValue } from '../../../server/rdb/features.ts'
+import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
+import type { Home } from '../../../server/values/home.ts'
+import type { Values } from '../../../server/values/values.ts'
+import { Mistake } from '../../mistake.ts'
+import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
+import { textOf, type Wire } from '../connect/wire.ts'
+import { sentence } from '../failure.ts'
+import { count, size, warn } from '../output.ts'
+import type { Contents } from '../rdb-file.ts'
+
+/** Above this a single RESTORE would keep the server busy for too long. */
+const MAX_ARGUMENT_BYTES = 8 * 1024 * 1024
+const POLL_MS = 100
+
+export class Destination {
+  readonly wire: Wire
+  /** Its INFO before the restore. */
+  readonly before: Fields
+  /** The longest argument that it accepts. */
+  readonly maxBulkBytes: number
+  /** The replicas that have kept up so far. */
+  private replicas: number
+  /** A request that must wait until the server has been emptied. */
+  private postponed: (string | Buffer)[] | null = null
+
+  private constructor(wire: Wire, before: Fields, maxBulkBytes: number) {
+    this.wire = wire
+    this.before = before
+    this.maxBulkBytes = maxBulkBytes
+    this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
+  }
+
+  static async of(wire: Wire): Promise<Destination> {
+    const info = await infoOf(wire)
+    if (info.role === undefined) throw new Mistake(`${wire.where} is a sentinel, not a server.`)
+    if (info.role !== 'master') {
+      const primary = `${info.master_host}:${info.master_port}`
+      throw new Mistake(
+        `${wire.where} is a replica; restore into its primary, ${primary}, or name a sentinel.`,
+      )
+    }
+    if (info.cluster_enabled === '1') throw new Mistake(`${wire.where} is in cluster mode.`)
+    const limits = [
+      await setting(wire, 'proto-max-bulk-len'),
+      await setting(wire, 'client-query-buffer-limit'),
+    ]
+    return new Destination(wire, info, Math.min(...limits.map(limit => Number(limit ?? Infinity))))
+  }
+
+  get maxArgumentBytes(): number {
+    return Math.min(MAX_ARGUMENT_BYTES, this.maxBulkBytes / 2)
+  }
+
+  /** A value as RESTORE takes it here. Valkey has a form of its own for hash fields that expire. */
+  payloadOf(values: Values, home: Home): Uint8Array {
+    const isValkeys = this.before.valkey_version !== undefined && featuresOfValue(values, home).fieldExpiry
+    return dumpValue(values, home, true, isValkeys ? TARGETS['valkey-9'] : TARGETS.auto)
+  }
+
+  /** By the server's clock, when the restore began. */
+  hasPassed(expireAtMs: number): boolean {
+    return expireAtMs >= 0 && expireAtMs * 1000 < Number(this.before.server_time_usec ?? 0)
+  }
+
+  /** What it holds, in words; null for nothing. */
+  async holdings(): Promise<string | null> {
+    const keys = keyCount(await infoOf(this.wire))
+    if (keys > 0) return count(keys, 'key')
+    const libraries = await this.wire.ask('FUNCTION', 'LIST')
+    return 'items' in libraries && libraries.items.length > 0 ? 'functions' : null
+  }
+
+  /** Asks, without changing anything, whether everything that the restore will send would be accepted. */
+  async rehearse(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
+    const { wire } = this
+    const cannot = (why: string) =>
+      new Mistake(`${wire.where} cannot take the file, and is unchanged: ${sentence(why)}`)
+    for (const db of contents.byDb.keys()) {
+      const error = await wire.errorOf('SELECT', String(db))
+      if (error !== null) throw cannot(`it refuses database ${db} (${error})`)
+    }
+    if (needs.longestString > this.maxBulkBytes) {
+      throw cannot(
+        `a string of ${size(needs.longestString)} is above its proto-max-bulk-len or query buffer limit`,
+      )
+    }
+    const maxmemory = Number(this.before.maxmemory)
+    if (maxmemory > 0 && needs.bytes > maxmemory) {
+      throw cannot(`the keys take at least ${size(needs.bytes)}, and its maxmemory is ${size(maxmemory)}`)
+    }
+    const key = randomUUID()
+    // RESTORE reads a value whose time has passed, and does not store it.
+    for (const { what, payload } of needs.samples.values()) {
+      const error = await wire.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
+      if (error === null || (flushes && error.startsWith('OOM'))) continue
+      const isForm = /payload version|Bad data format/.test(error)
+      throw cannot(isForm ? `${product(this.before)} cannot read values such as ${what}` : error)
+    }
+    await must(wire, 'MULTI')
+    const errors = [
+      await wire.errorOf('SET', key, ''),
+      flushes ? await wire.errorOf('FLUSHALL', 'ASYNC') : null,
+    ]
+    await must(wire, 'DISCARD')
+    const error = errors.find(each => each !== null && !(flushes && each.startsWith('OOM')))
+    if (error) throw cannot(error)
+  }
+
+  /** Loads all libraries or none. @param flushes deletes the others */
+  async loadFunctions(libraries: readonly Uint8Array[], flushes: boolean): Promise<void> {
+    const isEmpty = libraries.length === 0
+    if (isEmpty && !flushes) return
+    const payload = Buffer.from(dumpLibraries(libraries))
+    const request = [
+      'FUNCTION',
+      ...(isEmpty ? ['FLUSH'] : ['RESTORE', payload, flushes ? 'FLUSH' : 'REPLACE']),
+    ]
+    const error = await this.wire.errorOf(...request)
+    // Before Redis 7 there are no functions to delete.
+    if (error === null || (isEmpty && error.startsWith('ERR unknown command'))) return
+    if (flushes && error.startsWith('OOM')) this.postponed = request
+    else throw new Mistake(sentence(`${this.wire.where} refused the functions, and is unchanged: ${error}`))
+  }
+
+  /**
+   * Deletes all keys in the background: sentinels would take a server that is busy with it for dead. Under a
+   * maxmemory the new keys must wait until the memory is free.
+   */
+  async empty(): Promise<void> {
+    const { wire } = this
+    await must(wire, 'FLUSHALL', 'ASYNC')
+    const deadline = performance.now() + wire.patienceMs
+    while (Number(this.before.maxmemory) > 0 && performance.now() < deadline) {
+      if (!(Number((await infoOf(wire)).lazyfree_pending_objects) > 0)) break
+      await sleep(POLL_MS)
+    }
+    if (this.postponed !== null) await must(wire, ...this.postponed)
+  }
+
+  /** Lets the replicas catch up, so that the primary does not drop them for their backlog. */
+  async awaitReplicas(): Promise<void> {
+    if (this.replicas === 0) return
+    const reply = await this.wire.ask(
+      'WAIT',
+      String(this.replicas),
+      String(Math.ceil(this.wire.patienceMs / 2)),
+    )
+    this.replicas = Math.min(this.replicas, Number(textOf(reply)) || 0)
+  }
+
+  /** Waits until the data is on the replicas and on disk; returns where it is, in words. */
+  async secure(): Promise<string[]> {
+    await this.awaitReplicas()
+    const after = await infoOf(this.wire)
+    if (after.role !== 'master') throw new Mistake(`${this.wire.where} has stopped being the primary.`)
+    const evicted = Number(after.evicted_keys) - Number(this.before.evicted_keys)
+    if (evicted > 0)
+      throw new Mistake(`${this.wire.where} has evicted ${count(evicted, 'key')} for its maxmemory.`)
+    const behind = listedReplicas(this.before).length - this.replicas
+    if (behind > 0)
+      warn(`Not confirmed by ${count(behind, 'replica')}; avoid a failover until all are in sync.`)
+    const onDisk = after.aof_enabled === '1' ? await this.syncAof() : await this.save()
+    return [
+      onDisk ? 'on its disk' : '',
+      this.replicas > 0 ? `on ${count(this.replicas, 'replica')}` : '',
+    ].filter(Boolean)
+  }
+
+  /** Before Redis 7.2 there is no WAITAOF. */
+  private async syncAof(): Promise<boolean> {
+    if ((await setting(this.wire, 'appendfsync')) === 'no') return false
+    const reply = await this.wire.ask('WAITAOF', '1', '0', String(Math.ceil(this.wire.patienceMs / 2)))
+    return 'items' in reply && textOf(reply.items[0]) === '1'
+  }
+
+  /** A server with save points would otherwise come back from a crash with its previous file. */
+  private async save(): Promise<boolean> {
+    const { wire } = this
+    if (!(await setting(wire, 'save'))) return false
+    const idle = async () => {
+      for (;;) {
+        const info = await infoOf(wire)
+        if (info.rdb_bgsave_in_progress !== '1' && info.aof_rewrite_in_progress !== '1') return info
+        await sleep(POLL_MS)
+      }
+    }
+    await idle()
+    const error = await wire.errorOf('BGSAVE')
+    const hasBegun = error === null || error.includes('already in progress')
+    if (hasBegun && (await idle()).rdb_last_bgsave_status === 'ok') return true
+    warn(`${wire.where} could not save the restored data; its log says why.`)
+    return false
+  }
+}
+
+/** What a file demands of a server. */
+export interface Needs {
+  /** The least memory that its keys take. */
+  bytes: number
+  longestString: number
+  /** A key's name and its payload for RESTORE, for each type and each set of features. */
+  readonly samples: Map<string, { what: string; payload: Uint8Array }>
+}
+
+/** The text of the reply; an error reply is a Mistake. */
+async function must(wire: Wire, ...words: (string | Buffer)[]): Promise<string> {
+  const reply = await wire.ask(...words)
+  if (reply.kind === 'error') throw new Mistake(sentence(`${wire.where} refused ${words[0]}: ${reply.bytes}`))
+  return textOf(reply)
+}
+
+async function infoOf(wire: Wire): Promise<Fields> {
+  return parseInfo(await must(wire, 'INFO'))
+}
+
+/** Null if the server does not tell. */
+async function setting(wire: Wire, name: string): Promise<string | null> {
+  const reply = await wire.ask('CONFIG', 'GET', name)
+  return 'items' in reply && reply.items.length === 2 ? textOf(reply.items[1]) : null
+}

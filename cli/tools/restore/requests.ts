@@ -1,0 +1,77 @@
+/**
+ * Turns the keys of an RDB file into requests, and sends them in batches. A string becomes SET and a
+ * collection RESTORE. A collection that is too large for one argument becomes the commands that build it.
+ */
+import { commandForm } from '../../../server/persistence/commands/command-image.ts'
+import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
+import { Mistake } from '../../mistake.ts'
+import type { Wire } from '../connect/wire.ts'
+import { sentence } from '../failure.ts'
+import { keyText, type Visited } from '../rdb-file.ts'
+import type { Destination } from './destination.ts'
+
+/** How much is sent before the replies to it are read. */
+const WINDOW = 1024
+
+export class Requests extends CommandWriter {
+  private readonly wire: Wire
+  private readonly destination: Destination
+  /** The key of each request whose reply has not been read. */
+  private unanswered: Uint8Array[] = []
+  private key: Uint8Array = new Uint8Array(0)
+  private db = -1
+
+  constructor(wire: Wire, destination: Destination) {
+    super((chunk, length) => wire.write(Buffer.from(chunk.subarray(0, length))))
+    this.wire = wire
+    this.destination = destination
+  }
+
+  override request(argc: number, name: string): void {
+    this.unanswered.push(this.key)
+    super.request(argc, name)
+  }
+
+  add(visited: Visited): void {
+    const { db, key, value, expireAtMs } = visited
+    this.key = key
+    if (db !== this.db) this.words('SELECT', String(db))
+    this.db = db
+    if (value instanceof Uint8Array) {
+      this.words('SET', key, value, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
+      return
+    }
+    const { values, home } = value
+    const payload = this.destination.payloadOf(values, home)
+    if (payload.length <= this.destination.maxArgumentBytes) {
+      this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, 'REPLACE', 'ABSTTL')
+      return
+    }
+    this.words('UNLINK', key)
+    const image = commandForm(this)(values)
+    const { meta } = home.records
+    image.head({ meta, expireAt: expireAtMs, bytes: key, keyAt: 0, keyLength: key.length }, -1, -1)
+    image.write(home)
+  }
+
+  /**
+   * Sends what has been added, and reads the replies: all, or all but the last few, so that the server has
+   * work meanwhile.
+   */
+  async settle(all: boolean): Promise<void> {
+    this.flush()
+    for (const key of this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))) {
+      const reply = await this.wire.reply()
+      if (reply.kind !== 'error') continue
+      throw new Mistake(sentence(`${this.wire.where} refused the key ${keyText(key)}: ${reply.bytes}`))
+    }
+  }
+
+  private words(name: string, ...args: (string | Uint8Array)[]): void {
+    this.request(args.length + 1, name)
+    for (const arg of args) {
+      if (typeof arg === 'string') this.text(arg)
+      else this.bytes(arg, 0, arg.length)
+    }
+  }
+}

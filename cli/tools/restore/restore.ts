@@ -1,0 +1,148 @@
+/**
+ * `holdfast restore`: writes the keys and functions of an RDB file to a running primary. They arrive as
+ * ordinary writes, so the replicas and the append only file get them too, and no sentinel is disturbed. The
+ * price is that clients see the keys arrive one by one.
+ *
+ * The file is read twice: nothing is changed before all of it has proved sound.
+ */
+import { featuresOfValue } from '../../../server/rdb/features.ts'
+import { typeOf } from '../../../server/values/type-numbers.ts'
+import { Mistake } from '../../mistake.ts'
+import { locate } from '../connect/locate.ts'
+import { logIn } from '../connect/log-in.ts'
+import { readTarget } from '../connect/target.ts'
+import { Wire } from '../connect/wire.ts'
+import { attempt, exitCodes } from '../failure.ts'
+import type { TargetFlags } from '../flags.ts'
+import { count, print, warn } from '../output.ts'
+import { withProgress } from '../progress.ts'
+import { type Contents, damageText, keyText, OpenFile, readRdb, type Visited } from '../rdb-file.ts'
+import { Destination, type Needs } from './destination.ts'
+import { Requests } from './requests.ts'
+
+interface RestoreFlags extends TargetFlags {
+  readonly replace?: boolean
+  readonly merge?: boolean
+  readonly skipUnsupported?: boolean
+  readonly quiet?: boolean
+}
+
+/** How far the replicas may fall behind. */
+const AHEAD_BYTES = 16 * 1024 * 1024
+
+export async function restore(
+  path: string,
+  argument: string | undefined,
+  flags: RestoreFlags,
+): Promise<number> {
+  if (path.includes('://')) throw new Mistake('The file comes first: holdfast restore <file> [target].')
+  const target = readTarget(argument, flags, 'server')
+  if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
+  using file = new OpenFile(path)
+  const { address } = await locate(target)
+  const wire = await Wire.open(address, target)
+  try {
+    await logIn(wire, address, 'server', target)
+    wire.patienceMs = target.patienceMs
+    const destination = await Destination.of(wire)
+    const contents = await prepare(file, destination, flags)
+    const again = `The restore is incomplete; run it again with ${flags.merge ? '--merge' : '--replace'}.`
+    process.once('SIGINT', () => {
+      warn(again)
+      process.kill(process.pid, 'SIGINT')
+    })
+    const result = await attempt(transfer(file, destination, flags))
+    if (result instanceof Mistake) throw new Mistake(`${result.message} ${again}`)
+    if (!flags.quiet) print(summary(contents, wire.where, result))
+    return exitCodes.ok
+  } finally {
+    wire.close()
+  }
+}
+
+/** Checks the file and the server. Its last step is the first change: the functions, all or none. */
+async function prepare(file: OpenFile, destination: Destination, flags: RestoreFlags): Promise<Contents> {
+  const { wire } = destination
+  const refuseToOverwrite = async () => {
+    const holdings = flags.replace || flags.merge ? null : await destination.holdings()
+    if (holdings === null) return
+    throw new Mistake(
+      `${wire.where} holds ${holdings}; --replace deletes them, --merge overwrites those that the file has.`,
+    )
+  }
+  await refuseToOverwrite()
+  const { contents, needs } = await inspect(file, destination, flags)
+  await destination.rehearse(contents, needs, flags.replace === true)
+  await refuseToOverwrite()
+  await destination.loadFunctions(contents.libraries, flags.replace === true)
+  return contents
+}
+
+async function inspect(
+  file: OpenFile,
+  destination: Destination,
+  { quiet = false, skipUnsupported }: RestoreFlags,
+) {
+  const needs: Needs = { bytes: 0, longestString: 0, samples: new Map() }
+  const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
+    if (destination.hasPassed(expireAtMs)) return
+    needs.bytes += bytes
+    if (value instanceof Uint8Array) {
+      needs.longestString = Math.max(needs.longestString, value.length)
+      return
+    }
+    const { values, home } = value
+    const form = `${typeOf(home.records.meta)} ${Object.values(featuresOfValue(values, home))}`
+    if (needs.samples.has(form)) return
+    const payload = destination.payloadOf(values, home)
+    if (payload.length < destination.maxBulkBytes) needs.samples.set(form, { what: keyText(key), payload })
+  }
+  const progress = { label: 'Checking', total: file.size, quiet }
+  const contents = await withProgress(progress, advance => readRdb(file, advance, visit))
+  if (contents.damage !== null) throw new Mistake(damageText(file.path, contents))
+  if (contents.length < file.size && file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)) {
+    throw new Mistake(`${file.path} is an append only file; start a server on it, and back that up.`)
+  }
+  const unsupported = contents.unsupported.describe().join('; ')
+  if (unsupported !== '' && !skipUnsupported) {
+    throw new Mistake(`Holdfast cannot read ${unsupported}; --skip-unsupported restores the other keys.`)
+  }
+  if (unsupported !== '') warn(`Leaving out ${unsupported}.`)
+  for (const what of contents.ignored) warn(`Leaving out ${what}.`)
+  return { contents, needs }
+}
+
+async function transfer(file: OpenFile, destination: Destination, { replace, quiet = false }: RestoreFlags) {
+  const { wire } = destination
+  if (replace) await destination.empty()
+  const requests = new Requests(wire, destination)
+  const keys = { sent: 0, expired: 0 }
+  const visit = (key: Visited) => {
+    const hasExpired = destination.hasPassed(key.expireAtMs)
+    keys[hasExpired ? 'expired' : 'sent']++
+    if (!hasExpired) requests.add(key)
+  }
+  let confirmed = 0
+  const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
+    const afterPiece = async (done: number) => {
+      const isAhead = requests.bytesWritten - confirmed > AHEAD_BYTES
+      await requests.settle(isAhead)
+      advance(done)
+      if (!isAhead) return
+      await destination.awaitReplicas()
+      confirmed = requests.bytesWritten
+    }
+    return readRdb(file, afterPiece, visit)
+  })
+  await requests.settle(true)
+  if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
+  return { ...keys, places: await destination.secure() }
+}
+
+function summary({ libraries }: Contents, where: string, done: Awaited<ReturnType<typeof transfer>>): string {
+  const functions =
+    libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
+  const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''
+  const places = done.places.length > 0 ? `; the data is ${done.places.join(' and ')}` : ''
+  return `Restored ${count(done.sent, 'key')}${expired}${functions} to ${where}${places}.`
+}

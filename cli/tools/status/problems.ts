@@ -1,0 +1,172 @@
+/**
+ * What is wrong with a deployment. A problem is critical if writes fail or may be lost now, or if a failover
+ * would not work.
+ */
+import { Mistake } from '../../mistake.ts'
+import { addressText } from '../connect/address.ts'
+import { addressIn, type Fields, hasFlag } from '../connect/fields.ts'
+import { size } from '../output.ts'
+import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
+import { type Asked, answerOf, isSameServer, type Survey } from './survey.ts'
+
+export interface Problem {
+  readonly severity: 'critical' | 'warning'
+  /** For scripts; docs/cli.md lists them. */
+  readonly code: string
+  readonly address: string | null
+  readonly message: string
+}
+
+export interface LagLimits {
+  readonly maxLag: number
+  readonly maxLagBytes: number
+}
+
+type Problems = Generator<Problem, void>
+
+function critical(code: string, address: string | null, message: string): Problem {
+  return { severity: 'critical', code, address, message }
+}
+
+function warning(code: string, address: string | null, message: string): Problem {
+  return { severity: 'warning', code, address, message }
+}
+
+/** The critical ones come first. */
+export function problemsOf(survey: Survey, report: Report, limits: LagLimits): Problem[] {
+  const [primary, ...replicas] = survey.servers
+  const all = [
+    ...ofPrimary(survey, report),
+    ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
+    ...survey.servers.flatMap(server => [...ofServer(server, server === primary ? critical : warning)]),
+    ...ofSentinels(survey, report),
+  ]
+  return all.toSorted((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'))
+}
+
+function* ofPrimary({ servers, sentinels }: Survey, { primary, replicas }: Report): Problems {
+  const { where, answer } = servers[0]!
+  const views = sentinels.map(answerOf).filter(view => view !== null)
+  const seeing = (flag: string) => views.filter(view => hasFlag(view.primary, flag)).length
+  if (answer instanceof Mistake) {
+    if (primary.state === 'unknown') yield warning('unreachable', where, answer.message)
+    else yield critical('primary-down', where, `The primary is down. ${answer.message}`)
+  } else if (primary.role === 'replica') {
+    const follows = `${answer.master_host}:${answer.master_port}`
+    yield critical(
+      'primary-is-replica',
+      where,
+      `The sentinels name ${where}, but it is a replica of ${follows}.`,
+    )
+  } else if (seeing('s_down') + seeing('disconnected') > 0) {
+    const who = `${Math.max(seeing('s_down'), seeing('disconnected'))} of ${views.length} sentinels`
+    yield warning('primary-suspected', where, `The primary ${where} answers here, but not to ${who}.`)
+  }
+  if (seeing('failover_in_progress') > 0) yield warning('failover', null, 'A failover is in progress.')
+  if (!replicas.some(({ promotable }) => promotable)) {
+    const why = replicas.length === 0 ? 'The sentinels know no replica' : 'No replica can be promoted'
+    yield critical('nobody-promotable', null, `${why}, so a failover would fail.`)
+  }
+}
+
+function* ofReplica(
+  { where, answer: info }: Asked<Fields>,
+  row: ReplicaRow,
+  primary: Asked<Fields>,
+  { maxLag, maxLagBytes }: LagLimits,
+): Problems {
+  const replica = `The replica ${where}`
+  const ofPrimary = answerOf(primary)
+  if (info instanceof Mistake) {
+    if (row.state === 'down') yield warning('replica-down', where, `${replica} is down. ${info.message}`)
+    else yield warning('unreachable', where, info.message)
+    if (row.link === 'down') yield warning('link-down', where, `${replica} has no link to its primary.`)
+  } else if (row.role === 'primary') {
+    if (ofPrimary?.role === 'master') {
+      yield critical('two-primaries', where, `Both ${primary.where} and ${where} are primaries.`)
+    } else
+      yield warning('wrong-primary', where, `${where} is a primary, but the sentinels name ${primary.where}.`)
+  } else if (info.master_diverged === '1') {
+    const what = `could not apply the command ${info.master_diverged_command} of its primary`
+    yield critical('replica-diverged', where, `${replica} ${what}, and its data differs.`)
+  } else if (info.master_sync_refused === '1') {
+    yield warning('sync-refused', where, `${replica} could not load its primary's data; its log says why.`)
+  } else if (row.link === 'syncing') yield warning('syncing', where, `${replica} is in a full sync.`)
+  else if (row.link === 'down') {
+    const why = info.master_link_waits_for_disk === '1' ? ', because its disk refuses writes' : ''
+    yield warning(
+      'link-down',
+      where,
+      `${replica} has no link to ${info.master_host}:${info.master_port}${why}.`,
+    )
+  } else if (ofPrimary !== null && info.master_replid !== ofPrimary.master_replid) {
+    const follows = `${info.master_host}:${info.master_port}`
+    yield warning('wrong-primary', where, `${replica} follows ${follows}, not ${primary.where}.`)
+  }
+  if ((row.lagSeconds ?? 0) > maxLag) {
+    yield warning('lag', where, `${replica} has acknowledged nothing for ${row.lagSeconds} s.`)
+  } else if ((row.lagBytes ?? 0) > maxLagBytes) {
+    yield warning('lag', where, `${replica} is ${size(row.lagBytes!)} behind.`)
+  }
+}
+
+/** @param problem how bad it is on this server */
+function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeof critical): Problems {
+  if (info instanceof Mistake) return
+  const fails = (field: string) => info[field] !== undefined && info[field] !== 'ok'
+  if (info.loading === '1') yield problem('loading', where, `${where} is loading its data.`)
+  if (fails('rdb_last_bgsave_status'))
+    yield problem('save-failed', where, `The last save of ${where} failed.`)
+  if (fails('aof_last_write_status')) {
+    yield problem('aof-failed', where, `${where} cannot write its append only file.`)
+  }
+  if (fails('aof_last_bgrewrite_status')) {
+    yield warning('aof-failed', where, `The last rewrite of the append only file of ${where} failed.`)
+  }
+  if (info.role !== 'master') return
+  const limit = Number(info.maxmemory)
+  if (limit > 0 && Number(info.used_memory) > limit && info.maxmemory_policy === 'noeviction') {
+    yield problem('out-of-memory', where, `${where} is above its maxmemory of ${size(limit)}.`)
+  }
+  if (info.min_slaves_good_slaves === '0') {
+    yield problem('too-few-replicas', where, `${where} refuses writes because of min-replicas-to-write.`)
+  }
+}
+
+function* ofSentinels({ sentinels, newest }: Survey, report: Report): Problems {
+  const { usable, known, needed, reachable } = report.quorum
+  if (!reachable) {
+    const have = `${usable} of ${known} sentinels are usable, and a failover needs ${needed}`
+    yield critical('no-quorum', null, `There is no quorum: ${have}.`)
+  }
+  for (const { address, state } of report.replicas) {
+    if (state !== 'up' || !isDown(rowAt(newest.replicas, address) ?? {})) continue
+    yield warning(
+      'replica-suspected',
+      address,
+      `The replica ${address} answers here, but not to the sentinels.`,
+    )
+  }
+  const answering = sentinels.filter(sentinel => answerOf(sentinel) !== null).length
+  for (const [at, { where, answer: view }] of sentinels.entries()) {
+    const sentinel = `The sentinel ${where}`
+    const { state } = report.sentinels[at]!
+    if (view instanceof Mistake) {
+      if (state === 'down') yield warning('sentinel-down', where, `${sentinel} is down. ${view.message}`)
+      else yield warning('unreachable', where, view.message)
+      continue
+    }
+    if (state === 'tilt') yield warning('tilt', where, `${sentinel} is in TILT mode, and does not act.`)
+    if (!isSameServer(view.primary, newest.primary)) {
+      const names = `${addressText(addressIn(view.primary))} as the primary, not ${report.primary.address}`
+      yield critical('sentinels-disagree', where, `${sentinel} names ${names}.`)
+    } else if (view.primary.quorum !== newest.primary.quorum) {
+      const has = `a quorum of ${view.primary.quorum}, another one of ${newest.primary.quorum}`
+      yield warning('quorums-differ', where, `${sentinel} has ${has}.`)
+    }
+    const peers = view.sentinels.filter(peer => !hasFlag(peer, 's_down')).length
+    if (peers < answering - 1) {
+      yield warning('sentinel-cut-off', where, `${sentinel} sees ${peers} of the ${answering - 1} others.`)
+    }
+  }
+}

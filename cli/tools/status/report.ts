@@ -1,0 +1,145 @@
+/** A survey as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
+import { Mistake } from '../../mistake.ts'
+import { addressText } from '../connect/address.ts'
+import { addressIn, type Fields, hasFlag, keyCount, listedReplicas, product } from '../connect/fields.ts'
+import { type Asked, answerOf, type Survey } from './survey.ts'
+
+export interface ServerRow {
+  readonly address: string
+  readonly role: 'primary' | 'replica' | null
+  /** `unknown`: it did not answer us, but the sentinels see it up. */
+  readonly state: 'up' | 'loading' | 'down' | 'unknown'
+  readonly version: string | null
+  readonly keys: number | null
+  readonly offset: number | null
+}
+
+export interface ReplicaRow extends ServerRow {
+  readonly link: 'up' | 'syncing' | 'down' | null
+  readonly lagBytes: number | null
+  /** Since the primary last heard from it. */
+  readonly lagSeconds: number | null
+  readonly priority: number | null
+  readonly promotable: boolean
+}
+
+interface SentinelRow {
+  readonly address: string
+  readonly state: 'up' | 'tilt' | 'down' | 'unknown'
+  readonly version: string | null
+  /** The primary that it names. */
+  readonly primary: string | null
+}
+
+export interface Report {
+  readonly name: string
+  readonly primary: ServerRow
+  /** In the order of the survey's servers. */
+  readonly replicas: readonly ReplicaRow[]
+  readonly sentinels: readonly SentinelRow[]
+  readonly quorum: {
+    /** How many sentinels must see the primary down, and how many must vote for a failover. */
+    readonly configured: number
+    readonly needed: number
+    readonly usable: number
+    readonly known: number
+    readonly reachable: boolean
+  }
+}
+
+export function reportOf(survey: Survey): Report {
+  const { name, newest, servers } = survey
+  const sentinels = survey.sentinels.map(sentinel => sentinelRow(survey, sentinel))
+  const known = newest.sentinels.length + 1
+  const configured = Number(newest.primary.quorum)
+  const needed = Math.max(configured, Math.floor(known / 2) + 1)
+  const down = newest.sentinels.filter(isDown).length
+  const usable = Math.min(known - down, sentinels.filter(({ state }) => state !== 'down').length)
+  return {
+    name,
+    primary: serverRow(servers[0]!, newest.primary),
+    replicas: servers.slice(1).map(server => replicaRow(survey, server)),
+    sentinels,
+    quorum: { configured, needed, usable, known, reachable: usable >= needed && newest.noQuorum === null },
+  }
+}
+
+export function isDown(row: Fields): boolean {
+  return hasFlag(row, 's_down') || hasFlag(row, 'o_down') || hasFlag(row, 'disconnected')
+}
+
+export function rowAt(rows: readonly Fields[], where: string): Fields | undefined {
+  return rows.find(row => addressText(addressIn(row)) === where)
+}
+
+function numberOf(text: string | undefined): number | null {
+  return text === undefined || !Number.isFinite(Number(text)) ? null : Number(text)
+}
+
+/** @param seen what a sentinel says about it */
+function serverRow({ where: address, answer: info }: Asked<Fields>, seen: Fields | undefined): ServerRow {
+  if (info instanceof Mistake) {
+    const state = seen === undefined || isDown(seen) ? 'down' : 'unknown'
+    return { address, role: null, state, version: null, keys: null, offset: null }
+  }
+  return {
+    address,
+    role: info.role === 'master' ? 'primary' : 'replica',
+    state: info.loading === '1' ? 'loading' : 'up',
+    version: product(info),
+    keys: keyCount(info),
+    offset: numberOf(info.slave_repl_offset ?? info.master_repl_offset),
+  }
+}
+
+function replicaRow({ newest, servers }: Survey, server: Asked<Fields>): ReplicaRow {
+  const seen = rowAt(newest.replicas, server.where)
+  const row = serverRow(server, seen)
+  const info = answerOf(server)
+  const primary = answerOf(servers[0]!)
+  const listed = primary === null ? undefined : rowAt(listedReplicas(primary), server.where)
+  const link = row.state === 'down' ? null : linkOf(info, seen)
+  const end = numberOf(primary?.master_repl_offset)
+  const follows = link === 'up' && (listed !== undefined || info?.master_replid === primary?.master_replid)
+  // The two were asked at different moments: each knows a lower bound of what the replica has.
+  const reached = Math.max(row.offset ?? 0, numberOf(listed?.offset) ?? 0)
+  const priority = numberOf(info?.slave_priority ?? seen?.['slave-priority'])
+  const hasData =
+    link === 'up' || (info !== null && info.master_link_down_since_seconds !== '-1') || !!row.keys
+  const isReady = link !== null && link !== 'syncing' && row.state !== 'loading' && hasData
+  return {
+    ...row,
+    link,
+    lagBytes: follows && end !== null ? Math.max(0, end - reached) : null,
+    lagSeconds: listed?.state === 'online' ? numberOf(listed.lag) : null,
+    priority,
+    promotable:
+      isReady && priority !== 0 && (seen === undefined ? info?.replica_announced === '0' : !isDown(seen)),
+  }
+}
+
+function linkOf(info: Fields | null, seen: Fields | undefined): ReplicaRow['link'] {
+  if (info === null) return seen?.['master-link-status'] === 'ok' ? 'up' : 'down'
+  if (info.role === 'master') return null
+  if (info.master_link_status === 'up') return 'up'
+  return info.master_sync_in_progress === '1' ? 'syncing' : 'down'
+}
+
+function sentinelRow({ newest }: Survey, sentinel: Survey['sentinels'][number]): SentinelRow {
+  const { where: address, answer: view } = sentinel
+  if (view instanceof Mistake) {
+    const seen = rowAt(newest.sentinels, address)
+    return {
+      address,
+      state: seen === undefined || isDown(seen) ? 'down' : 'unknown',
+      version: null,
+      primary: null,
+    }
+  }
+  return {
+    address,
+    state: view.info.sentinel_tilt === '1' ? 'tilt' : 'up',
+    version: view.info.run_id === undefined ? null : product(view.info),
+    primary: addressText(addressIn(view.primary)),
+  }
+}

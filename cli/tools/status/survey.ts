@@ -1,0 +1,134 @@
+/**
+ * Collects what the sentinels and servers of a deployment say, without judging it. The sentinels that the
+ * target names lead to the other sentinels, and all of them to the servers.
+ */
+
+import { Mistake } from '../../mistake.ts'
+import { type Address, addressText } from '../connect/address.ts'
+import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
+import { findSentinels, namesOf } from '../connect/locate.ts'
+import { Session } from '../connect/session.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt } from '../failure.ts'
+
+/** What one sentinel says about one primary. */
+export interface View {
+  readonly info: Fields
+  readonly primary: Fields
+  readonly replicas: readonly Fields[]
+  readonly sentinels: readonly Fields[]
+  /** The error of SENTINEL CKQUORUM, if it has one. */
+  readonly noQuorum: string | null
+}
+
+export interface Asked<T> {
+  readonly address: Address
+  readonly where: string
+  readonly answer: T | Mistake
+}
+
+export interface Survey {
+  readonly name: string
+  readonly sentinels: readonly Asked<View>[]
+  /** The view with the newest configuration. */
+  readonly newest: View
+  /** Their INFO; the primary of the newest view is the first. */
+  readonly servers: readonly Asked<Fields>[]
+}
+
+export function answerOf<T>({ answer }: Asked<T>): T | null {
+  return answer instanceof Mistake ? null : answer
+}
+
+export async function surveyAll(target: Target): Promise<Survey[]> {
+  const { found, missing } = await findSentinels(target)
+  const names = namesOf(found, target)
+  return Promise.all(
+    names.map(name => {
+      const knowing = found.filter(({ primaries }) => primaries.some(row => row.name === name))
+      // A sentinel that the user named and that lacks the only primary is a problem to report.
+      const seeds = (names.length === 1 && target.addresses.length > 0 ? found : knowing).map(s => s.address)
+      return survey(name, seeds, missing, target)
+    }),
+  )
+}
+
+export async function askSentinels(name: string, seeds: readonly Address[], target: Target) {
+  const first = await askEach(seeds, 'sentinel', target, session => viewOf(session, name))
+  const views = first.map(answerOf).filter(view => view !== null)
+  if (views.length === 0) throw first[0]!.answer
+  const known = new Set([...first.map(({ where }) => where), ...views.map(({ info }) => info.run_id)])
+  const others = views
+    .flatMap(({ sentinels }) => sentinels)
+    .filter(row => !known.has(row.runid) && !known.has(addressText(addressIn(row))))
+  const rest = await askEach(others.map(addressIn), 'sentinel', target, session => viewOf(session, name))
+  return distinct([...first, ...rest], view => view.info.run_id)
+}
+
+async function survey(name: string, seeds: Address[], missing: Address[], target: Target): Promise<Survey> {
+  const asked = await askSentinels(name, [...seeds, ...missing], target)
+  const sentinels = asked.toSorted((a, b) => (a.where < b.where ? -1 : 1))
+  const views = asked.map(answerOf).filter(view => view !== null)
+  const epoch = ({ primary }: View) => Number(primary['config-epoch'])
+  const agreeing = ({ primary }: View) => views.filter(view => isSameServer(view.primary, primary)).length
+  const newest = views.toSorted((a, b) => epoch(b) - epoch(a) || agreeing(b) - agreeing(a))[0]!
+  const rows = [newest, ...views].flatMap(({ primary, replicas }) => [primary, ...replicas])
+  // Redis's sentinels take a backup in progress for a replica on port 0.
+  const addresses = rows.map(addressIn).filter(({ port }) => port > 0)
+  const askAll = (all: Address[]) => askEach(all, 'server', target, session => session.info())
+  const known = await askAll(addresses)
+  // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
+  const primary = answerOf(known[0]!) ?? {}
+  const listed = listedReplicas(primary).map(addressIn)
+  const hasMore = listed.length > newest.replicas.filter(row => row['master-link-status'] === 'ok').length
+  const others = listed.filter(
+    address => hasMore && !known.some(({ where }) => where === addressText(address)),
+  )
+  const answering = (await askAll(others)).filter(server => answerOf(server) !== null)
+  return { name, sentinels, newest, servers: distinct([...known, ...answering], info => info.run_id) }
+}
+
+/** Whether two rows of SENTINEL mean one process: a sentinel may know it by name, another by address. */
+export function isSameServer(a: Fields, b: Fields): boolean {
+  return (
+    (a.ip === b.ip && a.port === b.port) || (Boolean(a.runid) && a.runid === b.runid && a.port === b.port)
+  )
+}
+
+async function viewOf(session: Session, name: string): Promise<View> {
+  const [primary, replicas, sentinels, quorum, info] = await Promise.all([
+    session.ask('SENTINEL', 'MASTER', name),
+    session.ask('SENTINEL', 'SLAVES', name),
+    session.ask('SENTINEL', 'SENTINELS', name),
+    session.errorOf('SENTINEL', 'CKQUORUM', name),
+    // The users of applications may often run only the commands above.
+    attempt(session.info()),
+  ])
+  return {
+    info: info instanceof Mistake ? {} : info,
+    primary: parsePairs(primary),
+    replicas: parseRows(replicas),
+    sentinels: parseRows(sentinels),
+    noQuorum: quorum?.startsWith('NOQUORUM') ? quorum : null,
+  }
+}
+
+function askEach<T>(
+  addresses: readonly Address[],
+  kind: 'server' | 'sentinel',
+  target: Target,
+  ask: (session: Session) => Promise<T>,
+): Promise<Asked<T>[]> {
+  const byText = new Map(addresses.map(address => [addressText(address), address]))
+  return Promise.all(
+    [...byText].map(async ([where, address]) => {
+      return { address, where, answer: await attempt(Session.with(address, kind, target, ask)) }
+    }),
+  )
+}
+
+/** Without the later ones of those that have the same ID. */
+function distinct<T>(all: readonly Asked<T>[], idOf: (answer: T) => string | undefined): Asked<T>[] {
+  const ids = all.map(({ answer, where }) => (answer instanceof Mistake ? where : (idOf(answer) ?? where)))
+  return all.filter((_, at) => ids.indexOf(ids[at]!) === at)
+}
