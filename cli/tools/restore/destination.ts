@@ -6,16 +6,20 @@ import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
 import type { Home } from '../../../server/values/home.ts'
+import { type, typeOf } from '../../../server/values/type-numbers.ts'
 import type { Values } from '../../../server/values/values.ts'
 import { Mistake } from '../../mistake.ts'
+import type { Address } from '../connect/address.ts'
 import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
-import { textOf, type Wire } from '../connect/wire.ts'
-import { sentence } from '../failure.ts'
+import { logIn } from '../connect/log-in.ts'
+import type { Target } from '../connect/target.ts'
+import { textOf, Wire } from '../connect/wire.ts'
+import { attempt, sentence } from '../failure.ts'
 import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
 
-/** Above this a single RESTORE would keep the server busy for too long. */
-const MAX_ARGUMENT_BYTES = 8 * 1024 * 1024
+/** A larger RESTORE could keep the server so busy that sentinels take it for dead. */
+const MAX_PAYLOAD_BYTES = 1024 * 1024
 const POLL_MS = 100
 
 export class Destination {
@@ -36,7 +40,33 @@ export class Destination {
     this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
   }
 
-  static async of(wire: Wire): Promise<Destination> {
+  static async open(address: Address, target: Target): Promise<Destination> {
+    const wire = await Wire.open(address, target)
+    try {
+      await logIn(wire, address, 'server', target)
+      wire.patienceMs = target.patienceMs
+      return await Destination.of(wire)
+    } catch (error) {
+      wire.close()
+      throw error
+    }
+  }
+
+  /** After a failure: whether it has ended the connection or stopped being the primary. */
+  async isGone(): Promise<boolean> {
+    const { wire } = this
+    const role = async () => {
+      wire.send(['INFO', 'replication'])
+      // Replies to earlier writes may come first.
+      for (;;) {
+        const { role } = parseInfo(textOf(await wire.reply()))
+        if (role !== undefined) return role
+      }
+    }
+    return (await attempt(role())) !== 'master'
+  }
+
+  private static async of(wire: Wire): Promise<Destination> {
     const info = await infoOf(wire)
     if (info.role === undefined) throw new Mistake(`${wire.where} is a sentinel, not a server.`)
     if (info.role !== 'master') {
@@ -53,8 +83,12 @@ export class Destination {
     return new Destination(wire, info, Math.min(...limits.map(limit => Number(limit ?? Infinity))))
   }
 
-  get maxArgumentBytes(): number {
-    return Math.min(MAX_ARGUMENT_BYTES, this.maxBulkBytes / 2)
+  /** A stream may be larger: its nodes load quickly, and commands cannot say when its consumers were seen. */
+  maxPayloadBytes({ records }: Home): number {
+    return Math.min(
+      this.maxBulkBytes / 2,
+      typeOf(records.meta) === type.stream ? Infinity : MAX_PAYLOAD_BYTES,
+    )
   }
 
   /** A value as RESTORE takes it here. Valkey has a form of its own for hash fields that expire. */
@@ -105,6 +139,7 @@ export class Destination {
     await must(wire, 'MULTI')
     const errors = [
       await wire.errorOf('SET', key, ''),
+      needs.fieldExpiry ? await wire.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
       flushes ? await wire.errorOf('FLUSHALL', 'ASYNC') : null,
     ]
     await must(wire, 'DISCARD')
@@ -204,6 +239,8 @@ export interface Needs {
   /** The least memory that its keys take. */
   bytes: number
   longestString: number
+  /** Large hashes have no sample, and need a command for their fields' times. */
+  fieldExpiry: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
   readonly samples: Map<string, { what: string; payload: Uint8Array }>
 }

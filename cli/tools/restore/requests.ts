@@ -10,7 +10,7 @@ import { sentence } from '../failure.ts'
 import { keyText, type Visited } from '../rdb-file.ts'
 import type { Destination } from './destination.ts'
 
-/** How much is sent before the replies to it are read. */
+/** How many requests may be unanswered while the next ones are made. */
 const WINDOW = 1024
 
 export class Requests extends CommandWriter {
@@ -43,13 +43,13 @@ export class Requests extends CommandWriter {
     }
     const { values, home } = value
     const payload = this.destination.payloadOf(values, home)
-    if (payload.length <= this.destination.maxArgumentBytes) {
+    const { meta } = home.records
+    if (payload.length <= this.destination.maxPayloadBytes(home)) {
       this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, 'REPLACE', 'ABSTTL')
       return
     }
     this.words('UNLINK', key)
     const image = commandForm(this)(values)
-    const { meta } = home.records
     image.head({ meta, expireAt: expireAtMs, bytes: key, keyAt: 0, keyLength: key.length }, -1, -1)
     image.write(home)
   }

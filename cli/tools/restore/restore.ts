@@ -1,17 +1,16 @@
 /**
  * `holdfast restore`: writes the keys and functions of an RDB file to a running primary. They arrive as
- * ordinary writes, so the replicas and the append only file get them too, and no sentinel is disturbed. The
- * price is that clients see the keys arrive one by one.
+ * ordinary writes, so the replicas and the append only file get them too. The price is that clients see the
+ * keys arrive one by one.
  *
  * The file is read twice: nothing is changed before all of it has proved sound.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
 import { Mistake } from '../../mistake.ts'
 import { locate } from '../connect/locate.ts'
-import { logIn } from '../connect/log-in.ts'
-import { readTarget } from '../connect/target.ts'
-import { Wire } from '../connect/wire.ts'
+import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { count, print, warn } from '../output.ts'
@@ -29,6 +28,9 @@ interface RestoreFlags extends TargetFlags {
 
 /** How far the replicas may fall behind. */
 const AHEAD_BYTES = 16 * 1024 * 1024
+/** A failover ends a try. */
+const MAX_TRIES = 3
+const RETRY_MS = 250
 
 export async function restore(
   path: string,
@@ -39,25 +41,43 @@ export async function restore(
   const target = readTarget(argument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
   using file = new OpenFile(path)
-  const { address } = await locate(target)
-  const wire = await Wire.open(address, target)
+  const { address, through } = await locate(target)
+  let destination = await Destination.open(address, target)
   try {
-    await logIn(wire, address, 'server', target)
-    wire.patienceMs = target.patienceMs
-    const destination = await Destination.of(wire)
     const contents = await prepare(file, destination, flags)
     const again = `The restore is incomplete; run it again with ${flags.merge ? '--merge' : '--replace'}.`
     process.once('SIGINT', () => {
       warn(again)
       process.kill(process.pid, 'SIGINT')
     })
-    const result = await attempt(transfer(file, destination, flags))
-    if (result instanceof Mistake) throw new Mistake(`${result.message} ${again}`)
-    if (!flags.quiet) print(summary(contents, wire.where, result))
+    let result = await attempt(transfer(file, destination, flags))
+    for (let tries = 1; result instanceof Mistake; tries++) {
+      const follows = through !== null && tries < MAX_TRIES && (await destination.isGone())
+      const next = follows ? await nextPrimary(target) : null
+      if (next === null) throw new Mistake(`${result.message} ${again}`)
+      destination.wire.close()
+      destination = next
+      // The new primary may lack any part of what the old one had accepted.
+      warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
+      const functions = next.loadFunctions(contents.libraries, flags.replace === true)
+      result = await attempt(functions.then(() => transfer(file, next, flags)))
+    }
+    if (!flags.quiet) print(summary(contents, destination.wire.where, result))
     return exitCodes.ok
   } finally {
-    wire.close()
+    destination.wire.close()
   }
+}
+
+/** Waits until the sentinels name a server that is a primary; null if they do not in time. */
+async function nextPrimary(target: Target): Promise<Destination | null> {
+  const deadline = performance.now() + target.patienceMs
+  while (performance.now() < deadline) {
+    const found = await attempt(locate(target).then(({ address }) => Destination.open(address, target)))
+    if (!(found instanceof Mistake)) return found
+    await sleep(RETRY_MS)
+  }
+  return null
 }
 
 /** Checks the file and the server. Its last step is the first change: the functions, all or none. */
@@ -83,7 +103,7 @@ async function inspect(
   destination: Destination,
   { quiet = false, skipUnsupported }: RestoreFlags,
 ) {
-  const needs: Needs = { bytes: 0, longestString: 0, samples: new Map() }
+  const needs: Needs = { bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
   const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
     if (destination.hasPassed(expireAtMs)) return
     needs.bytes += bytes
@@ -92,10 +112,13 @@ async function inspect(
       return
     }
     const { values, home } = value
-    const form = `${typeOf(home.records.meta)} ${Object.values(featuresOfValue(values, home))}`
+    const features = featuresOfValue(values, home)
+    const form = `${typeOf(home.records.meta)} ${Object.values(features)}`
+    needs.fieldExpiry ||= features.fieldExpiry
     if (needs.samples.has(form)) return
     const payload = destination.payloadOf(values, home)
-    if (payload.length < destination.maxBulkBytes) needs.samples.set(form, { what: keyText(key), payload })
+    if (payload.length <= destination.maxPayloadBytes(home))
+      needs.samples.set(form, { what: keyText(key), payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }
   const contents = await withProgress(progress, advance => readRdb(file, advance, visit))

@@ -90,6 +90,21 @@ describe('Holdfast', () => {
     for (const server of servers) expect(await ask(server, 'DEBUG DIGEST')).toBe(digest)
   })
 
+  test('a restore starts again after a failover', async () => {
+    const [primary, successor, third] = servers
+    const digest = await ask(primary, 'DEBUG DIGEST')
+    // The restore waits for this replica, so it cannot end before the failover.
+    third.pause()
+    const { said, ended } = launch(['restore', 'set.rdb', at(sentinels[0]), '--replace'])
+    await expect.poll(() => ask(primary, 'CLIENT LIST')).toMatch(/flags=b .*cmd=wait /)
+    await ask(sentinels[0], `SENTINEL FAILOVER shop TO 127.0.0.1 ${successor.port}`)
+    await expect.poll(() => said.err).toContain(`Starting again on the primary ${at(successor)}`)
+    third.resume()
+    expect(await ended).toMatchObject({ code: 0, out: expect.stringContaining(`to ${at(successor)}`) })
+    expect(await ask(successor, 'DEBUG DIGEST')).toBe(digest)
+    servers = [successor, primary, third]
+  })
+
   test('status names what is wrong', async () => {
     const [primary, first, second] = servers
     await expect.poll(async () => (await status(at(sentinels[0]))).found).toEqual([])
