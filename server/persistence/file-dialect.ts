@@ -1,5 +1,6 @@
 /** Chooses the dialect of files and payloads from the directive `rdb-dialect` and the features in use. */
 import type { Server } from '../engine/server.ts'
+import { anyFieldExpires } from '../keyspace/any-field-expires.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
 import {
   type Dialect,
@@ -11,11 +12,10 @@ import {
   type TargetName,
 } from '../rdb/dialect.ts'
 
-/** The features that any key uses; no key is visited. */
-export function featuresInUse({ databases, values }: Keyspace): Features {
-  const { ledgers, released } = values.streams.registry
-  const fieldExpiry = databases.some(db => db.timedHashes.count > 0)
-  return { fieldExpiry, idempotency: ledgers > 0, nack: released > 0 }
+/** The features that any key uses, without a walk over the keys. */
+export function featuresInUse(keyspace: Keyspace): Features {
+  const { ledgers, released } = keyspace.values.streams.registry
+  return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0 }
 }
 
 export function fileTarget({ store }: Server): Target {

@@ -23,6 +23,11 @@ export interface Dialect {
   readonly version: number
   /** The type byte of streams. */
   readonly streamType: number
+  /**
+   * The form of a hash that has room for the times of its fields. `none`, a plain hash, is only for data in
+   * which no field expires.
+   */
+  readonly fieldTimes: 'redis' | 'valkey' | 'none'
 }
 
 /** Which of the features that came after Redis 7.0 some data uses. */
@@ -90,15 +95,24 @@ export function lacking(target: Target, used: Features): Feature[] {
  * result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
-  if (target.newest === VERSION_VALKEY) return dialectOf(used.fieldExpiry ? VERSION_VALKEY : target.oldest)
+  const dialect = dialectOf(versionFor(target, used))
+  return dialect.version < VERSION_FIELD_EXPIRY ? { ...dialect, fieldTimes: 'none' } : dialect
+}
+
+function versionFor(target: Target, used: Features): number {
+  if (target.newest === VERSION_VALKEY) return used.fieldExpiry ? VERSION_VALKEY : target.oldest
   const needed = FEATURES.filter(
     feature => used[feature.name] && (feature.name === 'fieldExpiry' || holds(target, feature)),
   )
-  return dialectOf(Math.max(target.oldest, ...needed.map(feature => feature.since)))
+  return Math.max(target.oldest, ...needed.map(feature => feature.since))
 }
 
 export function dialectOf(version: number): Dialect {
-  return { version, streamType: streamTypeOf(version) }
+  return {
+    version,
+    streamType: streamTypeOf(version),
+    fieldTimes: version === VERSION_VALKEY ? 'valkey' : 'redis',
+  }
 }
 
 function streamTypeOf(version: number): number {

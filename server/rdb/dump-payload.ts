@@ -8,7 +8,7 @@ import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Home } from '../values/home.ts'
 import type { Values } from '../values/values.ts'
-import { dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
+import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
@@ -37,6 +37,11 @@ export function dumpPayload(
   compression: boolean,
   version = VERSION_WRITTEN,
 ): Uint8Array {
+  return payloadIn(dialectOf(version), write, compression)
+}
+
+function payloadIn(dialect: Dialect, write: (writer: RdbWriter) => void, compression: boolean): Uint8Array {
+  const { version } = dialect
   const chunks: Uint8Array[] = []
   let size = 0
   const writer = new RdbWriter(
@@ -44,7 +49,7 @@ export function dumpPayload(
       chunks.push(copyOf(chunk, 0, length))
       size += length
     },
-    { compression, checksum: false, lzfMaxLength: Infinity, dialect: dialectOf(version) },
+    { compression, checksum: false, lzfMaxLength: Infinity, dialect },
     buffer,
   )
   write(writer)
@@ -76,7 +81,7 @@ export function dumpValue(
     writer.byte(rdbType(meta, dialect))
     new ValueWriter(values, writer).write(home)
   }
-  return dumpPayload(write, compression, dialect.version)
+  return payloadIn(dialect, write, compression)
 }
 
 /**

@@ -5,11 +5,13 @@ import type { Values } from '../values/values.ts'
 import { type Features, NO_FEATURES } from './dialect.ts'
 
 /** Of the record that `home` has loaded. */
-export function featuresOfValue({ streams }: Values, home: Home): Features {
+export function featuresOfValue({ hashes, streams }: Values, home: Home): Features {
   const { meta } = home.records
   if (typeOf(meta) === type.stream) {
     streams.open(home)
     return { ...NO_FEATURES, idempotency: streams.ledger !== 0, nack: streams.hasReleased() }
   }
-  return { ...NO_FEATURES, fieldExpiry: typeOf(meta) === type.hash && (meta & VARIANT) !== 0 }
+  if (typeOf(meta) !== type.hash || (meta & VARIANT) === 0) return NO_FEATURES
+  hashes.open(home)
+  return { ...NO_FEATURES, fieldExpiry: hashes.nextExpiry() !== 0 }
 }

@@ -4,7 +4,7 @@ import type { QuicklistNode } from '../values/list/quicklist-node.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
 import { UNTIMED } from './image.ts'
-import { NODE_PACKED, VERSION_VALKEY } from './rdb-format.ts'
+import { NODE_PACKED } from './rdb-format.ts'
 import type { RdbWriter } from './rdb-writer.ts'
 
 /** The listpack of a node is assembled in a buffer of this size, which is kept. */
@@ -12,12 +12,10 @@ const NODE_KEPT = 64 * 1024 + 64
 
 export class ElementWriter {
   readonly writer: RdbWriter
-  private readonly isValkey: boolean
   private listpack: Uint8Array
 
   constructor(writer: RdbWriter) {
     this.writer = writer
-    this.isValkey = writer.dialect.version === VERSION_VALKEY
     this.listpack = new Uint8Array(0)
   }
 
@@ -33,7 +31,7 @@ export class ElementWriter {
 
   /** Writes what precedes a hash in Redis's form: when its first field expires. */
   earliest(earliest: number): void {
-    if (earliest !== UNTIMED && !this.isValkey) this.writer.int64LE(earliest)
+    if (earliest !== UNTIMED && this.writer.dialect.fieldTimes === 'redis') this.writer.int64LE(earliest)
   }
 
   /**
@@ -41,12 +39,13 @@ export class ElementWriter {
    * in Valkey's it comes last, -1 for none.
    */
   field({ element, value, expiry }: Hashes, earliest: number): void {
-    const { writer, isValkey } = this
+    const { writer } = this
+    const times = writer.dialect.fieldTimes
     const timed = earliest !== UNTIMED
-    if (timed && !isValkey) writer.length(expiry === 0 ? 0 : expiry - earliest + 1)
+    if (timed && times === 'redis') writer.length(expiry === 0 ? 0 : expiry - earliest + 1)
     writer.string(element.bytes, element.off, element.len)
     writer.string(value.bytes, value.off, value.len)
-    if (timed && isValkey) writer.int64LE(expiry === 0 ? -1 : expiry)
+    if (timed && times === 'valkey') writer.int64LE(expiry === 0 ? -1 : expiry)
   }
 
   /** Writes the current node as the listpack it represents; a compressed node is copied as it is. */

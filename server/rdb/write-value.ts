@@ -26,7 +26,6 @@ import {
   TYPE_STRING,
   TYPE_ZSET_2,
   TYPE_ZSET_LISTPACK,
-  VERSION_VALKEY,
 } from './rdb-format.ts'
 import type { RdbWriter } from './rdb-writer.ts'
 import { writeStreamParts } from './stream-parts.ts'
@@ -53,7 +52,8 @@ export function rdbType(meta: number, dialect: Dialect): number {
     case type.zset:
       return large ? TYPE_ZSET_2 : TYPE_ZSET_LISTPACK
     case type.hash:
-      if (variant && dialect.version === VERSION_VALKEY) return TYPE_HASH_2
+      if (variant && dialect.fieldTimes === 'none') return TYPE_HASH
+      if (variant && dialect.fieldTimes === 'valkey') return TYPE_HASH_2
       if (variant) return large ? TYPE_HASH_METADATA : TYPE_HASH_LISTPACK_EX
       return large ? TYPE_HASH : TYPE_HASH_LISTPACK
     case type.stream:
@@ -186,7 +186,7 @@ export class ValueWriter {
     hashes.open(home)
     const earliest = (meta & VARIANT) === 0 ? UNTIMED : hashes.nextExpiry()
     this.elements.earliest(earliest)
-    if ((meta & LARGE) === 0 && writer.dialect.version !== VERSION_VALKEY) {
+    if ((meta & LARGE) === 0 && writer.dialect.fieldTimes === 'redis') {
       writer.string(valueBytes, valueAt + SLOT_BYTES, valueLength - SLOT_BYTES)
       return false
     }

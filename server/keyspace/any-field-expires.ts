@@ -1,0 +1,23 @@
+/** Tells whether any hash has a field that expires, which decides the format of a snapshot. */
+import type { Keyspace } from './keyspace.ts'
+
+/** How many hashes are looked at; about a millisecond's work. */
+const LOOKS_MAX = 10_000
+
+/**
+ * The index keeps a hash whose fields were made persistent until its old time comes, so the hashes themselves
+ * are asked. Usually the first one answers; after `LOOKS_MAX` without an expiry, the answer is yes. Loads
+ * records.
+ */
+export function anyFieldExpires({ databases, values: { hashes } }: Keyspace): boolean {
+  let looks = 0
+  for (const db of databases) {
+    for (let slot = 0; slot < db.timedHashes.count; slot++) {
+      if (++looks > LOOKS_MAX) return true
+      db.records.load(db.timedHashes.ref(slot))
+      hashes.open(db)
+      if (hashes.nextExpiry() !== 0) return true
+    }
+  }
+  return false
+}
