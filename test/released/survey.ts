@@ -18,6 +18,7 @@ export async function surfaceOf(root) {
       ...inFiles(root),
       ...directives(root),
       ...flags(root, folder),
+      ...packaged(root),
       ...(await live(root, folder)),
     ]
     return [...new Set(lines)].sort()
@@ -107,6 +108,21 @@ function* flags(root, folder) {
   if (!existsSync(programOf(root, 'kubernetes'))) return
   const verbs = /say (.*), not/.exec(said('kubernetes', 'unknown'))[1]
   for (const verb of verbs.split(/, | or /)) yield `kubernetes verb ${verb}`
+}
+
+/** The programs and exports of the package, and the subcommands of `holdfast` with their options. */
+function* packaged(root) {
+  const { bin, main } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  if (bin === undefined) return
+  const said = (...args) => spawnSync(node, args, { cwd: root, encoding: 'utf8', timeout: 60_000 }).stdout
+  for (const name of Object.keys(bin)) yield `package program ${name}`
+  const exported = said('-p', `Object.keys(require('${main}')).join(' ')`)
+  for (const name of matches(exported, /(\w+)/g)) yield `package export ${name}`
+  for (const name of matches(said(bin.holdfast, '--help'), /^ {2}([a-z][\w-]*) /gm)) {
+    yield `holdfast ${name}`
+    const options = matches(said(bin.holdfast, name, '--help'), /^ {2}(-[\w-]+(?:, -[\w-]+)?)/gm)
+    for (const option of options.flatMap(both => both.split(', '))) yield `holdfast ${name} ${option}`
+  }
 }
 
 /** A primary, its replica and two sentinels, in use, so that lists and labels are not empty. */
