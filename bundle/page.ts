@@ -13,7 +13,8 @@ export async function bundlePage(root: string, dist: string): Promise<void> {
   const build = await rolldown({
     input: join(sources, 'page.tsx'),
     platform: 'browser',
-    tsconfig: join(sources, 'tsconfig.json'),
+    tsconfig: false,
+    transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   })
   const { output } = await build.generate({ format: 'esm', minify: true })
   await build.close()

@@ -156,6 +156,8 @@ test(
   'its steps make a server and a sentinel that run where nothing else is, on a root they cannot write to',
   async () => {
     const folder = build()
+    const holdfast = execFileSync(join(folder, 'app/bin/holdfast'), ['--version'], { env: { PATH } })
+    expect(String(holdfast)).toMatch(/^holdfast \d/)
     if (alone) addNode(folder)
     execFileSync('chmod', ['-R', 'a-w', join(folder, 'app')])
     const last = stages().at(-1)!
