@@ -1,0 +1,11 @@
+#!/bin/sh
+# npm's `prepare`: makes dist/ after an installation in a checkout, before `npm pack`, and for an installation
+# from git. In a global installation from git, npm leaves out the dependencies that this needs.
+set -e
+if [ ! -d node_modules/rolldown ]; then
+  echo 'Holdfast cannot be built without its devDependencies: run "npm ci" in a checkout, or, to install it' \
+    'globally from git, run "npm pack <git URL>" and then "npm install --global <the tarball>".' >&2
+  exit 1
+fi
+npm run --silent link-node
+node bundle/main.ts
