@@ -104,9 +104,11 @@ describe.skipIf(!hasOracles)('with Redis 8.8', () => {
     ['holdfast', 'redis-8.8', ['iids-duplicates']],
   ] as const)('%s is followed by %s, which then takes over', async (first, second, lacking) => {
     const [primary, replica] = [await empty(first), await empty(second)]
-    // Redis logs neither the deliveries of a consumer's history, nor a new consumer that gets nothing.
+    // Redis does not log the deliveries of a consumer's history, a new consumer that gets nothing, or an
+    // XDELEX that only removes references.
     const requests = laterRequests(SEED + 2, 800).filter(
-      request => request[0] !== 'XGROUP' && (request[0] !== 'XREADGROUP' || request.at(-1) === '>'),
+      request =>
+        !/^X(GROUP|DELEX)$/.test(request[0]!) && (request[0] !== 'XREADGROUP' || request.at(-1) === '>'),
     )
     await primary.client.pipeline([...START, ...requests.slice(0, 300)])
     await replica.client.send('REPLICAOF', '127.0.0.1', primary.server.port)

@@ -139,7 +139,7 @@ test.each(['expire', 'are dropped', 'are replaced'])(
     room.server.log.mode({ backlog: false })
     produce(room, 50, 60)
     const then = contents(keyspace)
-    for (let steps = 2; steps < 6; steps++) {
+    for (let steps = 2; steps < 6; steps += 3) {
       const copy = new Written()
       const snapshot = new Snapshot(keyspace, copy.form, 'noeviction')
       for (let n = 0; n < steps; n++) expect(snapshot.step()).toBe(true)

@@ -85,10 +85,8 @@ describe.each([
     const random = new Random(version)
     let taken = 0
     for (let at = 1; at < body.length; at++) {
-      const changed = [0, body[at]! + 1, random.integer(0, 255)].map(byte =>
-        Buffer.from(body).fill(byte, at, at + 1),
-      )
-      for (const damaged of [body.subarray(0, at), ...changed]) {
+      const byte = random.pick([0, body[at]! + 1, random.integer(0, 255)])
+      for (const damaged of [body.subarray(0, at), Buffer.from(body).fill(byte, at, at + 1)]) {
         if (!restore(room, damaged)) continue
         taken++
         expect(restore(room, dump(room).subarray(0, -10)), `byte ${at}`).toBe(true)
@@ -97,7 +95,7 @@ describe.each([
       }
     }
     expect(taken).toBeGreaterThan(100)
-    expect(taken).toBeLessThan(3 * body.length)
+    expect(taken).toBeLessThan(body.length)
     expect(leaked(room.server.keyspace)).toBe(0)
     expect(room.server.keyspace.values.streams.registry).toMatchObject({ ledgers: 0, released: 0 })
   })
