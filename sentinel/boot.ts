@@ -3,7 +3,7 @@
  * outside world and starts monitoring. Log lines and exit codes are those of redis-sentinel.
  */
 
-import { extname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { loadUsers } from '../shared/acl/load-users.ts'
 import { CommandTable } from '../shared/command/table.ts'
 import { type CommandLine, parseCommandLine, sentinelUsage } from '../shared/config/command-line.ts'
@@ -40,7 +40,7 @@ import { Port } from './io/port.ts'
 import { Shell } from './io/shell.ts'
 import { SystemWorld } from './io/world.ts'
 
-const PROGRAM = `node sentinel/main${extname(import.meta.filename)}`
+const PROGRAM = 'holdfast sentinel'
 const SECOND_MS = 1000
 
 export async function start(argv: string[]): Promise<void> {

@@ -2,7 +2,6 @@
  * The composition root of the data server: reads the configuration, creates the parts, connects them to the
  * outside world and starts serving. Log lines and exit codes are those of redis-server.
  */
-import { extname } from 'node:path'
 import { loadUsers } from '../shared/acl/load-users.ts'
 import { Users } from '../shared/acl/users.ts'
 import { seedHash } from '../shared/bytes/hash.ts'
@@ -75,7 +74,7 @@ import { privateEngine, WarmUp } from './warm-up/warm-up.ts'
 /** How long the first connections wait for the data before they get LOADING errors. */
 const FIRST_CLIENTS_WAIT_MS = 250
 
-const PROGRAM = `node server/main${extname(import.meta.filename)}`
+const PROGRAM = 'holdfast server'
 
 /** Starts the server with the arguments after the program's name. */
 export async function start(argv: string[]): Promise<void> {

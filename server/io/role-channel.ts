@@ -1,6 +1,6 @@
 /**
  * Publishes this server's role within the process, on a channel of Node's diagnostics_channel. Code that
- * keeps a label or a service entry in step with the role (shared/io/kubernetes) subscribes to it; the server
+ * keeps a label or a service entry in step with the role (cli/kubernetes) subscribes to it; the server
  * does not know its subscribers and never waits for them.
  */
 import { channel } from 'node:diagnostics_channel'
