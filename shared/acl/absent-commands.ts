@@ -4,10 +4,11 @@
  * other unknown name is refused, since a mistyped `-flushall` must not pass.
  */
 
-const COMMANDS: ReadonlySet<string> = new Set(
+export const ABSENT_COMMANDS: ReadonlySet<string> = new Set(
   `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext
 arop arring arscan arseek arset
 vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
+client|import-source
 clusterscan trimslots cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations
 cluster|migrateslots cluster|migration cluster|slot-stats cluster|syncslots`.split(/[ \n]/),
 )
@@ -27,6 +28,9 @@ const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)
 /** `name` is in lower case, with the `@` of a category. */
 export function isAbsent(name: string): boolean {
   return (
-    name === '@array' || COMMANDS.has(name) || MODULE_CATEGORIES.includes(name) || MODULE_COMMAND.test(name)
+    name === '@array' ||
+    ABSENT_COMMANDS.has(name) ||
+    MODULE_CATEGORIES.includes(name) ||
+    MODULE_COMMAND.test(name)
   )
 }
