@@ -30,7 +30,7 @@
     setFlagsFromString('--max-inlined-bytecode-size-cumulative=2000')
     // The heap's young generation starts at 1 MiB and doubles when many objects in it survive: a start had a
     // dozen collections, which moved its objects to the old generation, and the first seconds often a full
-    // collection. The server bounds the size later (io/young-heap.ts).
+    // collection. The server bounds the size later (io/process/young-heap.ts).
     setFlagsFromString('--semi-space-growth-factor=8')
     // When little is allocated, V8 leaves the old generation hardly any room to grow, and the first snapshot
     // then began with a full collection. With a fixed factor, the heap may double between two of them.

@@ -1,15 +1,14 @@
 /**
- * The sentinel's own port: listening sockets, which connections are allowed (maxclients, protected mode, a
- * password), idle clients; passes the bytes of connections to the engine.
+ * The sentinel's own port: listening sockets, idle clients; passes the bytes of connections to the
+ * engine.
  */
 import { clientState } from '../../shared/client/client.ts'
-import { addClient, isLoopback } from '../../shared/io/accepted.ts'
-import { ClientLimit, FULL } from '../../shared/io/client-limit.ts'
 import type { Connection } from '../../shared/io/connection.ts'
 import type { Descriptors } from '../../shared/io/descriptors.ts'
 import { Handshakes } from '../../shared/io/handshakes.ts'
 import { ListeningSockets } from '../../shared/io/listening-sockets.ts'
 import type { Tls } from '../../shared/io/tls.ts'
+import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
 
@@ -23,18 +22,19 @@ const DENIED = Buffer.from(
 export class Port {
   private readonly sentinel: Sentinel
   private readonly engine: SentinelEngine
-  private readonly limit: ClientLimit
+  private readonly policy: AcceptPolicy
   private readonly sockets: ListeningSockets
 
   constructor(engine: SentinelEngine, descriptors: Descriptors, tls: Tls) {
     const { store, log, clients, stats } = engine.sentinel
     this.sentinel = engine.sentinel
     this.engine = engine
-    this.limit = new ClientLimit(store, clients, descriptors, () => stats.rejectedConnections++)
+    const { users } = engine.ctx.host
+    this.policy = new AcceptPolicy({ store, clients, users, stats, descriptors, denied: DENIED })
     this.sockets = new ListeningSockets({
       store,
       log,
-      handshakes: new Handshakes(store, log, tls, this.limit),
+      handshakes: new Handshakes(store, log, tls, this.policy.limit),
       accept: (connection, unixPath) => this.accept(connection, unixPath),
     })
   }
@@ -63,30 +63,12 @@ export class Port {
   }
 
   private accept(connection: Connection, unixPath: string | null): void {
-    const { sentinel, engine } = this
-    const { clients, stats, store } = sentinel
-    const { socket } = connection
-    const refusal = this.refusal(connection.fd, unixPath, socket.remoteAddress)
-    if (refusal !== null) {
-      stats.rejectedConnections++
-      connection.refuse(refusal)
-      return
-    }
-    stats.connections++
-    const { users } = engine.ctx.host
-    const client = addClient(connection, unixPath, { store, clients, users }, sentinel.clock.wallMs())
+    const { sentinel, engine, policy } = this
+    if (!policy.admit(connection)) return
+    const client = policy.addClient(connection, unixPath, sentinel.clock.wallMs())
     connection.open({
       data: (chunk, n) => engine.receive(client, chunk, n),
       closed: () => engine.disconnected(client),
     })
-  }
-
-  /** The error for a connection that is not allowed, or null. */
-  private refusal(fd: number, unixPath: string | null, remote: string | undefined): Uint8Array | null {
-    const { store } = this.sentinel
-    if (this.limit.reached(fd)) return FULL
-    if (!store.bool('protected-mode') || unixPath !== null || !this.engine.ctx.host.users.default.noPassword)
-      return null
-    return remote === undefined || isLoopback(remote) ? null : DENIED
   }
 }

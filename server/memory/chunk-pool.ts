@@ -52,6 +52,9 @@ export class ChunkPool {
   private rests: number
   /** Whether another thread reads the chunks. */
   private read: boolean
+  private chunkPages: number
+  /** A larger slice has memory of its own. */
+  private alone: number
 
   constructor() {
     // Frees the memory now, instead of whenever the garbage collector finds the buffer.
@@ -68,6 +71,15 @@ export class ChunkPool {
     this.unneeded = 0
     this.rests = RESTED
     this.read = false
+    this.chunkPages = CHUNK_PAGES
+    this.alone = ALONE
+  }
+
+  /** Smaller chunks, for one of many servers in a process. No other thread can read such a pool. */
+  setChunkSize(mib: number): void {
+    assert(this.size() === 0, 'the size of chunks is set before the first')
+    this.chunkPages = (mib << 20) / PAGE_BYTES
+    this.alone = Math.min(ALONE, mib << 20)
   }
 
   /**
@@ -76,6 +88,7 @@ export class ChunkPool {
    */
   beginReading(): ArenaMap {
     assert(!this.read, 'one other thread reads at a time')
+    assert(this.chunkPages === CHUNK_PAGES, 'another thread knows the size of chunks')
     this.read = true
     const chunks: ArrayBuffer[] = []
     const starts: number[] = []
@@ -111,13 +124,13 @@ export class ChunkPool {
    * units may be written only between `occupy` and `vacate`.
    */
   take(bytes: number, segment = 0): Buffer {
-    if (bytes > ALONE) return Buffer.from(new ArrayBuffer(bytes))
+    if (bytes > this.alone) return Buffer.from(new ArrayBuffer(bytes))
     const count = bytes / PAGE_BYTES
     for (const chunk of this.chunks.values()) {
       const page = chunk.free < count ? -1 : chunk.find(count)
       if (page >= 0) return chunk.take(page, count, segment)
     }
-    const chunk = this.empty.pop() ?? new Chunk(this.startOf)
+    const chunk = this.empty.pop() ?? new Chunk(this.chunkPages, this.startOf)
     this.rests = 0
     this.chunks.set(chunk.memory, chunk)
     return chunk.take(0, count, segment)
@@ -125,13 +138,13 @@ export class ChunkPool {
 
   /** Takes back what `take` returned; nothing may read it any more. */
   give(slice: Uint8Array): void {
-    if (slice.length > ALONE) {
+    if (slice.length > this.alone) {
       this.letGo(slice.buffer as ArrayBuffer)
       return
     }
     const chunk = this.chunkOf(slice)
     chunk.give(slice)
-    if (chunk.free < CHUNK_PAGES) return
+    if (chunk.free < this.chunkPages) return
     this.rests = 0
     this.chunks.delete(chunk.memory)
     this.empty.push(chunk)
@@ -141,7 +154,7 @@ export class ChunkPool {
   occupy(slice: Uint8Array, from: number, count: number): void {
     const before = this.active + this.idle
     this.active += count * UNIT_BYTES
-    if (slice.length <= ALONE) {
+    if (slice.length <= this.alone) {
       const chunk = this.chunkOf(slice)
       this.lessIdle(chunk, -chunk.markIdle(slice, from, count, 0) * UNIT_BYTES)
     }
@@ -151,7 +164,7 @@ export class ChunkPool {
   /** Makes active units idle. */
   vacate(slice: Uint8Array, from: number, count: number): void {
     this.active -= count * UNIT_BYTES
-    if (slice.length > ALONE) return
+    if (slice.length > this.alone) return
     const chunk = this.chunkOf(slice)
     if (chunk.idleUnits === 0) this.idlers.add(chunk)
     this.idle += chunk.markIdle(slice, from, count, 1) * UNIT_BYTES

@@ -22,21 +22,21 @@ export class Chunk {
   /** Where `takeIdle` goes on, so that units which have just become idle are seldom the next to go. */
   private cursor: number
 
-  constructor(startOf: (memory: ArrayBuffer) => number) {
-    this.memory = new ArrayBuffer(CHUNK_BYTES)
+  constructor(pages: number, startOf: (memory: ArrayBuffer) => number) {
+    this.memory = new ArrayBuffer(pages * PAGE_BYTES + UNIT_BYTES)
     this.start = startOf(this.memory)
-    this.free = CHUNK_PAGES
+    this.free = pages
     this.idleUnits = 0
-    this.segments = new Uint16Array(CHUNK_PAGES)
-    this.taken = new Uint8Array(CHUNK_PAGES)
-    this.idle = Buffer.alloc(CHUNK_PAGES * PAGE_UNITS)
+    this.segments = new Uint16Array(pages)
+    this.taken = new Uint8Array(pages)
+    this.idle = Buffer.alloc(pages * PAGE_UNITS)
     this.cursor = 0
   }
 
   /** The lowest `count` adjacent free pages; returns the first, or -1 when there are none. */
   find(count: number): number {
     let run = 0
-    for (let page = 0; page < CHUNK_PAGES; page++) {
+    for (let page = 0; page < this.taken.length; page++) {
       run = this.taken[page] === 0 ? run + 1 : 0
       if (run === count) return page - count + 1
     }

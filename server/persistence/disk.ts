@@ -1,5 +1,5 @@
 /**
- * What persistence needs from the disk; implemented in server/io/disk.ts. Names are relative to the working
+ * What persistence needs from the disk; implemented in server/node/disk/. Names are relative to the working
  * directory (`dir`). Errors are the system's texts, such as `No space left on device`.
  */
 import type { ImageWorker } from './image-worker.ts'

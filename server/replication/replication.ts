@@ -2,11 +2,10 @@
  * The whole of replication: our primary, our replicas, the history of our data, and changes of role. It
  * speaks Redis's PSYNC2, so a real Redis can be on either side.
  *
- * How the composition root connects it:
+ * How `createNode` connects it:
  *
  *   const replication = new Replication(server)      // before the gates, which call isReplica() and others
- *   replication.attach(engine, gates, new ReplicationLinks(turns, store, () => replication.wake()))
- *                                                    // server/io/replication-links.ts
+ *   replication.attach(engine, gates, links)         // server/node/links.ts
  *   replication.takeRole()                           // before loading: a replica must report its role
  *   replication.restore(place)                       // after loading, if the data's position is known
  *   replication.start()                              // now `replicaof` takes effect

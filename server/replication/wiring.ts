@@ -28,7 +28,7 @@ export interface LinkEvents {
   closed(reason: string | null): void
 }
 
-/** What replication needs from the outside world; implemented in server/io/. */
+/** What replication needs from the node; implemented in server/node/links.ts. */
 export interface ReplicationWorld {
   /** Opens a connection and resolves host names. Returns a function that gives it up without an event. */
   connect(host: string, port: number, events: LinkEvents): { destroy(): void }

@@ -6,17 +6,12 @@
  */
 import { Socket } from 'node:net'
 import { viewedBuffer } from '../bytes/view.ts'
-import type { Keeper, ReplyBarrier, Transport } from '../ports/transport.ts'
+import type { Accepted, ConnectionEvents } from '../ports/network.ts'
+import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
+import { formatAddress } from './bind-address.ts'
+import { userNamesOf } from './certificate-names.ts'
 import { closeAfterSending } from './closing.ts'
 import { writeNow } from './write-now.ts'
-
-/** The events of a connection. */
-interface ConnectionEvents {
-  /** `chunk[0, n)` arrived; the bytes are valid only during the call. */
-  data(chunk: Uint8Array, n: number): void
-  /** The connection is closed; called once. */
-  closed(): void
-}
 
 const READ_BUFFER = viewedBuffer(65536)
 const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
@@ -32,7 +27,7 @@ export function descriptorOf(socket: Socket): number {
   return (socket as unknown as WithHandle)._handle?.fd ?? -1
 }
 
-export class Connection implements Transport, Keeper {
+export class Connection implements Accepted, Keeper {
   readonly socket: Socket
   /** The file descriptor, or -1 where the platform hides it. */
   readonly fd: number
@@ -108,7 +103,34 @@ export class Connection implements Transport, Keeper {
     }
   }
 
-  /** Starts reading. */
+  get remoteHost(): string | undefined {
+    return this.socket.remoteAddress
+  }
+
+  get addr(): string {
+    return formatAddress(this.socket.remoteAddress, this.socket.remotePort)
+  }
+
+  get laddr(): string {
+    return formatAddress(this.socket.localAddress, this.socket.localPort)
+  }
+
+  get isClosed(): boolean {
+    return this.socket.destroyed
+  }
+
+  onClose(callback: () => void): void {
+    this.socket.once('close', callback)
+  }
+
+  keepAlive(ms: number): void {
+    this.socket.setKeepAlive(true, ms)
+  }
+
+  certificateNames(field: string): string[] {
+    return userNamesOf(this.socket, field)
+  }
+
   open(events: ConnectionEvents): void {
     this.events = events
     this.reader = events
@@ -133,10 +155,6 @@ export class Connection implements Transport, Keeper {
     return this.write(buf, start, end)
   }
 
-  /**
-   * Sends bytes without copying them and regardless of `hold`. Returns false when some have to wait: the
-   * caller must then not change them until `taken` is called, which happens only in that case.
-   */
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     const { socket } = this
     const rest = this.isPlain ? start + writeNow(socket, this.fd, buf, start, end) : start

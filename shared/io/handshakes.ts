@@ -5,11 +5,10 @@
  */
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { fromUtf8 } from '../config/split-args.ts'
 import type { ConfigStore } from '../config/store.ts'
+import type { ClientLimit } from '../net/client-limit.ts'
 import type { Log } from '../ports/log.ts'
 import { formatAddress } from './bind-address.ts'
-import type { ClientLimit } from './client-limit.ts'
 import { descriptorOf } from './connection.ts'
 import { failureOf } from './dial.ts'
 import type { Tls } from './tls.ts'
@@ -82,7 +81,11 @@ export class Handshakes {
   /** Returns the function that frees the place; null if there is none. */
   private placeFor(raw: Socket): (() => void) | null {
     const fd = descriptorOf(raw)
-    if (!this.limit.reached(fd)) return this.limit.hold(raw)
+    if (!this.limit.reached(fd)) {
+      const release = this.limit.hold()
+      raw.once('close', release)
+      return release
+    }
     if (this.surplus >= SURPLUS_MAX || this.limit.descriptors.scarce(fd)) return null
     this.surplus++
     return () => this.surplus--
@@ -99,14 +102,4 @@ function refuseCertificate(socket: TLSSocket, mode: string): string | null {
   if (error !== null) return `certificate verify failed: ${failureOf(error)}`
   socket.authorized = true
   return null
-}
-
-/** The names, in latin1, in the `field` (`tls-auth-clients-user`) of a client's verified certificate. */
-export function userNamesOf(socket: Socket, field: string): string[] {
-  if (field === 'off' || (socket as TLSSocket).authorized !== true) return []
-  const { subject, subjectaltname = '' } = (socket as TLSSocket).getPeerCertificate()
-  if (field === 'CN') return [subject?.CN ?? []].flat().slice(0, 1).map(fromUtf8)
-  // Node writes a value with special characters as JSON, with its commas escaped.
-  const uris = subjectaltname.split(', ').flatMap(name => (name.startsWith('URI:') ? [name.slice(4)] : []))
-  return uris.map(uri => (uri.startsWith('"') ? JSON.parse(uri) : uri))
 }

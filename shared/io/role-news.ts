@@ -1,4 +1,4 @@
-/** The messages about a server's role within its process; see server/io/role-channel.ts. */
+/** The messages about a server's role within its process; see server/io/process/role-channel.ts. */
 import type { Peer } from './conversation.ts'
 
 /** The name of the channel of node:diagnostics_channel. */

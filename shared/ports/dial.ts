@@ -1,4 +1,4 @@
-/** Outgoing connections: how to open one, and its events. Implemented in server/io/. */
+/** Outgoing connections: how to open one, and its events. */
 import type { Transport } from './transport.ts'
 
 /** Events of an outgoing connection; none follows `closed`. */

@@ -32,3 +32,25 @@ export interface ProcessFacts {
   /** Null or missing while nothing uses TLS. */
   certificates?: Certificates | null
 }
+
+export type ShutdownSignal = 'SIGTERM' | 'SIGINT'
+
+export interface Process {
+  readonly pid: number
+  info(): ProcessFacts
+  /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
+  exit(code: number): void
+  /** Replaces the process, after `delayMs`, by a new one with the same arguments. */
+  restart(delayMs: number): void
+  /** Ends the process with the signal of a segmentation fault. */
+  fault(): void
+  /** Blocks the process. */
+  sleep(ms: number): void
+  /** Handles these signals from now on, and ignores the hang-up of a terminal. */
+  onSignal(handle: (signal: ShutdownSignal) => void): void
+  /** Writes the pid file, if there is to be one; returns its path, '' for none. */
+  writePidFile(): string
+  /** Tells the init system what the server is doing, and that it is shutting down. */
+  reportStatus(text: string): void
+  reportStopping(): void
+}

@@ -21,12 +21,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { SystemAppendDisk } from '../../server/io/append-file.ts'
-import { SystemDisk } from '../../server/io/disk.ts'
-import { FindAof } from '../../server/io/find-aof.ts'
-import type { Turns } from '../../server/io/turns.ts'
+import type { AppendFiles } from '../../server/node/disk/append-files.ts'
+import { FindAof } from '../../server/node/startup/find-aof.ts'
 import { AofFiles } from '../../server/persistence/aof/aof-files.ts'
 import { EMPTY_MANIFEST } from '../../server/persistence/aof/manifest.ts'
+import { SystemFiles } from '../../shared/io/files.ts'
+import { realAppendFiles, realDisk } from '../support/real-disk.ts'
 import { plain } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast } from '../support/servers.ts'
 import { ServerRoom } from '../unit/commands/server-room.ts'
@@ -63,23 +63,22 @@ class Scene {
   readonly said: string[] = []
   readonly files: AofFiles
   private readonly room = new ServerRoom({ appendonly: 'yes' })
-  private readonly appendDisk: SystemAppendDisk
+  private readonly appendDisk: AppendFiles
 
   constructor() {
     const { server } = this.room
-    const turns = { begin() {} } as Turns
     const note = (text: string): number => this.said.push(text)
     Object.assign(server, { notice: { debug: note, verbose: note, notice: note, warning: note } })
-    const appendDisk = new SystemAppendDisk(turns, expect.fail)
+    const appendDisk = realAppendFiles(expect.fail)
     this.appendDisk = appendDisk
-    Object.assign(server.parts.world, { writeFile: appendDisk.writeNow })
-    this.files = new AofFiles(server, new SystemDisk(turns, () => false), appendDisk, () => {})
+    Object.assign(server.parts.world, { writeFile: appendDisk.writeNow.bind(appendDisk) })
+    this.files = new AofFiles(server, realDisk(false), appendDisk, () => {})
     this.files.folder.left = folder
   }
 
   /** What a start finds; the sizes of the parts are checked too. */
   find() {
-    const finder = new FindAof(this.files, this.room.server)
+    const finder = new FindAof(this.files, this.room.server, new SystemFiles())
     try {
       const manifest = finder.manifest()
       const parts = [...(manifest.base === null ? [] : [manifest.base]), ...manifest.incremental]
@@ -217,7 +216,7 @@ describe('found at start', () => {
 test('a file is made only where there is none, whatever it is', async () => {
   put({ taken: 'data' })
   execFileSync('mkfifo', [part('pipe')])
-  const disk = new SystemAppendDisk({ begin() {} } as Turns, expect.fail)
+  const disk = realAppendFiles(expect.fail)
   const error = (name: string, how: 'make' | 'open'): Promise<string | null> =>
     new Promise(resolve => disk[how](part(name), (_, error) => resolve(error)))
   expect(await error('taken', 'make')).toBe('File exists')

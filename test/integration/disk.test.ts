@@ -16,17 +16,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { SystemDisk } from '../../server/io/disk.ts'
-import type { Turns } from '../../server/io/turns.ts'
+import type { FileDisk } from '../../server/node/disk/file-disk.ts'
 import type { NewFile } from '../../server/persistence/disk.ts'
+import { idle, realDisk } from '../support/real-disk.ts'
 
 const MIB = 1024 * 1024
 let folder: string
-let disk: SystemDisk
+let disk: FileDisk
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-disk-'))
-  disk = new SystemDisk({ begin() {} } as Turns, () => true)
+  disk = realDisk(true)
 })
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -55,7 +55,7 @@ test('a file has its name when it is whole, and not before', async () => {
   expect(await committed(file)).toBeNull()
   expect(files()).toEqual(['whole'])
   expect(readFileSync(path('whole')).equals(Buffer.alloc(10 * MIB, 'a'))).toBe(true)
-  await disk.idle()
+  await idle(disk)
 })
 
 test('a file that is given up leaves nothing, and does not touch the next one of its name', async () => {
@@ -82,7 +82,7 @@ test('nothing is left when the disk is idle after a file was given up', async ()
     write(file, 'x', 2)
     for (let n = rounds; n > 0; n--) await round()
     file.abandon()
-    await disk.idle()
+    await idle(disk)
     expect(files()).toEqual([])
   }
 })
@@ -103,7 +103,7 @@ test('what went wrong is told, once, and the old file stays', async () => {
     write(early, 'x', 1)
   })
   await told
-  await disk.idle()
+  await idle(disk)
   expect(files()).toEqual(['taken'])
 })
 

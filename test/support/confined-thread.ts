@@ -3,7 +3,7 @@
  * a processor. Reports how many processors it has before and after one period.
  */
 import { parentPort, workerData } from 'node:worker_threads'
-import { Confinement } from '../../server/io/worker/affinity.ts'
+import { Confinement } from '../../server/io/threads/affinity.ts'
 import { getAffinity } from '../../shared/io/libc.ts'
 
 let now = 0

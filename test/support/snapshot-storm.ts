@@ -9,12 +9,11 @@ import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { Upkeep } from '../../server/engine/upkeep.ts'
-import { SystemDisk } from '../../server/io/disk.ts'
-import type { Turns } from '../../server/io/turns.ts'
 import type { ImageFile } from '../../server/persistence/image-file.ts'
 import { beginCommandFile, beginRdbFile } from '../../server/persistence/open-image.ts'
 import { contents, roomOfCommands, Subject } from '../unit/keyspace/snapshot-scene.ts'
 import { roomWith } from '../unit/persistence/saving-scene.ts'
+import { idle, realDisk } from './real-disk.ts'
 import { Shaker } from './shaker.ts'
 
 const KEYS = 60_000
@@ -50,7 +49,7 @@ export interface Save {
 
 /** A server full of small values of every kind, and some large ones. */
 export class Storm extends Subject {
-  private readonly disk = new SystemDisk({ begin() {} } as Turns, () => false)
+  private readonly disk = realDisk(false)
   private readonly folder: string
   private readonly upkeep = new Upkeep(this.room.server)
   readonly shaker: Shaker
@@ -164,7 +163,7 @@ export class Storm extends Subject {
 
   /** Resolves when no thread is writing a file. */
   idle(): Promise<void> {
-    return this.disk.idle()
+    return idle(this.disk)
   }
 
   /** Saves with a fault, after a save that succeeded; returns what is wrong afterwards, or null. */

@@ -1,7 +1,7 @@
 /**
  * What the append only file needs from the disk besides complete new files (`Disk`); implemented in
- * server/io/append-file.ts. Names are relative to the working directory. Errors are the system's texts, such
- * as `No space left on device`. No call opens anything but regular files, and none truncates an existing one
+ * server/node/disk/. Names are relative to the working directory. Errors are the system's texts, such as
+ * `No space left on device`. No call opens anything but regular files, and none truncates an existing one
  * to nothing.
  *
  * Calls that may take long report their result later, in a turn. Calls that end in `Now` have finished when

@@ -1,5 +1,5 @@
 /**
- * A whole server without sockets: engine, gates, keyspace, the command families, and connections that keep
+ * A node without sockets, files or timers, with the families of commands for data, and connections that keep
  * what they were sent. Time does not pass until a test advances it. Replies are also available in a short
  * form: `+OK`, `:1`, `"text"`, `(nil)`, `[1 2]`.
  */
@@ -13,18 +13,16 @@ import { sortedSetCommands } from '../../../server/commands/sorted-set/index.ts'
 import { streamCommands } from '../../../server/commands/stream/index.ts'
 import { stringCommands } from '../../../server/commands/string/index.ts'
 import { transactionCommands } from '../../../server/commands/transactions/index.ts'
-import { createServerConfig } from '../../../server/config/server-config.ts'
-import { Gates } from '../../../server/engine/admission/gates.ts'
-import { Engine } from '../../../server/engine/engine.ts'
-import { Server, type World } from '../../../server/engine/server.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
+import type { Gates } from '../../../server/engine/admission/gates.ts'
+import type { Engine } from '../../../server/engine/engine.ts'
+import type { Server } from '../../../server/engine/server.ts'
+import { offlineParts } from '../../../server/io/offline-parts.ts'
+import { defaultConfig } from '../../../server/node/config.ts'
+import { createNode, type Node } from '../../../server/node/create-node.ts'
+import { offlinePorts } from '../../../server/node/offline-node.ts'
 import type { NodeContext, Subsystems } from '../../../server/subsystems.ts'
-import { onlyScripting } from '../../../server/warm-up/warm-up.ts'
-import { Users } from '../../../shared/acl/users.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import type { Command } from '../../../shared/command/command.ts'
-import { CommandTable } from '../../../shared/command/table.ts'
 import { sharedCommands } from '../../../shared/commands/list.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 
@@ -46,7 +44,7 @@ class Wire implements Transport {
   pause(): void {}
 }
 
-const silent = { debug() {}, verbose() {}, notice() {}, warning() {} }
+const SYSTEM = offlineParts()
 
 export class ServerRoom {
   now = 1_700_000_000_000
@@ -58,6 +56,7 @@ export class ServerRoom {
   /** How far the fine clock advances at every reading, so that work in slices has slices. */
   usPerLook = 0
   private looks = 0
+  readonly node: Node
   readonly server: Server
   readonly engine: Engine<Subsystems>
   /** The next steps of a suspended script, which run when the test calls them. */
@@ -71,36 +70,6 @@ export class ServerRoom {
 
   /** `more` are additional commands that the test defines. */
   constructor(options: Record<string, string> = {}, more: readonly Command<NodeContext>[] = []) {
-    const { store, settings } = createServerConfig()
-    for (const [name, value] of Object.entries(options)) store.set([[name, value]])
-    this.server = new Server({
-      store,
-      settings,
-      clock: {
-        wallMs: () => this.now,
-        wallUs: () => this.now * 1000,
-        monotonicUs: () => this.microseconds(),
-      },
-      random: { below: bound => this.below(bound), hex: count => '0'.repeat(count) },
-      log: silent,
-      observe: {
-        snapshotStart() {},
-        fsync() {},
-        aofWrite() {},
-        evicted: (policy, keys) => this.evicted.push([policy, keys]),
-        outputBufferDrop() {},
-        fullSync() {},
-      },
-      world: {} as World,
-    })
-    this.gates = new Gates(this.server, {
-      isReplica: () => this.isReplica,
-      primary: () => 'primary:6379',
-      linkUp: () => true,
-      goodReplicas: () => 0,
-      makeRoom: () => this.makeRoom(),
-      diskError: () => this.diskError(),
-    })
     const commands = [
       ...sharedCommands,
       ...connectionCommands,
@@ -114,12 +83,31 @@ export class ServerRoom {
       ...streamCommands,
       ...more,
     ]
-    const table = new CommandTable(commands)
-    this.engine = new Engine(this.server, table, this.gates, new Users(table))
-    const soon = (step: () => void) => this.scriptSteps.push(step)
-    this.engine.ctx.node = onlyScripting(new Scripting(this.engine, this.gates, { ...luaWorld, soon }))
-    this.server.host.users.requirePassword(store.text('requirepass'))
-    this.gates.refresh()
+    const config = defaultConfig(commands)
+    for (const [name, value] of Object.entries(options)) config.store.set([[name, value]])
+    config.users.requirePassword(config.store.text('requirepass'))
+    const ports = offlinePorts({
+      ...SYSTEM,
+      clock: {
+        wallMs: () => this.now,
+        wallUs: () => this.now * 1000,
+        monotonicUs: () => this.microseconds(),
+      },
+      random: { below: bound => this.below(bound), hex: count => '0'.repeat(count) },
+    })
+    ports.observe.evicted = (policy, keys) => this.evicted.push([policy, keys])
+    this.node = createNode(config, ports)
+    this.node.turns.soon = step => this.scriptSteps.push(step)
+    this.server = this.node.server
+    this.engine = this.node.engine
+    this.gates = this.node.gates
+    Object.assign(this.gates.facts, {
+      isReplica: () => this.isReplica,
+      primary: () => 'primary:6379',
+      linkUp: () => true,
+      makeRoom: () => this.makeRoom(),
+      diskError: () => this.diskError(),
+    })
     this.server.log.mode({ backlog: true })
     this.first = this.connect()
     this.pass(0)

@@ -3,19 +3,24 @@ import { once } from 'node:events'
 import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { expect, test } from 'vitest'
-import { makeClientRoom } from '../../../server/io/client-room.ts'
-import { Sessions } from '../../../server/io/sessions.ts'
-import { Turns } from '../../../server/io/turns.ts'
+import { afterAll, expect, test } from 'vitest'
+import { offlineParts } from '../../../server/io/offline-parts.ts'
+import { defaultConfig } from '../../../server/node/config.ts'
+import { createNode } from '../../../server/node/create-node.ts'
+import { offlinePorts } from '../../../server/node/offline-node.ts'
 import { Connection } from '../../../shared/io/connection.ts'
 import { listen } from '../../../shared/io/listener.ts'
-import { ServerRoom } from '../commands/server-room.ts'
+import { SystemTimers } from '../../../shared/io/timers.ts'
+
+function unstarted() {
+  return createNode(defaultConfig(), { ...offlinePorts(offlineParts()), timers })
+}
+
+const timers = new SystemTimers()
+afterAll(() => timers.close())
 
 test('they are served when it is ready, but for those that have gone', async () => {
-  const { server, engine } = new ServerRoom()
-  const hold = { holds: () => false, keep: () => {} }
-  const descriptors = makeClientRoom(server.store, server.parts.log)
-  const sessions = new Sessions(server, engine, new Turns(engine), () => hold, server.host.users, descriptors)
+  const { server, sessions } = unstarted()
   const known = server.clients.byId.size
   let came = 0
   const door = await listen({ host: '127.0.0.1', port: 0 }, 10, socket => {
@@ -36,11 +41,8 @@ test('they are served when it is ready, but for those that have gone', async () 
 })
 
 test('they count against maxclients, and keep their places', async () => {
-  const { server, engine } = new ServerRoom()
-  const hold = { holds: () => false, keep: () => {} }
-  const descriptors = makeClientRoom(server.store, server.parts.log)
+  const { server, sessions } = unstarted()
   server.store.set([['maxclients', String(server.clients.byId.size + 1)]])
-  const sessions = new Sessions(server, engine, new Turns(engine), () => hold, server.host.users, descriptors)
   const door = await listen({ host: '127.0.0.1', port: 0 }, 10, socket =>
     sessions.accept(new Connection(socket), null),
   )

@@ -8,15 +8,13 @@ import { lastsave } from '../../../server/commands/server/lastsave.ts'
 import { save } from '../../../server/commands/server/save.ts'
 import { PERSISTENCE } from '../../../server/facts/persistence.ts'
 import { Subject } from '../../../server/facts/subject.ts'
-import { Aof } from '../../../server/persistence/aof/aof.ts'
-import { type AppendDisk, Refused } from '../../../server/persistence/aof/append-disk.ts'
 import type { Disk, NewFile } from '../../../server/persistence/disk.ts'
-import { Persistence } from '../../../server/persistence/persistence.ts'
+import type { Persistence } from '../../../server/persistence/persistence.ts'
 import { RdbLoader, type RdbLoaderOptions } from '../../../server/persistence/rdb-loader.ts'
 import { beginSnapshot, openRdb, type StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { infoLines } from '../../../shared/facts/info.ts'
-import type { ProcessFacts } from '../../../shared/ports/process.ts'
+import { standIn } from '../../support/stand-in.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 export const FULL = 'No space left on device'
@@ -127,29 +125,17 @@ export class SavingScene {
   constructor(options: Record<string, string> | ServerRoom = {}) {
     const room = options instanceof ServerRoom ? options : roomThatSaves(options)
     const { server } = room
-    Object.assign(server.parts.world, { process: (): Partial<ProcessFacts> => ({ pid: 77 }) })
     const note = (text: string): number => this.said.push(text)
     Object.assign(server, { notice: { debug: note, verbose: note, notice: note, warning: note } })
     this.room = room
-    const nothing = (): void => {}
-    const aof = new Aof(server, {
-      disk: this.disk,
-      manifests: this.disk,
-      appendDisk: NO_APPEND_DISK,
-      streamDb: () => -1,
-      origin: () => null,
-      wake: nothing,
-      progressed: nothing,
-      changed: nothing,
-    })
-    this.persistence = new Persistence(server, aof, {
-      disk: this.disk,
+    this.persistence = room.node.persistence
+    standIn(room.node.disks.saves, this.disk)
+    // biome-ignore lint/complexity/useLiteralKeys: a private field.
+    Object.assign(this.persistence['parts'], {
       place: () => this.place,
       copiedBytes: () => this.copiedBytes,
       wake: () => this.wakes++,
-      changed: () => room.gates.refresh(),
     })
-    Object.assign(room.engine.ctx.node, { persistence: this.persistence })
     room.diskError = () => this.persistence.diskError()
   }
 
@@ -222,17 +208,4 @@ export function roomWith(file: Uint8Array): ServerRoom {
   const room = new ServerRoom()
   load(room, file, { dropExpired: false })
   return room
-}
-
-/** For an append only file that is never on. */
-const NO_APPEND_DISK: AppendDisk = {
-  claim: () => null,
-  disclaim() {},
-  open() {},
-  make() {},
-  makeNow: () => new Refused('there is none'),
-  namesNow: () => [],
-  textNow: () => null,
-  writeNow: () => null,
-  remove() {},
 }

@@ -3,21 +3,19 @@
  * between connections, and links break when told to. The seed determines the whole run.
  */
 
-import { allCommands } from '../../../server/commands/all.ts'
-import { createServerConfig } from '../../../server/config/server-config.ts'
-import { Gates } from '../../../server/engine/admission/gates.ts'
-import { Engine } from '../../../server/engine/engine.ts'
-import { Server, type World } from '../../../server/engine/server.ts'
-import { luaWorld } from '../../../server/io/lua-module.ts'
-import { Replication } from '../../../server/replication/replication.ts'
-import type { LinkEvents, ReplicationWorld } from '../../../server/replication/wiring.ts'
-import { Scripting } from '../../../server/scripting/scripting.ts'
+import type { Engine } from '../../../server/engine/engine.ts'
+import type { Server } from '../../../server/engine/server.ts'
+import { offlineParts } from '../../../server/io/offline-parts.ts'
+import { defaultConfig } from '../../../server/node/config.ts'
+import { createNode, type Node } from '../../../server/node/create-node.ts'
+import { offlinePorts } from '../../../server/node/offline-node.ts'
+import type { NodePorts } from '../../../server/node/ports.ts'
+import type { Replication } from '../../../server/replication/replication.ts'
 import type { Subsystems } from '../../../server/subsystems.ts'
-import { onlyScripting } from '../../../server/warm-up/warm-up.ts'
-import { Users } from '../../../shared/acl/users.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
-import { CommandTable } from '../../../shared/command/table.ts'
+import type { DialEvents } from '../../../shared/ports/dial.ts'
 import type { Random } from '../../../shared/ports/random.ts'
+import type { Timer } from '../../../shared/ports/timers.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 
 /** How many bytes the simulated kernel accepts before a sender has to wait. */
@@ -51,11 +49,23 @@ class End implements Transport {
   waiting: Buffer = Buffer.alloc(0)
   receive: (bytes: Uint8Array) => void = () => {}
   closed: () => void = () => {}
-  drained: () => void = () => {}
+  /** Called once, when the bytes that had to wait have left. */
+  readonly onDrained: (() => void)[] = []
+  readonly keeps = false
 
   send(buf: Uint8Array, start: number, end: number): boolean {
     if (this.open) this.waiting = Buffer.concat([this.waiting, buf.subarray(start, end)])
     return true
+  }
+
+  write(buf: Uint8Array, start: number, end: number, taken: () => void): boolean {
+    this.send(buf, start, end)
+    if (this.pending() > 0) this.drained(taken)
+    return true
+  }
+
+  drained(callback: () => void): void {
+    this.onDrained.push(callback)
   }
 
   pending(): number {
@@ -139,7 +149,8 @@ export class Network {
   /** Runs a small step: bytes arrive somewhere, a turn ends, time passes. */
   step(): void {
     this.now += this.random.below(3)
-    for (const node of this.nodes) if (node.turnWanted && this.random.below(2) === 0) node.turn(() => {})
+    for (const node of this.nodes)
+      if (node.immediates.length > 0 && this.random.below(2) === 0) node.turn(() => {})
     for (const timer of this.timers.filter(({ at }) => at <= this.now)) {
       this.timers.splice(this.timers.indexOf(timer), 1)
       timer.run()
@@ -159,7 +170,6 @@ export class Network {
 
   private deliver(end: End, last: boolean): void {
     if (end.waiting.length === 0 || (last && this.random.below(2) === 0)) return
-    const wasBehind = end.pending() > 0
     const size =
       this.random.below(4) === 0
         ? end.waiting.length
@@ -167,53 +177,21 @@ export class Network {
     const bytes = end.waiting.subarray(0, size)
     end.waiting = end.waiting.subarray(size)
     end.peer!.receive(bytes)
-    if (wasBehind && end.pending() === 0) end.drained()
+    if (end.pending() === 0) for (const callback of end.onDrained.splice(0)) end.owner?.turn(callback)
   }
 
   /** Runs steps for this many ms. */
   run(ms: number): void {
     const until = this.now + ms
-    while (this.now < until) {
-      const second = Math.floor(this.now / 100)
-      this.step()
-      if (Math.floor(this.now / 100) !== second) {
-        for (const node of this.nodes) node.turn(() => node.replication.cron(this.now))
-      }
-    }
+    while (this.now < until) this.step()
   }
 }
 
-const silent = { debug() {}, verbose() {}, notice() {}, warning() {} }
-/** The fields of INFO about the process; no test reads them. */
-const PROCESS = {
-  pid: 1,
-  rss: 0,
-  cpuUser: 0,
-  cpuSystem: 0,
-  cpuUserMain: 0,
-  cpuSystemMain: 0,
-  heapUsed: 0,
-  executable: '',
-  configFile: '',
-  os: '',
-  totalMemory: 0,
-  nodeVersion: '',
-  version: '',
-  commit: '',
-  buildId: '',
-}
-
-const unobserved = {
-  snapshotStart() {},
-  fsync() {},
-  aofWrite() {},
-  evicted() {},
-  outputBufferDrop() {},
-  fullSync() {},
-}
+const SYSTEM = offlineParts()
 
 /** A server, its replication, and a client of ours on it. */
-export class SimNode implements ReplicationWorld {
+export class SimNode {
+  readonly node: Node
   readonly server: Server
   readonly engine: Engine<Subsystems>
   /** The next steps of a suspended script, which run when the test calls them. */
@@ -221,8 +199,8 @@ export class SimNode implements ReplicationWorld {
   readonly replication: Replication
   readonly index: number
   readonly log: string[]
-  turnWanted = false
-  private walking = false
+  /** What the node wants to run when the events that have arrived are handled. */
+  readonly immediates: (() => void)[] = []
   /** The nodes that it can reach; a dead one does nothing at all. */
   reach: 'all' | 'none' | 'dead' = 'all'
   private readonly network: Network
@@ -233,58 +211,66 @@ export class SimNode implements ReplicationWorld {
     this.network = network
     this.index = index
     this.log = []
-    const { store, settings } = createServerConfig()
-    store.set([['repl-diskless-sync-delay', '0'], ...Object.entries(directives)])
-    const note = (text: string) => this.log.push(text)
-    const server = new Server({
-      store,
-      settings,
-      clock: {
-        wallMs: () => network.now,
-        wallUs: () => network.now * 1000,
-        monotonicUs: () => network.microseconds(),
-      },
-      random: new SeededRandom(network.random.below(2 ** 32)),
-      log: { ...silent, notice: note, warning: note },
-      observe: unobserved,
-      world: { process: () => PROCESS } as unknown as World,
-    })
-    this.server = server
-    this.replication = new Replication(server)
-    const commands = new CommandTable(allCommands)
-    const gates = new Gates(server, {
-      isReplica: () => this.replication.isReplica(),
-      primary: () => this.replication.primaryAddress(),
-      linkUp: () => this.replication.linkUp(),
-      goodReplicas: () => this.replication.goodReplicas(),
-      makeRoom: () => true,
-      diskError: () => null,
-    })
-    this.engine = new Engine(server, commands, gates, new Users(commands))
-    const soon = (step: () => void) => this.scriptSteps.push(step)
-    const scripting = new Scripting(this.engine, gates, { ...luaWorld, soon })
-    this.engine.ctx.node = { ...onlyScripting(scripting), replication: this.replication }
-    this.engine.waiting.wakeIn = ms => network.after(ms, () => this.turn(() => {}))
-    this.replication.attach(this.engine, gates, this)
-    server.passOn = () => this.replication.primary.feedAhead()
-    server.log.keep = settings.replBacklogSizeBytes
-    gates.refresh()
+    const config = { ...defaultConfig(), chunkMib: 1 }
+    config.store.set([['repl-diskless-sync-delay', '0'], ['save', ''], ...Object.entries(directives)])
+    this.node = createNode(config, this.ports())
+    this.node.turns.soon = step => this.scriptSteps.push(step)
+    this.server = this.node.server
+    this.engine = this.node.engine
+    this.replication = this.node.replication
     const end = new End()
     this.replies = Buffer.alloc(0)
     end.send = (buf, from, to) => {
       this.replies = Buffer.concat([this.replies, buf.subarray(from, to)])
       return true
     }
-    this.client = server.clients.add(end, 'test:1', 'test:2', false, network.now)
+    this.client = this.server.clients.add(end, 'test:1', 'test:2', false, network.now)
+  }
+
+  private ports(): NodePorts {
+    const { network } = this
+    const offline = offlinePorts({
+      ...SYSTEM,
+      clock: {
+        wallMs: () => network.now,
+        wallUs: () => network.now * 1000,
+        monotonicUs: () => network.microseconds(),
+      },
+      random: new SeededRandom(network.random.below(2 ** 32)),
+    })
+    const note = (text: string) => this.log.push(text)
+    return {
+      ...offline,
+      log: { ...offline.log, notice: note, warning: note },
+      timers: {
+        ...offline.timers,
+        after: (ms, run) => this.timer(ms, run, false),
+        every: (ms, run) => this.timer(ms, run, true),
+        soon: run => this.immediates.push(run),
+      },
+      network: { ...offline.network, dial: ({ port }, events) => this.dial(port, events) },
+    }
+  }
+
+  private timer(ms: number, run: () => void, repeats: boolean): Timer {
+    let wanted = true
+    const ring = (): void => {
+      if (!wanted || this.reach === 'dead') return
+      if (repeats) this.network.after(ms, ring)
+      this.turn(run)
+    }
+    this.network.after(ms, ring)
+    return { cancel: () => (wanted = false) }
   }
 
   /** One turn with `work` in it. */
   turn(work: () => void): void {
-    this.turnWanted = false
     if (this.reach === 'dead') return
+    this.node.turns.begin()
+    // A turn that the node has begun by itself may have an earlier time.
     this.engine.turn(this.network.now)
     work()
-    this.engine.endTurn()
+    for (const run of this.immediates.splice(0)) run()
   }
 
   /** Runs inline commands in one turn; returns the raw replies. */
@@ -317,14 +303,11 @@ export class SimNode implements ReplicationWorld {
     return lines.toSorted()
   }
 
-  // ReplicationWorld
-
-  connect(_host: string, port: number, events: LinkEvents): { destroy(): void } {
+  private dial(port: number, events: DialEvents): Transport {
     const near = new End()
     near.owner = this
     near.receive = bytes => this.turn(() => events.data(bytes, bytes.length))
     near.closed = () => this.turn(() => events.closed(null))
-    near.drained = () => this.turn(() => this.replication.wake())
     this.network.after(1, () => {
       if (!near.open) return
       const target = this.network.nodes[port]
@@ -352,35 +335,12 @@ export class SimNode implements ReplicationWorld {
     near.receive = bytes => {
       if (!client.has(clientState.closed)) this.turn(() => this.engine.receive(client, bytes, bytes.length))
     }
-    near.drained = () => this.turn(() => this.replication.wake())
     near.closed = () => {
       this.turn(() => {
         this.replication.disconnected(client)
         this.engine.disconnected(client)
       })
     }
-  }
-
-  send(transport: Transport, bytes: Uint8Array): void {
-    transport.send(bytes, 0, bytes.length)
-  }
-
-  walk(): void {
-    if (this.walking) return
-    this.walking = true
-    const slice = (): void => {
-      this.walking = this.replication.primary.fullSync.slice()
-      if (this.walking) this.network.after(0, () => this.turn(slice))
-    }
-    this.network.after(0, () => this.turn(slice))
-  }
-
-  soon(): void {
-    this.turnWanted = true
-  }
-
-  later(ms: number): void {
-    this.network.after(ms + 1, () => this.turn(() => this.replication.wake()))
   }
 }
 

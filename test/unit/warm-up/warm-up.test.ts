@@ -1,18 +1,11 @@
 // The rehearsal of a server without requests: all of its requests are served, a few at a time.
 import { expect, test } from 'vitest'
-import { allCommands } from '../../../server/commands/all.ts'
-import { notObserved } from '../../../server/control/no-metrics.ts'
-import { SystemWorld } from '../../../server/io/world.ts'
+import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { WarmUp } from '../../../server/warm-up/warm-up.ts'
 import { workerRehearsal } from '../../../server/warm-up/worker-warm-up.ts'
-import { readBuild } from '../../../shared/io/build.ts'
-import { systemClock, systemRandom } from '../../../shared/io/system.ts'
-
-const world = new SystemWorld('', readBuild())
-const parts = { commands: allCommands, random: systemRandom, observe: notObserved, world }
 
 test('every request is served without an error but for the wrong ones, and nothing is left', () => {
-  const warmUp = new WarmUp({ ...parts, clock: systemClock })
+  const warmUp = new WarmUp(offlineParts())
   const { stats, clients, keyspace } = warmUp.server
   expect(warmUp.slice(0)).toBe(true)
   expect(stats.commands).toBe(1)

@@ -4,11 +4,12 @@
  */
 import { scriptingCommands } from '../../../../server/commands/scripting/index.ts'
 import { dataDigest } from '../../../../server/keyspace/digest.ts'
-import { Aof } from '../../../../server/persistence/aof/aof.ts'
+import type { Aof } from '../../../../server/persistence/aof/aof.ts'
 import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { EMPTY_MANIFEST, type Manifest, parseManifest } from '../../../../server/persistence/aof/manifest.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import type { Keeper, ReplyBarrier, Transport } from '../../../../shared/ports/transport.ts'
+import { standIn } from '../../../support/stand-in.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
 import { SeededRandom } from '../../replication/network.ts'
 import { ModelDisk } from './model-disk.ts'
@@ -61,25 +62,18 @@ export class AofRoom {
   constructor(disk = new ModelDisk(new SeededRandom(1)), options: Record<string, string> = {}) {
     this.disk = disk
     this.room = new ServerRoom(options, scriptingCommands)
-    const { engine, server, gates } = this.room
+    const { engine, server, node } = this.room
     server.log.mode({ backlog: false })
-    this.aof = new Aof(server, {
-      disk,
-      manifests: disk,
-      appendDisk: disk,
-      streamDb: () => server.log.selected,
+    this.aof = node.persistence.aof
+    for (const real of Object.values(node.disks)) standIn(real, disk)
+    // biome-ignore lint/complexity/useLiteralKeys: a private field.
+    Object.assign(this.aof['parts'], {
       origin: () => this.origin,
       wake: () => {
         this.slicing = true
       },
-      progressed: () => {},
-      changed: () => {
-        gates.refresh()
-        engine.propagation.wake()
-      },
     })
     this.room.diskError = () => this.aof.misconf
-    engine.propagation.onGrown.push(() => this.aof.work())
     disk.turn = () => engine.turn(this.room.now)
     ;[this.wire, this.client] = this.connected()
   }

@@ -1,0 +1,68 @@
+/** Opens the control plane on control-port, with one listener per address of control-bind. */
+import { accessBy } from '../../../shared/control/access.ts'
+import { doorTo } from '../../../shared/control/door.ts'
+import { EventLog } from '../../../shared/control/event-log.ts'
+import { roomBy } from '../../../shared/control/room.ts'
+import { readBindAddress } from '../../../shared/io/bind-address.ts'
+import { systemReason } from '../../../shared/io/config-files.ts'
+import type { Descriptors } from '../../../shared/io/descriptors.ts'
+import type { ProcessLog } from '../../../shared/io/log/log.ts'
+import type { Tls } from '../../../shared/io/tls.ts'
+import { createServerControl } from '../../control/control.ts'
+import { LAG_SAMPLE_MS } from '../../control/lag-metrics.ts'
+import { createServerMetrics, type ServerMetrics } from '../../control/metrics.ts'
+import type { Engine } from '../../engine/engine.ts'
+import { Subject } from '../../facts/subject.ts'
+import type { Turns } from '../../node/scheduler/turns.ts'
+import { watchSentinels } from '../../replication/known-sentinels.ts'
+import type { Subsystems } from '../../subsystems.ts'
+
+interface Parts {
+  readonly log: ProcessLog
+  readonly engine: Engine<Subsystems>
+  readonly turns: Turns
+  readonly events: EventLog
+  readonly metrics: ServerMetrics
+  readonly descriptors: Descriptors
+  readonly tls: Tls
+}
+
+/** Returns null, or the reason to exit. */
+export async function openControlPlane(parts: Parts): Promise<string | null> {
+  const { log, engine, turns, events, metrics, descriptors, tls } = parts
+  const { store, clients, pubsub } = engine.ctx.server
+  const port = store.number('control-port')
+  const options = {
+    log,
+    metrics,
+    events,
+    look: () => new Subject(engine.ctx),
+    sentinels: watchSentinels(pubsub, Date.now),
+    door: doorTo(
+      clients,
+      (client, bytes) => {
+        turns.begin()
+        engine.receive(client, bytes, bytes.length)
+      },
+      client => engine.disconnected(client),
+    ),
+    access: accessBy(store, engine.ctx, () => store.text('replica-announce-ip')),
+    room: roomBy(store, descriptors),
+    secure: tls.control,
+  }
+  setInterval(() => metrics.sampleLag(options.look()), LAG_SAMPLE_MS).unref()
+  for (const { text, host, optional } of store.list('control-bind').map(readBindAddress)) {
+    try {
+      const control = createServerControl(options)
+      await control.listen({ host, port })
+      tls.renews(control.server)
+    } catch (error) {
+      const why = `Could not open the control plane on ${text}:${port}: ${systemReason(error)}`
+      if (!optional) return `${why}, aborting.`
+      log.warning(`Warning: ${why}`)
+    }
+  }
+  return null
+}
+
+export { createServerMetrics, EventLog }

@@ -1,0 +1,59 @@
+/** The server's listening sockets, with what `primary-port` and a shutdown need of them. */
+import { descriptorOf } from '../../../shared/io/connection.ts'
+import { Handshakes } from '../../../shared/io/handshakes.ts'
+import { ListeningSockets } from '../../../shared/io/listening-sockets.ts'
+import type { Tls } from '../../../shared/io/tls.ts'
+import type { Listeners } from '../../node/ports.ts'
+import type { Sessions } from '../../node/sessions.ts'
+import type { Replication } from '../../replication/replication.ts'
+import { PrimaryPort } from './primary-port.ts'
+
+export class SystemListeners implements Listeners {
+  private readonly primaryPort: PrimaryPort
+  private readonly sockets: ListeningSockets
+
+  constructor(tls: Tls, sessions: Sessions, replication: Replication) {
+    const { store, notice: log } = replication.server
+    const { policy } = sessions
+    const primaryPort = new PrimaryPort(
+      replication,
+      socket => policy.refusal(descriptorOf(socket), socket.remoteAddress) === null,
+    )
+    policy.limit.others = () => primaryPort.relayed
+    this.primaryPort = primaryPort
+    this.sockets = new ListeningSockets({
+      store,
+      log,
+      handshakes: new Handshakes(store, log, tls, policy.limit),
+      accept: (connection, unixPath) => sessions.accept(connection, unixPath),
+      onListening: (server, port) => {
+        if (port === primaryPort.port) primaryPort.intercept(server)
+      },
+    })
+    store.onPrepare(['port', 'tls-port', 'bind'], changed => this.sockets.prepare(changed))
+  }
+
+  open(done: (failure: string | null) => void): void {
+    void this.sockets.open().then(done)
+  }
+
+  get isClosed(): boolean {
+    return this.sockets.isClosed
+  }
+
+  close(): void {
+    this.sockets.close()
+  }
+
+  drainRelays(done: () => void): void {
+    void this.primaryPort.drain().then(done)
+  }
+
+  closeAfterRelaying(done: () => void): void {
+    this.sockets.close(this.primaryPort.port)
+    this.drainRelays(() => {
+      if (this.isClosed) this.close()
+      done()
+    })
+  }
+}

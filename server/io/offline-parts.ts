@@ -1,0 +1,15 @@
+/** What a node without files and connections still needs from the system. */
+import { readBuild } from '../../shared/io/build.ts'
+import { systemClock, systemRandom } from '../../shared/io/system.ts'
+import type { OfflineParts } from '../node/offline-node.ts'
+import { luaWorld } from './lua-module.ts'
+import { processInfo } from './process/system-process.ts'
+
+export function offlineParts(build = readBuild()): OfflineParts {
+  return {
+    clock: systemClock,
+    random: systemRandom,
+    lua: luaWorld,
+    processInfo: () => processInfo(build, ''),
+  }
+}

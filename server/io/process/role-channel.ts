@@ -1,0 +1,38 @@
+/**
+ * Publishes this server's role within the process, on a channel of Node's diagnostics_channel. Code that
+ * keeps a label or a service entry in step with the role (cli/kubernetes) subscribes to it; the server
+ * does not know its subscribers and never waits for them.
+ */
+import { channel } from 'node:diagnostics_channel'
+import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../../../shared/io/role-news.ts'
+import type { Replication } from '../../replication/replication.ts'
+
+const roles = channel(ROLE_CHANNEL)
+const starts = channel(START_CHANNEL)
+
+/** Before the data is loaded: a subscriber may make this primary a replica instead. */
+export async function confirmRole(replication: Replication): Promise<void> {
+  if (replication.isReplica() || !starts.hasSubscribers) return
+  const news: StartNews = { confirm: null }
+  starts.publish(news)
+  const primary = await news.confirm?.()
+  if (primary === undefined || primary === null) return
+  replication.server.store.put('replicaof', [primary.host, String(primary.port)])
+  replication.takeRole()
+}
+
+/** Publishes every change of role from now on. */
+export function tellRoles(replication: Replication): void {
+  replication.onRole.push(() => tellRole(replication))
+}
+
+/** Publishes the current role. */
+export function tellRole(replication: Replication): void {
+  const { host, port } = replication.link
+  if (replication.isReplica()) tell({ role: 'replica', follows: { host, port } })
+  else tell({ role: 'primary', follows: null })
+}
+
+function tell(news: RoleNews): void {
+  if (roles.hasSubscribers) roles.publish(news)
+}

@@ -1,0 +1,65 @@
+/** The real process: its figures, signals, exit, and the init system that started it. */
+import { arch, release, totalmem, type } from 'node:os'
+import type { ConfigStore } from '../../../shared/config/store.ts'
+import type { Build } from '../../../shared/io/log/startup.ts'
+import { writePidFile } from '../../../shared/io/process-marks.ts'
+import type { Supervision } from '../../../shared/io/supervision.ts'
+import type { Log } from '../../../shared/ports/log.ts'
+import type { Process, ProcessFacts } from '../../../shared/ports/process.ts'
+
+const MICROS = 1e-6
+
+export function systemProcess(
+  store: ConfigStore,
+  log: Log,
+  supervision: Supervision,
+  info: () => ProcessFacts,
+): Process {
+  return {
+    pid: process.pid,
+    info,
+    exit: code => process.exit(code),
+    restart(delayMs) {
+      sleep(delayMs)
+      const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
+      process.execve!(process.execPath, argv, process.env)
+    },
+    fault: () => process.kill(process.pid, 'SIGSEGV'),
+    sleep,
+    onSignal(handle) {
+      process.on('SIGHUP', () => {})
+      for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => handle(signal))
+    },
+    writePidFile: () => writePidFile(store, log),
+    reportStatus: text => supervision.status(text),
+    reportStopping: () => supervision.stopping(),
+  }
+}
+
+function sleep(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+}
+
+/** `configFile` is an absolute path, or '' for none. */
+export function processInfo({ version, commit }: Build, configFile: string): ProcessFacts {
+  const memory = process.memoryUsage()
+  const cpu = process.cpuUsage()
+  const main = process.threadCpuUsage()
+  return {
+    pid: process.pid,
+    rss: memory.rss,
+    cpuUser: cpu.user * MICROS,
+    cpuSystem: cpu.system * MICROS,
+    cpuUserMain: main.user * MICROS,
+    cpuSystemMain: main.system * MICROS,
+    heapUsed: memory.heapUsed,
+    executable: process.argv[1] ?? process.execPath,
+    configFile,
+    os: `${type()} ${release()} ${arch() === 'x64' ? 'x86_64' : arch()}`,
+    totalMemory: totalmem(),
+    nodeVersion: process.versions.node,
+    version,
+    commit,
+    buildId: `${version}-${commit}`,
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * A whole data server, built on ports. Nothing here or below touches the world, so any number of nodes can
+ * live in one process, and one whose ports fall silent is as good as killed.
+ *
+ * The parts are created from the bottom up. Where a lower one has to call a higher one, it has a hook, which
+ * is set here once both exist.
+ */
+import { replaceFile } from '../../shared/disk/atomic-file.ts'
+import { orNull } from '../../shared/disk/attempt.ts'
+import { Gates } from '../engine/admission/gates.ts'
+import { Engine } from '../engine/engine.ts'
+import { Server, type World } from '../engine/server.ts'
+import { Upkeep } from '../engine/upkeep.ts'
+import { Migrations } from '../migration/migrations.ts'
+import { Replication } from '../replication/replication.ts'
+import { Scripting } from '../scripting/scripting.ts'
+import type { Subsystems } from '../subsystems.ts'
+import type { NodeConfig } from './config.ts'
+import { createPersistence, type Disks } from './create-persistence.ts'
+import { reportLink } from './link-status.ts'
+import { Links } from './links.ts'
+import { applyConfig } from './live-config.ts'
+import type { NodePorts } from './ports.ts'
+import { alarm } from './scheduler/alarm.ts'
+import { Background } from './scheduler/background.ts'
+import { ServerCron } from './scheduler/server-cron.ts'
+import { runTask } from './scheduler/task.ts'
+import { Turns } from './scheduler/turns.ts'
+import { Sessions } from './sessions.ts'
+import { finalSave } from './shutdown/final-save.ts'
+import { awaitFirstBase, flushAof } from './shutdown/flush-aof.ts'
+import { handOver } from './shutdown/hand-over.ts'
+import { Shutdown } from './shutdown/shutdown.ts'
+import { waitForReplicas } from './shutdown/wait-for-replicas.ts'
+import { type StartHooks, startUp } from './startup/startup.ts'
+
+export interface Node extends Subsystems {
+  readonly server: Server
+  readonly engine: Engine<Subsystems>
+  readonly gates: Gates
+  readonly turns: Turns
+  readonly background: Background
+  readonly cron: ServerCron
+  readonly sessions: Sessions
+  readonly disks: Disks
+  /** Listens, loads the data and takes up its role. If that fails, it logs why and exits with code 1. */
+  start(hooks?: StartHooks): void
+  /** Stops at once, like a killed process: nothing is saved or sent, and the ports are closed. */
+  close(): void
+}
+
+/** Until `start`, the node is an empty primary that serves only the clients that are added to it directly. */
+export function createNode(
+  { store, settings, commands, users, chunkMib }: NodeConfig,
+  ports: NodePorts,
+): Node {
+  const { clock, timers, random, log, observe, files, network } = ports
+  const server = new Server({ store, settings, clock, random, log, observe, world: worldOf(ports) })
+  if (chunkMib !== undefined) server.keyspace.arena.pool.setChunkSize(chunkMib)
+  const replication = new Replication(server)
+  const upkeep = new Upkeep(server)
+  const gates = createGates(server, replication, upkeep)
+  const engine = new Engine<Subsystems>(server, commands, gates, users)
+
+  const turns = new Turns(engine, clock, timers)
+  const background = new Background(turns, () => server.stats.commands)
+  const cron = new ServerCron(engine, upkeep, turns, background)
+  engine.waiting.wakeIn = alarm(turns)
+  engine.largeReplies.onWork = background.add({ slice: us => engine.largeReplies.slice(us), eager: true })
+
+  const links = new Links(turns, background, replication, ports)
+  replication.attach(engine, gates, links)
+  server.onBusy = links.hold
+  server.passOn = () => replication.primary.feedAhead()
+  const migrations = new Migrations(server, engine, gates, links.forMigrations)
+  const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
+  const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
+  const { aof } = persistence
+  cron.listeners.push(
+    now => replication.cron(now),
+    now => migrations.cron(now),
+    reportLink(ports.process, replication),
+    () => persistence.cron(),
+    () => aof.tick(),
+  )
+
+  const sessions = new Sessions(engine, turns, replication, network.descriptors)
+  const listeners = network.listeners(sessions, replication)
+  const shutdown = new Shutdown(server, listeners, turns, ports, [
+    handOver(replication, turns, listeners, network),
+    waitForReplicas(replication, turns),
+    awaitFirstBase(aof, turns, log),
+    finalSave(persistence, replication, disks.saves, turns, ports.process),
+    flushAof(aof, replication, turns, log),
+  ])
+  const subsystems: Subsystems = { replication, persistence, scripting, migrations, shutdown }
+  engine.ctx.node = subsystems
+  applyConfig({ engine, gates, upkeep, cron, files })
+
+  const parts = { ...subsystems, server, engine, gates, turns, background, cron, sessions, disks }
+  return {
+    ...parts,
+    start: (hooks = {}) => runTask(startUp({ ...parts, shutdown, listeners }, ports, hooks)),
+    close() {
+      timers.close()
+      files.close()
+      network.close()
+      sessions.close()
+    },
+  }
+}
+
+function createGates(server: Server, replication: Replication, { eviction }: Upkeep): Gates {
+  return new Gates(server, {
+    isReplica: () => replication.isReplica(),
+    primary: () => replication.primaryAddress(),
+    linkUp: () => replication.linkUp(),
+    goodReplicas: () => replication.goodReplicas(),
+    makeRoom() {
+      const room = eviction.makeRoom()
+      // What cannot be evicted at once continues in slices.
+      if (eviction.unfinished) server.keyspace.onPending()
+      return room
+    },
+    // Set by `createPersistence`.
+    diskError: () => null,
+  })
+}
+
+/** The little that commands need of the ports. */
+function worldOf(ports: NodePorts): World {
+  const { files } = ports
+  return {
+    process: () => ports.process.info(),
+    writeFile: (path, bytes) => replaceFile(files, `${path}.${ports.process.pid}.tmp`, path, bytes),
+    readFile: path => orNull(() => files.readNow(path)),
+    fault: () => ports.process.fault(),
+    sleep: ms => ports.process.sleep(ms),
+  }
+}

@@ -1,0 +1,73 @@
+/** Creates what writes the data set to the disk: saves and the append only file. */
+import type { Gates } from '../engine/admission/gates.ts'
+import type { Engine } from '../engine/engine.ts'
+import { Aof } from '../persistence/aof/aof.ts'
+import { reloadAof } from '../persistence/aof/aof-reload.ts'
+import { Persistence } from '../persistence/persistence.ts'
+import type { Replication } from '../replication/replication.ts'
+import { AppendFiles } from './disk/append-files.ts'
+import { FileDisk } from './disk/file-disk.ts'
+import type { NodePorts } from './ports.ts'
+import type { Background } from './scheduler/background.ts'
+import type { Turns } from './scheduler/turns.ts'
+
+interface Parts {
+  readonly engine: Engine
+  readonly gates: Gates
+  readonly turns: Turns
+  readonly background: Background
+  readonly replication: Replication
+}
+
+/** Each of the first three writes one file at a time; a manifest must not wait for a base. */
+export interface Disks {
+  readonly saves: FileDisk
+  readonly bases: FileDisk
+  readonly manifests: FileDisk
+  readonly appends: AppendFiles
+}
+
+export function createPersistence(
+  { engine, gates, turns, background, replication }: Parts,
+  ports: NodePorts,
+): { readonly persistence: Persistence; readonly disks: Disks } {
+  const { server } = engine
+  const { store } = server
+  const { files, threads } = ports
+  const disks = {
+    saves: new FileDisk(turns, files, threads, () => store.bool('rdb-save-incremental-fsync')),
+    bases: new FileDisk(turns, files, threads, () => store.bool('aof-rewrite-incremental-fsync')),
+    manifests: new FileDisk(turns, files, null, () => false),
+    appends: new AppendFiles(turns, files, ports.process.pid, text => server.notice.warning(text)),
+  }
+  const changed = (): void => {
+    gates.refresh()
+    replication.wake()
+  }
+  const aof: Aof = new Aof(server, {
+    disk: disks.bases,
+    manifests: disks.manifests,
+    appendDisk: disks.appends,
+    streamDb: () => (replication.isReplica() ? replication.streamDb() : server.log.selected),
+    origin: () => replication.origin,
+    wake: background.add({ slice: us => aof.slice(us) }),
+    progressed: () => replication.wake(),
+    changed,
+  })
+  engine.propagation.onGrown.push(() => aof.work())
+  const persistence: Persistence = new Persistence(server, aof, {
+    disk: disks.saves,
+    place: () => replication.place(),
+    copiedBytes: () => threads?.copiedBytes ?? 0,
+    wake: background.add({ slice: us => persistence.slice(us), begins: () => persistence.saver.scheduled }),
+    changed,
+  })
+  persistence.reloadAof = () => {
+    const position = aof.position()
+    if (typeof position === 'string') return position
+    if (engine.propagation.inTransaction) return 'the commands of a transaction are not in it yet'
+    return reloadAof(engine, disks.saves, position)
+  }
+  gates.facts.diskError = () => persistence.diskError()
+  return { persistence, disks }
+}

@@ -1,0 +1,205 @@
+/**
+ * Append-only files, as the AOF code sees them (`server/persistence/aof/append-disk.ts`). The result of each
+ * call that may take long arrives in a turn.
+ */
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { replaceFile } from '../../../shared/disk/atomic-file.ts'
+import { attempt, directoryOf, failureOf, orMissing } from '../../../shared/disk/attempt.ts'
+import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
+import { type AppendDisk, type AppendFile, type Opened, Refused } from '../../persistence/aof/append-disk.ts'
+import type { Turns } from '../scheduler/turns.ts'
+
+/**
+ * Disk space that a file has beyond its end, and how much may be left of it before more is reserved. Thus
+ * what one turn has logged fits even if the disk has just become full, and clients can be told the truth.
+ */
+const RESERVE = 1024 * 1024
+const RESERVE_MIN = RESERVE / 2
+
+export const NOT_REGULAR = 'Not a regular file'
+const IN_USE =
+  'another server is running that writes to it, and two would lose data. Give one of them another dir, ' +
+  'appenddirname or appendfilename'
+
+export class AppendFiles implements AppendDisk {
+  private readonly turns: Turns
+  private readonly files: Files
+  private readonly pid: number
+  private readonly warn: (text: string) => void
+
+  /** @param warn is told when the file system has no locks; the files are then used without one */
+  constructor(turns: Turns, files: Files, pid: number, warn: (text: string) => void) {
+    this.turns = turns
+    this.files = files
+    this.pid = pid
+    this.warn = warn
+  }
+
+  claim(folder: string, stem: string): string | null {
+    const { files } = this
+    const path = files.resolve(`${folder}/.${stem}.lock`)
+    const lock = attempt(() => {
+      const made = files.makeDirectoryNow(folder)
+      if (made !== null) files.syncDirectoryNow(directoryOf(made))
+      return files.lockNow(path)
+    })
+    if (lock instanceof FileError) return lock.message
+    if (lock === 'unsupported') {
+      this.warn(`${path} cannot be locked, so nothing keeps a second server from writing to the same files`)
+    }
+    return lock === 'taken' ? IN_USE : null
+  }
+
+  disclaim(): void {
+    this.files.unlock()
+  }
+
+  open(name: string, done: Opened): void {
+    this.files.open(this.files.resolve(name), 'append', (error, file) => this.opened(error ?? file, done))
+  }
+
+  make(name: string, done: Opened): void {
+    const { files } = this
+    const path = files.resolve(name)
+    const folder = directoryOf(path)
+    const fail = (error: FileError): void => this.opened(error, done)
+    const create = (): void => {
+      files.open(path, 'create-append', (error, file) => {
+        if (error !== null) return fail(error)
+        files.syncDirectory(folder, error => {
+          if (error === null) this.opened(file, done)
+          else file.close(() => fail(error))
+        })
+      })
+    }
+    files.makeDirectory(folder, (error, made) => {
+      if (error !== null) fail(error)
+      else if (made === null) create()
+      else files.syncDirectory(directoryOf(made), error => (error === null ? create() : fail(error)))
+    })
+  }
+
+  makeNow(name: string): AppendFile | Refused {
+    return orRefused(() => {
+      this.files.makeDirectoryNow(directoryOf(name))
+      return new Appending(this.files.openNow(name, 'create-append'), this.turns)
+    })
+  }
+
+  namesNow(folder: string): readonly string[] | Refused {
+    return orRefused(() => orMissing(() => this.files.listNow(folder), []))
+  }
+
+  textNow(name: string): string | null | Refused {
+    return orRefused(() => orMissing(() => latin1(this.files.readNow(name)), null))
+  }
+
+  writeNow(name: string, bytes: Uint8Array): string | null {
+    return replaceFile(this.files, `${name}.${this.pid}`, name, bytes)
+  }
+
+  remove(name: string, done: () => void): void {
+    this.files.remove(this.files.resolve(name), () => {
+      this.turns.begin()
+      done()
+    })
+  }
+
+  private opened(file: OpenFile | FileError, done: Opened): void {
+    this.turns.begin()
+    if (file instanceof FileError) return done(null, file.message)
+    if (file.infoNow().isFile) return done(new Appending(file, this.turns), null)
+    file.closeNow()
+    done(null, NOT_REGULAR)
+  }
+}
+
+function orRefused<T>(call: () => T): T | Refused {
+  const result = attempt(call)
+  return result instanceof FileError ? new Refused(result.message) : result
+}
+
+class Appending implements AppendFile {
+  private readonly file: OpenFile
+  private readonly turns: Turns
+  /** Bytes that can certainly still be written. */
+  private reserved: number
+  private noRoom: string | null
+  /** Number of calls under way. */
+  private busy: number
+  private closed: boolean
+
+  constructor(file: OpenFile, turns: Turns) {
+    this.file = file
+    this.turns = turns
+    this.reserved = 0
+    this.noRoom = null
+    this.busy = 0
+    this.closed = false
+  }
+
+  write(bytes: Uint8Array, done: (written: number, error: string | null) => void): void {
+    this.busy++
+    this.file.write(bytes, 0, bytes.length, (error, written) => {
+      this.answer(error, reason => done(reason === null ? written : 0, reason))
+    })
+  }
+
+  writeNow(bytes: Uint8Array): number | string {
+    try {
+      const written = this.file.writeNow(bytes, 0, bytes.length)
+      this.reserved -= written
+      if (this.reserved < RESERVE_MIN) this.reserve()
+      return written
+    } catch (error) {
+      if (error instanceof FileError) return error.message
+      throw error
+    }
+  }
+
+  shortage(): string | null {
+    if (this.noRoom !== null && this.busy === 0 && !this.closed) this.reserve()
+    return this.noRoom
+  }
+
+  private reserve(): void {
+    this.noRoom = failureOf(() => {
+      this.reserved = this.file.reserveNow(RESERVE) ? RESERVE : Number.POSITIVE_INFINITY
+    })
+  }
+
+  isRemoved(): boolean {
+    return this.file.infoNow().links === 0
+  }
+
+  writeWholeNow(bytes: Uint8Array): boolean {
+    const { size } = this.file.infoNow()
+    if (this.writeNow(bytes) === bytes.length) return true
+    this.file.truncateNow(size)
+    return false
+  }
+
+  sync(done: (error: string | null) => void): void {
+    this.busy++
+    this.file.sync('data', error => this.answer(error, done))
+  }
+
+  truncate(length: number, done: (error: string | null) => void): void {
+    this.busy++
+    this.file.truncate(length, error => {
+      if (error !== null) this.answer(error, done)
+      else this.file.sync('all', error => this.answer(error, done))
+    })
+  }
+
+  close(): void {
+    this.closed = true
+    this.file.close()
+  }
+
+  private answer(error: FileError | null, done: (error: string | null) => void): void {
+    this.turns.begin()
+    this.busy--
+    done(error?.message ?? null)
+  }
+}

@@ -1,0 +1,103 @@
+/** Complete new files, as persistence sees them (`server/persistence/disk.ts`), written one at a time. */
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
+import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
+import { failureOf } from '../../../shared/disk/attempt.ts'
+import type { Files } from '../../../shared/ports/files.ts'
+import type { Disk, NewFile, WorkerFile } from '../../persistence/disk.ts'
+import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Threads } from '../ports.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import { type FileEvents, type FilePlace, GrowingFile } from './growing-file.ts'
+
+/** Size of one read in bytes. */
+const PIECE = 256 * 1024
+
+/** A file that begins when those before it are over. */
+interface Queued {
+  begin: (() => void) | null
+  over: boolean
+}
+
+export class FileDisk implements Disk {
+  private readonly turns: Turns
+  private readonly files: Files
+  private readonly threads: Threads | null
+  /** Whether growing files are synced periodically (`rdb-save-incremental-fsync`). */
+  private readonly syncsEarly: () => boolean
+  /** An abandoned file with the same name as the next may still be about to be removed. */
+  private readonly queue: Queued[]
+
+  constructor(turns: Turns, files: Files, threads: Threads | null, syncsEarly: () => boolean) {
+    this.turns = turns
+    this.files = files
+    this.threads = threads
+    this.syncsEarly = syncsEarly
+    this.queue = []
+  }
+
+  create(temporary: string, name: string, onRoom: () => void): NewFile {
+    const place = this.place(temporary, name)
+    return this.enqueue(onRoom, events => new GrowingFile(this.turns, this.files, place, events))
+  }
+
+  createByWorker(temporary: string, name: string, onRoom: () => void, order: ImageOrder): WorkerFile | null {
+    const place = this.place(temporary, name)
+    return this.enqueue(onRoom, events => this.threads?.imageFile(this.turns, order, place, events) ?? null)
+  }
+
+  /** Calls `done` when each file so far has its final name, or is removed. */
+  whenIdle(done: () => void): void {
+    this.queue.push({ begin: done, over: true })
+    this.advance()
+  }
+
+  createNow(temporary: string, name: string): NewFile {
+    const { files } = this
+    return new AtomicFile(files, files.resolve(temporary), files.resolve(name))
+  }
+
+  readNow(name: string, take: (bytes: Uint8Array, length: number) => void): string | null {
+    return failureOf(() => {
+      const file = this.files.openNow(name, 'read')
+      try {
+        const piece = viewedBuffer(PIECE)
+        for (let n = file.readNow(piece); n > 0; n = file.readNow(piece)) take(piece, n)
+      } finally {
+        file.closeNow()
+      }
+    })
+  }
+
+  /** The paths are absolute, because the working directory may change while the file is being written. */
+  private place(temporary: string, name: string): FilePlace {
+    const { files } = this
+    return { temporary: files.resolve(temporary), name: files.resolve(name), syncsEarly: this.syncsEarly() }
+  }
+
+  private enqueue<File extends { open(): void } | null>(
+    room: () => void,
+    make: (events: FileEvents) => File,
+  ): File {
+    const queued: Queued = { begin: null, over: false }
+    const over = (): void => {
+      queued.over = true
+      this.advance()
+    }
+    const file = make({ room, over })
+    if (file === null) return file
+    queued.begin = () => file.open()
+    this.queue.push(queued)
+    this.advance()
+    return file
+  }
+
+  private advance(): void {
+    for (let first = this.queue[0]; first !== undefined; first = this.queue[0]) {
+      const { begin, over } = first
+      first.begin = null
+      if (over) this.queue.shift()
+      begin?.()
+      if (!over) return
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Everything that a node gets from the outside. The ports belong to that one node, which closes them.
+ * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
+ */
+import type { Clock } from '../../shared/ports/clock.ts'
+import type { Files, OpenFile } from '../../shared/ports/files.ts'
+import type { Log } from '../../shared/ports/log.ts'
+import type { Network } from '../../shared/ports/network.ts'
+import type { Observe } from '../../shared/ports/observe.ts'
+import type { Process } from '../../shared/ports/process.ts'
+import type { Random } from '../../shared/ports/random.ts'
+import type { Timers } from '../../shared/ports/timers.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import type { WorkerFile } from '../persistence/disk.ts'
+import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
+import type { ImageOrder } from '../persistence/worker-image.ts'
+import type { Replication } from '../replication/replication.ts'
+import type { Scripting } from '../scripting/scripting.ts'
+import type { FilePieces } from './disk/file-pieces.ts'
+import type { FileEvents, FilePlace } from './disk/growing-file.ts'
+import type { Turns } from './scheduler/turns.ts'
+import type { Sessions } from './sessions.ts'
+
+export interface NodePorts {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly random: Random
+  readonly log: Log
+  readonly observe: Observe
+  readonly files: Files
+  readonly network: ServerNetwork
+  readonly process: Process
+  readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
+  /** Null: the main thread does all work, with the same results. */
+  readonly threads: Threads | null
+}
+
+export interface ServerNetwork extends Network {
+  /** The sockets that the configuration asks for, not open yet; their connections go to `sessions`. */
+  listeners(sessions: Sessions, replication: Replication): Listeners
+}
+
+export interface Listeners {
+  /** Opens all sockets; calls `done` with null, or the reason why not, which is not logged yet. */
+  open(done: (failure: string | null) => void): void
+  /** True from a call of `close` or `closeAfterRelaying` until `open`. */
+  readonly isClosed: boolean
+  /** Stops accepting connections; existing ones stay open. */
+  close(): void
+  /** Calls `done` when the process can end without leaving the clients of `primary-port` unserved. */
+  drainRelays(done: () => void): void
+  /** Like `close`, but `primary-port` stays open until its relays are drained. */
+  closeAfterRelaying(done: () => void): void
+}
+
+/** Work that other threads can take over. Each call returns null when none is available or worth it. */
+export interface Threads {
+  /** Bytes of records that were copied before a change and wait for a snapshot's worker. */
+  readonly copiedBytes: number
+  /** A snapshot that a worker writes to a file, which it creates after `open`. */
+  imageFile(
+    turns: Turns,
+    order: ImageOrder,
+    place: FilePlace,
+    events: FileEvents,
+  ): (WorkerFile & { open(): void }) | null
+  /** A snapshot that a worker sends to replicas. */
+  imageStream(
+    turns: Turns,
+    order: ImageOrder,
+    to: readonly Transport[],
+    events: StreamEvents,
+  ): WorkerStream | null
+  /** Reads a file of `size` bytes ahead, and computes its checksums. */
+  readAhead(file: OpenFile, size: number): FilePieces | null
+}

@@ -1,0 +1,133 @@
+/**
+ * A turn is the work of one round of the event loop. The first bytes begin it and sample the clock; it ends
+ * when all sockets of the round have been read, and then the replies leave together. Bytes that arrive after
+ * a silence are most likely the only ones of their round, so their turn ends at once: waiting for the end of
+ * the round would take as long as a short command.
+ */
+
+import type { Client } from '../../../shared/client/client.ts'
+import type { Clock } from '../../../shared/ports/clock.ts'
+import type { Timer, Timers } from '../../../shared/ports/timers.ts'
+import type { Engine } from '../../engine/engine.ts'
+import { type Task, waitFor } from './task.ts'
+
+/** Under load, the time between two rounds is shorter than this, microseconds. */
+const SILENCE_US = 20
+
+export class Turns {
+  readonly clock: Clock
+  readonly timers: Timers
+  private readonly engine: Engine
+  private open: boolean
+  /** What to run when the turn has ended. */
+  private next: (() => void) | null
+  /** Called after each turn, for the tasks in `until`. */
+  private readonly watchers: (() => void)[]
+
+  constructor(engine: Engine, clock: Clock, timers: Timers) {
+    this.clock = clock
+    this.timers = timers
+    this.engine = engine
+    this.open = false
+    this.next = null
+    this.watchers = []
+  }
+
+  /** Begins a turn unless one is open; to be called before any work for the engine. */
+  begin(): void {
+    if (this.open) return
+    this.start()
+    this.timers.soon(this.end)
+  }
+
+  /** Passes on `chunk[0, n)` from a client. */
+  receive(client: Client, chunk: Uint8Array, n: number): void {
+    const { engine } = this
+    if (this.open) return engine.receive(client, chunk, n)
+    this.start()
+    const alone = engine.timer.silence > SILENCE_US
+    if (!alone) this.timers.soon(this.end)
+    engine.receive(client, chunk, n)
+    if (alone) this.end()
+  }
+
+  private start(): void {
+    this.open = true
+    this.engine.turn(this.clock.wallUs() / 1000)
+  }
+
+  /** Runs `work` in a turn of the next round, so that other clients are served first. */
+  soon(work: () => void): void {
+    this.timers.soon(() => {
+      this.begin()
+      work()
+    })
+  }
+
+  /** Runs `work` in a turn in `ms`. */
+  after(ms: number, work: () => void): Timer {
+    return this.timers.after(ms, () => {
+      this.begin()
+      work()
+    })
+  }
+
+  /** Runs `work` in a turn: now, or after the script that is suspended. */
+  outsideScript(work: () => void): void {
+    this.begin()
+    this.engine.server.outsideScript(work)
+  }
+
+  /**
+   * Runs `work` in a turn of its own, after the current turn has ended and its replies have left; or after
+   * the script that is suspended then.
+   */
+  afterwards(work: () => void): void {
+    this.next = work
+    this.begin()
+  }
+
+  private readonly end = (): void => {
+    this.open = false
+    this.engine.endTurn()
+    if (this.watchers.length > 0) for (const watch of this.watchers.splice(0)) watch()
+    const { next } = this
+    if (next === null) return
+    this.next = null
+    this.outsideScript(next)
+  }
+
+  // For tasks -----------------------------------------------------------------------------------------------
+
+  /** Monotonic ms: the time of deadlines. */
+  nowMs(): number {
+    return this.clock.monotonicUs() / 1000
+  }
+
+  /** Goes on, in a turn, when no script is suspended. */
+  scriptEnded(): Task {
+    return waitFor(resume => this.outsideScript(resume))
+  }
+
+  /** Goes on after `ms`, outside a turn. */
+  sleep(ms: number): Task {
+    return waitFor(resume => this.timers.after(ms, resume))
+  }
+
+  /**
+   * Goes on at once, or after the first turn at whose end `holds` returns true or `deadlineMs` has come.
+   * Whatever changes the condition outside a turn must call `recheck`.
+   */
+  *until(holds: () => boolean, deadlineMs = Number.POSITIVE_INFINITY): Task {
+    while (!holds() && this.nowMs() < deadlineMs) {
+      const timer = Number.isFinite(deadlineMs) ? this.after(deadlineMs - this.nowMs(), () => {}) : null
+      yield* waitFor(resume => this.watchers.push(resume))
+      timer?.cancel()
+    }
+  }
+
+  /** Lets the tasks in `until` look at their conditions soon. */
+  recheck(): void {
+    if (this.watchers.length > 0) this.begin()
+  }
+}

@@ -1,0 +1,86 @@
+/** Turns accepted connections into clients, and passes their bytes to the engine. */
+import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
+import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
+import type { Engine } from '../engine/engine.ts'
+import type { Replication } from '../replication/replication.ts'
+import type { Turns } from './scheduler/turns.ts'
+
+const DENIED = Buffer.from(
+  '-DENIED Redis is running in protected mode because protected mode is enabled and no password is ' +
+    'set for the default user. In this mode connections are only accepted from the loopback interface. ' +
+    'If you want to connect from external computers to Redis you may adopt one of the following ' +
+    "solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from " +
+    'the loopback interface by connecting to Redis from the same host the server is running, however ' +
+    'MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make ' +
+    'this change permanent. 2) Alternatively you can just disable the protected mode by editing the ' +
+    "Redis configuration file, and setting the protected mode option to 'no', and then restarting the " +
+    'server. 3) If you started the server manually just for testing, restart it with the ' +
+    "'--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: " +
+    'You only need to do one of the above things in order for the server to start accepting ' +
+    'connections from the outside.\r\n',
+)
+
+interface Early {
+  readonly connection: Accepted
+  readonly unixPath: string | null
+  /** Frees its place among `maxclients`. */
+  readonly release: () => void
+}
+
+export class Sessions {
+  readonly policy: AcceptPolicy
+  private readonly engine: Engine
+  private readonly turns: Turns
+  private readonly replication: Replication
+  /** The connections that were accepted while the server starts; null after `welcome`. */
+  private early: Early[] | null
+
+  constructor(engine: Engine, turns: Turns, replication: Replication, descriptors: DescriptorLimit) {
+    const { store, clients, host, stats } = engine.server
+    this.policy = new AcceptPolicy({ store, clients, users: host.users, stats, descriptors, denied: DENIED })
+    this.engine = engine
+    this.turns = turns
+    this.replication = replication
+    this.early = []
+  }
+
+  /** Serves the early connections, and from now on every new one at once. */
+  welcome(): void {
+    const { early } = this
+    this.early = null
+    for (const { connection, unixPath, release } of early ?? []) {
+      release()
+      if (!connection.isClosed) this.open(connection, unixPath)
+    }
+  }
+
+  /** Takes a new connection; `unixPath` is the path of its unix socket, or null for TCP. */
+  accept(connection: Accepted, unixPath: string | null): void {
+    if (!this.policy.admit(connection)) return
+    if (this.early === null) return this.open(connection, unixPath)
+    const release = this.policy.limit.hold()
+    connection.onClose(release)
+    this.early.push({ connection, unixPath, release })
+  }
+
+  /** Closes all connections at once. */
+  close(): void {
+    for (const { connection } of this.early?.splice(0) ?? []) connection.destroy()
+    const { server } = this.engine
+    for (const client of server.clients.byId.values()) server.close(client, true)
+  }
+
+  private open(connection: Accepted, unixPath: string | null): void {
+    const { engine, turns } = this
+    const client = this.policy.addClient(connection, unixPath, turns.clock.wallMs())
+    connection.barrier = engine.server.confirmation.barrier(client)
+    connection.open({
+      data: (chunk, n) => turns.receive(client, chunk, n),
+      closed: () => {
+        this.replication.disconnected(client)
+        engine.disconnected(client)
+        turns.recheck()
+      },
+    })
+  }
+}

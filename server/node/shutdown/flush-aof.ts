@@ -1,0 +1,36 @@
+/** Before the process ends, everything that was logged is written durably to the append only file. */
+import type { Log } from '../../../shared/ports/log.ts'
+import type { Aof } from '../../persistence/aof/aof.ts'
+import type { Replication } from '../../replication/replication.ts'
+import { waitFor } from '../scheduler/task.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import type { ShutdownStep } from './shutdown.ts'
+
+/**
+ * While the first base is incomplete, no file contains the data yet, and as in Redis the process goes on.
+ * With `failover` the shutdown waits for the base, for supervisors that send SIGTERM only once.
+ */
+export function awaitFirstBase(aof: Aof, turns: Turns, log: Log): ShutdownStep {
+  const isOnDisk = (): boolean => aof.state !== 'starting' || aof.atStart
+  return function* ({ failover, force }, abandoned) {
+    if (failover && !force) yield* turns.until(() => abandoned() || isOnDisk())
+    if (isOnDisk()) return true
+    log.warning(force ? 'Writing initial AOF. Exit anyway.' : "Writing initial AOF, can't exit.")
+    return false
+  }
+}
+
+/** The last step: between it and the exit no client is served. */
+export function flushAof(aof: Aof, replication: Replication, turns: Turns, log: Log): ShutdownStep {
+  return function* () {
+    turns.begin()
+    if (aof.state === 'on') log.notice('Calling fsync() on the AOF file.')
+    const error = yield* waitFor<string | null>(resume => aof.flush(resume))
+    if (error === null) {
+      aof.close(replication.place())
+      return true
+    }
+    log.warning(`Fail to fsync the AOF file: ${error}.`)
+    return false
+  }
+}

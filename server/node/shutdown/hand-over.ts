@@ -1,0 +1,216 @@
+/**
+ * `shutdown-on-sigterm failover`: before a primary ends, a replica takes over, so that clients wait only
+ * milliseconds and no write is lost. (Valkey 9 has this option for cluster mode only.)
+ *
+ * This server asks a sentinel that watches it for a coordinated failover: the sentinel has it hand over and
+ * then close its clients, which ask the sentinels and connect to the new primary. Redis's sentinels have no
+ * such failover. For them, this server pauses writes until the replicas have everything and sends SENTINEL
+ * FAILOVER; as soon as the sentinel names another primary, this server follows it and closes its clients. If
+ * no sentinel is known, the server hands over by itself, like FAILOVER. If no replica takes over within
+ * shutdown-timeout, the process ends as without the option.
+ *
+ * What clients see meanwhile is the business of server/replication/handover.ts.
+ *
+ * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
+ */
+import type { Network } from '../../../shared/ports/network.ts'
+import { type KnownSentinel, watchSentinels } from '../../replication/known-sentinels.ts'
+import type { ReplicaPeer } from '../../replication/replica-peer.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { Listeners } from '../ports.ts'
+import { type Task, waitFor } from '../scheduler/task.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import { type Answer, SentinelError, SentinelLink } from './sentinel-link.ts'
+import type { ShutdownStep } from './shutdown.ts'
+import { PAUSE_MARGIN_MS } from './wait-for-replicas.ts'
+
+/** Redis's sentinels announce a new primary only some time after they name it, so they are asked. */
+const ASK_FOR_PRIMARY_MS = 2
+const ASK_AGAIN_MS = 500
+/** How long to wait for one sentinel's failover before asking the next. */
+const ONE_SENTINEL_MS = 6000
+
+export function handOver(
+  replication: Replication,
+  turns: Turns,
+  listeners: Listeners,
+  network: Network,
+): ShutdownStep {
+  const { server } = replication
+  const { dismissals } = replication.wiring.engine.waiting
+  const sentinels = watchSentinels(server.pubsub, () => turns.clock.wallMs())
+  return function* ({ failover }, abandoned) {
+    // It may have been the primary a moment ago.
+    if (failover && replication.isReplica()) {
+      yield* waitFor(resume => listeners.drainRelays(resume))
+      yield* turns.until(() => dismissals.size === 0)
+    }
+    if (!failover || replication.isReplica() || onlineReplicas(replication).length === 0) return true
+    const startedAt = turns.nowMs()
+    server.notice.notice('Handing over to a replica before shutting down.')
+    const attempt = new Attempt(replication, turns, network, abandoned)
+    const known = sentinels()
+    yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
+    yield* turns.scriptEnded()
+    if (replication.isReplica()) {
+      replication.handover.leave()
+      const { host, port } = replication.link
+      server.notice.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
+      // A sentinel that does not know of the failover yet would send clients here, where they would get
+      // READONLY errors.
+      yield* waitFor(resume => listeners.closeAfterRelaying(resume))
+      // The dismissed clients get their last replies.
+      yield* turns.until(() => dismissals.size === 0)
+      turns.begin()
+    } else {
+      if (!replication.failover.running) replication.handover.end()
+      server.notice.warning('Nobody took over in time.')
+    }
+    // The pause lasts until the process ends, unless the process goes on or has become a replica.
+    if (abandoned() || replication.isReplica()) server.pauses.end('shutdown')
+    return true
+  }
+}
+
+function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
+  return [...primary.peers].filter(peer => peer.state === 'online')
+}
+
+/** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
+class Attempt {
+  private readonly replication: Replication
+  private readonly turns: Turns
+  private readonly network: Network
+  private readonly abandoned: () => boolean
+  /** By `Turns.nowMs`. */
+  private readonly deadline: number
+  /** `host:port`; '' for none, and after a failover to it was begun. */
+  private successor: string
+
+  constructor(replication: Replication, turns: Turns, network: Network, abandoned: () => boolean) {
+    const { store } = replication.server
+    this.replication = replication
+    this.turns = turns
+    this.network = network
+    this.abandoned = abandoned
+    this.deadline = turns.nowMs() + store.number('shutdown-timeout') * 1000
+    this.successor = store.text('shutdown-successor')
+  }
+
+  private get isOver(): boolean {
+    return this.abandoned() || this.replication.isReplica() || this.turns.nowMs() >= this.deadline
+  }
+
+  /** At least 1, because 0 would mean no timeout. */
+  private get leftMs(): number {
+    return Math.max(1, Math.round(this.deadline - this.turns.nowMs()))
+  }
+
+  /** Waits until `holds`, but not beyond `latest` or the end of the attempt. */
+  private until(holds: () => boolean, latest = this.deadline): Task {
+    return this.turns.until(() => this.isOver || holds(), Math.min(latest, this.deadline))
+  }
+
+  /** Like FAILOVER, hands over to the first replica that is ready. */
+  *alone(): Task {
+    const { failover, handover } = this.replication
+    const timeout = this.leftMs
+    this.turns.begin()
+    if (!failover.running) failover.begin(null, timeout, false)
+    handover.begin(timeout)
+    yield* this.turns.until(() => !failover.running, this.deadline)
+  }
+
+  /**
+   * Asks the sentinels in turn, and again while they find no replica although one is online: they may not
+   * have reached a replica yet that has just started, or that has a new address.
+   */
+  *withAny(sentinels: readonly KnownSentinel[]): Task {
+    for (;;) {
+      const failures: (string | null)[] = []
+      for (const sentinel of sentinels) if (!this.isOver) failures.push(yield* this.with(sentinel))
+      const early = failures.some(why => why?.startsWith('NOGOODSLAVE'))
+      if (!early || this.isOver || onlineReplicas(this.replication).length === 0) return
+      yield* this.turns.sleep(ASK_AGAIN_MS)
+    }
+  }
+
+  /** Returns null, or why the sentinel does not fail over. */
+  private *with({ host, port, masterName }: KnownSentinel): Task<string | null> {
+    const { notice, store } = this.replication.server
+    const link = new SentinelLink(this.network, this.turns.timers, host, port)
+    try {
+      // A sentinel has the same password as its servers, or none.
+      yield* link.logIn(store.text('masteruser'), store.text('masterauth') || store.text('requirepass'))
+      const answer = yield* this.askForFailover(link, masterName)
+      if (!(answer instanceof SentinelError) || answer.message.startsWith('INPROG')) yield* this.takenOver()
+      else if (answer.message.startsWith('NOGOODSLAVE')) throw answer
+      else yield* this.replacedBy(link, masterName)
+      return null
+    } catch (error) {
+      if (!(error instanceof SentinelError)) throw error
+      notice.warning(`Sentinel ${host}:${port} does not take us over: ${error.message}`)
+      return error.message
+    } finally {
+      link.close()
+    }
+  }
+
+  /** Asks for a failover to the successor; if that is not possible, to any replica. */
+  private *askForFailover(link: SentinelLink, masterName: string): Task<Answer> {
+    const ask = (...words: string[]) => link.ask('SENTINEL', 'FAILOVER', masterName, ...words)
+    const peer = onlineReplicas(this.replication).find(({ ip, port }) => `${ip}:${port}` === this.successor)
+    const begun = peer !== undefined && (yield* ask('TO', peer.ip, String(peer.port))) === 'OK'
+    if (!begun) return yield* ask('COORDINATED')
+    this.successor = ''
+    return 'OK'
+  }
+
+  /** Waits for the sentinel to make this server hand over; the sentinel also closes the clients. */
+  private *takenOver(): Task {
+    const { pauses } = this.replication.server
+    const patience = this.turns.nowMs() + ONE_SENTINEL_MS
+    yield* this.until(() => false, patience)
+    yield* this.turns.until(() => pauses.until === 0, patience)
+  }
+
+  /** The sentinel promotes a replica without asking this server, which has to prepare for it. */
+  private *replacedBy(link: SentinelLink, masterName: string): Task {
+    const { replication, turns } = this
+    turns.begin()
+    replication.server.pauses.begin('shutdown', turns.clock.wallMs() + this.leftMs + PAUSE_MARGIN_MS, false)
+    replication.handover.begin(this.leftMs)
+    yield* this.until(() => !replication.handover.draining)
+    yield* turns.scriptEnded()
+    yield* this.caughtUp()
+    const current = yield* link.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName)
+    const answer = yield* link.ask('SENTINEL', 'FAILOVER', masterName)
+    if (answer instanceof SentinelError && !answer.message.startsWith('INPROG')) throw answer
+    const patience = turns.nowMs() + ONE_SENTINEL_MS
+    while (!this.isOver && turns.nowMs() < patience) {
+      const named = yield* link.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName)
+      if (Array.isArray(named) && String(named) !== String(current)) {
+        yield* turns.scriptEnded()
+        // Does not wait for the sentinel's reply: its connection may be stuck behind a PUBLISH that the pause
+        // delays.
+        if (!replication.isReplica()) replication.follow(String(named[0]), Number(named[1]))
+        return
+      }
+      yield* turns.sleep(ASK_FOR_PRIMARY_MS)
+    }
+  }
+
+  /**
+   * Waits until all replicas have everything. After half of the time, one replica that has everything is
+   * enough.
+   */
+  private *caughtUp(): Task {
+    const { replication } = this
+    const target = replication.server.log.end
+    const isCurrent = (peer: ReplicaPeer): boolean => peer.ackOffset >= target
+    const all = (): boolean => onlineReplicas(replication).every(isCurrent)
+    replication.primary.requestAcks()
+    yield* this.until(all, this.deadline - this.leftMs / 2)
+    yield* this.until(() => all() || onlineReplicas(replication).some(isCurrent))
+  }
+}

@@ -1,0 +1,244 @@
+/**
+ * Finds the parts of the append only file when the server starts: those in the manifest, or the single file
+ * of an older Redis, which becomes the base.
+ *
+ * Anything unexpected ends the process, with the names of the files and possible remedies: parts without a
+ * manifest (Redis would start empty and overwrite them), or a directory, pipe or file where something else
+ * should be. What a killed process left behind is repaired, or reported and left alone.
+ */
+
+import { trim } from '../../../shared/bytes/ascii.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { attempt, orMissing, orNull } from '../../../shared/disk/attempt.ts'
+import { FileError, type FileInfo, type Files } from '../../../shared/ports/files.ts'
+import type { Server } from '../../engine/server.ts'
+import type { AofFiles } from '../../persistence/aof/aof-files.ts'
+import {
+  type AofPart,
+  EMPTY_MANIFEST,
+  fromOldFile,
+  type Manifest,
+  ManifestError,
+  parseManifest,
+  printManifest,
+} from '../../persistence/aof/manifest.ts'
+import type { AofFolder } from '../../persistence/aof/manifest-file.ts'
+import {
+  type FoundPart,
+  manifestOf,
+  numberedAbove,
+  partsAmong,
+  unnamed,
+} from '../../persistence/aof/part-names.ts'
+import { NOT_REGULAR } from '../disk/append-files.ts'
+import { Fatal } from './load-context.ts'
+
+export class FindAof {
+  private readonly parts: AofFiles
+  private readonly files: Files
+  private readonly folder: AofFolder
+  private readonly server: Server
+
+  constructor(parts: AofFiles, server: Server, files: Files) {
+    this.parts = parts
+    this.files = files
+    this.folder = parts.folder
+    this.server = server
+  }
+
+  /**
+   * The manifest; `EMPTY_MANIFEST` when there is no append only file.
+   * @throws Fatal
+   */
+  manifest(): Manifest {
+    const { folder } = this
+    const refusal = this.parts.claim()
+    if (refusal !== null) throw new Fatal(refusal)
+    const names = this.names()
+    this.tellOfTemporaries(names)
+    if (this.parts.isOutdated) return EMPTY_MANIFEST
+    const found = partsAmong(names, folder.stem)
+    if (!names.includes(folder.manifestName)) return this.withoutManifest(names, found)
+    const manifest = this.read(folder.file(folder.manifestName))
+    this.parts.tellOf(unnamed(found, manifest))
+    return manifest
+  }
+
+  private names(): string[] {
+    const { path } = this.folder
+    const names = attempt(() => orMissing(() => this.files.listNow(path), []))
+    if (!(names instanceof FileError)) return names
+    throw new Fatal(`Can't open or create append-only dir ${path}: ${names.message}`)
+  }
+
+  private read(path: string): Manifest {
+    const { notice } = this.server
+    try {
+      if (!this.files.infoNow(path).isFile)
+        throw new Fatal(`Can't read the AOF manifest ${path}: ${NOT_REGULAR}`)
+      return parseManifest(latin1(this.files.readNow(path)))
+    } catch (error) {
+      if (error instanceof FileError) throw new Fatal(`Can't read the AOF manifest ${path}: ${error.message}`)
+      if (!(error instanceof ManifestError)) throw error
+      notice.warning(`The manifest ${path} of the append only file cannot be read: line ${error.line}`)
+      notice.warning('*** FATAL AOF MANIFEST FILE ERROR ***')
+      if (error.text !== null) notice.warning(`Reading the manifest file, at line ${error.line}`)
+      if (error.text !== null) notice.warning(`>>> '${error.text}'`)
+      throw new Fatal(error.message)
+    }
+  }
+
+  // Without a manifest --------------------------------------------------------------------------------------
+
+  private withoutManifest(names: readonly string[], found: readonly FoundPart[]): Manifest {
+    const { folder } = this
+    const begun = this.begunBefore(names, found)
+    if (begun !== null) return begun
+    // A process was killed before it wrote anything to an empty file.
+    const parts = found.filter(part => !this.isEmpty(part))
+    if (parts.length > 0) this.refuse(parts, found)
+    const others = names.filter(name => name.endsWith('.manifest') && !name.startsWith('temp-'))
+    if (others.length > 0) {
+      this.server.notice.warning(
+        `There is no append only file called ${folder.stem} in ${folder.path}, but there are others ` +
+          `(appendfilename was another?), which are not loaded: ${others.join(', ')}`,
+      )
+    }
+    return this.moveOldFile(names)
+  }
+
+  private refuse(parts: readonly FoundPart[], found: readonly FoundPart[]): never {
+    const { folder, server } = this
+    const lines = trim(Buffer.from(printManifest(manifestOf(found))).latin1Slice()).split('\n')
+    server.notice.warning(
+      `The AOF manifest ${folder.file(folder.manifestName)} does not exist, but these files do in ` +
+        `${folder.path}: ${parts.map(({ name }) => name).join(', ')}`,
+    )
+    throw new Fatal(
+      'To start without them would lose what they hold. You can: 1) Put the manifest back; if these files ' +
+        `belong together its lines are: '${lines.join("', '")}'. 2) Move the files away: the server then ` +
+        `begins with what ${server.store.path('dbfilename')} holds, or empty.`,
+    )
+  }
+
+  /**
+   * A process ended while it created the first append only file. If its base is complete, everything is there
+   * and only the manifest was missing. Otherwise nothing in it counted yet, and its new file is removed.
+   */
+  private begunBefore(names: readonly string[], found: readonly FoundPart[]): Manifest | null {
+    const { folder, server } = this
+    if (!names.includes(folder.planName)) return null
+    const plan = this.plan()
+    if (plan === null) return null
+    const planned = (part: FoundPart): boolean => {
+      const of = part.type === 'base' ? [plan.base] : plan.incremental
+      return of.some(other => other?.seq === part.seq)
+    }
+    const failed = new Set(plan.history.map(({ name }) => name))
+    const ours = found.filter(planned)
+    const others = found.filter(part => !planned(part) && !failed.has(part.name) && !this.isEmpty(part))
+    if (others.length > 0) return null
+    if (!ours.some(({ type }) => type === 'base')) {
+      for (const { name } of ours) this.files.removeNow(folder.file(name))
+      return null
+    }
+    const whole = ours.length === plan.incremental.length + 1
+    if (!whole) return null
+    const manifest = numberedAbove(manifestOf(ours), found)
+    this.write(manifest)
+    server.notice.notice(
+      `The server ended before it could write the AOF manifest ${folder.manifestName}: written now`,
+    )
+    return manifest
+  }
+
+  /** The manifest that was prepared; null when it cannot be read. */
+  private plan(): Manifest | null {
+    try {
+      return parseManifest(latin1(this.files.readNow(this.folder.file(this.folder.planName))))
+    } catch {
+      return null
+    }
+  }
+
+  private write(manifest: Manifest): void {
+    const { folder } = this
+    const path = folder.file(folder.manifestName)
+    const failure = this.server.parts.world.writeFile(path, printManifest(manifest))
+    if (failure !== null) throw new Fatal(`Can't write the AOF manifest ${path}: ${failure}`)
+  }
+
+  /** The append only file of an older Redis is a single file next to the directory: it becomes the base. */
+  private moveOldFile(names: readonly string[]): Manifest {
+    const { folder } = this
+    const old = folder.stem
+    if (!this.infoOf(old)?.isFile) return EMPTY_MANIFEST
+    if (names.includes(old)) {
+      throw new Fatal(`The append only file ${old} cannot be moved to ${folder.path}: such a file is there`)
+    }
+    const manifest = fromOldFile(old)
+    this.files.makeDirectoryNow(folder.path)
+    // If the process ends between these steps, the next start finds the old file, and the manifest that names
+    // it.
+    this.write(manifest)
+    this.files.renameNow(old, folder.file(old))
+    this.files.syncDirectoryNow(folder.path)
+    this.files.syncDirectoryNow('.')
+    this.server.notice.notice(
+      `Successfully migrated an old-style AOF file (${old}) into the AOF directory (${folder.path}).`,
+    )
+    return manifest
+  }
+
+  // The files -----------------------------------------------------------------------------------------------
+
+  /**
+   * Size in bytes of a part that the manifest names.
+   * @throws Fatal when it is not a regular file
+   */
+  sizeOf({ name }: AofPart): number {
+    const { folder } = this
+    const path = folder.file(name)
+    // An old file that was about to be moved here.
+    if (name === folder.stem && this.infoOf(path) === null && this.infoOf(name) !== null)
+      this.files.renameNow(name, path)
+    const stats = attempt(() => this.files.infoNow(path))
+    if (stats instanceof FileError) {
+      throw new Fatal(`Unable to obtain the AOF file ${name} length. stat: ${stats.message}`)
+    }
+    if (!stats.isFile) throw new Fatal(`The AOF file ${name} cannot be loaded: ${NOT_REGULAR}`)
+    // A base of commands may be empty; from an empty RDB file Redis would start without data.
+    if (stats.size === 0 && name.endsWith('.base.rdb')) {
+      throw new Fatal(
+        `The AOF file ${name} is empty, which no RDB image is: its data was lost. Put a copy of it back, ` +
+          'or, to start with what was written after it, take its line out of ' +
+          folder.file(folder.manifestName),
+      )
+    }
+    return stats.size
+  }
+
+  private infoOf(path: string): FileInfo | null {
+    return orNull(() => this.files.infoNow(path))
+  }
+
+  private isEmpty({ name }: AofPart): boolean {
+    const stats = orMissing(() => this.files.infoNow(this.folder.file(name)), null)
+    return stats === null || (stats.isFile && stats.size === 0)
+  }
+
+  /** Reports the unfinished files that killed processes, ours or redis-server's, left behind. */
+  private tellOfTemporaries(names: readonly string[]): void {
+    const { folder, server } = this
+    const left = names.filter(name => name.startsWith('temp-') && name !== folder.planName)
+    const saves = this.files
+      .listNow('.')
+      .filter(name => /^temp-(rewriteaof-)?(bg-)?\d+\.(rdb|aof)$/.test(name))
+    const all = [...left.map(name => `${folder.path}/${name}`), ...saves]
+    if (all.length === 0) return
+    server.notice.notice(
+      'A process that was killed has left files that it had not finished; nobody needs them: ' +
+        all.join(', '),
+    )
+  }
+}

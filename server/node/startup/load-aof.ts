@@ -1,0 +1,161 @@
+import { FileError } from '../../../shared/ports/files.ts'
+import type { Aof } from '../../persistence/aof/aof.ts'
+import { type AofEnd, AofError, AofLoader } from '../../persistence/aof/aof-loader.ts'
+import { type AofPart, EMPTY_MANIFEST, type Manifest } from '../../persistence/aof/manifest.ts'
+import { reportAof } from '../../persistence/load-report.ts'
+import type { LoadProgress } from '../../persistence/persistence.ts'
+import type { StreamPlace } from '../../persistence/rdb-start.ts'
+import { type Task, waitFor } from '../scheduler/task.ts'
+import { feedFile, openToRead } from './feed-file.ts'
+import { FindAof } from './find-aof.ts'
+import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
+import { loadRdb } from './load-rdb.ts'
+
+export class AofLoad {
+  private readonly context: LoadContext
+  private readonly aof: Aof
+  private readonly finder: FindAof
+  /** Size in bytes of the last incremental part. */
+  private last: number
+  /** The position of the loaded data in the replication history, as far as it is known. */
+  private place: StreamPlace | null
+  /** Address of the primary that it comes from, or null. */
+  private origin: string | null
+  /** See `AofEnd`. */
+  private diverged: string | null
+  /** Its replication offset, which is known even where its history is not. */
+  private offset: number
+  /** Whether a part has something that was not loaded. */
+  private hasSkipped: boolean
+
+  constructor(context: LoadContext) {
+    this.context = context
+    this.aof = context.persistence.aof
+    this.finder = new FindAof(this.aof.files, context.server, context.files)
+    this.last = 0
+    this.place = null
+    this.origin = null
+    this.diverged = null
+    this.offset = 0
+    this.hasSkipped = false
+  }
+
+  /**
+   * Loads the data and switches the append only file on.
+   * @throws Fatal or FileError
+   */
+  *run(): Task {
+    const { server, persistence, replication } = this.context
+    this.context.turns.begin()
+    const manifest = this.finder.manifest()
+    if (manifest === EMPTY_MANIFEST) yield* this.loadSaved()
+    const total = yield* this.loadParts(manifest)
+    if (this.diverged !== null) server.divergence.restore(this.diverged)
+    // Must come before any write: the file continues with the log from this position.
+    if (this.place !== null) replication.restore(this.place)
+    else {
+      server.log.reset(this.offset)
+      if (this.origin !== null) replication.comesFrom(this.origin)
+    }
+    yield* this.open(manifest, total)
+    persistence.load = null
+  }
+
+  /**
+   * There is no append only file yet, because it was just switched on in the configuration: loads the last
+   * RDB file, which becomes its base. Redis would start empty, and save that.
+   */
+  private *loadSaved(): Task {
+    const { store, notice } = this.context.server
+    if (!this.context.files.existsNow(store.path('dbfilename'))) return
+    notice.notice(`There is no append only file yet: it begins with the data of ${store.path('dbfilename')}`)
+    this.place = yield* loadRdb(this.context)
+  }
+
+  private *open(manifest: Manifest, total: number): Task {
+    this.context.turns.begin()
+    const sizes = { total, last: this.last }
+    const error = yield* waitFor<string | null>(resume => this.aof.open(manifest, sizes, resume))
+    if (error !== null) throw new Fatal(error)
+  }
+
+  // The parts -----------------------------------------------------------------------------------------------
+
+  /** Loads all parts; returns their total size in bytes. */
+  private *loadParts({ base, incremental }: Manifest): Task<number> {
+    const parts = [...(base === null ? [] : [base]), ...incremental]
+    if (parts.length === 0) return 0
+    const { notice } = this.context.server
+    const startedAt = this.context.turns.clock.wallMs()
+    const sizes = parts.map(part => this.finder.sizeOf(part))
+    const load = { startedAt, totalBytes: sizes.reduce((a, b) => a + b), loadedBytes: 0 }
+    this.context.persistence.load = load
+    let total = 0
+    for (const [i, part] of parts.entries()) {
+      const since = this.context.turns.clock.wallMs()
+      // If the later parts are empty, this one may also have an incomplete end.
+      const mayBeTorn = sizes.slice(i + 1).every(size => size === 0)
+      const size = yield* this.loadPart(part, sizes[i]!, mayBeTorn, load)
+      total += size
+      if (part === incremental.at(-1)) this.last = size
+      const kind = part === base ? 'base' : 'incr'
+      notice.notice(`DB loaded from ${kind} file ${part.name}: ${secondsSince(this.context, since)} seconds`)
+    }
+    const { folder } = this.aof.files
+    const files = parts.map(part => folder.file(part.name))
+    const unkept = this.hasSkipped ? this.context.persistence.keepSkipped(folder.stem, files) : null
+    if (unkept !== null) throw new Fatal(unkept)
+    notice.notice(`DB loaded from append only file: ${secondsSince(this.context, startedAt)} seconds`)
+    return total
+  }
+
+  /** Loads one part; returns its size in bytes afterwards. */
+  private *loadPart({ name }: AofPart, size: number, mayBeTorn: boolean, load: LoadProgress): Task<number> {
+    if (size === 0) return 0
+    const file = yield* openToRead(this.context, this.aof.files.folder.file(name))
+    if (file instanceof FileError) {
+      throw new Fatal(`Can't open the append-only file ${name} for reading: ${file.message}`)
+    }
+    const loader = new AofLoader(this.context.engine)
+    try {
+      yield* feedFile(this.context, file, loader, load)
+      this.context.turns.begin()
+      const end = loader.finish()
+      this.place = end.place
+      this.diverged = end.diverged
+      this.hasSkipped ||= loader.hasSkipped
+      this.offset = end.offset ?? this.offset
+      if (end.origin !== undefined) this.origin = end.origin
+      if (loader.image !== null) this.context.persistence.loaded(loader.image)
+      return end.torn ? this.cutOff(name, end, mayBeTorn) : size
+    } catch (error) {
+      if (!(error instanceof AofError)) throw error
+      loader.discard()
+      reportAof(this.context.server.notice, name, error)
+      throw new Fatal(null)
+    }
+  }
+
+  private cutOff(name: string, { valid, openTransaction }: AofEnd, mayBeTorn: boolean): number {
+    const { notice, store } = this.context.server
+    if (openTransaction) notice.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
+    if (!mayBeTorn) {
+      notice.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
+      throw new Fatal('Fatal error: the truncated file is not the last file')
+    }
+    if (!store.bool('aof-load-truncated')) {
+      notice.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
+      throw new Fatal(
+        `Unexpected end of file reading the append only file ${name}. You can: ` +
+          '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
+          "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
+          'the server.',
+      )
+    }
+    notice.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
+    notice.warning(`!!! Truncating the AOF ${name} at offset ${valid} !!!`)
+    this.context.files.truncateNow(this.aof.files.folder.file(name), valid)
+    notice.warning(`AOF ${name} loaded anyway because aof-load-truncated is enabled`)
+    return valid
+  }
+}

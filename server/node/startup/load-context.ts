@@ -1,0 +1,35 @@
+/** What the steps of loading share, and how they give up. */
+import type { Files } from '../../../shared/ports/files.ts'
+import type { Gates } from '../../engine/admission/gates.ts'
+import type { Engine } from '../../engine/engine.ts'
+import type { Server } from '../../engine/server.ts'
+import type { Persistence } from '../../persistence/persistence.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { Threads } from '../ports.ts'
+import type { Turns } from '../scheduler/turns.ts'
+
+export interface LoadContext {
+  readonly server: Server
+  readonly engine: Engine
+  readonly gates: Gates
+  readonly persistence: Persistence
+  readonly replication: Replication
+  readonly turns: Turns
+  readonly files: Files
+  readonly threads: Threads | null
+}
+
+/** The server cannot start. The details are already in the log, or in `reason`. */
+export class Fatal extends Error {
+  readonly reason: string | null
+
+  constructor(reason: string | null) {
+    super(reason ?? 'the file cannot be loaded')
+    this.reason = reason
+  }
+}
+
+/** The seconds since a time in wall-clock ms, for the log. */
+export function secondsSince({ turns }: LoadContext, since: number): string {
+  return ((turns.clock.wallMs() - since) / 1000).toFixed(3)
+}

@@ -1,0 +1,84 @@
+/**
+ * The start of a node: users, role, listening sockets, the data set, and then replication. Log lines and exit
+ * codes are those of redis-server.
+ */
+import { loadUsers } from '../../../shared/acl/load-users.ts'
+import { FileError } from '../../../shared/ports/files.ts'
+import type { Listeners, NodePorts } from '../ports.ts'
+import { type Task, waitFor } from '../scheduler/task.ts'
+import type { Sessions } from '../sessions.ts'
+import type { Shutdown } from '../shutdown/shutdown.ts'
+import { AofLoad } from './load-aof.ts'
+import { Fatal, type LoadContext } from './load-context.ts'
+import { loadRdb } from './load-rdb.ts'
+import { tellOfUnloaded } from './unloaded-data.ts'
+
+/** How long the first connections wait for the data before they get LOADING errors. */
+const FIRST_CLIENTS_WAIT_MS = 250
+
+export interface StartHooks {
+  /** The sockets are open. The data is loaded when this calls `proceed` with null; a text ends the process. */
+  beforeLoad?(proceed: (failure: string | null) => void): void
+  /** The data is loaded, and clients are served. */
+  ready?(): void
+}
+
+interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
+  readonly sessions: Sessions
+  readonly listeners: Listeners
+  readonly shutdown: Shutdown
+}
+
+export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Task {
+  const { server, replication, sessions } = parts
+  const { store, notice } = server
+  try {
+    yield* listen(parts, ports)
+    // With little data to load, the first clients need not get a LOADING error.
+    const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
+    tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
+    if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))
+    yield* load({ ...parts, files: ports.files, threads: ports.threads })
+    patience.cancel()
+  } catch (error) {
+    if (!(error instanceof Fatal || error instanceof FileError)) throw error
+    const reason = error instanceof Fatal ? error.reason : error.message
+    if (reason !== null) notice.warning(reason)
+    return ports.process.exit(1)
+  }
+  sessions.welcome()
+  replication.start()
+  if (store.number('port') > 0) notice.notice('Ready to accept connections tcp')
+  if (store.number('tls-port') > 0) notice.notice('Ready to accept connections tls')
+  if (store.path('unixsocket') !== '') notice.notice('Ready to accept connections unix')
+  hooks.ready?.()
+}
+
+function* listen({ server, gates, replication, listeners, shutdown }: Parts, ports: NodePorts): Task {
+  check(loadUsers(server.host, server.store, server.notice))
+  // Clients must neither see nor change incomplete data.
+  server.setLoading(true)
+  replication.takeRole()
+  gates.refresh()
+  check(yield* waitFor(resume => listeners.open(resume)))
+  // Not earlier: that could overwrite the file of a server that already has the port.
+  shutdown.pidfile = ports.process.writePidFile()
+  ports.process.onSignal(signal => shutdown.signalled(signal))
+  server.notice.notice('Server initialized')
+}
+
+/** Loads the data set from the append only file if it is on, else from the RDB file. */
+function* load(context: LoadContext): Task {
+  const { server, gates, replication } = context
+  if (server.store.bool('appendonly')) yield* new AofLoad(context).run()
+  else {
+    const place = yield* loadRdb(context)
+    if (place !== null) replication.restore(place)
+  }
+  server.setLoading(false)
+  gates.refresh()
+}
+
+function check(failure: string | null): void {
+  if (failure !== null) throw new Fatal(failure)
+}

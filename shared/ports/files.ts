@@ -1,0 +1,99 @@
+/**
+ * The file system, at the level of system calls, so that the order of writes, syncs and renames is decided by
+ * code that can run on a simulated disk. Relative paths begin at the working directory.
+ *
+ * Calls that end in `Now` block until they are done, and throw a `FileError`. The others return at once and
+ * call back later, never from within the call.
+ */
+
+/** `code` is the system's name, such as `ENOSPC`; the message its text, such as `No space left on device`. */
+export class FileError extends Error {
+  readonly code: string
+
+  constructor(code: string, reason: string) {
+    super(reason)
+    this.code = code
+  }
+}
+
+export type Done = (error: FileError | null) => void
+/** `value` has a meaning only without an error. */
+export type Result<T> = (error: FileError | null, value: T) => void
+
+export interface FileInfo {
+  /** Whether it is a regular file. */
+  readonly isFile: boolean
+  readonly size: number
+  /** Time of the last write, ms since 1970. */
+  readonly modifiedMs: number
+  /** Number of its names; 0 for an open file that was removed. */
+  readonly links: number
+}
+
+/**
+ * The two that create fail if the name exists. The two that append write at the end, wherever that is after a
+ * truncation, and do not wait for the reader of a pipe.
+ */
+export type OpenMode = 'read' | 'append' | 'create' | 'create-append'
+
+/** `data` leaves out what is not needed to read the bytes back (fdatasync). */
+export type SyncScope = 'data' | 'all'
+
+export interface OpenFile {
+  /** For other threads. */
+  readonly fd: number
+  infoNow(): FileInfo
+  /** Fills `bytes` with what follows the last read; returns how many were read, 0 at the end. */
+  readNow(bytes: Uint8Array): number
+  /** Writes `bytes[start, end)`, or only its beginning; returns how many were written. */
+  writeNow(bytes: Uint8Array, start: number, end: number): number
+  syncNow(scope: SyncScope): void
+  truncateNow(length: number): void
+  /** Reserves disk space beyond the end; false if the system cannot do that. Throws if there is none. */
+  reserveNow(bytes: number): boolean
+  /** Removes what is synced from the system's cache. */
+  dropCache(): void
+  closeNow(): void
+  read(bytes: Uint8Array, position: number, done: Result<number>): void
+  write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void
+  sync(scope: SyncScope, done: Done): void
+  truncate(length: number, done: Done): void
+  /** Closes the file when the calls under way have ended. */
+  close(done?: Done): void
+}
+
+export interface Files {
+  /** The working directory. */
+  directory(): string
+  changeDirectoryNow(path: string): void
+  /** The absolute path for a name; only the name if the working directory no longer exists. */
+  resolve(name: string): string
+  /** Follows links. */
+  infoNow(path: string): FileInfo
+  /** Whether the name is taken, be it by a link that leads nowhere. */
+  existsNow(path: string): boolean
+  listNow(directory: string): string[]
+  readNow(path: string): Uint8Array
+  openNow(path: string, mode: OpenMode): OpenFile
+  truncateNow(path: string, length: number): void
+  /** Creates a directory with its parents; returns the first that was missing, or null. */
+  makeDirectoryNow(path: string): string | null
+  /** Makes the new, renamed and removed names in a directory durable. */
+  syncDirectoryNow(path: string): void
+  renameNow(from: string, to: string): void
+  /** A missing file is no error. */
+  removeNow(path: string): void
+  /**
+   * Locks a file of that absolute path, instead of the one locked before, until `unlock` or the end of the
+   * process. `taken`: another process has it. `unsupported`: the file system has no locks.
+   */
+  lockNow(path: string): 'locked' | 'taken' | 'unsupported'
+  unlock(): void
+  open(path: string, mode: OpenMode, done: Result<OpenFile>): void
+  makeDirectory(path: string, done: Result<string | null>): void
+  syncDirectory(path: string, done: Done): void
+  rename(from: string, to: string, done: Done): void
+  remove(path: string, done: Done): void
+  /** Closes all files and releases the lock; no callbacks follow. */
+  close(): void
+}

@@ -1,0 +1,17 @@
+/** The event loop: code that must not access Node's timers asks here to be called later. */
+export interface Timers {
+  /** Calls `run` once in `ms`, at least 1. Such a timer does not keep the process alive. */
+  after(ms: number, run: () => void): Timer
+  /** Calls `run` every `ms`. */
+  every(ms: number, run: () => void): Timer
+  /** Calls `run` when the events that have already arrived are handled. */
+  soon(run: () => void): void
+  /** Total time that the loop has waited for events, ms. */
+  idleMs(): number
+  /** Cancels all timers and ignores further ones. */
+  close(): void
+}
+
+export interface Timer {
+  cancel(): void
+}
