@@ -1,3 +1,7 @@
+/**
+ * Schedules the warm-up: once the server is ready, in slices of background work, and only while no requests
+ * come. So it delays neither the start nor any request by more than a slice.
+ */
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Background } from '../node/scheduler/background.ts'
 

@@ -1,3 +1,8 @@
+/**
+ * Loads the append only file when the server starts: finds its parts (`find-aof.ts`), loads one after the
+ * other while clients get LOADING errors, cuts off an incomplete end, and opens the file for appending. If a
+ * part cannot be loaded, the process ends: continuing without it would destroy it.
+ */
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { type AofEnd, AofError, AofLoader } from '../../persistence/aof/aof-loader.ts'

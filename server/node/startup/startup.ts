@@ -17,7 +17,7 @@ import { tellOfUnloaded } from './unloaded-data.ts'
 const FIRST_CLIENTS_WAIT_MS = 250
 
 export interface StartHooks {
-  /** The sockets are open. The data is loaded when this calls `proceed` with null; a text ends the process. */
+  /** The sockets are open. Loading begins when this calls `proceed` with null; a text ends the process. */
   beforeLoad?(proceed: (failure: string | null) => void): void
   /** The data is loaded, and clients are served. */
   ready?(): void

@@ -1,3 +1,4 @@
+/** Scripts for a server without sockets. A suspended script continues only when the test says so. */
 import type { Engine } from '../../../server/engine/engine.ts'
 
 /** Code that is suspended if the clock advances by 100 us at each reading. Its blanks are tabs: one word. */

@@ -1,0 +1,61 @@
+/* A client on the virtual network. Replies are raw RESP, one character per byte. */
+import type { Transport } from '../../../shared/ports/transport.ts'
+import { Life } from './life.ts'
+import type { World } from './world.ts'
+
+export class VirtualClient {
+  /** The replies that have arrived and were not taken by `ask`. */
+  readonly replies: string[] = []
+  isClosed = false
+  private readonly world: World
+  private readonly socket: Transport
+  private isOpen = false
+  private received = ''
+
+  /** Lets time pass until the connection is open or refused. */
+  constructor(world: World, host: string, port = 6379) {
+    this.world = world
+    this.socket = world.network.dial(new Life(world.time, 'client'), host, port, {
+      opened: () => (this.isOpen = true),
+      data: (chunk, n) => this.receive(Buffer.from(chunk).latin1Slice(0, n)),
+      closed: () => (this.isClosed = true),
+    })
+    world.runUntil(() => this.isOpen || this.isClosed)
+  }
+
+  /** Sends a request whose words are separated by blanks, without waiting. */
+  send(line: string): void {
+    const words = line.split(' ')
+    const bytes = Buffer.from(
+      `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`,
+      'latin1',
+    )
+    this.socket.send(bytes, 0, bytes.length)
+  }
+
+  /** Lets time pass until the reply has arrived; null if the connection is closed instead. */
+  ask(line: string): string | null {
+    this.send(line)
+    this.world.runUntil(() => this.replies.length > 0 || this.isClosed)
+    return this.replies.shift() ?? null
+  }
+
+  private receive(text: string): void {
+    this.received += text
+    for (let end = endOfReply(this.received, 0); end > 0; end = endOfReply(this.received, 0)) {
+      this.replies.push(this.received.slice(0, end - 2))
+      this.received = this.received.slice(end)
+    }
+  }
+}
+
+/** Where the RESP2 reply that begins at `start` ends; -1 while it is incomplete. */
+function endOfReply(text: string, start: number): number {
+  const lineEnd = text.indexOf('\r\n', start)
+  if (lineEnd < 0) return -1
+  const count = Number(text.slice(start + 1, lineEnd))
+  let end = lineEnd + 2
+  if (text[start] === '$' && count >= 0) end += count + 2
+  if (text[start] === '*') for (let i = 0; i < count && end > 0; i++) end = endOfReply(text, end)
+  return end > text.length ? -1 : end
+}

@@ -1,0 +1,306 @@
+/*
+ * A disk in memory, and the `Files` of a process on it. What a process has written outlives the process. A
+ * loss of power keeps what was synced: of the bytes after that a random number, and of a directory's names
+ * either those of its last sync or the current ones.
+ */
+import { posix } from 'node:path'
+import { attempt } from '../../../shared/disk/attempt.ts'
+import {
+  type Done,
+  FileError,
+  type FileInfo,
+  type Files,
+  type OpenFile,
+  type OpenMode,
+  type Result,
+} from '../../../shared/ports/files.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import type { Life } from './life.ts'
+
+const REASONS = {
+  ENOENT: 'No such file or directory',
+  EEXIST: 'File exists',
+  EISDIR: 'Is a directory',
+  ENOTDIR: 'Not a directory',
+  ENOSPC: 'No space left on device',
+  EIO: 'Input/output error',
+}
+
+function fail(code: keyof typeof REASONS): never {
+  throw new FileError(code, REASONS[code])
+}
+
+/** Its buffers are never changed in place. */
+class Inode {
+  content: Buffer = Buffer.alloc(0)
+  synced: Buffer = this.content
+  modifiedMs = 0
+  links = 1
+}
+
+class Directory {
+  names = new Map<string, Inode | Directory>()
+  synced = new Map<string, Inode | Directory>()
+}
+
+export class VirtualDisk {
+  /** The number of bytes that may still be written. */
+  room = Number.POSITIVE_INFINITY
+  /** The longest time that a call takes, if it does not block. */
+  slowestMs = 2
+  readonly root = new Directory()
+  readonly random: Random
+  readonly wallMs: () => number
+
+  constructor(random: Random, wallMs: () => number) {
+    this.random = random
+    this.wallMs = wallMs
+  }
+
+  losePower(directory = this.root): void {
+    if (this.random.below(2) === 0) directory.names = directory.synced
+    directory.synced = new Map(directory.names)
+    for (const entry of directory.names.values()) {
+      if (entry instanceof Directory) this.losePower(entry)
+      else {
+        const { content, synced } = entry
+        const hasGrown = content.subarray(0, synced.length).equals(synced)
+        const extra = hasGrown ? this.random.below(content.length - synced.length + 1) : 0
+        entry.content = hasGrown ? content.subarray(0, synced.length + extra) : synced
+        entry.synced = entry.content
+        entry.links = 1
+      }
+    }
+  }
+}
+
+export class VirtualFiles implements Files {
+  readonly disk: VirtualDisk
+  private readonly life: Life
+  private cwd = '/'
+
+  constructor(disk: VirtualDisk, life: Life) {
+    this.disk = disk
+    this.life = life
+  }
+
+  /** Code that is still on the stack when its process has ended must not reach the disk. */
+  checkAlive(): void {
+    if (!this.life.alive) fail('EIO')
+  }
+
+  /** The call takes effect at a random time before it reports. */
+  later<T>(call: () => T, done: Result<T>): void {
+    const delayMs = (): number => (this.disk.slowestMs * this.disk.random.below(500)) / 1000
+    this.life.in(delayMs(), () => {
+      const result = attempt(call)
+      this.life.in(delayMs(), () => done(result instanceof FileError ? result : null, result as T))
+    })
+  }
+
+  private find(path: string): Inode | Directory | undefined {
+    this.checkAlive()
+    let entry: Inode | Directory | undefined = this.disk.root
+    for (const name of this.resolve(path).split('/').filter(Boolean)) {
+      if (entry instanceof Inode) fail('ENOTDIR')
+      entry = entry?.names.get(name)
+    }
+    return entry
+  }
+
+  private directoryAt(path: string): Directory {
+    const entry = this.find(path) ?? fail('ENOENT')
+    return entry instanceof Directory ? entry : fail('ENOTDIR')
+  }
+
+  private fileAt(path: string): Inode {
+    const entry = this.find(path) ?? fail('ENOENT')
+    return entry instanceof Inode ? entry : fail('EISDIR')
+  }
+
+  /** Gives a name to an entry, or to nothing. */
+  private link(path: string, entry: Inode | Directory | null): void {
+    const { dir, base } = posix.parse(this.resolve(path))
+    const { names } = this.directoryAt(dir)
+    const old = names.get(base)
+    if (old instanceof Directory) fail('EISDIR')
+    if (old !== undefined) old.links--
+    if (entry === null) names.delete(base)
+    else names.set(base, entry)
+  }
+
+  directory(): string {
+    return this.cwd
+  }
+
+  changeDirectoryNow(path: string): void {
+    this.directoryAt(path)
+    this.cwd = this.resolve(path)
+  }
+
+  resolve(name: string): string {
+    return posix.resolve(this.cwd, name)
+  }
+
+  infoNow(path: string): FileInfo {
+    const entry = this.find(path) ?? fail('ENOENT')
+    return entry instanceof Inode ? infoOf(entry) : { isFile: false, size: 0, modifiedMs: 0, links: 1 }
+  }
+
+  existsNow(path: string): boolean {
+    return this.find(path) !== undefined
+  }
+
+  listNow(directory: string): string[] {
+    return [...this.directoryAt(directory).names.keys()].sort()
+  }
+
+  readNow(path: string): Uint8Array {
+    return this.fileAt(path).content
+  }
+
+  openNow(path: string, mode: OpenMode): OpenFile {
+    if (mode === 'create' || mode === 'create-append') {
+      if (this.existsNow(path)) fail('EEXIST')
+      this.link(path, new Inode())
+    }
+    return new VirtualFile(this, this.fileAt(path))
+  }
+
+  truncateNow(path: string, length: number): void {
+    this.openNow(path, 'append').truncateNow(length)
+  }
+
+  makeDirectoryNow(path: string): string | null {
+    if (this.find(path) instanceof Inode) fail('EEXIST')
+    if (this.existsNow(path)) return null
+    const first = this.makeDirectoryNow(posix.dirname(this.resolve(path)))
+    this.link(path, new Directory())
+    return first ?? this.resolve(path)
+  }
+
+  syncDirectoryNow(path: string): void {
+    const directory = this.directoryAt(path)
+    directory.synced = new Map(directory.names)
+  }
+
+  renameNow(from: string, to: string): void {
+    const inode = this.fileAt(from)
+    this.link(to, inode)
+    inode.links++
+    this.link(from, null)
+  }
+
+  removeNow(path: string): void {
+    if (this.existsNow(path)) this.link(path, null)
+  }
+
+  /** A machine has one process at a time. */
+  lockNow(): 'locked' {
+    return 'locked'
+  }
+
+  unlock(): void {}
+
+  open(path: string, mode: OpenMode, done: Result<OpenFile>): void {
+    this.later(() => this.openNow(path, mode), done)
+  }
+
+  makeDirectory(path: string, done: Result<string | null>): void {
+    this.later(() => this.makeDirectoryNow(path), done)
+  }
+
+  syncDirectory(path: string, done: Done): void {
+    this.later(() => this.syncDirectoryNow(path), done)
+  }
+
+  rename(from: string, to: string, done: Done): void {
+    this.later(() => this.renameNow(from, to), done)
+  }
+
+  remove(path: string, done: Done): void {
+    this.later(() => this.removeNow(path), done)
+  }
+
+  close(): void {
+    this.life.close()
+  }
+}
+
+function infoOf({ content, modifiedMs, links }: Inode): FileInfo {
+  return { isFile: true, size: content.length, modifiedMs, links }
+}
+
+/** Every write goes to the end: the server never seeks. */
+class VirtualFile implements OpenFile {
+  readonly fd = -1
+  private readonly files: VirtualFiles
+  private readonly inode: Inode
+  private position = 0
+
+  constructor(files: VirtualFiles, inode: Inode) {
+    this.files = files
+    this.inode = inode
+  }
+
+  private change(content: Buffer): void {
+    this.files.checkAlive()
+    this.inode.content = content
+    this.inode.modifiedMs = this.files.disk.wallMs()
+  }
+
+  infoNow(): FileInfo {
+    return infoOf(this.inode)
+  }
+
+  readNow(bytes: Uint8Array): number {
+    const n = this.inode.content.subarray(this.position).copy(bytes)
+    this.position += n
+    return n
+  }
+
+  writeNow(bytes: Uint8Array, start: number, end: number): number {
+    const { disk } = this.files
+    const n = Math.min(end - start, disk.room)
+    if (n === 0 && end > start) fail('ENOSPC')
+    this.change(Buffer.concat([this.inode.content, bytes.subarray(start, start + n)]))
+    disk.room -= n
+    return n
+  }
+
+  syncNow(): void {
+    this.files.checkAlive()
+    this.inode.synced = this.inode.content
+  }
+
+  truncateNow(length: number): void {
+    this.change(this.inode.content.subarray(0, length))
+  }
+
+  reserveNow(): boolean {
+    return false
+  }
+
+  dropCache(): void {}
+  closeNow(): void {}
+
+  read(bytes: Uint8Array, position: number, done: Result<number>): void {
+    this.files.later(() => this.inode.content.subarray(position).copy(bytes), done)
+  }
+
+  write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void {
+    this.files.later(() => this.writeNow(bytes, start, end), done)
+  }
+
+  sync(_scope: unknown, done: Done): void {
+    this.files.later(() => this.syncNow(), done)
+  }
+
+  truncate(length: number, done: Done): void {
+    this.files.later(() => this.truncateNow(length), done)
+  }
+
+  close(done: Done = () => {}): void {
+    this.files.later(() => {}, done)
+  }
+}

@@ -1,0 +1,43 @@
+/*
+ * Real nodes on virtual time, network and disks. Everything that happens is an event of one queue, and the
+ * seed decides every delay, so a run replays exactly.
+ */
+import { SeededRandom } from '../../unit/replication/network.ts'
+import { VirtualClock } from '../clock.ts'
+import { Machine } from './machine.ts'
+import { VirtualNetwork } from './network.ts'
+
+export class World {
+  readonly time = new VirtualClock()
+  readonly random: SeededRandom
+  readonly network: VirtualNetwork
+  /** The log lines of all machines, in order, each with its time and host. */
+  readonly trace: string[] = []
+
+  constructor(seed: number) {
+    this.random = new SeededRandom(seed)
+    this.network = new VirtualNetwork(this.time, this.random)
+  }
+
+  /** A machine with an empty disk, which starts a server with this configuration file. */
+  boot(host: string, config = ''): Machine {
+    const machine = new Machine(this, host)
+    machine.boot(config)
+    return machine
+  }
+
+  run(ms: number): void {
+    this.time.runUntil(this.time.now + ms)
+  }
+
+  /** Lets time pass until `holds`; throws if it does not in time. */
+  runUntil(holds: () => boolean, withinMs = 30_000): void {
+    const deadline = this.time.now + withinMs
+    while (!holds()) {
+      if (this.time.now >= deadline) {
+        throw new Error(`not within ${withinMs} ms: ${holds}\n${this.trace.slice(-30).join('\n')}`)
+      }
+      this.run(1)
+    }
+  }
+}
