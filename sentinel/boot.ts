@@ -4,8 +4,6 @@
  */
 
 import { resolve } from 'node:path'
-import { loadUsers } from '../shared/acl/load-users.ts'
-import { CommandTable } from '../shared/command/table.ts'
 import { type CommandLine, parseCommandLine, sentinelUsage } from '../shared/config/command-line.ts'
 import { ConfigError, formatConfigError } from '../shared/config/error.ts'
 import { type ConfigSource, readConfig } from '../shared/config/parse.ts'
@@ -15,30 +13,32 @@ import { portForPeers } from '../shared/config/tls.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { configFiles, readStdin, systemReason } from '../shared/io/config-files.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/daemon.ts'
+import { readFileNow, writeFileNow } from '../shared/io/file-now.ts'
+import { Handshakes } from '../shared/io/handshakes.ts'
+import { ListeningSockets } from '../shared/io/listening-sockets.ts'
 import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
 import { announceMode, announceStart, type Build } from '../shared/io/log/startup.ts'
 import { syslogOptions } from '../shared/io/log/syslog.ts'
+import { SystemNetwork } from '../shared/io/network.ts'
 import { showTitle, writePidFile } from '../shared/io/process-marks.ts'
 import { Supervision, supervisor } from '../shared/io/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
+import { SystemTimers } from '../shared/io/timers.ts'
 import { Tls } from '../shared/io/tls.ts'
 import type { LogLevel } from '../shared/ports/log.ts'
-import { sentinelCommands } from './commands/list.ts'
 import type { SavedState } from './config/saved-state.ts'
 import { SentinelConfig } from './config/sentinel-config.ts'
 import { createState } from './core/state.ts'
 import type { SentinelState } from './core/types.ts'
-import { SentinelEngine } from './engine/engine.ts'
 import { FailoverWatch, notObserved } from './engine/failover-watch.ts'
-import { coreTime, Sentinel } from './engine/sentinel.ts'
+import { coreTime } from './engine/sentinel.ts'
 import { makeClientRoom } from './io/client-room.ts'
 import { ConfigFile, findSaved, mendConfigFile, refuseConfigFile } from './io/config-file.ts'
 import { systemEnvironment } from './io/environment.ts'
-import { onStop } from './io/exit.ts'
 import { Names } from './io/names.ts'
-import { Port } from './io/port.ts'
-import { Shell } from './io/shell.ts'
-import { SystemWorld } from './io/world.ts'
+import { Scripts } from './io/scripts.ts'
+import { SystemProcess } from './io/system-process.ts'
+import { createSentinel } from './node/create-sentinel.ts'
 
 const PROGRAM = 'holdfast sentinel'
 const SECOND_MS = 1000
@@ -89,59 +89,53 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   })
   environment.started = true
 
-  const world = new SystemWorld(configFile, build, names, () => state.resolveHostnames)
-  const sentinel = new Sentinel({ state, store, clock: systemClock, random: systemRandom, log, world })
-  const engine = new SentinelEngine(sentinel, new CommandTable(sentinelCommands))
-  const wrongUser = store
-    .fileLines('user')
-    .map(words => engine.ctx.host.users.refusal(words))
-    .find(reason => reason !== null)
-  const problemOfUsers = wrongUser ?? loadUsers(engine.ctx.host, store, log)
-  if (problemOfUsers !== null) return fail(log, problemOfUsers)
   const tls = new Tls(store, log)
+  const system = new SystemProcess(configFile, build, log, supervision)
+  const moved = (path: string, reason: string): void => {
+    log.warning(`Sentinel config file ${configFile} is not writable: ${reason}. State is kept in ${path}`)
+  }
+  const node = createSentinel(
+    { store, state, loglevel },
+    {
+      clock: systemClock,
+      timers: new SystemTimers(),
+      random: systemRandom,
+      log,
+      network: new SystemNetwork(tls, descriptors),
+      names,
+      stateFile: new ConfigFile(configFile, { configured, saved, moved }),
+      scripts: new Scripts(),
+      files: { readFile: readFileNow, writeFile: writeFileNow },
+      process: system,
+    },
+  )
+  const { engine, sessions } = node
+  const problemOfUsers = node.loadUsers()
+  if (problemOfUsers !== null) return fail(log, problemOfUsers)
   if (!tls.renew()) return fail(log, 'Failed to configure TLS. Check logs for more info.')
-  const port = new Port(engine, descriptors, tls)
+  const sockets = new ListeningSockets({
+    store,
+    log,
+    handshakes: new Handshakes(store, log, tls, sessions.policy.limit),
+    accept: (connection, unixPath) => sessions.accept(connection, unixPath),
+  })
   // Loaded only when needed: the HTTP server uses more memory than the rest of the process.
   const wanted = store.number('control-port') > 0
   const control = wanted
     ? await (await import('./io/control-plane.ts')).openControl(engine, log, descriptors, tls)
     : { observe: notObserved, close: async () => {} }
-  const problem = typeof control === 'string' ? control : await port.open()
+  const problem = typeof control === 'string' ? control : await sockets.open()
   if (typeof control === 'string' || problem !== null) return fail(log, problem ?? '')
-  const shell = new Shell({
-    sentinel,
-    engine,
-    file: new ConfigFile(configFile, {
-      configured,
-      saved,
-      moved: (path, reason) => {
-        log.warning(`Sentinel config file ${configFile} is not writable: ${reason}. State is kept in ${path}`)
-      },
-    }),
-    loglevel,
-    names,
-    tls,
-    watch: new FailoverWatch(control.observe),
-    setLogLevel: level => {
-      log.level = level
-    },
-    exit: code => process.exit(code),
-  })
   const hosts = [...state.masters.values()].map(master => master.primary.host)
   if (state.resolveHostnames) await names.prepare(hosts, SECOND_MS)
-  world.onEvent = event => shell.deliver(event)
   const pidfile = writePidFile(store, log)
   showTitle(store, { program: 'redis-sentinel', mode: '[sentinel]', configFile })
-  world.onShutdown = onStop(log, pidfile, supervision, () => {
-    port.close()
-    shell.stop()
+  system.onShutdown(pidfile, () => {
+    sockets.close()
+    node.close()
     void control.close()
   })
-  setInterval(() => {
-    sentinel.stats.second()
-    port.dropIdle()
-  }, SECOND_MS)
-  shell.start()
+  node.start(new FailoverWatch(control.observe))
   supervision.ready('Ready to accept connections')
   daemon.ready()
 }

@@ -23,7 +23,7 @@ import type { RoleLetter } from '../shared/ports/log.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
-import { SystemNetwork } from './io/net/system-network.ts'
+import { SystemServerNetwork } from './io/net/system-network.ts'
 import { offlineParts } from './io/offline-parts.ts'
 import { attachMemory } from './io/process/arena-memory.ts'
 import { reportCrashes } from './io/process/crash.ts'
@@ -113,7 +113,7 @@ async function run(given: Given, build: Build): Promise<void> {
     log,
     observe: metrics?.observe ?? notObserved,
     files,
-    network: new SystemNetwork(store, tls, descriptors),
+    network: new SystemServerNetwork(store, tls, descriptors),
     process: systemProcess(store, log, supervision, () => ({
       ...processInfo(build, configFile),
       certificates: tls.certificates,

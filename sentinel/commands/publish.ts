@@ -26,6 +26,6 @@ export const publish = command<SentinelContext>({
     if (refusesHello(ctx)) return
     reply.integer(1)
     const anonymous = host.users.get(client.user)?.noPassword ?? true
-    sentinel.world.deliver({ type: 'hello', link: null, text: args.text(2), anonymous })
+    sentinel.deliver({ type: 'hello', link: null, text: args.text(2), anonymous })
   },
 })

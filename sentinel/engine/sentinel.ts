@@ -1,6 +1,6 @@
 /**
  * Everything of a sentinel process in one place: the core's state, its clients' connections, configuration
- * and statistics. It makes no decisions: the core does, driven by the shell (io/shell.ts).
+ * and statistics. It makes no decisions: the core does, driven by the shell (node/shell.ts).
  *
  * A client's command that the core must decide goes through `ask`: the connection waits, as if blocked, until
  * the core answers, possibly only after its state is on disk. So replies keep the order of the requests.
@@ -38,11 +38,6 @@ export interface ProcessFacts {
 /** What the commands need from the outside world. */
 export interface World extends Files {
   process(): ProcessFacts
-  /**
-   * Passes an event to the core; its actions are performed before this returns, unless the core is already at
-   * work.
-   */
-  deliver(event: Event): void
   /** Resolves a host name if names are allowed; `done` may be called at once. */
   prepareHost(host: string, done: () => void): void
   /** SHUTDOWN: ends the process in an orderly way after this turn. */
@@ -83,6 +78,11 @@ export class Sentinel implements ReplySink {
   readonly runId: string
   /** Pending requests, by the number that the core uses in its answer. */
   readonly asked: Map<number, Asked>
+  /**
+   * Passes an event to the core; its actions are performed before this returns, unless the core is already at
+   * work. Set when the shell exists.
+   */
+  deliver: (event: Event) => void
   private nextRequest: number
 
   constructor(parts: SentinelParts) {
@@ -100,6 +100,7 @@ export class Sentinel implements ReplySink {
     this.startedAt = parts.clock.wallMs()
     this.runId = parts.random.hex(40)
     this.asked = new Map()
+    this.deliver = () => {}
     this.nextRequest = 1
   }
 
@@ -111,13 +112,13 @@ export class Sentinel implements ReplySink {
   /** Passes a command of `client` to the core; `args` are latin1. */
   ask(client: Client, name: CoreCommand, args: string[]): void {
     const number = this.expect(client)
-    this.world.deliver({ type: 'command', client: number, name, args })
+    this.deliver({ type: 'command', client: number, name, args })
   }
 
   /** Like `ask`, after a host name among the arguments had time to be resolved. */
   askAboutHost(client: Client, host: string, name: CoreCommand, args: string[]): void {
     const number = this.expect(client)
-    this.world.prepareHost(host, () => this.world.deliver({ type: 'command', client: number, name, args }))
+    this.world.prepareHost(host, () => this.deliver({ type: 'command', client: number, name, args }))
   }
 
   private expect(client: Client): number {

@@ -28,6 +28,7 @@ import {
   parseSaved,
   type SavedState,
 } from '../config/saved-state.ts'
+import type { StateFile } from '../node/ports.ts'
 import { markOf, mendTorn, overwriteFile, replaceFile } from './durable-file.ts'
 
 /** A state file contains passwords, which the configuration file may hide from other users. */
@@ -89,7 +90,7 @@ export interface ConfigFileOptions {
   readonly moved?: (path: string, reason: string) => void
 }
 
-export class ConfigFile {
+export class ConfigFile implements StateFile {
   readonly path: string
   private readonly dir: string
   /** The `sentinel` lines of the configuration, as this process read or wrote them. */
@@ -124,6 +125,10 @@ export class ConfigFile {
     this.count = options.saved?.count ?? 0
     this.place = options.saved?.path ?? null
     this.fixed = false
+  }
+
+  save(change: (old: string) => string, done: (problem: string | null) => void): void {
+    void this.update(change).then(done)
   }
 
   /**

@@ -5,9 +5,11 @@
  * Addresses are cached for a while. An outdated one is still returned while it is being resolved again, and
  * when the resolver fails.
  */
+
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { utf8 } from '../../shared/config/split-args.ts'
+import type { Resolver } from '../node/ports.ts'
 
 const FRESH_MS = 5000
 
@@ -24,7 +26,7 @@ type LookUp = (name: string) => Promise<string>
 
 const systemLookUp: LookUp = async name => (await lookup(name)).address
 
-export class Names {
+export class Names implements Resolver {
   private readonly lookUp: LookUp
   private readonly entries: Map<string, Entry>
 
@@ -42,6 +44,10 @@ export class Names {
       return entry.address
     }
     return this.refresh(host, entry)
+  }
+
+  find(host: string, names: boolean, done: (address: string | null) => void): void {
+    void Promise.resolve(names || isIP(host) !== 0 ? this.resolve(host) : null).then(done)
   }
 
   /** Resolves several names at once; returns when all are known, or after a timeout. */

@@ -1,6 +1,9 @@
 /** Outgoing connections: how to open one, and its events. */
 import type { Transport } from './transport.ts'
 
+/** The reason of `closed` when nothing listens on the port. */
+export const REFUSED = 'Connection refused'
+
 /** Events of an outgoing connection; none follows `closed`. */
 export interface DialEvents {
   /** The connection is open; addresses as `ip:port`. */

@@ -42,6 +42,8 @@ export interface Accepted extends Transport {
 
 export interface Destination {
   readonly host: string
+  /** The name that `host` was resolved from, if the caller has done that. */
+  readonly name?: string
   readonly port: number
   /** The local address to connect from, '' for any. */
   readonly source: string

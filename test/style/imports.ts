@@ -34,7 +34,7 @@ const floors: Record<string, string[][]> = {
     ['control', 'warm-up'],
     ['io'],
   ],
-  sentinel: [['core'], ['config'], ['engine'], ['facts'], ['commands'], ['control'], ['io']],
+  sentinel: [['core'], ['config'], ['engine'], ['facts'], ['commands'], ['node'], ['control'], ['io']],
 }
 
 /** For a file in a part's folder: the part and the number of its floor, -1 if the folder has none. */

@@ -80,11 +80,6 @@ export class TestPort {
           version: '0.1.0',
           commit: '00000000',
         }),
-        deliver: event => {
-          this.events.push(event)
-          this.core(event)
-          this.engine.endTurn()
-        },
         prepareHost: (_host, done) => done(),
         readFile: () => null,
         writeFile: () => 'there is no disk',
@@ -92,6 +87,11 @@ export class TestPort {
       },
     })
     this.engine = new SentinelEngine(this.sentinel, new CommandTable(sentinelCommands))
+    this.sentinel.deliver = event => {
+      this.events.push(event)
+      this.core(event)
+      this.engine.endTurn()
+    }
   }
 
   connect(): [Client, Wire] {

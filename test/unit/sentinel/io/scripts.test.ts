@@ -6,12 +6,12 @@ import { Scripts } from '../../../../sentinel/io/scripts.ts'
 function run(path: string, args: string[], act?: (scripts: Scripts) => void): Promise<Event[]> {
   return new Promise(resolve => {
     const events: Event[] = []
-    const scripts: Scripts = new Scripts(event => {
+    const scripts = new Scripts()
+    scripts.run({ type: 'runScript', job: 3, path, args }, event => {
       events.push(event)
       if (event.type === 'scriptStarted') act?.(scripts)
       if (event.type === 'scriptExited') resolve(events)
     })
-    scripts.run({ type: 'runScript', job: 3, path, args })
   })
 }
 

@@ -1,11 +1,15 @@
 /* One link to a scripted server: handshake, requests, hellos, and all ways in which it can end. */
+
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import type { OpenLink } from '../../../../sentinel/core/types.ts'
-import { Link } from '../../../../sentinel/io/link.ts'
 import { Names } from '../../../../sentinel/io/names.ts'
+import { Link } from '../../../../sentinel/node/link.ts'
+import { SystemNetwork } from '../../../../shared/io/network.ts'
+import { SystemTimers } from '../../../../shared/io/timers.ts'
 
+const NO_LIMIT = { scarce: () => false, exhausted: () => false }
 const servers: Server[] = []
 const links: Link[] = []
 
@@ -78,7 +82,8 @@ function open(
       hello: text => tell(`hello ${text}`),
       authRefused: error => tell(`auth ${error}`),
     },
-    { sourceAddress: '', secure: null, names, mayResolve },
+    { names, timers: new SystemTimers(), network: new SystemNetwork({ peers: () => null }, NO_LIMIT) },
+    { sourceAddress: '', mayResolve },
   )
   links.push(link)
   const next = async (pattern: RegExp): Promise<string> => {

@@ -1,14 +1,7 @@
-/**
- * The sentinel's own port: listening sockets, idle clients; passes the bytes of connections to the
- * engine.
- */
+/** Turns accepted connections into clients of the engine, and closes idle ones. */
 import { clientState } from '../../shared/client/client.ts'
-import type { Connection } from '../../shared/io/connection.ts'
-import type { Descriptors } from '../../shared/io/descriptors.ts'
-import { Handshakes } from '../../shared/io/handshakes.ts'
-import { ListeningSockets } from '../../shared/io/listening-sockets.ts'
-import type { Tls } from '../../shared/io/tls.ts'
 import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
+import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
 
@@ -19,33 +12,17 @@ const DENIED = Buffer.from(
     'connect from elsewhere.\r\n',
 )
 
-export class Port {
+export class Sessions {
+  readonly policy: AcceptPolicy
   private readonly sentinel: Sentinel
   private readonly engine: SentinelEngine
-  private readonly policy: AcceptPolicy
-  private readonly sockets: ListeningSockets
 
-  constructor(engine: SentinelEngine, descriptors: Descriptors, tls: Tls) {
-    const { store, log, clients, stats } = engine.sentinel
-    this.sentinel = engine.sentinel
-    this.engine = engine
+  constructor(engine: SentinelEngine, descriptors: DescriptorLimit) {
+    const { store, clients, stats } = engine.sentinel
     const { users } = engine.ctx.host
     this.policy = new AcceptPolicy({ store, clients, users, stats, descriptors, denied: DENIED })
-    this.sockets = new ListeningSockets({
-      store,
-      log,
-      handshakes: new Handshakes(store, log, tls, this.policy.limit),
-      accept: (connection, unixPath) => this.accept(connection, unixPath),
-    })
-  }
-
-  /** Opens the sockets. Returns null, or the reason to exit. */
-  open(): Promise<string | null> {
-    return this.sockets.open()
-  }
-
-  close(): void {
-    this.sockets.close()
+    this.sentinel = engine.sentinel
+    this.engine = engine
   }
 
   /** Closes clients that have been idle for longer than `timeout`, except subscribers. */
@@ -62,7 +39,8 @@ export class Port {
     }
   }
 
-  private accept(connection: Connection, unixPath: string | null): void {
+  /** `unixPath` is the path of the connection's unix socket, or null for TCP. */
+  accept(connection: Accepted, unixPath: string | null): void {
     const { sentinel, engine, policy } = this
     if (!policy.admit(connection)) return
     const client = policy.addClient(connection, unixPath, sentinel.clock.wallMs())

@@ -4,84 +4,85 @@
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
-import type { Tls } from '../../shared/io/tls.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
 import { rewriteState } from '../config/rewrite.ts'
 import { configLines } from '../core/config-lines.ts'
 import { step } from '../core/step.ts'
-import { type Action, type Event, type OpenLink, type PublishEvent, TICK_PERIOD_MS } from '../core/types.ts'
+import {
+  type Action,
+  type Event,
+  type OpenLink,
+  type PublishEvent,
+  type SentinelState,
+  TICK_PERIOD_MS,
+} from '../core/types.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
-import type { FailoverWatch } from '../engine/failover-watch.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
-import type { ConfigFile } from './config-file.ts'
 import { Link } from './link.ts'
-import type { Names } from './names.ts'
-import { Scripts } from './scripts.ts'
+import type { SentinelPorts } from './ports.ts'
 
 /** The same problem with a peer is logged again after this time. */
 const COMPLAINT_MS = 60_000
 
-interface ShellParts {
-  readonly sentinel: Sentinel
-  readonly engine: SentinelEngine
-  readonly file: ConfigFile
-  readonly names: Names
-  readonly tls: Tls
-  readonly watch: FailoverWatch
-  /** The log level if it was changed at run time, by this process or an earlier one; else null. */
-  readonly loglevel: LogLevel | null
-  setLogLevel(level: LogLevel): void
-  /** Ends the process at once. */
-  exit(code: number): void
+/** Hears of each step after its actions were performed. */
+export interface StepWatch {
+  stepped(state: SentinelState, actions: readonly Action[], now: number): void
 }
 
 export class Shell {
-  private readonly parts: ShellParts
+  private readonly engine: SentinelEngine
   private readonly sentinel: Sentinel
-  private readonly scripts: Scripts
+  private readonly ports: SentinelPorts
   private readonly links: Map<number, Link>
   private readonly queue: Event[]
   private readonly complaints: Map<string, number>
+  /** Null before the start: events wait for it. */
+  private watch: StepWatch | null
   private stepping: boolean
   private stopped: boolean
-  private ticker: NodeJS.Timeout | null
   /** The newest token to be persisted. */
   private wanted: number
   private writing: boolean
-  private loglevelChanged: string | null
+  /** The log level if it was changed at run time, by this process or an earlier one; else null. */
+  private loglevelChanged: LogLevel | null
 
-  constructor(parts: ShellParts) {
-    this.parts = parts
-    this.sentinel = parts.sentinel
-    this.scripts = new Scripts(event => this.deliver(event))
+  constructor(engine: SentinelEngine, ports: SentinelPorts, loglevel: LogLevel | null) {
+    this.engine = engine
+    this.sentinel = engine.sentinel
+    this.ports = ports
     this.links = new Map()
     this.queue = []
     this.complaints = new Map()
+    this.watch = null
     this.stepping = false
     this.stopped = false
-    this.ticker = null
     this.wanted = 0
     this.writing = false
-    this.loglevelChanged = parts.loglevel
+    this.loglevelChanged = loglevel
   }
 
-  start(): void {
-    this.sentinel.state.ownPassword = this.sentinel.store.text('requirepass')
-    this.deliver({ type: 'started' })
-    this.ticker = setInterval(() => this.deliver({ type: 'tick' }), TICK_PERIOD_MS)
+  start(watch: StepWatch): void {
+    const { state, store } = this.sentinel
+    state.ownPassword = store.text('requirepass')
+    this.watch = watch
+    this.queue.unshift({ type: 'started' })
+    this.work(watch)
+    this.ports.timers.every(TICK_PERIOD_MS, () => this.deliver({ type: 'tick' }))
   }
 
-  /** Ends links and ticks; no further events are delivered. */
+  /** Ends the links; no further events are delivered. */
   stop(): void {
     this.stopped = true
-    if (this.ticker !== null) clearInterval(this.ticker)
     for (const link of this.links.values()) link.close()
     this.links.clear()
   }
 
-  deliver(event: Event): void {
+  readonly deliver = (event: Event): void => {
     this.queue.push(event)
-    if (this.stepping) return
+    if (this.watch !== null && !this.stepping) this.work(this.watch)
+  }
+
+  private work(watch: StepWatch): void {
     this.stepping = true
     for (let next = this.queue.shift(); next !== undefined && !this.stopped; next = this.queue.shift()) {
       const now = this.sentinel.now()
@@ -90,10 +91,10 @@ export class Shell {
         this.perform(action)
         if (this.stopped) break
       }
-      this.parts.watch.stepped(this.sentinel.state, actions, now)
+      watch.stepped(this.sentinel.state, actions, now)
     }
     this.stepping = false
-    this.parts.engine.endTurn()
+    this.engine.endTurn()
   }
 
   private perform(action: Action): void {
@@ -113,27 +114,27 @@ export class Shell {
         break
       case 'persist':
         this.wanted = Math.max(this.wanted, action.token)
-        if (!this.writing) void this.persist()
+        if (!this.writing) this.persist()
         break
       case 'answer':
-        this.parts.engine.answer(action.client, action.reply)
+        this.engine.answer(action.client, action.reply)
         break
       case 'runScript':
-        this.scripts.run(action)
+        this.ports.scripts.run(action, this.deliver)
         break
       case 'killScript':
-        this.scripts.kill(action.job)
+        this.ports.scripts.kill(action.job)
         break
       case 'setLogLevel':
         this.loglevelChanged = action.level
-        this.parts.setLogLevel(action.level)
+        this.ports.process.setLogLevel(action.level)
         break
       case 'log':
         this.sentinel.log[action.level](utf8(action.text))
         break
       case 'exit':
         this.stop()
-        this.parts.exit(action.code)
+        this.ports.process.exit(action.code)
         break
     }
   }
@@ -159,12 +160,8 @@ export class Shell {
         hello: text => this.deliver({ type: 'hello', link: id, text }),
         authRefused: error => this.tellOnce(open, `refuses our ${open.authCommand}: ${error}`),
       },
-      {
-        sourceAddress: store.path('bind-source-addr'),
-        secure: this.parts.tls.peers(),
-        names: this.parts.names,
-        mayResolve: state.resolveHostnames,
-      },
+      this.ports,
+      { sourceAddress: store.path('bind-source-addr'), mayResolve: state.resolveHostnames },
     )
     this.links.set(id, link)
   }
@@ -185,23 +182,22 @@ export class Shell {
   }
 
   /** Writes until the newest requested token is on disk; all requests during a write share the next one. */
-  private async persist(): Promise<void> {
-    const { sentinel, parts } = this
-    const userLines = () => parts.engine.ctx.host.userLines()
+  private persist(): void {
+    const { sentinel, engine } = this
+    let token = this.wanted
+    const change = (old: string): string => {
+      token = this.wanted
+      const lines = [...configLines(sentinel.state), ...engine.ctx.host.userLines()]
+      return rewriteState(old, lines, this.loglevelChanged)
+    }
     this.writing = true
-    let done = 0
-    while (done < this.wanted && !this.stopped) {
-      let token = this.wanted
-      const problem = await parts.file.update(old => {
-        token = this.wanted
-        return rewriteState(old, [...configLines(sentinel.state), ...userLines()], this.loglevelChanged)
-      })
-      done = token
+    this.ports.stateFile.save(change, problem => {
       if (problem === null) {
         sentinel.log.notice('Sentinel new configuration saved on disk')
         this.deliver({ type: 'persisted', token })
       } else this.deliver({ type: 'persistFailed', token, reason: problem })
-    }
-    this.writing = false
+      this.writing = false
+      if (token < this.wanted && !this.stopped) this.persist()
+    })
   }
 }

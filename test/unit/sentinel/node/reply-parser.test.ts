@@ -1,6 +1,6 @@
 /* Parsing replies that arrive complete or in pieces, and errors for invalid bytes. */
 import { describe, expect, test } from 'vitest'
-import { encodeRequest, ReplyParser, ReplyProtocolError } from '../../../../sentinel/io/reply-parser.ts'
+import { encodeRequest, ReplyParser, ReplyProtocolError } from '../../../../sentinel/node/reply-parser.ts'
 
 function parse(...chunks: string[]): unknown[] {
   const replies: unknown[] = []

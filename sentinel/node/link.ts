@@ -3,12 +3,14 @@
  * it is for hellos, and from then on carries requests. It never reconnects: whether and when to try again is
  * decided by the core, which is why this uses a socket and not a client library.
  */
-import { isIP, type Socket } from 'node:net'
-import type { ConnectionOptions } from 'node:tls'
-import { dial, failureOf } from '../../shared/io/dial.ts'
+
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { REFUSED } from '../../shared/ports/dial.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
 import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
 import type { OpenLink, Reply, Send } from '../core/types.ts'
-import type { Names } from './names.ts'
+import type { SentinelPorts } from './ports.ts'
 import { encodeRequest, ReplyParser, ReplyProtocolError } from './reply-parser.ts'
 
 /** The events of a link. None follows `down`. */
@@ -27,12 +29,11 @@ export interface LinkEvents {
 interface LinkOptions {
   /** Our address to connect from, '' for any. */
   readonly sourceAddress: string
-  /** Options for TLS with the peer; null: without TLS. */
-  readonly secure: ConnectionOptions | null
-  readonly names: Names
   /** Whether host names may be resolved (resolve-hostnames). */
   readonly mayResolve: boolean
 }
+
+type LinkPorts = Pick<SentinelPorts, 'names' | 'network' | 'timers'>
 
 /** A pending request; its last reply counts. */
 interface Waiting {
@@ -43,76 +44,74 @@ interface Waiting {
 export class Link {
   private readonly open: OpenLink
   private readonly events: LinkEvents
-  private readonly names: Names
+  private readonly ports: LinkPorts
   private readonly parser: ReplyParser
   private readonly waiting: Waiting[]
-  private readonly timer: NodeJS.Timeout
-  private socket: Socket | null
+  private readonly timer: Timer
+  private socket: Transport | null
+  /** Our own IP address on this connection. */
+  private localAddress: string
   private ended: boolean
   private ready: boolean
   /** Replies still expected during login, in order. */
   private readonly greeting: ('auth' | 'setname' | 'subscribe')[]
 
-  constructor(open: OpenLink, events: LinkEvents, options: LinkOptions) {
+  constructor(open: OpenLink, events: LinkEvents, ports: LinkPorts, options: LinkOptions) {
     this.open = open
     this.events = events
-    this.names = options.names
+    this.ports = ports
     this.parser = new ReplyParser(reply => this.received(reply))
     this.waiting = []
     this.socket = null
+    this.localAddress = ''
     this.ended = false
     this.ready = false
     this.greeting = []
-    this.timer = setTimeout(() => this.down('Connection timed out', false), open.timeoutMs)
-    void this.start(options)
+    this.timer = ports.timers.after(open.timeoutMs, () => this.down('Connection timed out', false))
+    ports.names.find(open.host, options.mayResolve, address => {
+      if (address === null) this.down("Can't resolve the host name", false)
+      else if (!this.ended) this.connect(address, options.sourceAddress)
+    })
   }
 
   /** Sends the commands without waiting; the reply to the last is reported. */
   send({ request, commands }: Send): void {
-    if (!this.ready || this.socket === null) return
+    if (!this.ready) return
     this.waiting.push({ request, left: commands.length })
-    this.socket.write(commands.map(encodeRequest).join(''), 'latin1')
+    this.write(commands)
   }
 
   /** Closes the link without a further event. */
   close(): void {
     this.ended = true
-    clearTimeout(this.timer)
+    this.timer.cancel()
     this.socket?.destroy()
   }
 
-  private async start(options: LinkOptions): Promise<void> {
-    try {
-      const address = await this.address(options.mayResolve)
-      if (this.ended) return
-      if (address === null) this.down("Can't resolve the host name", false)
-      else this.connect(address, options)
-    } catch (error) {
-      this.down((error as Error).message, false)
-    }
+  private connect(address: string, source: string): void {
+    const { host, port } = this.open
+    this.socket = this.ports.network.dial(
+      { host: address, name: host, port, source, tls: 'tls-replication' },
+      {
+        opened: (_transport, _addr, laddr) => {
+          this.localAddress = plainAddress(laddr)
+          this.greet()
+        },
+        data: (chunk, n) => this.feed(Buffer.from(chunk.subarray(0, n))),
+        closed: reason => {
+          if (reason !== null) this.ports.names.distrust(host)
+          this.down(reason ?? 'Server closed the connection', reason === REFUSED)
+        },
+      },
+    )
   }
 
-  private async address(mayResolve: boolean): Promise<string | null> {
-    const { host } = this.open
-    if (isIP(host) !== 0) return host
-    return mayResolve ? this.names.resolve(host) : null
+  private write(requests: Send['commands']): void {
+    const bytes = latin1Bytes(requests.map(encodeRequest).join(''))
+    this.socket?.send(bytes, 0, bytes.length)
   }
 
-  private connect(address: string, { sourceAddress, secure }: LinkOptions): void {
-    const to = { host: address, name: this.open.host, port: this.open.port, source: sourceAddress }
-    const socket = dial(to, secure, () => this.greet(socket)).setNoDelay(true)
-    this.socket = socket
-    socket.on('data', (chunk: Buffer) => this.feed(chunk))
-    socket.on('end', () => this.down('Server closed the connection', false))
-    socket.on('error', error => {
-      const { code } = error as NodeJS.ErrnoException
-      this.names.distrust(this.open.host)
-      this.down(failureOf(error), code === 'ECONNREFUSED')
-    })
-    socket.on('close', () => this.down('Server closed the connection', false))
-  }
-
-  private greet(socket: Socket): void {
+  private greet(): void {
     const { user, pass, authCommand, clientCommand, clientName, kind } = this.open
     const requests: string[][] = []
     if (pass !== null) {
@@ -125,7 +124,7 @@ export class Link {
       this.greeting.push('subscribe')
       requests.push(['SUBSCRIBE', HELLO_CHANNEL])
     }
-    socket.write(requests.map(encodeRequest).join(''), 'latin1')
+    this.write(requests)
   }
 
   private feed(chunk: Buffer): void {
@@ -154,9 +153,9 @@ export class Link {
       return
     }
     if (this.greeting.length > 0) return
-    clearTimeout(this.timer)
+    this.timer.cancel()
     this.ready = true
-    this.events.up(plainAddress(this.socket?.localAddress ?? ''))
+    this.events.up(this.localAddress)
   }
 
   /** A message to a subscriber: only hellos matter. */
@@ -188,7 +187,7 @@ function errorText(reply: Reply): string | null {
   return typeof reply === 'object' && reply !== null && 'error' in reply ? reply.error : null
 }
 
-/** Converts an IPv4 address from an IPv6 socket to IPv4. */
+/** The IP address of `ip:port` or `[ip]:port`; an IPv4 address from an IPv6 socket becomes IPv4. */
 function plainAddress(address: string): string {
-  return address.startsWith('::ffff:') ? address.slice(7) : address
+  return address.replace(/^\[?(?:::ffff:)?(.*?)\]?:\d+$/, '$1')
 }
