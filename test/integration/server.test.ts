@@ -149,7 +149,7 @@ describe('what it refuses to start with', () => {
 describe('the end', () => {
   test('a fault in our own code is logged with its place, and the exit code is 1', () => {
     const code =
-      "import { reportCrashes } from './server/io/crash.ts'; import { openLog } from './shared/io/log/log.ts';" +
+      "import { reportCrashes } from './server/io/process/crash.ts'; import { openLog } from './shared/io/log/log.ts';" +
       "reportCrashes(openLog({ format: 'redis', level: 'notice', logfile: '', role: () => 'M' }), '7.2.4');" +
       "setTimeout(() => { throw new Error('broken') }, 1)"
     const args = ['--import', './shared/io/typescript-modules.ts', '--input-type=module', '-e', code]

@@ -198,7 +198,7 @@ export class ServerRoom {
 
   /** A connection that receives every keyspace event; `events()` returns those since the last call. */
   listen(classes = 'KEA'): () => string[] {
-    this.server.notifications.set(classes)
+    this.server.store.set([['notify-keyspace-events', classes]])
     const client = this.connect()
     this.raw(['PSUBSCRIBE', '__keyevent@*__:*'], client)
     return () => {

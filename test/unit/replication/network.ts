@@ -303,7 +303,7 @@ export class SimNode {
     return lines.toSorted()
   }
 
-  private dial(port: number, events: DialEvents): Transport {
+  dial(port: number, events: DialEvents): Transport {
     const near = new End()
     near.owner = this
     near.receive = bytes => this.turn(() => events.data(bytes, bytes.length))

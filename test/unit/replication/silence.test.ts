@@ -3,7 +3,6 @@
  * Redis's log lines.
  */
 import { expect, test } from 'vitest'
-import type { LinkEvents } from '../../../server/replication/wiring.ts'
 import { Network } from './network.ts'
 
 const CONNECTING = 'Timeout connecting to the MASTER...'
@@ -26,7 +25,7 @@ test.each(STAGES)('a primary that is silent at %s', (_, says, words) => {
   const network = new Network(1, 1, { 'repl-timeout': '5', masterauth: 'secret' })
   const node = network.nodes[0]!
   let connections = 0
-  node.connect = (_host, _port, events: LinkEvents) => {
+  node.dial = (_port, events) => {
     connections++
     const left = [...says]
     const speak = (): void => {
