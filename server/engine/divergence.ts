@@ -8,6 +8,7 @@
  * writes of a writable replica can cause, and those about keys of types that are skipped.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import type { Clients } from '../../shared/client/clients.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -15,10 +16,12 @@ import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Settings } from '../config/settings.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
+import { isOfLackedType, targetOfSkipped } from './skipped-commands.ts'
 import type { Stats } from './stats.ts'
 
 /** The server, as far as this file needs it. */
 interface Server {
+  readonly clients: Clients
   readonly keyspace: Keyspace
   readonly notice: Log
   readonly settings: Settings
@@ -69,9 +72,31 @@ export class Divergence {
     this.server = server
   }
 
+  /** Whether a command that we do not know is left out, and counted. */
+  skipsUnknown(args: Args): boolean {
+    const { stats, store } = this.server
+    const skips = store.bool('skip-unsupported-keys') && isOfLackedType(args)
+    if (skips) stats.skippedCommands++
+    return skips
+  }
+
+  /** The same for a command that has failed. What its target held is deleted, as it is at the source. */
+  skipsFailed(entry: CommandEntry, args: Args, error: string): boolean {
+    const { clients, keyspace, stats, store } = this.server
+    const at = store.bool('skip-unsupported-keys') ? targetOfSkipped(entry, error) : 0
+    if (at === 0) return false
+    stats.skippedCommands++
+    const db = keyspace.databases[clients.current!.db]!
+    if (db.write(args, at) === 0) return true
+    db.remove()
+    keyspace.state.events.touched(db.index, args.buf, args.off[at]!, args.len[at]!)
+    return true
+  }
+
   /** A command has replied `error`; `entry` is null when there is no such command. */
   failed(source: Source, entry: CommandEntry | null, args: Args, error: string): void {
     const { keyspace, notice, settings, stats } = this.server
+    if (entry !== null && this.skipsFailed(entry, args, error)) return
     const name = entry?.name ?? nameOf(args.text(0, NAME_MAX))
     const who =
       source === 'primary'

@@ -19,6 +19,8 @@ export class Stats {
   netReplOut = 0
   unexpectedErrors = 0
   divergences = 0
+  /** Commands of the primary or of the append only file about keys of types that we lack. */
+  skippedCommands = 0
   errorReplies = 0
   syncFull = 0
   syncPartialOk = 0

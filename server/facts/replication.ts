@@ -277,6 +277,11 @@ export const SYNCS: Facts = [
     gauge('redis_replica_partial_resync_denied', 'Partial resyncs refused.'),
   ),
   fact(
+    'skipped_commands',
+    ({ server }) => server.stats.skippedCommands,
+    counter('holdfast_skipped_commands_total', 'Commands left out under skip-unsupported-keys.'),
+  ),
+  fact(
     'replica_divergences',
     ({ server }) => server.stats.divergences,
     counter(

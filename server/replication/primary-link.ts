@@ -29,8 +29,11 @@ interface LinkSurroundings {
   historyChanged(): void
   /** The other server has replied to a failover's PSYNC: it has taken over, or it has not. */
   failoverAnswered(taken: boolean): void
+  /** Whether CLIENT PAUSE forbids that the data changes. */
+  paused(): boolean
 }
 
+const TOO_MUCH_HELD = 'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
 const LINE_MAX = 1024
 /** The system's error text when no program listens on a host. */
 const REFUSED = 'Connection refused'
@@ -150,10 +153,11 @@ export class PrimaryLink {
     this.payloadRefused = false
   }
 
-  /** At the end of a turn: connects when it is time, and the local data is loaded. */
+  /** At the end of a turn: connects when it is time and the data is loaded, or goes on after a pause. */
   work(): void {
     const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt
     if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
+    else if (this.applier?.heldBytes) this.stream(Buffer.alloc(0), 0, 0)
   }
 
   /** The stream is not taken until our disk accepts writes again. A failover has to be completed anyway. */
@@ -420,17 +424,14 @@ export class PrimaryLink {
   }
 
   private stream(chunk: Uint8Array, at: number, n: number): void {
-    const { divergence, notice } = this.wiring.server
     const client = this.client!
     if (this.stops()) return
-    const wrong = this.applier!.feed(chunk, at, n)
-    if (this.client !== client) return
-    if (wrong !== null) {
-      notice.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
-      // Earlier bytes may be wrong as well.
-      divergence.begin('protocol-error')
+    if (this.around.paused()) {
+      if (!this.applier!.hold(chunk, at, n)) this.fail(TOO_MUCH_HELD, RETRY.max)
+      return
     }
-    if (this.stops()) return
+    this.applier!.feed(chunk, at, n)
+    if (this.client !== client || this.stops()) return
     if (this.ackWanted) this.acknowledge()
     if (client.has(clientState.closeAfterReply)) this.closed(null)
   }

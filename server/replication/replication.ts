@@ -53,6 +53,8 @@ export class Replication {
     this.link = new PrimaryLink(wiring, {
       historyChanged: () => this.primary.dropAll(),
       failoverAnswered: taken => this.failover.answered(taken),
+      // The pause of a handover is meant for the old primary's clients only.
+      paused: () => server.pauses.has('client') && !this.handover.running,
     })
     this.primary = new Primary(wiring, {
       isReplica: () => this.isReplica(),

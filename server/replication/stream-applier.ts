@@ -5,31 +5,62 @@
  * stream continues from a consistent point. It never advances over a command at which the replica diverges
  * (server/engine/divergence.ts).
  */
+import { copyOf } from '../../shared/bytes/text.ts'
+import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
+import { shown } from './handshake.ts'
 import type { Wiring } from './wiring.ts'
 
 const ENDED = clientState.closed | clientState.closeAfterReply
 
 export class StreamApplier {
-  /** Log offset after the last byte that arrived. */
-  received: number
+  /** Bytes that have arrived during a pause and wait for its end. */
+  heldBytes: number
+  private held: Uint8Array[]
+  /** Log offset after the last byte that the parser has. */
+  private fed: number
   private readonly wiring: Wiring
   private readonly client: Client
   /** Bytes after the log's end that have arrived: an incomplete command, or an open transaction. */
   private tail: Uint8Array[]
 
   constructor(wiring: Wiring, client: Client) {
-    this.received = wiring.server.log.end
+    this.heldBytes = 0
+    this.held = []
+    this.fed = wiring.server.log.end
     this.wiring = wiring
     this.client = client
     this.tail = []
   }
 
-  /** Takes `chunk[off, end)`; returns an error text, or null. */
-  feed(chunk: Uint8Array, off: number, end: number): string | null {
+  /** Log offset after the last byte that arrived. */
+  get received(): number {
+    return this.fed + this.heldBytes
+  }
+
+  /** Keeps `chunk[off, end)` for the next `feed`; false when that is more than a client may have waiting. */
+  hold(chunk: Uint8Array, off: number, end: number): boolean {
+    if (end > off) this.held.push(withView(copyOf(chunk, off, end - off)))
+    this.heldBytes += end - off
+    return this.heldBytes <= this.wiring.server.settings.clientQueryBufferLimitBytes
+  }
+
+  /** Applies what was held, and then `chunk[off, end)`, up to a divergence. */
+  feed(chunk: Uint8Array, off: number, end: number): void {
+    if (this.heldBytes === 0) return this.apply(chunk, off, end)
+    this.hold(chunk, off, end)
+    const { held } = this
+    this.held = []
+    this.heldBytes = 0
+    for (const bytes of held) {
+      if (this.wiring.server.divergence.command === null) this.apply(bytes, 0, bytes.length)
+    }
+  }
+
+  private apply(chunk: Uint8Array, off: number, end: number): void {
     const { server } = this.wiring
     const { client } = this
     const { parser } = client
@@ -37,7 +68,7 @@ export class StreamApplier {
     const n = end - off
     let wrong: string | null = null
     let applied = server.log.end
-    this.received += n
+    this.fed += n
     client.bytesIn += n
     client.lastInteraction = this.wiring.now()
     server.stats.netReplIn += n
@@ -56,13 +87,16 @@ export class StreamApplier {
       }
       this.run(unwrapOptional(parser.args))
       if (server.divergence.command !== null) break
-      if (!client.has(clientState.multi)) applied = this.received - parser.unparsed()
+      if (!client.has(clientState.multi)) applied = this.fed - parser.unparsed()
     }
     parser.retain()
     server.clients.current = null
     server.keyspace.state.applying = false
     this.log(bytes, n, applied)
-    return wrong
+    if (wrong === null) return
+    server.notice.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
+    // Earlier bytes may be wrong as well.
+    server.divergence.begin('protocol-error')
   }
 
   /** Runs one command: directly in the usual case, otherwise through all checks, which may evict keys. */
@@ -71,6 +105,7 @@ export class StreamApplier {
     const { engine, server } = this.wiring
     const { reply } = server
     const entry = args.argc === 0 ? null : engine.commands.find(args)
+    if (entry === null && args.argc > 0 && server.divergence.skipsUnknown(args)) return
     const plain =
       entry !== null &&
       entry.run !== null &&
@@ -95,7 +130,7 @@ export class StreamApplier {
     if (applied > log.end) {
       for (const piece of this.tail) log.append(piece, 0, piece.length)
       this.tail = []
-      from = n - (this.received - applied)
+      from = n - (this.fed - applied)
       log.append(bytes, 0, from)
       this.wiring.wake()
     }

@@ -70,6 +70,48 @@ test.skipIf(!hasOracles)('behind Redis 8.8, an array stops it until the array is
   expect((await get('readyz')).status).toBe(200)
 })
 
+test.skipIf(!hasOracles)('under skip-unsupported-keys, commands about such keys are counted', async () => {
+  const primary = await startServer('redis-8.8', { args: AT_ONCE })
+  const replica = await replicaOf(primary, '--skip-unsupported-keys', 'yes', '--appendonly', 'yes')
+  await reports(replica, 'aof_rewrite_in_progress', '0')
+  const arrays = [
+    'ARSET a 0 v',
+    'ARMSET a 1 v 2 v',
+    'ARINSERT a v',
+    'ARSEEK a 9',
+    'ARRING r 2 v',
+    'ARDEL a 0',
+    'ARDELRANGE a 1 1',
+  ]
+  const vectors = ['VADD v VALUES 2 1 1 e', 'VADD v VALUES 2 1 2 f', 'VSETATTR v e {}', 'VREM v f']
+  await ask(
+    primary,
+    'SET old 1',
+    'SET older 1',
+    ...arrays,
+    'MULTI',
+    'INCR n',
+    ...vectors,
+    'RENAME r old',
+    'INCR n',
+    'EXEC',
+  )
+  const dump = Buffer.from(String(await ask(primary, 'DUMP a')), 'latin1')
+  expect(await ask(primary, ['RESTORE', 'older', 0, dump, 'REPLACE'], 'WAIT 1 5000')).toBe(1)
+  const skipped = String(arrays.length + vectors.length + 2)
+  const state = async () => [
+    await ask(replica, 'MGET n old older'),
+    await info(replica, 'skipped_commands'),
+    await info(replica, 'replica_divergences'),
+  ]
+  expect(await state()).toEqual([['2', null, null], skipped, '0'])
+  await primary.kill9()
+  await ask(replica, 'SHUTDOWN').catch(() => {})
+  await replica.exited()
+  await replica.start()
+  expect(await state()).toEqual([['2', null, null], skipped, '0'])
+})
+
 test.skipIf(!hasOracles)('no sentinel promotes it when its primary dies', async () => {
   const primary = await startServer('redis-8.8', { args: AT_ONCE })
   const replica = await replicaOf(primary)

@@ -282,6 +282,11 @@ export class AofLoader {
 
   private take(args: Args): void {
     this.commandsTaken++
+    const { commands, server } = this.engine
+    if (commands.find(args) === null && server.divergence.skipsUnknown(args)) {
+      this.skippedCommands++
+      return
+    }
     const entry = this.find(args)
     if (entry.name === 'multi') {
       if (this.queue !== null) this.complain(entry, args, 'ERR MULTI calls can not be nested')
@@ -338,7 +343,8 @@ export class AofLoader {
     if (reply.errors === before) return
     // The following commands would go to the wrong database.
     if (entry.name === 'select') this.refuse(reply.lastError, () => tooManyDatabases(databases.length))
-    this.complain(entry, args, reply.lastError)
+    if (engine.server.divergence.skipsFailed(entry, args, reply.lastError)) this.skippedCommands++
+    else this.complain(entry, args, reply.lastError)
   }
 
   private refuse(what: string, lastWords = badFormat): never {

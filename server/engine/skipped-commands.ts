@@ -1,0 +1,30 @@
+/**
+ * Under `skip-unsupported-keys`, keys of types that we lack are left out of the data. A primary's stream and
+ * an append only file go on with commands about them, which are left out too.
+ */
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import type { CommandEntry } from '../../shared/command/entry.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import { errors } from '../../shared/resp/errors.ts'
+
+/** The write commands of arrays and vector sets. */
+const WRITES: ReadonlySet<string> = new Set(
+  'ardel ardelrange arinsert armset arring arseek arset vadd vrem vsetattr'.split(' '),
+)
+const NAME_MAX = 64
+
+/** Whether an unknown command belongs to a type that we lack. Those of modules have a dot: JSON.SET. */
+export function isOfLackedType(args: Args): boolean {
+  const name = lowerCase(args.text(0, NAME_MAX))
+  return WRITES.has(name) || name.includes('.')
+}
+
+/**
+ * If a command has failed because it would put a value that was left out under a key, returns the position of
+ * that key among the arguments; otherwise 0.
+ */
+export function targetOfSkipped({ name }: CommandEntry, error: string): number {
+  if (name === 'rename' || name === 'renamenx') return error === errors.noSuchKey ? 2 : 0
+  const restores = name === 'restore' || name === 'restore-asking'
+  return restores && error.startsWith('ERR Bad data format: the type ') ? 1 : 0
+}
