@@ -16,18 +16,22 @@ export const shutdown = command<SentinelContext>({
   complexity:
     'O(N) when saving, where N is the total number of keys in all databases when saving data, ' +
     'otherwise O(1)',
-  syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0]',
+  syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
-  history: [['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.']],
+  history: [
+    ['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.'],
+    ['9.0.0', 'Added `SAFE` and `FAILOVER`.'],
+  ],
   run({ reply, sentinel }, args) {
     const options = readOptions(args)
     if (options === null) reply.error(errors.syntax)
     else if (options.has('ABORT')) reply.error('ERR No shutdown in progress.')
+    else if (options.has('FAILOVER')) reply.error('ERR SHUTDOWN FAILOVER is only supported in cluster mode.')
     else sentinel.world.shutdown()
   },
 })
 
-const OPTIONS = ['NOSAVE', 'SAVE', 'NOW', 'FORCE', 'ABORT']
+const OPTIONS = ['NOSAVE', 'SAVE', 'NOW', 'FORCE', 'ABORT', 'SAFE', 'FAILOVER']
 
 /** Null for options that are invalid or contradict each other. */
 function readOptions(args: Args): Set<string> | null {

@@ -20,7 +20,8 @@ import { transactionCommands } from './transactions/index.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: shared commands ask less of their context.
 export const allCommands: Command<any>[] = [
-  ...sharedCommands,
+  // The server's CLIENT, among the connection commands, has a subcommand more.
+  ...sharedCommands.filter(({ name }) => name !== 'CLIENT'),
   ...serverOnlyCommands,
   ...clusterCommands,
   ...connectionCommands,

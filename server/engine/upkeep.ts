@@ -7,6 +7,7 @@ import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction.t
 import { ExpireCycle } from '../keyspace/expire-cycle.ts'
 import { FieldExpireCycle } from '../keyspace/field-expire-cycle.ts'
 import { OwnExpiryCycle } from '../keyspace/own-expiry-cycle.ts'
+import { evictionPolicy, importRole } from './import-mode.ts'
 import type { Server } from './server.ts'
 import { SLICE_US } from './slices.ts'
 
@@ -48,7 +49,8 @@ export class Upkeep {
 
   /** Applies the eviction directives; called after each change of the configuration. */
   configure(): void {
-    const { keyspace, settings } = this.server
+    const { clients, keyspace, settings, store } = this.server
+    keyspace.state.importing = store.bool('import-mode') ? () => importRole(clients.current) : null
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes } = settings
     applyPolicy(keyspace, maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes)
     // A lower limit or another policy may evict keys now.
@@ -122,7 +124,7 @@ function evictionHost(server: Server): EvictionHost {
   return {
     limit: () => settings.maxmemoryBytes,
     used: () => server.countedMemory(),
-    policy: () => settings.maxmemoryPolicy,
+    policy: () => evictionPolicy(server),
     samples: () => settings.maxmemorySamples,
     tenacity: () => settings.maxmemoryEvictionTenacity,
     suspended: () => server.loading || (keyspace.state.isReplica && settings.replicaIgnoreMaxmemory),

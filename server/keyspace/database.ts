@@ -183,10 +183,8 @@ export class Database implements Home {
    * visible.
    */
   private expired(): boolean {
-    const state = this.state
-    if (state.loading || state.applying) return false
-    if (state.isReplica || state.paused) return true
-    this.removeExpired()
+    if (this.state.seesExpired) return false
+    if (this.state.deletesExpired) this.removeExpired()
     return true
   }
 

@@ -45,7 +45,7 @@ export class ExpireCycle {
    */
   step(effort: number): boolean {
     const { databases, state } = this.keyspace
-    if (state.isReplica || state.loading || state.paused) return false
+    if (!state.deletesExpired) return false
     if (this.left === 0) this.left = databases.length
     while (databases[this.at]!.expires.count === 0) if (!this.next()) return false
     const db = databases[this.at]!

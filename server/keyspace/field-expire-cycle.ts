@@ -6,7 +6,7 @@
 import { hasPassed } from '../values/has-passed.ts'
 import type { Hashes } from '../values/hash/hash.ts'
 import type { Database } from './database.ts'
-import { mayReclaim, reclaimFields } from './field-expiry.ts'
+import { reclaimFields } from './field-expiry.ts'
 import type { Keyspace } from './keyspace.ts'
 
 /** The most fields that a step deletes: far less than a millisecond's work. */
@@ -35,7 +35,7 @@ export class FieldExpireCycle {
    */
   step(): boolean {
     const { databases, state } = this.keyspace
-    if (!mayReclaim(state)) return false
+    if (!state.deletesExpired) return false
     if (this.left === 0) this.left = databases.length
     while (databases[this.at]!.timedHashes.count === 0) if (!this.next()) return false
     return this.reclaim(databases[this.at]!) || this.next()

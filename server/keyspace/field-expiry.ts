@@ -10,12 +10,7 @@ import type { KeyspaceState } from './keyspace-state.ts'
 
 /** Whether a field with this time (0 for none) is invisible to the current client. */
 export function isPast(state: KeyspaceState, expiry: number): boolean {
-  return expiry !== 0 && hasPassed(expiry, state.now) && !state.loading && !state.applying
-}
-
-/** Whether this server may delete expired fields now. */
-export function mayReclaim(state: KeyspaceState): boolean {
-  return !state.isReplica && !state.paused && !state.loading && !state.applying
+  return expiry !== 0 && hasPassed(expiry, state.now) && !state.seesExpired
 }
 
 /**

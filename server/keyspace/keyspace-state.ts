@@ -8,6 +8,9 @@ import { CLOCK_MASK } from './records.ts'
 /** LFU counter of a new key: high enough for the key to survive until its second use. */
 const LFU_INIT = 5
 
+/** Under import-mode: a source sees expired keys, a reader does not, and a writer also deletes them. */
+export type ImportRole = 'source' | 'reader' | 'writer'
+
 export class KeyspaceState {
   /** Wall-clock ms, sampled once per turn. */
   now: number
@@ -31,6 +34,8 @@ export class KeyspaceState {
   loading: boolean
   /** Clients are paused: the data must not change, not even by expiry. */
   paused: boolean
+  /** Under import-mode, returns the role of the running command; otherwise null. */
+  importing: (() => ImportRole) | null
   hits: number
   misses: number
   expired: number
@@ -82,6 +87,7 @@ export class KeyspaceState {
     this.applying = false
     this.loading = false
     this.paused = false
+    this.importing = null
     this.hits = 0
     this.misses = 0
     this.expired = 0
@@ -98,6 +104,17 @@ export class KeyspaceState {
     this.replying = 0
     this.onChanging = () => {}
     this.random = random
+  }
+
+  /** Whether the running command sees keys and fields although they have expired. */
+  get seesExpired(): boolean {
+    return this.loading || this.applying || (!this.isReplica && this.importing?.() === 'source')
+  }
+
+  /** Whether keys and fields that have expired may be deleted now. */
+  get deletesExpired(): boolean {
+    if (this.isReplica || this.paused || this.loading || this.applying) return false
+    return this.importing === null || this.importing() === 'writer'
   }
 
   /** CONFIG RESETSTAT: resets the counters. */

@@ -8,7 +8,6 @@ export const ABSENT_COMMANDS: ReadonlySet<string> = new Set(
   `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext
 arop arring arscan arseek arset
 vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
-client|import-source
 clusterscan trimslots cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations
 cluster|migrateslots cluster|migration cluster|slot-stats cluster|syncslots`.split(/[ \n]/),
 )

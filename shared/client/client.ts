@@ -40,6 +40,8 @@ export const clientState = {
   redirects: 1048576,
   /** The client nevertheless wants to read from a replica (READONLY). */
   readsReplica: 2097152,
+  /** Under import-mode, the client sees keys that have expired (CLIENT IMPORT-SOURCE). */
+  importSource: 4194304,
 } as const
 
 /** The client is waiting, in a command or for the end of a pause; Redis counts both as blocked. */
@@ -52,7 +54,12 @@ export const SILENCED = clientState.replyOff | clientState.replySkip
 export const MUTED = SILENCED | clientState.master
 
 /** Any of these bits sends a request through all checks. A replica's requests always take that path. */
-export const SLOW_STATE = ~(clientState.noEvict | clientState.redirects | clientState.readsReplica)
+export const SLOW_STATE = ~(
+  clientState.noEvict |
+  clientState.redirects |
+  clientState.readsReplica |
+  clientState.importSource
+)
 
 /** The most output that may wait for a client that has never authenticated, in bytes. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024

@@ -108,7 +108,7 @@ const LETTERS: readonly (readonly [bit: number, letter: string])[] = [
 ]
 
 /** All letters that `clientFlags` may return. */
-export const FLAG_LETTERS: string = `${LETTERS.map(([, letter]) => letter).join('')}RBUeTN`
+export const FLAG_LETTERS: string = `${LETTERS.map(([, letter]) => letter).join('')}RBUeTIN`
 
 /** All letters that `capabilities` may return. */
 export const CAPABILITIES = 'r'
@@ -128,5 +128,6 @@ export function clientFlags(client: Client): string {
   if (client.unixSocket) letters += 'U'
   if (client.has(clientState.noEvict)) letters += 'e'
   if (client.has(clientState.noTouch)) letters += 'T'
+  if (client.has(clientState.importSource)) letters += 'I'
   return letters === '' ? 'N' : letters
 }

@@ -65,6 +65,9 @@ test('every command is here', async () => {
 /** Redis 7.2 added an argument to ZRANK. */
 const OTHER_ARITY = ['zrank', 'zrevrank']
 
+/** Their arguments are described as in later versions: later-commands.test.ts compares them. */
+const OTHER_ARGUMENTS = ['bgsave', 'bitcount', 'bitop', 'client|kill']
+
 const ALL_NODES = ['request_policy:all_nodes', 'response_policy:all_succeeded']
 /** Differences of 7.2 in COMMAND INFO: the index in the reply (arity, flags, tips) and the value. */
 const SINCE_7_2: Record<string, [place: number, said: unknown]> = {
@@ -98,6 +101,7 @@ test('every command says of itself what Redis says', async () => {
     const [a, b] = [await told(theirs, name), await told(ours, name)]
     const later = SINCE_7_2[name]
     if (later !== undefined) a.info[later[0]] = later[1]
+    if (OTHER_ARGUMENTS.includes(name)) for (const { docs } of [a, b]) delete docs.arguments
     expect(b, name).toEqual(a)
   }
 })

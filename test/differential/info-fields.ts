@@ -56,7 +56,6 @@ export const CONSTANT: Record<string, string> = {
   async_loading: 'a full sync loads aside whatever repl-diskless-load says, and is no loading',
   eventloop_duration_aof_sum: 'threads write the append only file',
   unexpected_error_replies: `${HELD}an error in the stream of a primary`,
-  rdb_last_load_keys_skipped: `${HELD}a file with a type that we lack`,
   skipped_commands: `${HELD}a primary with a type that we lack`,
   replica_divergences: `${HELD}an error in the stream of a primary`,
   aof_rewrites_consecutive_failures: `${HELD}a disk that fails`,

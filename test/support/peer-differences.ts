@@ -11,20 +11,7 @@ const notBuilt: Reasons = {
     'nstance has cluster support disabled',
     'Executing test client: key "pid" not known in dictionary.',
   ],
-  'there is no import mode yet': [
-    'Client can visit expired key in import-source state',
-    'Import mode should forbid active expiration',
-    'Import mode should forbid eviction',
-    'Import mode should forbid lazy expiration',
-    'import-source can be closed when import-mode is off',
-  ],
-  'BITCOUNT with a start alone and BGSAVE CANCEL are not built yet': [
-    'BITCOUNT with just start',
-    'bgsave cancel aborts save',
-    'bgsave cancel schedulled request',
-  ],
-  'WAITAOF in scripts is not built yet, nor a redis.set_repl that tells replicas from the append only file': [
-    'EVAL - Scripts do not block on waitaof',
+  'there is no redis.set_repl that tells replicas from the append only file': [
     'Test selective replication of certain commands from Lua',
   ],
 }

@@ -1,5 +1,4 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
-import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { countBits } from '../../values/string/count-bits.ts'
 import { type } from '../../values/type-numbers.ts'
@@ -13,16 +12,18 @@ export const bitcount = command<ServerContext>({
   arity: -2,
   summary: 'Count set bits in a string',
   complexity: 'O(N)',
-  syntax: 'key index=[start:integer end:integer index_unit=[BYTE|BIT]@7.0.0]',
+  syntax: 'key range=[start:integer end-unit=[end:integer unit=[BYTE|BIT]@7.0.0]]',
   flags: ['readonly'],
-  history: [['7.0.0', 'Added the `BYTE|BIT` option.']],
+  history: [
+    ['7.0.0', 'Added the `BYTE|BIT` option.'],
+    ['8.0.0', 'The end may be left out.'],
+  ],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     const { reply } = ctx
     const ref = ctx.read(args, 1, type.string)
     if (ref === -1) return
     if (ref === 0) return reply.integer(0)
-    if (args.argc === 3) return reply.error(errors.syntax)
     const range = readBitRange(ctx, args, 2)
     if (range === null) return
     const { valueBytes, valueAt, valueLength } = ctx.db.records

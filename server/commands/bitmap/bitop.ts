@@ -18,7 +18,7 @@ export const bitop = command<ServerContext>({
   arity: -4,
   summary: 'Perform bitwise operations between strings',
   complexity: 'O(N)',
-  syntax: 'operation destkey:key#0 key#1...',
+  syntax: 'operation=(AND|OR|XOR|NOT|DIFF@8.2.0|DIFF1@8.2.0|ANDOR@8.2.0|ONE@8.2.0) destkey:key#0 key#1...',
   flags: ['write', 'denyoom'],
   keys: [
     { flags: ['OW', 'update'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } },

@@ -4,7 +4,7 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast, mayReclaim, tellReclaimed } from '../../keyspace/field-expiry.ts'
+import { isPast, tellReclaimed } from '../../keyspace/field-expiry.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 
 /**
@@ -34,7 +34,7 @@ function isGone(ctx: ServerContext, args: Args, i: number, expired: Uint8Array[]
   const { hashes } = ctx.values
   const { state } = ctx.server.keyspace
   if (!isPast(state, hashes.expiry)) return false
-  if (!mayReclaim(state)) return true
+  if (!state.deletesExpired) return true
   // A reading command has looked up the key for reading only.
   ctx.db.write(args, 1)
   ctx.db.changing()

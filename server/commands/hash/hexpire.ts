@@ -10,7 +10,7 @@ export const hexpire = command<ServerContext>({
   summary: 'Set expiry for hash field using relative time to expire (seconds)',
   complexity: 'O(N) where N is the number of specified fields',
   syntax: 'key seconds:integer condition=[NX|XX|GT|LT] fields=FIELDS (numfields:integer field...)',
-  flags: ['write', 'denyoom', 'fast'],
+  flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireFields(ctx, args, true, true, 'hexpire')

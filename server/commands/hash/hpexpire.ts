@@ -10,7 +10,7 @@ export const hpexpire = command<ServerContext>({
   summary: 'Set expiry for hash field using relative time to expire (milliseconds)',
   complexity: 'O(N) where N is the number of specified fields',
   syntax: 'key milliseconds:integer condition=[NX|XX|GT|LT] fields=FIELDS (numfields:integer field...)',
-  flags: ['write', 'denyoom', 'fast'],
+  flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireFields(ctx, args, false, true, 'hpexpire')

@@ -11,7 +11,7 @@ export const hpexpireat = command<ServerContext>({
   complexity: 'O(N) where N is the number of specified fields',
   syntax:
     'key unix-time-milliseconds:unix-time condition=[NX|XX|GT|LT] fields=FIELDS (numfields:integer field...)',
-  flags: ['write', 'denyoom', 'fast'],
+  flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireFields(ctx, args, false, false, 'hpexpireat')

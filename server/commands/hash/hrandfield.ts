@@ -7,7 +7,7 @@ import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast, mayReclaim, reclaimFields } from '../../keyspace/field-expiry.ts'
+import { isPast, reclaimFields } from '../../keyspace/field-expiry.ts'
 import { canDouble, readDrawCount } from '../long-argument.ts'
 import { chosen, WALK_FROM } from '../set/selection.ts'
 import { FieldDraws } from './field-draws.ts'
@@ -59,7 +59,7 @@ function drawMany(ctx: ServerContext, args: Args): void {
 function dropDue(ctx: ServerContext, args: Args): void {
   const { hashes } = ctx.values
   const { state } = ctx.server.keyspace
-  if (!isPast(state, hashes.nextExpiry()) || !mayReclaim(state)) return
+  if (!isPast(state, hashes.nextExpiry()) || !state.deletesExpired) return
   ctx.db.write(args, 1)
   reclaimFields(state, ctx.db, hashes, Infinity)
 }

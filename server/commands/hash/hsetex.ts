@@ -1,8 +1,7 @@
-/** HSETEX: sets fields together with their expiry. */
-
+/** HSETEX: sets fields together with their expiry. NX and XX, which are about the key, are Valkey's. */
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { wrongArity } from '../../../shared/resp/errors.ts'
+import { errors, wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { DELETED, expireField } from './expire-fields.ts'
 import { FieldExpiry } from './field-expiry.ts'
@@ -20,7 +19,14 @@ const FORM: FieldsForm = {
   badCount: 'ERR invalid number of fields',
 }
 
-type Options = { condition: 'FNX' | 'FXX' | null; keepTtl: boolean; time: number; fields: Fields }
+type Options = {
+  /** Whether the key must exist (XX) or be missing (NX); null: either. */
+  keyExists: boolean | null
+  condition: 'FNX' | 'FXX' | null
+  keepTtl: boolean
+  time: number
+  fields: Fields
+}
 
 export const hsetex = command<ServerContext>({
   name: 'HSETEX',
@@ -30,14 +36,16 @@ export const hsetex = command<ServerContext>({
   summary: 'Set the value of one or more fields of a given hash key, and optionally set their expiration.',
   complexity: 'O(N) where N is the number of fields being set.',
   syntax:
-    'key condition=[FNX|FXX] expiration=[EX seconds:integer|PX milliseconds:integer|EXAT ' +
-    'unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL] ' +
-    'fields=FIELDS (numfields:integer data=(field value)...)',
+    'key key-condition=[NX|XX]@9.0.0 condition=[FNX|FXX] expiration=[EX seconds:integer|' +
+    'PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|' +
+    'KEEPTTL] fields=FIELDS (numfields:integer data=(field value)...)',
   flags: ['write', 'denyoom', 'fast'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const options = readOptions(ctx, args)
     if (options === null || !openToWrite(ctx, args)) return
+    const exists = ctx.values.hashes.length() > 0
+    if (options.keyExists === !exists) return ctx.reply.integer(0)
     const expired: Uint8Array[] = []
     const holds = conditionHolds(ctx, args, options, expired)
     tellExpired(ctx, args, expired)
@@ -69,7 +77,16 @@ export const hsetex = command<ServerContext>({
 function readOptions(ctx: ServerContext, args: Args): Options | null {
   const expiry = new FieldExpiry('hsetex', 'KEEPTTL')
   let condition: Options['condition'] = null
+  let keyExists: boolean | null = null
   const fields = readFieldOptions(ctx, args, 2, FORM, i => {
+    if (args.is(i, 'NX') || args.is(i, 'XX')) {
+      if (keyExists === args.is(i, 'NX')) {
+        ctx.reply.error(errors.syntax)
+        return REFUSED
+      }
+      keyExists = args.is(i, 'XX')
+      return i
+    }
     if (!args.is(i, 'FXX') && !args.is(i, 'FNX')) return expiry.take(ctx, args, i)
     if (condition !== null) {
       ctx.reply.error('ERR Only one of FXX or FNX arguments can be specified')
@@ -78,7 +95,7 @@ function readOptions(ctx: ServerContext, args: Args): Options | null {
     condition = args.is(i, 'FXX') ? 'FXX' : 'FNX'
     return i
   })
-  return fields === null ? null : { condition, keepTtl: expiry.word, time: expiry.at, fields }
+  return fields === null ? null : { keyExists, condition, keepTtl: expiry.word, time: expiry.at, fields }
 }
 
 function conditionHolds(

@@ -43,7 +43,7 @@ export function replyField(reply: ReplyWriter, { element, value }: Hashes, withV
 /** The time at which the current client sees fields expire; 0: it sees all of them. */
 export function seenAt(ctx: ServerContext): number {
   const { state } = ctx.server.keyspace
-  return state.loading || state.applying ? 0 : state.now
+  return state.seesExpired ? 0 : state.now
 }
 
 /** Number of fields of the open hash that have not expired. */

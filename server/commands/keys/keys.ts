@@ -29,7 +29,7 @@ export const keys = command<ServerContext>({
     db.table.each(ref => {
       records.load(ref)
       const { expireAt, bytes, keyAt, keyLength } = records
-      if (expireAt >= 0 && hasPassed(expireAt, ctx.now)) return
+      if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !ctx.server.keyspace.state.seesExpired) return
       if (all || matchGlob(buf, off, len, bytes, keyAt, keyLength, false)) found.add(ref)
     })
     reply.array(found.count)

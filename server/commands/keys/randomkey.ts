@@ -31,8 +31,8 @@ function randomKey(ctx: ServerContext): number {
     const ref = db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
     if (ref === 0) return 0
     const expireAt = db.records.expiry(ref)
-    if (expireAt < 0 || !hasPassed(expireAt, state.now)) return ref
-    if (!state.isReplica && !state.paused) db.dropExpired(ref)
+    if (expireAt < 0 || !hasPassed(expireAt, state.now) || state.seesExpired) return ref
+    if (state.deletesExpired) db.dropExpired(ref)
     else if (tries >= TRIES) return ref
   }
 }

@@ -22,6 +22,7 @@ export const scan = command<ServerContext>({
   run(ctx, args) {
     const { db, reply } = ctx
     const { records } = db
+    const { state } = ctx.server.keyspace
     const cursor = readCursor(ctx, args, 1)
     if (cursor < 0) return
     const options = readScanOptions(ctx, args, 2, 'TYPE')
@@ -31,7 +32,8 @@ export const scan = command<ServerContext>({
     const expired: number[] = []
     const found = seen.filter(ref => {
       const expireAt = records.expiry(ref)
-      if (expireAt < 0 || !hasPassed(expireAt, ctx.now)) return matches(ctx, args, ref, options)
+      const isLive = expireAt < 0 || !hasPassed(expireAt, ctx.now) || state.seesExpired
+      if (isLive) return matches(ctx, args, ref, options)
       expired.push(ref)
       return false
     })
@@ -42,8 +44,7 @@ export const scan = command<ServerContext>({
       records.load(ref)
       reply.bulk(records.bytes, records.keyAt, records.keyLength)
     }
-    const { state } = ctx.server.keyspace
-    if (!state.isReplica && !state.paused) for (const ref of expired) db.dropExpired(ref)
+    if (state.deletesExpired) for (const ref of expired) db.dropExpired(ref)
   },
 })
 

@@ -48,7 +48,7 @@ export const waitaof = command<NodeContext>({
     'append-only file of the master and/or replicas.',
   complexity: 'O(1)',
   syntax: 'numlocal:integer numreplicas:integer timeout:integer',
-  flags: ['noscript'],
+  flags: [],
   categories: ['@connection'],
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   run(ctx, args) {

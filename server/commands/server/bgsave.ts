@@ -1,6 +1,8 @@
-/** BGSAVE: starts a background save, now or when the running snapshot has ended. */
+/** BGSAVE: starts a background save, now or when the running snapshot has ended; or cancels one. */
 import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import type { RdbSaver } from '../../persistence/rdb-saver.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 export const bgsave = command<NodeContext>({
@@ -10,13 +12,17 @@ export const bgsave = command<NodeContext>({
   arity: -1,
   summary: 'Asynchronously save the dataset to disk',
   complexity: 'O(1)',
-  syntax: '[SCHEDULE@3.2.2]',
+  syntax: 'operation=[SCHEDULE@3.2.2|CANCEL@8.1.0]',
   flags: ['admin', 'noscript', 'no_async_loading'],
-  history: [['3.2.2', 'Added the `SCHEDULE` option.']],
+  history: [
+    ['3.2.2', 'Added the `SCHEDULE` option.'],
+    ['8.1.0', 'Added the `CANCEL` option.'],
+  ],
   run({ inTransaction, reply, server, node }, args) {
     const { saver } = node.persistence
     const schedule = args.argc === 2 && args.is(1, 'SCHEDULE')
-    if (args.argc > 1 && !schedule) reply.error(errors.syntax)
+    if (args.argc === 2 && args.is(1, 'CANCEL')) cancel(saver, reply)
+    else if (args.argc > 1 && !schedule) reply.error(errors.syntax)
     else if (saver.running) reply.error(errors.saveInProgress)
     else if (server.keyspace.snapshotRunning || inTransaction) {
       if (schedule || inTransaction) {
@@ -29,3 +35,13 @@ export const bgsave = command<NodeContext>({
     }
   },
 })
+
+function cancel(saver: RdbSaver, reply: ReplyWriter): void {
+  if (saver.running) {
+    saver.cancel('BGSAVE CANCEL')
+    reply.status('Background saving cancelled')
+  } else if (saver.scheduled) {
+    saver.scheduled = false
+    reply.status('Scheduled background saving cancelled')
+  } else reply.error('ERR Background saving is currently not in progress or scheduled')
+}

@@ -14,9 +14,12 @@ export const shutdown = command<NodeContext>({
   complexity:
     'O(N) when saving, where N is the total number of keys in all databases when saving data, ' +
     'otherwise O(1)',
-  syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0]',
+  syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
-  history: [['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.']],
+  history: [
+    ['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.'],
+    ['9.0.0', 'Added `SAFE` and `FAILOVER`.'],
+  ],
   run(ctx, args) {
     const { reply, node } = ctx
     if (onlyAbort(args)) {
@@ -52,7 +55,9 @@ function readOptions(args: Args): ShutdownOptions | null {
     else if (args.is(i, 'FORCE')) options.force = true
     else if (args.is(i, 'SAVE') && options.save !== false) options.save = true
     else if (args.is(i, 'NOSAVE') && options.save !== true) options.save = false
-    else return null
+    else if (args.is(i, 'FAILOVER')) options.failover = true
+    // SAFE protects the slots of a cluster.
+    else if (!args.is(i, 'SAFE')) return null
   }
   return options
 }

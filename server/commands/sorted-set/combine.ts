@@ -24,6 +24,8 @@ export const DIFF = 2
 const SUM = 0
 const MIN = 1
 const MAX = 2
+/** The sum of the weights: every score counts as 1. */
+const COUNT = 3
 
 type Options = { aggregate: number; withScores: boolean; limit: number }
 
@@ -47,8 +49,20 @@ export function storeCommand(ctx: ServerContext, args: Args, operation: number, 
   if (options === null) return
   const result = begin(ctx, args, 1)
   combine(sources, options.aggregate, operation, result)
+  if (options.aggregate === COUNT) logResult(ctx, args, result)
   if (result.length() > 0) result.pack(longest)
   storeResult(ctx, args, 1, result.length(), 'z', event)
+}
+
+/** Replicas get the members of the result, because only Redis 8.8 knows AGGREGATE COUNT. */
+function logResult(ctx: ServerContext, args: Args, result: SortedSets): void {
+  ctx.logAs('DEL')?.arg(args, 1)
+  const log = result.length() === 0 ? null : ctx.logAs('ZADD')?.arg(args, 1)
+  if (!log) return
+  for (let p = result.walk(0); p >= 0; p = result.walk(p)) {
+    const { bytes, off, len } = result.element
+    log.number(result.score).bytes(bytes, off, len)
+  }
 }
 
 /** ZINTERCARD: replies with the size of the intersection. */
@@ -122,6 +136,7 @@ function readWeights(ctx: ServerContext, args: Args, from: number): boolean {
 function aggregateAt(args: Args, i: number): number {
   if (args.is(i, 'SUM')) return SUM
   if (args.is(i, 'MIN')) return MIN
+  if (args.is(i, 'COUNT')) return COUNT
   return args.is(i, 'MAX') ? MAX : -1
 }
 
@@ -164,7 +179,7 @@ function unite(from: Source[], aggregate: number, result: SortedSets): void {
   for (const source of from) {
     for (let p = source.walk(0); p >= 0; p = source.walk(p)) {
       const { bytes, off, len } = source.element
-      const score = weighed(source)
+      const score = weighed(source, aggregate)
       if (!result.find(bytes, off, len)) {
         result.insert(score, bytes, off, len)
         if (len > longest) longest = len
@@ -180,12 +195,12 @@ function unite(from: Source[], aggregate: number, result: SortedSets): void {
 function intersect(from: Source[], aggregate: number, result: SortedSets): void {
   const first = from[0]!
   for (let p = first.walk(0); p >= 0; p = first.walk(p)) {
-    let score = weighed(first)
+    let score = weighed(first, aggregate)
     let k = 1
     for (; k < from.length; k++) {
       const other = from[k]!
       if (!other.find(first.element)) break
-      score = joined(score, other.score * other.weight, aggregate)
+      score = joined(score, aggregate === COUNT ? other.weight : other.score * other.weight, aggregate)
     }
     if (k === from.length) put(first, score, result)
   }
@@ -215,13 +230,14 @@ function inAll(from: Source[]): boolean {
 }
 
 /** The score times the source's weight; 0 times infinity counts as 0. */
-function weighed(source: Source): number {
+function weighed(source: Source, aggregate: number): number {
+  if (aggregate === COUNT) return source.weight
   const score = source.weight * source.score
   return Number.isNaN(score) ? 0 : score
 }
 
 function joined(a: number, b: number, aggregate: number): number {
-  if (aggregate === SUM) {
+  if (aggregate === SUM || aggregate === COUNT) {
     const sum = a + b
     // The sum of infinity and -infinity counts as 0.
     return Number.isNaN(sum) ? 0 : sum

@@ -11,8 +11,11 @@ export const zinter = command<ServerContext>({
   complexity:
     'O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number ' +
     'of input sorted sets and M being the number of elements in the resulting sorted set.',
-  syntax: 'numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM|MIN|MAX)] [WITHSCORES]',
+  syntax:
+    'numkeys:integer key... [WEIGHTS weight:integer...] ' +
+    '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)] [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
+  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
     combineCommand(ctx, args, INTER)

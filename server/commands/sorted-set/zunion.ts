@@ -11,8 +11,11 @@ export const zunion = command<ServerContext>({
   complexity:
     'O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M being the ' +
     'number of elements in the resulting sorted set.',
-  syntax: 'numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM|MIN|MAX)] [WITHSCORES]',
+  syntax:
+    'numkeys:integer key... [WEIGHTS weight:integer...] ' +
+    '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)] [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
+  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
     combineCommand(ctx, args, UNION)

@@ -11,8 +11,11 @@ export const zunionstore = command<ServerContext>({
   complexity:
     'O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M being the ' +
     'number of elements in the resulting sorted set.',
-  syntax: 'destination:key numkeys:integer key#1... [WEIGHTS weight:integer...] [AGGREGATE (SUM|MIN|MAX)]',
+  syntax:
+    'destination:key numkeys:integer key#1... [WEIGHTS weight:integer...] ' +
+    '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)]',
   flags: ['write', 'denyoom', 'movablekeys'],
+  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],
   run(ctx, args) {
     storeCommand(ctx, args, UNION, 'zunionstore')

@@ -96,12 +96,7 @@ export const replication = [
     default: '0',
     ignored: 'the command log is read where the snapshot began, on one channel',
   }),
-  directive({
-    name: 'import-mode',
-    kind: bool(),
-    default: 'no',
-    ignored: 'there is no import mode',
-  }),
+  directive({ name: 'import-mode', kind: bool(), default: 'no' }),
   directive({
     name: 'availability-zone',
     kind: text({ keepEmpty: true }),

@@ -7,6 +7,7 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { evictionPolicy } from '../import-mode.ts'
 import type { Server } from '../server.ts'
 import { endTransaction } from '../transaction.ts'
 import { Checks } from './checks.ts'
@@ -110,9 +111,9 @@ export class Gates {
   /** The error that a client's write would get now, or null. Nothing is evicted to find out. */
   writesRefused(): string | null {
     const { server, facts, checks } = this
-    const { maxmemoryBytes, maxmemoryPolicy } = server.settings
+    const { maxmemoryBytes } = server.settings
     const full =
-      maxmemoryBytes > 0 && maxmemoryPolicy === 'noeviction' && server.countedMemory() > maxmemoryBytes
+      maxmemoryBytes > 0 && evictionPolicy(server) === 'noeviction' && server.countedMemory() > maxmemoryBytes
     return full ? errors.oom : (facts.diskError() ?? checks.noReplicas() ?? checks.noWrites())
   }
 

@@ -88,4 +88,6 @@ const HELP = [
   '    Protect current client connection from eviction.',
   'NO-TOUCH (ON|OFF)',
   '    Will not touch LRU/LFU stats when this mode is on.',
+  'IMPORT-SOURCE (ON|OFF)',
+  '    On a server in import mode, let this connection see keys that have expired.',
 ]

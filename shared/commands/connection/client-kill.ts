@@ -17,7 +17,7 @@ export const clientKill = command<CommandContext>({
   syntax:
     "filter=(ip-port'ip:port'@-2.8.12|new-format=([ID client-id:integer@2.8.12]|" +
     '[normal-master-slave-pubsub=TYPE (NORMAL|MASTER@3.2.0|SLAVE|REPLICA@5.0.0|PUBSUB)@2.8.12]|' +
-    "[USER username]|[ADDR ip-port'ip:port']|[LADDR ip-port'ip:port'@6.2.0]|[SKIPME yes-no'yes/no']|" +
+    "[USER username]|[ADDR ip-port'ip:port']|[LADDR ip-port'ip:port'@6.2.0]|[skipme=SKIPME (YES|NO)]|" +
     `[MAXAGE maxage:integer@7.4.0]|${LATER_FILTERS.join('|')})...)`,
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   history: [

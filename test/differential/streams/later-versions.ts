@@ -9,7 +9,7 @@ import type { Request } from './generate.ts'
 interface Change {
   reason: string
   /** `request` is in capitals and joined by spaces; the replies are in the form of show(). */
-  covers(request: string, theirs: string, ours: string): boolean
+  covers(request: string, theirs: string, ours: string, argc: number): boolean
 }
 
 export const changes: Change[] = [
@@ -54,6 +54,11 @@ export const changes: Change[] = [
       ours !== theirs,
   },
   {
+    reason: 'Valkey 8 lets BITCOUNT leave out the end',
+    covers: (request, theirs, ours, argc) =>
+      request.startsWith('BITCOUNT ') && argc === 3 && theirs === '-ERR syntax error' && ours !== theirs,
+  },
+  {
     reason: '7.2 refuses the one rank that has no opposite',
     covers: (request, _, ours) =>
       /^LPOS .* RANK -9223372036854775808\b/.test(request) &&
@@ -85,5 +90,5 @@ export const changes: Change[] = [
 
 export function changedSince70(argv: Request, theirs: Reply, ours: Reply): boolean {
   const request = argv.join(' ').toUpperCase()
-  return changes.some(change => change.covers(request, show(theirs), show(ours)))
+  return changes.some(change => change.covers(request, show(theirs), show(ours), argv.length))
 }

@@ -1,0 +1,33 @@
+/*
+ * What COMMAND DOCS of Redis 8.8 or Valkey 9.1 lists and Holdfast lacks, by reason: a command, a
+ * `command|subcommand`, or either of them with an option. later-commands.test.ts checks the list against both
+ * servers, and docs/compatibility.md against the list.
+ */
+export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
+  'there are no arrays': (
+    'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext ' +
+    'arop arring arscan arseek arset'
+  ).split(' '),
+  'there are no vector sets':
+    'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim'.split(' '),
+  'there is no cluster mode': [
+    'cluster|cancelslotmigrations',
+    'cluster|flushslot',
+    'cluster|getslotmigrations',
+    'cluster|migrateslots',
+    'cluster|migration',
+    'cluster|replicate NO',
+    'cluster|replicate ONE',
+    'cluster|setslot TIMEOUT',
+    'cluster|slot-stats',
+    'cluster|syncslots',
+    'clusterscan',
+    'trimslots',
+  ],
+}
+
+/** Commands that accept fewer arguments here than at one of them. */
+export const NARROWER_COMMANDS: Readonly<Record<string, string>> = {
+  'cluster|replicate': 'there is no cluster mode',
+  'script|debug': 'there is one engine for scripts, and no debugger',
+}
