@@ -1,5 +1,35 @@
 /** The real file system. libuv's threads make the calls that report later. */
-import * as fs from 'node:fs'
+import {
+  close,
+  closeSync,
+  constants,
+  fdatasync,
+  fdatasyncSync,
+  fstatSync,
+  fsync,
+  fsyncSync,
+  ftruncate,
+  ftruncateSync,
+  lstatSync,
+  mkdir,
+  mkdirSync,
+  open,
+  openSync,
+  read,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  rename,
+  renameSync,
+  type Stats,
+  statSync,
+  truncateSync,
+  unlink,
+  unlinkSync,
+  write,
+  writeSync,
+} from 'node:fs'
 import { resolve } from 'node:path'
 import { getSystemErrorName } from 'node:util'
 import {
@@ -19,7 +49,7 @@ import { syncDirectory, syncDirectoryNow } from './sync-directory.ts'
 
 type Failure = NodeJS.ErrnoException | null
 
-const { O_RDONLY, O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK } = fs.constants
+const { O_RDONLY, O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK } = constants
 const APPEND = O_WRONLY | O_APPEND | O_NONBLOCK
 const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: O_RDONLY,
@@ -42,7 +72,7 @@ function now<T>(call: () => T): T {
   }
 }
 
-function infoOf(stats: fs.Stats): FileInfo {
+function infoOf(stats: Stats): FileInfo {
   return { isFile: stats.isFile(), size: stats.size, modifiedMs: stats.mtimeMs, links: stats.nlink }
 }
 
@@ -61,38 +91,38 @@ export class SystemFiles implements Files {
 
   resolve(name: string): string {
     try {
-      return resolve(fs.realpathSync.native('.'), name)
+      return resolve(realpathSync.native('.'), name)
     } catch {
       return name
     }
   }
 
   infoNow(path: string): FileInfo {
-    return infoOf(now(() => fs.statSync(path)))
+    return infoOf(now(() => statSync(path)))
   }
 
   existsNow(path: string): boolean {
-    return now(() => fs.lstatSync(path, { throwIfNoEntry: false })) !== undefined
+    return now(() => lstatSync(path, { throwIfNoEntry: false })) !== undefined
   }
 
   listNow(directory: string): string[] {
-    return now(() => fs.readdirSync(directory))
+    return now(() => readdirSync(directory))
   }
 
   readNow(path: string): Uint8Array {
-    return now(() => fs.readFileSync(path))
+    return now(() => readFileSync(path))
   }
 
   openNow(path: string, mode: OpenMode): OpenFile {
-    return now(() => new SystemFile(this, fs.openSync(path, FLAGS[mode], PERMISSIONS)))
+    return now(() => new SystemFile(this, openSync(path, FLAGS[mode], PERMISSIONS)))
   }
 
   truncateNow(path: string, length: number): void {
-    now(() => fs.truncateSync(path, length))
+    now(() => truncateSync(path, length))
   }
 
   makeDirectoryNow(path: string): string | null {
-    return now(() => fs.mkdirSync(path, { recursive: true })) ?? null
+    return now(() => mkdirSync(path, { recursive: true })) ?? null
   }
 
   syncDirectoryNow(path: string): void {
@@ -100,11 +130,11 @@ export class SystemFiles implements Files {
   }
 
   renameNow(from: string, to: string): void {
-    now(() => fs.renameSync(from, to))
+    now(() => renameSync(from, to))
   }
 
   removeNow(path: string): void {
-    if (this.existsNow(path)) now(() => fs.unlinkSync(path))
+    if (this.existsNow(path)) now(() => unlinkSync(path))
   }
 
   lockNow(path: string): 'locked' | 'taken' | 'unsupported' {
@@ -116,7 +146,7 @@ export class SystemFiles implements Files {
   }
 
   open(path: string, mode: OpenMode, done: Result<OpenFile>): void {
-    fs.open(path, FLAGS[mode], PERMISSIONS, (error, fd) => {
+    open(path, FLAGS[mode], PERMISSIONS, (error, fd) => {
       const file = error === null ? new SystemFile(this, fd) : null
       if (this.closed) file?.close()
       this.report(done, error, file!)
@@ -124,7 +154,7 @@ export class SystemFiles implements Files {
   }
 
   makeDirectory(path: string, done: Result<string | null>): void {
-    fs.mkdir(path, { recursive: true }, (error, made) => this.report(done, error, made ?? null))
+    mkdir(path, { recursive: true }, (error, made) => this.report(done, error, made ?? null))
   }
 
   syncDirectory(path: string, done: Done): void {
@@ -132,11 +162,11 @@ export class SystemFiles implements Files {
   }
 
   rename(from: string, to: string, done: Done): void {
-    fs.rename(from, to, error => this.report(done, error, null))
+    rename(from, to, error => this.report(done, error, null))
   }
 
   remove(path: string, done: Done): void {
-    fs.unlink(path, error => this.report(done, error?.code === 'ENOENT' ? null : error, null))
+    unlink(path, error => this.report(done, error?.code === 'ENOENT' ? null : error, null))
   }
 
   close(): void {
@@ -164,28 +194,28 @@ class SystemFile implements OpenFile {
   }
 
   infoNow(): FileInfo {
-    return infoOf(now(() => fs.fstatSync(this.fd)))
+    return infoOf(now(() => fstatSync(this.fd)))
   }
 
   readNow(bytes: Uint8Array): number {
-    return now(() => fs.readSync(this.fd, bytes))
+    return now(() => readSync(this.fd, bytes))
   }
 
   /** Called in every turn that writes to the append only file, so it creates no closure. */
   writeNow(bytes: Uint8Array, start: number, end: number): number {
     try {
-      return fs.writeSync(this.fd, bytes, start, end - start)
+      return writeSync(this.fd, bytes, start, end - start)
     } catch (error) {
       throw fileError(error as Error)
     }
   }
 
   syncNow(scope: SyncScope): void {
-    now(() => (scope === 'data' ? fs.fdatasyncSync(this.fd) : fs.fsyncSync(this.fd)))
+    now(() => (scope === 'data' ? fdatasyncSync(this.fd) : fsyncSync(this.fd)))
   }
 
   truncateNow(length: number): void {
-    now(() => fs.ftruncateSync(this.fd, length))
+    now(() => ftruncateSync(this.fd, length))
   }
 
   reserveNow(bytes: number): boolean {
@@ -199,24 +229,24 @@ class SystemFile implements OpenFile {
   }
 
   closeNow(): void {
-    if (this.files.opened.delete(this)) now(() => fs.closeSync(this.fd))
+    if (this.files.opened.delete(this)) now(() => closeSync(this.fd))
   }
 
   read(bytes: Uint8Array, position: number, done: Result<number>): void {
-    fs.read(this.fd, bytes, 0, bytes.length, position, this.call(done))
+    read(this.fd, bytes, 0, bytes.length, position, this.call(done))
   }
 
   write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void {
-    fs.write(this.fd, bytes, start, end - start, null, this.call(done))
+    write(this.fd, bytes, start, end - start, null, this.call(done))
   }
 
   sync(scope: SyncScope, done: Done): void {
-    if (scope === 'data') fs.fdatasync(this.fd, this.call(done))
-    else fs.fsync(this.fd, this.call(done))
+    if (scope === 'data') fdatasync(this.fd, this.call(done))
+    else fsync(this.fd, this.call(done))
   }
 
   truncate(length: number, done: Done): void {
-    fs.ftruncate(this.fd, length, this.call(done))
+    ftruncate(this.fd, length, this.call(done))
   }
 
   close(done: Done = () => {}): void {
@@ -239,6 +269,6 @@ class SystemFile implements OpenFile {
     const { closing } = this
     if (closing === null || this.busy > 0) return
     this.closing = null
-    fs.close(this.fd, error => this.files.report(closing, error, null))
+    close(this.fd, error => this.files.report(closing, error, null))
   }
 }
