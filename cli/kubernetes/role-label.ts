@@ -4,8 +4,8 @@
  * an outdated view of another pod.
  *
  * A pod that is no longer the primary keeps the label until its successor has had the time to set it, and
- * relays the Service's clients meanwhile (server/io/net/primary-port.ts). If kube-proxy saw the Service without a
- * pod for a moment, it would refuse connections for a second.
+ * relays the Service's clients meanwhile (server/io/net/primary-port.ts). If kube-proxy saw the Service
+ * without a pod for a moment, it would refuse connections for a second.
  *
  * If the API is slow or unavailable, the label is set when it responds again, and nothing waits for that. The
  * label is set again once a minute, because a tool or an operator may have changed it.
