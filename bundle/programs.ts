@@ -38,9 +38,7 @@ const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
 
 /** Files and folders that the programs read but do not import. They keep their places. */
-const READ = ['LICENSE', 'server/scripting/lua/lua.wasm']
-
-const LUA_LICENSES = 'server/scripting/lua/native/LICENSES'
+const READ = ['LICENSE']
 
 const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
 
@@ -57,7 +55,7 @@ export async function bundlePrograms(root: string, folder: string): Promise<void
   for (const source of COMMANDS) chmodSync(join(folder, BUNDLES[source]!), 0o755)
   cpSync(join(root, 'cli/library/api.d.ts'), join(folder, 'library/index.d.ts'))
   for (const path of READ) cpSync(join(root, path), join(folder, path), { recursive: true })
-  const texts = [...licences(root, [...packages].sort()), readFileSync(join(root, LUA_LICENSES), 'utf8')]
+  const texts = licences(root, [...packages].sort())
   writeFileSync(join(folder, 'THIRD-PARTY-LICENSES'), texts.join(`\n${'-'.repeat(80)}\n\n`))
 }
 

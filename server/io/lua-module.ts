@@ -1,11 +1,36 @@
-/** What Lua needs from the outside world: its WebAssembly module, read before the first script runs. */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { returnPages } from '../../shared/io/libc.ts'
+/** What Lua needs from the outside world: its own code, loaded with the first script, and V8's heap. */
+import { createRequire } from 'node:module'
+import { fileURLToPath } from 'node:url'
+import '../../shared/io/typescript-modules.ts'
+import type { Lua } from '../scripting/lua/lua.ts'
+import type { Heap } from '../scripting/lua/runtime/memory.ts'
 
-const FILE = join(import.meta.dirname, '../scripting/lua/lua.wasm')
+/** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
+const FILE = new URL('../scripting/lua/lua.ts', import.meta.url)
+/** The most that the heap may hold while a script allocates, bytes; half of V8's limit if that is less. */
+const HEAP_MAX = 1024 * 1024 * 1024
+
+function openHeap(): Heap {
+  const { getHeapStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8')
+  const limit = Math.min(HEAP_MAX, getHeapStatistics().heap_size_limit / 2)
+  let collect: (() => void) | undefined
+  return {
+    limit,
+    used: () => getHeapStatistics().used_heap_size,
+    collect() {
+      if (collect === undefined) {
+        // The flag gives `gc` to the contexts that are made while it is set.
+        setFlagsFromString('--expose-gc')
+        collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as () => void
+        setFlagsFromString('--no-expose-gc')
+      }
+      collect()
+    },
+  }
+}
+
+let loaded: { Lua: typeof Lua; heap: Heap } | undefined
 
 export const luaWorld = {
-  readLua: (): Uint8Array<ArrayBuffer> => readFileSync(FILE),
-  returnPages,
+  loadLua: () => (loaded ??= { Lua: createRequire(FILE)(fileURLToPath(FILE)).Lua, heap: openHeap() }),
 }

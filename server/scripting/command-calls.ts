@@ -1,50 +1,49 @@
-/** redis.call and redis.pcall: run a command with its arguments directly from Lua's memory. */
+/** redis.call and redis.pcall: run a command for a script. */
 import { clientState } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
+import { Captured } from './captured.ts'
 import type { Job } from './job.ts'
 
 /** After a command that took longer than this, Lua checks the time, us. */
 const LONG_US = 50
-const TOOK_LONG = -1
 
 export class CommandCalls {
-  /** An exception of our own that passed through Lua; thrown again at the end of the job. */
-  fault: unknown
+  /** Made for the first command. */
+  private captured: Captured | null
   private readonly engine: Engine
   private readonly gates: Gates
 
   constructor(engine: Engine, gates: Gates) {
-    this.fault = null
+    this.captured = null
     this.engine = engine
     this.gates = gates
   }
 
-  /**
-   * Runs a command and puts its reply, or the error that refused it, into Lua's memory; see `ScriptWorld`.
-   */
-  call(job: Job, args: Args, protocol: number): number {
+  /** Called when a job has ended: a long reply is not needed any more. */
+  rest(): void {
+    this.captured?.end(0)
+  }
+
+  /** Runs a command; returns its reply, or the error that refused it. */
+  call(job: Job, args: Args, protocol: number): Captured {
     const { engine } = this
-    const { captured } = job.interpreter
+    const captured = (this.captured ??= new Captured())
     const { reply, monitors } = engine.server
     const entry = engine.find(args)
     const refusal = this.refusal(job, entry, args)
-    reply.capture(captured, captured.begin(), protocol === 3)
-    let size = 0
+    reply.capture(captured, captured.buffer, protocol === 3)
     try {
       if (refusal === null) engine.call(job.client, entry!, args)
       else this.reject(entry, refusal)
-    } catch (error) {
-      this.fault = error
-      throw error
     } finally {
-      size = captured.end(reply.endCapture())
+      captured.end(reply.endCapture())
     }
-    if (refusal !== null) return 0
-    if (monitors.size > 0) monitors.feedCall(job.client, entry!, args)
-    return size === 0 && engine.timer.lastUsec > LONG_US ? TOOK_LONG : size
+    captured.tookLong = refusal === null && engine.timer.lastUsec > LONG_US
+    if (refusal === null && monitors.size > 0) monitors.feedCall(job.client, entry!, args)
+    return captured
   }
 
   /** redis.acl_check_cmd: whether the user may run a command; null when there is no such command. */

@@ -35,7 +35,7 @@ export function demandsOfRequest(
 
 /** Flags of the script; COMPATIBLE when it has none or cannot be found or parsed. */
 function claimsOfRequest(name: string, args: Args, cache: ScriptCache, functions: Functions): number {
-  if (name === 'fcall' || name === 'fcall_ro') return functions.peek(args.text(1))?.flags ?? COMPATIBLE
+  if (name === 'fcall' || name === 'fcall_ro') return functions.find(args.text(1))?.flags ?? COMPATIBLE
   if (name === 'evalsha' || name === 'evalsha_ro') {
     return cache.peek(lowerCase(args.text(1, 41)))?.flags ?? COMPATIBLE
   }

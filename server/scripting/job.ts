@@ -3,7 +3,8 @@ import type { Client } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ScriptTerms } from '../engine/admission/script-checks.ts'
 import { scriptFlag } from './flags.ts'
-import type { Interpreter } from './interpreter.ts'
+import type { Lua } from './lua/lua.ts'
+import type { LuaFunction } from './lua/runtime/values.ts'
 
 /** A compiled script or function. */
 export interface Runnable {
@@ -11,16 +12,13 @@ export interface Runnable {
   readonly name: string
   /** See `flags.ts`. */
   readonly flags: number
-  /** Its number in the interpreter. */
-  readonly ref: number
-  /** See `nesting.ts`. */
-  readonly nests: boolean
+  readonly code: LuaFunction
 }
 
 export class Job implements ScriptTerms {
   readonly client: Client
   readonly request: Args
-  readonly interpreter: Interpreter
+  readonly lua: Lua
   readonly what: Runnable
   readonly isFunction: boolean
   readonly readOnly: boolean
@@ -31,7 +29,7 @@ export class Job implements ScriptTerms {
   constructor(
     client: Client,
     request: Args,
-    interpreter: Interpreter,
+    lua: Lua,
     what: Runnable,
     isFunction: boolean,
     readOnly: boolean,
@@ -39,7 +37,7 @@ export class Job implements ScriptTerms {
   ) {
     this.client = client
     this.request = request
-    this.interpreter = interpreter
+    this.lua = lua
     this.what = what
     this.isFunction = isFunction
     this.readOnly = readOnly || (what.flags & scriptFlag['no-writes']) !== 0

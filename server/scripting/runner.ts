@@ -7,20 +7,16 @@ import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Frame } from '../engine/nested.ts'
 import { CommandCalls } from './command-calls.ts'
-import type { ScriptWorld } from './interpreter.ts'
 import { type Job, killCommand } from './job.ts'
-import type { Ended } from './lua/lua.ts'
-import { how, lastWords } from './lua/module.ts'
+import type { CommandReply, Registration, ScriptWorld } from './lua/redis/host.ts'
 import { SlowScript } from './slow-script.ts'
 
-/** Steps until the next check of the time while no script runs. */
-export const STEPS = 1000
 const LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const
 
 export class Runner implements ScriptWorld {
   readonly slow: SlowScript
   /** Called when Lua runs without a job; see `look`. */
-  onLook: () => number
+  onLook: () => boolean
   /** Registers functions while a library is being loaded; see `ScriptWorld`. */
   onRegister: ScriptWorld['register']
   private readonly engine: Engine
@@ -30,8 +26,8 @@ export class Runner implements ScriptWorld {
   private frame: Frame | null
 
   constructor(engine: Engine, gates: Gates, soon: (step: () => void) => void) {
-    this.slow = new SlowScript(engine, gates, soon, how => this.finish(how))
-    this.onLook = () => STEPS
+    this.slow = new SlowScript(engine, gates, soon, () => this.finish())
+    this.onLook = () => false
     this.onRegister = () => null
     this.engine = engine
     this.calls = new CommandCalls(engine, gates)
@@ -43,66 +39,43 @@ export class Runner implements ScriptWorld {
    * Runs a job with the request's keys, which are `keys` arguments from 3 on, and the arguments after them.
    */
   run(job: Job, keys: number): void {
-    const { interpreter, isFunction, request, what } = job
+    const { lua, request, what } = job
     const { nested, ctx, timer, server } = this.engine
     this.job = job
     const frame = nested.enter(job.client, true)
     this.frame = frame
     ctx.inScript = true
     this.slow.watch(job, frame)
-    const bits =
-      (what.nests ? how.nests : 0) | (isFunction ? how.function : 0) | (server.reply.resp3 ? how.resp3 : 0)
-    let end: Ended
-    try {
-      end = interpreter.lua.run(what.ref, request, keys, bits, this.ended)
-    } catch (error) {
-      end = lastWords(error)
-    }
-    if (end === 'paused') return this.slow.suspended()
-    this.finish(end)
+    if (!lua.run(what.code, request, keys, server.reply.resp3)) return this.slow.suspended()
+    this.finish()
     timer.leave(frame.entry, frame.since)
   }
 
-  private readonly ended = (end: 'ended' | 'failed'): void => this.slow.ended(end)
-
   /** The job has ended: sends its reply. */
-  private finish(end: 'ended' | 'failed'): void {
+  private finish(): void {
     const job = this.job!
     const frame = this.frame!
-    const { interpreter, client } = job
-    const { ctx, nested, server, propagation } = this.engine
+    const { lua, client } = job
+    const { ctx, nested, propagation } = this.engine
     nested.complete(frame)
     ctx.inScript = false
     client.db = frame.db
     propagation.silent = false
     this.job = null
     this.frame = null
-    const { fault } = this.calls
-    this.calls.fault = null
-    if (fault !== null) throw fault
-    if (end === 'failed') {
-      interpreter.discard()
-      server.reply.error('ERR not enough memory')
-    } else {
-      this.reply(job)
-      interpreter.rest()
-    }
+    this.reply(job)
+    this.calls.rest()
+    lua.rest()
   }
 
-  private reply({ interpreter, what, isFunction }: Job): void {
+  private reply({ lua, what, isFunction }: Job): void {
     const { reply, stats, notice } = this.engine.server
-    const { lua } = interpreter
-    if (!lua.failed) {
-      reply.rawPart(lua.heap, lua.resultAt, lua.resultLength)
-      const { errors } = lua
-      if (errors === 0) return
-      reply.errors += errors
-      reply.lastError = lua.lastError
-      if (lua.counted) stats.countedBefore = true
+    const raised = lua.raised()
+    if (raised === null) {
+      if (lua.send(reply)) stats.countedBefore = true
       return
     }
-    const { text, place, counted, died } = lua.raised()
-    if (died) interpreter.discard()
+    const { text, place, counted } = raised
     if (counted) stats.countedBefore = true
     reply.error(text + (place === '' ? '' : ` script: ${what.name}, on ${place}.`))
     if (this.slow.killed) notice.notice(`Lua script killed by user with ${killCommand(isFunction)}.`)
@@ -111,15 +84,11 @@ export class Runner implements ScriptWorld {
   // What the script asks for; see ScriptWorld
   // ------------------------------------------
 
-  look(canPause: boolean): number {
-    return this.job === null ? this.onLook() : this.slow.look(canPause)
+  look(): boolean {
+    return this.job === null ? this.onLook() : this.slow.look()
   }
 
-  lookInCall(): number {
-    return this.job === null ? this.onLook() : this.slow.lookInCall()
-  }
-
-  call(args: Args, protocol: number): number {
+  call(args: Args, protocol: number): CommandReply {
     return this.calls.call(this.job!, args, protocol)
   }
 
@@ -135,7 +104,7 @@ export class Runner implements ScriptWorld {
     this.engine.propagation.silent = flags === 0
   }
 
-  register(what: Parameters<ScriptWorld['register']>[0]): string | null {
+  register(what: Registration): string | null {
     return this.onRegister(what)
   }
 }

@@ -9,17 +9,16 @@ import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { readShebang, type Shebang } from './flags.ts'
-import type { Interpreter } from './interpreter.ts'
+import { readShebang } from './flags.ts'
 import type { Runnable } from './job.ts'
-import { nests } from './nesting.ts'
+import type { Lua } from './lua/lua.ts'
 
 export interface Script extends Runnable {
   /** The digest `name`: 40 lower-case hexadecimal digits. */
   readonly digits: Viewed
   /** Includes the first line. */
   readonly body: Uint8Array
-  readonly interpreter: Interpreter
+  readonly lua: Lua
   /** Whether it came with SCRIPT LOAD. */
   loaded: boolean
 }
@@ -108,22 +107,13 @@ export class ScriptCache {
   }
 
   /** Compiles and stores a script; returns an error text when that fails. */
-  add(sha: string, body: Uint8Array, loaded: boolean, interpreter: Interpreter): Script | string {
+  add(sha: string, body: Uint8Array, loaded: boolean, lua: Lua): Script | string {
     const shebang = readShebang(body)
     if (typeof shebang === 'string') return shebang
-    const ref = interpreter.lua.compile(body.subarray(shebang.from), false)
-    if (typeof ref === 'string') return `ERR Error compiling script (new function): ${ref}`
+    const code = lua.compile(body.subarray(shebang.from))
+    if (typeof code === 'string') return `ERR Error compiling script (new function): ${code}`
     const digits = withView(Buffer.from(sha, 'latin1'))
-    const script = {
-      name: sha,
-      digits,
-      body,
-      flags: shebang.flags,
-      ref,
-      interpreter,
-      nests: nests(body),
-      loaded,
-    }
+    const script = { name: sha, digits, body, flags: shebang.flags, code, lua, loaded }
     this.scripts.set(sha, script)
     this.bytes += body.length + OVERHEAD
     if (!loaded) {
@@ -131,13 +121,6 @@ export class ScriptCache {
       if (this.evaluated.size > EVALUATED_MAX) this.evict()
     }
     return script
-  }
-
-  /** Compiles the script in another interpreter; returns an error text when that has no room for it. */
-  recompile(script: Script, interpreter: Interpreter): Script | string {
-    const { from } = readShebang(script.body) as Shebang
-    const ref = interpreter.lua.compile(script.body.subarray(from), false)
-    return typeof ref === 'string' ? `ERR ${ref}` : { ...script, interpreter, ref }
   }
 
   /** Keeps the script permanently. */
@@ -154,7 +137,7 @@ export class ScriptCache {
       if (this.last === script) this.last = null
       if (this.latest === script) this.latest = null
       this.bytes -= script.body.length + OVERHEAD
-      script.interpreter.lua.forget(script.ref)
+      script.lua.forget(script.code)
       this.evicted++
       return
     }
@@ -168,19 +151,6 @@ export class ScriptCache {
     this.last = null
     this.latest = null
     this.bytes = 0
-  }
-
-  /** All scripts, for a new interpreter. */
-  values(): Iterable<Script> {
-    return this.scripts.values()
-  }
-
-  replace(script: Script, by: Script): void {
-    this.scripts.set(script.name, by)
-    if (this.evaluated.has(script.name)) this.evaluated.set(script.name, by)
-    this.recent.fill(null)
-    if (this.last === script) this.last = by
-    if (this.latest === script) this.latest = by
   }
 }
 

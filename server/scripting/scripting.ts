@@ -3,27 +3,26 @@
  * and what they know. Before that they cost neither memory nor time at the start.
  */
 
-import type { Args } from '../../shared/resp/args.ts'
+import { Args } from '../../shared/resp/args.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { ScriptClaims } from '../engine/admission/script-checks.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
 import { demandsOfRequest } from './demands.ts'
-import { COMPATIBLE, scriptFlag } from './flags.ts'
+import { COMPATIBLE, flagOf, scriptFlag } from './flags.ts'
 import { Functions } from './functions/functions.ts'
 import type { ScriptFunction } from './functions/library.ts'
-import { Interpreter } from './interpreter.ts'
 import { Job, type Runnable } from './job.ts'
+import type { Lua } from './lua/lua.ts'
+import type { Heap } from './lua/runtime/memory.ts'
 import { ScriptRandom } from './random.ts'
 import { Runner } from './runner.ts'
 import { type Script, ScriptCache } from './script-cache.ts'
 
 /** What scripts need from the outside world. */
 interface ScriptingWorld {
-  /** Reads the WebAssembly module with Lua. */
-  readLua(): Uint8Array<ArrayBuffer>
-  /** Returns the memory of a discarded interpreter to the system. */
-  returnPages(memory: Uint8Array): void
+  /** Loads the code of the interpreter, and finds the heap that its values will be in. */
+  loadLua(): { Lua: typeof Lua; heap: Heap }
   /** Runs a step of a script after other clients were served; see `ScriptSteps`. */
   soon(step: () => void): void
 }
@@ -49,8 +48,7 @@ export class Scripting {
   private readonly gates: Gates
   private readonly world: ScriptingWorld
   private readonly random: ScriptRandom
-  private module: WebAssembly.Module | null
-  private evaluator: Interpreter | null
+  private evaluator: Lua | null
 
   constructor(engine: Engine, gates: Gates, world: ScriptingWorld) {
     this.cache = new ScriptCache()
@@ -60,7 +58,6 @@ export class Scripting {
     this.gates = gates
     this.world = world
     this.random = new ScriptRandom()
-    this.module = null
     this.evaluator = null
     engine.server.functions = this.functions
     engine.server.scriptMemory = () => this.cache.bytes + this.functions.bytes
@@ -70,61 +67,30 @@ export class Scripting {
     gates.ownDemands = (entry, args) => demandsOfRequest(entry, args, this.cache, this.functions)
   }
 
-  /** Creates an interpreter. */
-  interpreter(functions: boolean): Interpreter {
-    const { engine, world } = this
-    this.module ??= new WebAssembly.Module(world.readLua())
-    return new Interpreter({
-      module: this.module,
-      world: this.runner,
-      random: this.random,
-      clock: engine.server.parts.clock,
-      returnPages: world.returnPages,
-      functions,
-    })
-  }
-
-  /** The interpreter of EVAL. Replaces one that must be; the new one then gets the same scripts. */
-  private scripts(): Interpreter {
-    const { evaluator, cache } = this
-    if (evaluator !== null && !evaluator.spent) return evaluator
-    this.evaluator = this.interpreter(false)
-    for (const script of [...cache.values()]) {
-      cache.replace(script, { ...script, interpreter: this.evaluator, ref: NOT_COMPILED })
-    }
-    return this.evaluator
+  private interpreter(isForFunctions: boolean): Lua {
+    const { Lua, heap } = this.world.loadLua()
+    const { clock } = this.engine.server.parts
+    const seconds = (): number => clock.monotonicUs() / 1e6
+    return new Lua(
+      { world: this.runner, heap, random: this.random, args: new Args(), seconds, flagOf },
+      isForFunctions,
+    )
   }
 
   /** Compiles and stores the script with this text; or returns an error text. */
   load(buf: Uint8Array, off: number, length: number, loaded: boolean): Script | string {
     const { cache } = this
-    const interpreter = this.scripts()
+    this.evaluator ??= this.interpreter(false)
     const found = cache.find(buf, off, length)
-    if (typeof found === 'string') return cache.add(found, copy(buf, off, length), loaded, interpreter)
+    if (typeof found === 'string') return cache.add(found, copy(buf, off, length), loaded, this.evaluator)
     if (loaded) cache.keep(found)
-    return this.compiled(found)
-  }
-
-  /** The script whose digest is an argument, in any case. */
-  find(args: Args, at: number): Script | undefined {
-    this.scripts()
-    const script = this.cache.get(args, at)
-    return script === undefined ? undefined : (this.compiled(script) as Script)
-  }
-
-  /** After a change of interpreter, scripts are compiled when they are needed. */
-  private compiled(script: Script): Script | string {
-    if (script.ref !== NOT_COMPILED) return script
-    const { cache } = this
-    const fresh = cache.recompile(script, script.interpreter)
-    if (typeof fresh !== 'string') cache.replace(script, fresh)
-    return fresh
+    return found
   }
 
   /** Runs a script for EVAL and its relatives; its keys begin with argument 3 of `args`. */
   run(ctx: ServerContext, script: Script, args: Args, keys: number, readOnly: boolean): void {
     const claims = script.flags === COMPATIBLE ? null : claimsOf(script.flags)
-    this.start(ctx, script.interpreter, script, false, claims, args, keys, readOnly)
+    this.start(ctx, script.lua, script, false, claims, args, keys, readOnly)
   }
 
   /** Runs a function for FCALL and FCALL_RO. */
@@ -134,7 +100,7 @@ export class Scripting {
 
   private start(
     { client, reply }: ServerContext,
-    interpreter: Interpreter,
+    lua: Lua,
     what: Runnable,
     isFunction: boolean,
     claims: ScriptClaims | null,
@@ -146,7 +112,7 @@ export class Scripting {
     const refusal = scripts.start(client, claims, readOnly)
     if (refusal !== null) return reply.error(refusal)
     const { full } = checks
-    this.runner.run(new Job(client, request, interpreter, what, isFunction, readOnly, full), keys)
+    this.runner.run(new Job(client, request, lua, what, isFunction, readOnly, full), keys)
   }
 
   /** Memory used by scripts and functions. */
@@ -155,12 +121,12 @@ export class Scripting {
     return {
       scripts: cache.size,
       scriptBytes: cache.bytes,
-      scriptVmBytes: this.evaluator?.lua.used ?? 0,
+      scriptVmBytes: this.evaluator?.used ?? 0,
       evicted: cache.evicted,
       libraries: functions.libraries.size,
       functions: functions.count,
       functionBytes: functions.bytes,
-      functionVmBytes: functions.interpreter?.lua.used ?? 0,
+      functionVmBytes: functions.interpreter?.used ?? 0,
     }
   }
 
@@ -170,8 +136,6 @@ export class Scripting {
     this.evaluator = null
   }
 }
-
-const NOT_COMPILED = -1
 
 function claimsOf(flags: number): ScriptClaims {
   return {

@@ -14,13 +14,6 @@ import { type Job, killCommand } from './job.ts'
 /** How long a slow script runs between two suspensions, us. */
 const STEP_US = 2000
 
-/** See `nesting.ts`. */
-const NOT_HERE = 'script runs too long inside a function whose name it hides'
-
-/** A call that cannot be suspended may take this long even if the threshold is lower, us. */
-const CALL_US = 500_000
-const LONG_CALL = 'script runs too long inside one call of a library function'
-
 /** How a slow job continues. */
 interface Delay {
   readonly wait: OutcomeWait
@@ -37,7 +30,7 @@ export class SlowScript {
   /** Runs a step after the event loop has gone round. */
   private readonly soon: (step: () => void) => void
   /** Sends the reply of a suspended job that has ended. */
-  private readonly finish: (how: 'ended' | 'failed') => void
+  private readonly finish: () => void
   private job: Job | null
   private frame: Frame | null
   private delay: Delay | null
@@ -46,17 +39,8 @@ export class SlowScript {
   private startedUs: number
   /** When to suspend the job next. */
   private pauseUs: number
-  /** When Lua last checked the time, or the job was resumed. */
-  private lookedUs: number
-  /** The time of the first `lookInCall` since the last `look`, or -1. */
-  private callSinceUs: number
 
-  constructor(
-    engine: Engine,
-    gates: Gates,
-    soon: (step: () => void) => void,
-    finish: (how: 'ended' | 'failed') => void,
-  ) {
+  constructor(engine: Engine, gates: Gates, soon: (step: () => void) => void, finish: () => void) {
     this.killed = false
     this.engine = engine
     this.gates = gates
@@ -68,8 +52,6 @@ export class SlowScript {
     this.wallMs = 0
     this.startedUs = 0
     this.pauseUs = 0
-    this.lookedUs = 0
-    this.callSinceUs = -1
   }
 
   /** Called when a job begins. */
@@ -77,8 +59,6 @@ export class SlowScript {
     this.killed = false
     this.job = job
     this.frame = frame
-    this.lookedUs = frame.since
-    this.callSinceUs = -1
   }
 
   /** Microseconds since the beginning of the job that other clients wait for. */
@@ -91,35 +71,10 @@ export class SlowScript {
     return this.delay === null ? null : { job: this.job!, request: this.delay.request }
   }
 
-  /**
-   * Called by Lua periodically; returns the same as `host_look` (time.c). Raises an error in a stopped job.
-   */
-  look(canPause: boolean): number {
-    const job = this.job!
-    const { lua } = job.interpreter
-    if (this.killed) return lua.raiseObject(`Script killed by user with ${killCommand(job.isFunction)}...`)
+  /** Called by Lua periodically; returns whether the job must be suspended. */
+  look(): boolean {
     const now = this.engine.server.parts.clock.monotonicUs()
-    const steps = lua.stepsAfter(now - this.lookedUs)
-    this.lookedUs = now
-    this.callSinceUs = -1
-    if (now < (this.delay === null ? this.patience(job) : this.pauseUs)) return steps
-    if (!canPause) return lua.raiseText(NOT_HERE)
-    if (this.delay === null) this.begin(job)
-    else this.pause()
-    return 0
-  }
-
-  /**
-   * Called periodically by a C function that cannot be suspended. It gets an error only if it exceeds the
-   * threshold by itself, so a slow script with many ordinary calls is not affected.
-   */
-  lookInCall(): number {
-    const job = this.job!
-    if (this.killed) return this.look(false)
-    const now = this.engine.server.parts.clock.monotonicUs()
-    if (this.callSinceUs < 0) this.callSinceUs = now
-    const allowedUs = Math.max(CALL_US, this.patience(job) - this.frame!.since)
-    return now - this.callSinceUs < allowedUs ? 1 : job.interpreter.lua.raiseText(LONG_CALL)
+    return now >= (this.delay === null ? this.patience(this.job!) : this.pauseUs)
   }
 
   /** Until when other clients may wait for a job without a reply, monotonic us. */
@@ -148,6 +103,7 @@ export class SlowScript {
 
   /** The first suspension: the command has not replied, and its client is blocked. */
   suspended(): void {
+    this.begin(this.job!)
     this.engine.waiting.begin(this.delay!.wait)
     this.pause()
   }
@@ -169,14 +125,15 @@ export class SlowScript {
     nested.goOn(this.frame!)
     ctx.now = wallMs
     server.keyspace.state.setNow(wallMs)
-    this.lookedUs = server.parts.clock.monotonicUs()
-    this.pauseUs = this.lookedUs + STEP_US
-    // It continues when this turn's step has returned.
-    this.job!.interpreter.lua.resume()
+    this.pauseUs = server.parts.clock.monotonicUs() + STEP_US
+    const { lua, isFunction } = this.job!
+    if (this.killed) lua.abort(`Script killed by user with ${killCommand(isFunction)}...`)
+    if (this.killed || lua.resume()) this.ended()
+    else this.pause()
   }
 
   /** A suspended job has ended: its client gets the reply, and all others are served again. */
-  ended(how: 'ended' | 'failed'): void {
+  private ended(): void {
     const { engine, gates } = this
     const { server, nested, waiting, keyWaits } = engine
     const { reply } = server
@@ -190,7 +147,7 @@ export class SlowScript {
     const muted = client.has(MUTED)
     if (muted) reply.mute()
     const { errors } = this.frame!
-    this.finish(how)
+    this.finish()
     engine.timer.pause(this.frame!.since)
     engine.timer.onSlow(entry, usec, client, request)
     engine.ended(client, reply.errors === errors ? null : reply.lastError, usec)

@@ -25,13 +25,4 @@ declare namespace WebAssembly {
     get(index: number): unknown
     set(index: number, value: unknown): void
   }
-  /** An import that can suspend the WebAssembly code that calls it, until the returned promise is settled. */
-  class Suspending {
-    constructor(act: () => unknown)
-  }
-  /** Wraps an export so that it can be suspended; returns a promise that settles when it has ended. */
-  function promising(exported: unknown): (...args: number[]) => Suspended
-  interface Suspended {
-    then(ended: () => void, failed: (error: unknown) => void): unknown
-  }
 }

@@ -1,6 +1,6 @@
 /*
  * The scripts whose throughput is measured. The first does nothing, which shows the cost of calling a script;
- * the additions show the cost of Lua, which runs as WebAssembly here. The cost of a redis.call is a ninth of
+ * the additions show the cost of Lua, which is compiled to JavaScript. The cost of a redis.call is a ninth of
  * the difference between ten GETs and one: 0.44 us of CPU, and 0.49 with redis-server. The script that takes
  * a job does the same as BullMQ when a worker takes its next job, with as many calls and the same libraries,
  * but puts the job back, so that it can run repeatedly.

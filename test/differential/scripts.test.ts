@@ -145,15 +145,6 @@ test.each(Object.entries(endless))('SCRIPT KILL ends %s', (_name, code) =>
   }),
 )
 
-test('a script that hides what it calls is ended where it cannot be suspended', async () => {
-  const client = await servers[1]!.connect()
-  await client.send('CONFIG', 'SET', 'busy-reply-threshold', 20)
-  const code = "local s = string s['gs' .. 'ub']('a', 'a', function() while true do end end)"
-  expect(show(await client.send('EVAL', code, 0))).toContain('whose name it hides')
-  await client.send('CONFIG', 'SET', 'busy-reply-threshold', 5000)
-  client.close()
-})
-
 test('math.random draws the same numbers on every server', async () => {
   const script = 'return {tostring(math.random()), math.random(1000), math.random(5, 9)}'
   const seeded = `math.randomseed(tonumber(ARGV[1])) ${script}`

@@ -72,7 +72,7 @@ export function peerSources(): string {
 }
 
 function unpackSources(): void {
-  const script = join(root, 'server/scripting/lua/native/valkey-source.sh')
+  const script = join(root, 'test/support/valkey-source.sh')
   const archive = execFileSync(script, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim()
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })

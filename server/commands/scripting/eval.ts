@@ -32,7 +32,7 @@ function evaluation(name: string, since: string, readOnly: boolean, bySha: boole
       if (keys < 0) return
       const { scripting } = node
       const script = bySha
-        ? (scripting.find(args, 1) ?? NOT_KNOWN)
+        ? (scripting.cache.get(args, 1) ?? NOT_KNOWN)
         : scripting.load(args.buf, args.off[1]!, args.len[1]!, false)
       if (typeof script === 'string') return reply.error(script)
       scripting.run(ctx, script, args, keys, readOnly)

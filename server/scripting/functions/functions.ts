@@ -1,16 +1,13 @@
 /**
- * The libraries of functions. They have an interpreter of their own, created with the first library; when it
- * has to be replaced, or the data set is, the libraries are loaded again from their code.
+ * The libraries of functions. They have an interpreter of their own, created with the first library. What
+ * they keep in their variables lasts until they are loaded again, as with a new data set.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
-import { Args } from '../../../shared/resp/args.ts'
 import { dumpLibraries, readLibraries } from '../../rdb/function-payload.ts'
-import type { Interpreter } from '../interpreter.ts'
-import type { Ended } from '../lua/lua.ts'
-import { how, lastWords } from '../lua/module.ts'
-import { nests } from '../nesting.ts'
-import { type Runner, STEPS } from '../runner.ts'
+import type { Lua } from '../lua/lua.ts'
+import type { Registration } from '../lua/redis/host.ts'
+import type { Runner } from '../runner.ts'
 import { badName, type Library, LibrarySet, readMetadata, type ScriptFunction } from './library.ts'
 
 /** The longest time that loading a library may take, microseconds. */
@@ -23,11 +20,11 @@ const NOT_LOADING = 'redis.register_function can only be called on FUNCTION LOAD
 export class Functions {
   private readonly runner: Runner
   private readonly clock: Clock
-  private readonly make: () => Interpreter
+  private readonly make: () => Lua
   private set: LibrarySet
-  private engine: Interpreter | null
+  private engine: Lua | null
 
-  constructor(runner: Runner, clock: Clock, make: () => Interpreter) {
+  constructor(runner: Runner, clock: Clock, make: () => Lua) {
     this.runner = runner
     this.clock = clock
     this.make = make
@@ -49,7 +46,7 @@ export class Functions {
   }
 
   /** Their interpreter, if there is one. */
-  get interpreter(): Interpreter | null {
+  get interpreter(): Lua | null {
     return this.engine
   }
 
@@ -59,14 +56,8 @@ export class Functions {
   }
 
   /** The function with this name, in any case. */
-  peek(name: string): ScriptFunction | undefined {
-    return this.set.functions.get(lowerCase(name))
-  }
-
-  /** Like `peek`, for a function that is about to run. */
   find(name: string): ScriptFunction | undefined {
-    if (this.engine?.spent) this.renew()
-    return this.peek(name)
+    return this.set.functions.get(lowerCase(name))
   }
 
   /** FUNCTION LOAD: returns the library's name, or an error text. */
@@ -159,14 +150,7 @@ export class Functions {
   }
 
   private release(library: Library): void {
-    if (this.engine === null || this.engine.spent) return
-    for (const { ref } of library.functions.values()) this.engine.lua.forget(ref)
-  }
-
-  private renew(): void {
-    const codes = this.codes()
-    this.flush()
-    this.take(codes, 'append')
+    for (const { code } of library.functions.values()) this.engine!.forget(code)
   }
 
   /**
@@ -177,56 +161,38 @@ export class Functions {
     if ('error' in metadata) return metadata
     const { name, from } = metadata
     if (among?.libraries.has(name)) return { error: `Library '${name}' already exists` }
-    if (this.engine?.spent) this.renew()
     this.engine ??= this.make()
-    const library: Library = { name, code, functions: new Map(), nests: nests(code) }
+    const library: Library = { name, code, functions: new Map() }
     const error = this.execute(this.engine, library, code.subarray(from))
     if (error === null && library.functions.size > 0) return library
     this.release(library)
     return { error: error ?? 'No functions registered' }
   }
 
-  private execute(engine: Interpreter, library: Library, code: Uint8Array): string | null {
+  private execute(lua: Lua, library: Library, code: Uint8Array): string | null {
     const { runner, clock } = this
-    const { lua } = engine
-    const ref = lua.compile(code, true)
-    if (typeof ref === 'string') return `Error compiling function: ${ref}`
-    const start = clock.monotonicUs()
+    const main = lua.compile(code)
+    if (typeof main === 'string') return `Error compiling function: ${main}`
+    // The time begins with the first look, which follows the translation of a long library.
+    let start: number | undefined
     runner.onLook = () => {
       const now = clock.monotonicUs()
-      return now - start < LOAD_MAX_US ? STEPS : lua.raiseText('FUNCTION LOAD timeout')
+      start ??= now
+      return now - start >= LOAD_MAX_US
     }
     runner.onRegister = what => register(library, what)
-    lua.showLoading(true)
-    let end: Ended
-    try {
-      end = lua.run(ref, nothing, 0, how.library, () => {})
-    } catch (error) {
-      end = lastWords(error)
-    }
-    runner.onLook = () => STEPS
+    const error = lua.load(main)
     runner.onRegister = () => NOT_LOADING
-    if (end === 'ended') {
-      lua.showLoading(false)
-      lua.forget(ref)
-      if (!lua.failed) return null
-    }
-    const { text, died } = end === 'ended' ? lua.raised() : GONE
-    if (died) engine.discard()
-    return `Error registering functions: ${text}`
+    return error === null ? null : `Error registering functions: ${error}`
   }
 }
 
 /** Adds a function to a library; returns why that is impossible, or null. */
-function register(library: Library, what: Parameters<Runner['onRegister']>[0]): string | null {
-  const { name, functions, nests } = library
-  const wrong = badName('Function', what.name)
+function register(library: Library, what: Registration): string | null {
+  const { name, description, flags, callback } = what
+  const wrong = badName('Function', name)
   if (wrong !== null) return wrong
-  if (functions.has(what.name)) return 'Function already exists in the library'
-  functions.set(what.name, { ...what, library: name, nests })
+  if (library.functions.has(name)) return 'Function already exists in the library'
+  library.functions.set(name, { name, description, flags, code: callback, library: library.name })
   return null
 }
-
-const GONE = { text: 'ERR not enough memory', died: true }
-/** A request without keys and arguments. */
-const nothing = Args.of('', '', '')

@@ -1,17 +1,11 @@
 /** A library of functions, and the first line of its code: `#!lua name=mylib`. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { readFirstLine } from '../flags.ts'
+import type { Runnable } from '../job.ts'
 
-export interface ScriptFunction {
-  readonly name: string
+export interface ScriptFunction extends Runnable {
   readonly description: string | null
-  /** See `flags.ts`. */
-  readonly flags: number
-  /** The function's number in the interpreter. */
-  readonly ref: number
   readonly library: string
-  /** See `nesting.ts`. */
-  readonly nests: boolean
 }
 
 export interface Library {
@@ -19,8 +13,6 @@ export interface Library {
   /** Includes the first line. */
   readonly code: Uint8Array
   readonly functions: Map<string, ScriptFunction>
-  /** See `nesting.ts`. */
-  readonly nests: boolean
 }
 
 /** Memory that a library needs besides its code, as far as Lua does not count it, bytes. */

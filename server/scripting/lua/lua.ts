@@ -1,336 +1,276 @@
 /**
- * One Lua 5.1 with the libraries for scripts, as WebAssembly, and the script that runs in it. After a failure
- * (a trap, or no memory where no error can be raised) the instance is discarded with everything in it.
- *
- * A script that takes long is suspended while other clients are served. It yields; or, if it may be inside a
- * C function that calls Lua code (`nesting.ts`), its whole WebAssembly stack is suspended, which costs two
- * microseconds, and some more for each command that it calls.
+ * One Lua 5.1 interpreter with the libraries for scripts, and the script that runs in it. This is the only
+ * file of this folder that the server uses, and it is loaded with the first script (io/lua-module.ts).
  */
-import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { latin1, writeLatin1 } from '../../../shared/bytes/text.ts'
-import { type Viewed, withView } from '../../../shared/bytes/view.ts'
-import { Args } from '../../../shared/resp/args.ts'
-import {
-  ARGUMENTS,
-  how,
-  type LuaHost,
-  type LuaModule,
-  lastWords,
-  MESSAGE_SIZE,
-  REQUEST_SIZE,
-  report,
-  status,
-  systemOf,
-} from './module.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { compile } from './compiler/compile.ts'
+import { plainText } from './library/base.ts'
+import { ERR } from './library/protected-calls.ts'
+import { basicMembers, commandMembers } from './redis/api.ts'
+import { Commands } from './redis/commands.ts'
+import { COUNTED, refusal } from './redis/error-tables.ts'
+import { ARGV, Globals, KEYS } from './redis/globals.ts'
+import type { LuaHost } from './redis/host.ts'
+import { readRegistration } from './redis/registration.ts'
+import { ScriptReply } from './redis/script-reply.ts'
+import { perform } from './runtime/calls.ts'
+import { BASE_BYTES, Collector } from './runtime/collector.ts'
+import { forgetHash } from './runtime/hash.ts'
+import { FUEL, first, IN_LIBRARY, LuaError, none, vm, type Watcher } from './runtime/machine.ts'
+import { checkHeap, releaseGarbage, useHeap } from './runtime/memory.ts'
+import { Table } from './runtime/table.ts'
+import { textOf } from './runtime/text-builder.ts'
+import { Execution } from './runtime/threads.ts'
+import { isTrue, LuaFunction, type Result, type Value } from './runtime/values.ts'
 
-/** Number of steps (jumps and calls of Lua code) between two checks of the time: at first, and at most. */
-const LOOK_FIRST = 100
-const LOOK_EVERY = 3000
-/** The longest time between two checks, us. */
-const LOOK_US = 500
-/** Results of `look` that raise an error: as an object with a field `err`, or as plain text. */
-const ERROR_OBJECT = -1
-const ERROR_TEXT = -2
 /** The first argument of EVAL and its relatives that the script receives. */
 const FIRST = 3
-/** Memory grows in units of this many bytes. */
-const PAGE = 65_536
+/** The arguments are parts of one string if they have no more bytes than this. */
+const SHARED_MAX = 4096
 /** Bytes shown of the name that a script gave to `load`. */
 const SOURCE_SHOWN = 512
-const NOTHING = (): void => {}
+/** V8 allocates some memory unasked, as when it joins short strings; so the heap is checked now and then. */
+const LOOKS_PER_CHECK = 64
+const NO_ARGUMENTS = new Table()
 
-/** `failed`: the Lua instance itself has died. */
-export type Ended = 'ended' | 'paused' | 'failed'
-
-/** An error text from Lua, and where in the script it was raised. */
+/** The error that has ended a script. */
 interface Raised {
   readonly text: string
   /** Like `@user_script:1`; empty when unknown. */
   readonly place: string
   /** Whether the error was already counted when it occurred. */
   readonly counted: boolean
-  /** Whether the cause was a lack of memory. */
-  readonly died: boolean
 }
 
-export class Lua {
-  /** Lua's memory; a different object after it has grown. */
-  heap: Buffer & Viewed & { view: DataView }
-  /** Its size in bytes. */
-  size: number
-  /** The same memory as words. */
-  private words: Int32Array
-  private readonly api: LuaModule
-  private readonly start: (...args: number[]) => WebAssembly.Suspended
-  private readonly report: number
-  private readonly message: number
-  private readonly request: number
-  /** Address where a command's reply must be written. */
-  readonly reply: number
-  /** The arguments of a command that Lua calls, in Lua's memory, and the address of their offsets. */
-  private args: Args
-  private argsAt: number
-  /** Number of steps between the last two checks. */
-  private pace: number
-  private paused: boolean
-  /** Resumes the suspended script; null when there is none, or it is not suspended yet. */
-  private goOn: (() => void) | null
-  private wanted: boolean
+export class Lua implements Watcher {
+  /** About how many bytes the libraries and the compiled code take. */
+  used = BASE_BYTES
+  private readonly host: LuaHost
+  private readonly isForFunctions: boolean
+  private readonly commands: Commands
+  private readonly globals: Globals
+  private readonly collector = new Collector(() => this.roots())
+  /** The compiled chunks and registered functions, with their sizes. */
+  private readonly kept = new Map<LuaFunction, number>()
+  private readonly execution = new Execution()
+  /** Whether the client speaks RESP3; null if no reply is wanted. */
+  private resp3: boolean | null = null
+  /** Null until the script has returned. */
+  private reply: ScriptReply | null = null
+  /** The request of the script that is about to start, and its number of keys. */
+  private request: Args | null = null
+  private keys = 0
+  private mustPause = false
+  private looks = 0
+  /** The size of the library that is being loaded, until one of its functions counts it. */
+  private unowned = 0
 
-  /** @param version like `0x00070200` for 7.2.0 */
-  constructor(module: WebAssembly.Module, host: LuaHost, functions: boolean, version: number) {
-    const pause = new WebAssembly.Suspending(() => this.pause())
-    const { exports } = new WebAssembly.Instance(module, {
-      ...systemOf(() => this.grown()),
-      host: { ...host, pause },
+  constructor(host: LuaHost, isForFunctions: boolean) {
+    const { world } = host
+    useHeap(host.heap)
+    this.host = host
+    this.isForFunctions = isForFunctions
+    this.commands = new Commands(host)
+    const basic = basicMembers(world)
+    const redis = { ...basic, ...commandMembers(world, this.commands) }
+    const older = { replicate_commands: () => true, breakpoint: () => false, debug: none }
+    const loading = (table: string) => ({
+      ...basic,
+      register_function: (...args: Value[]) => this.register(args, `${table}.register_function`),
     })
-    const api = exports as unknown as LuaModule
-    this.api = api
-    this.heap = withView(Buffer.from(api.memory.buffer))
-    this.size = this.heap.length
-    this.words = new Int32Array(api.memory.buffer)
-    this.args = new Args()
-    this.argsAt = 0
-    this.pace = LOOK_FIRST
-    this.paused = false
-    this.goOn = null
-    this.wanted = false
-    api._initialize()
-    api.open(functions ? 1 : 0, version)
-    this.start = WebAssembly.promising(api.run)
-    this.report = api.report_at() >>> 2
-    this.message = api.message_at()
-    this.request = api.room(0)
-    this.reply = api.reply_at()
+    this.globals = isForFunctions
+      ? new Globals(host, this.collector, redis, loading)
+      : new Globals(host, this.collector, { ...redis, ...older }, null)
   }
 
-  /** Bytes that Lua's values use. */
-  get used(): number {
-    return this.api.memory_used()
+  private roots(): Iterable<Value> {
+    const { globals } = this.globals
+    return this.isForFunctions ? this.kept.keys() : [KEYS.of(globals), ARGV.of(globals)]
   }
 
-  private grown(): void {
-    const { memory } = this.api
+  private register(args: Value[], called: string): Result {
+    const registration = readRegistration(args, { host: this.host, called })
+    const { callback } = registration
+    // Each registration is forgotten by itself, also if two have the same function.
+    const own = new LuaFunction(callback.code, callback.upvalues)
+    const wrong = this.host.world.register({ ...registration, callback: own })
+    if (wrong !== null) throw refusal(wrong)
+    // The first function of a library stands for the size of its code.
+    this.keep(own, this.unowned)
+    this.unowned = 0
+    return none()
+  }
+
+  private keep(code: LuaFunction, bytes: number): LuaFunction {
+    this.kept.set(code, bytes)
+    this.used += bytes
+    return code
+  }
+
+  /** Returns the function of a script or library, or the text of an error. */
+  compile(code: Uint8Array): LuaFunction | string {
+    useHeap(this.host.heap)
     try {
-      // Grows by more than Lua needs, because each growth requires new views of the whole memory.
-      memory.grow(memory.buffer.byteLength / PAGE / 4)
-    } catch {
-      // The limit is reached.
+      const name = this.isForFunctions ? '@user_function' : '@user_script'
+      const { main, bytes } = compile(textOf(code, 0, code.length), name, this.globals)
+      return this.keep(main.close([]), bytes)
+    } catch (thrown) {
+      if (thrown instanceof LuaError) return plainText(thrown.value)
+      throw thrown
     }
-    const { buffer } = memory
-    this.heap = withView(Buffer.from(buffer))
-    this.size = this.heap.length
-    this.words = new Int32Array(buffer)
-    this.argsAt = 0
   }
 
-  /** Compiles code; returns its number, or an error text. */
-  compile(code: Uint8Array, isLibrary: boolean): number | string {
-    const { api } = this
-    const at = api.room(code.length)
-    this.heap.set(code, at)
-    const ref = api.compile(at, code.length, isLibrary ? 1 : 0)
-    return ref < 0 ? this.reportedText(report.text) : ref
+  /** A function that `compile` or a registration gave is not needed any more. */
+  forget(code: LuaFunction): void {
+    this.used -= this.kept.get(code) ?? 0
+    this.kept.delete(code)
   }
 
-  /** Frees the code with this number. */
-  forget(ref: number): void {
-    this.api.forget(ref)
-  }
-
-  /** Switches between the globals for a library that is being loaded and the full set. */
-  showLoading(loading: boolean): void {
-    this.api.show_loading(loading ? 1 : 0)
+  /** Runs the code of a library, which registers its functions. Returns the text of an error, or null. */
+  load(library: LuaFunction): string | null {
+    this.unowned = this.kept.get(library)!
+    this.forget(library)
+    this.globals.showLoading(true)
+    if (!this.start(call, library, null)) this.abort('FUNCTION LOAD timeout')
+    this.globals.showLoading(false)
+    const text = this.raised()?.text ?? null
+    this.rest()
+    return text
   }
 
   /**
-   * Runs the code with this number, with a request's keys, which are `keys` arguments from 3 on, and the
-   * arguments after them. `bits`: see `how`. `then` is called when a suspended script has ended or failed.
-   * @throws when Lua dies
+   * Runs a script or function with a request's keys, which are `keys` arguments from 3 on, and the arguments
+   * after them. Returns false if it was suspended: then `resume` or `abort` must follow.
    */
-  run(
-    ref: number,
-    request: Args,
-    keys: number,
-    bits: number,
-    then: (how: 'ended' | 'failed') => void,
-  ): Ended {
-    const others = request.argc - FIRST - keys
-    const at = this.hand(request)
-    this.pace = LOOK_FIRST
-    if ((bits & how.nests) !== 0) {
-      this.paused = false
-      return this.ranNesting(this.start(ref, keys, others, at, bits), then)
+  run(code: LuaFunction, request: Args, keys: number, resp3: boolean): boolean {
+    this.request = request
+    this.keys = keys
+    return this.start(this.callWithArguments, code, resp3)
+  }
+
+  private readonly callWithArguments = (code: LuaFunction): Result => {
+    const request = this.request!
+    const split = FIRST + this.keys
+    const whole = sharedText(request)
+    const named = listOfArguments(request, whole, FIRST, split)
+    const others = listOfArguments(request, whole, split, request.argc)
+    this.request = null
+    if (this.isForFunctions) return code.code(named, others)
+    this.collector.reset()
+    this.globals.setArguments(named, others)
+    return code.code()
+  }
+
+  private readonly writeReply = (value: Value): Result => {
+    this.reply = new ScriptReply(value, this.resp3!, this.commands.protocol === 3)
+    return this.reply.resume()
+  }
+
+  private start(how: (code: LuaFunction) => Result, code: LuaFunction, resp3: boolean | null): boolean {
+    this.resp3 = resp3
+    this.commands.protocol = 2
+    this.collector.observed = false
+    this.enter()
+    return this.advance(this.execution.begin(how, code))
+  }
+
+  /** Continues a suspended script; returns whether it has ended. */
+  resume(): boolean {
+    this.enter()
+    return this.advance(this.execution.proceed())
+  }
+
+  /** Ends a suspended script with an error. */
+  abort(message: string): void {
+    this.execution.abort(message)
+  }
+
+  private enter(): void {
+    useHeap(this.host.heap)
+    vm.watcher = this
+    vm.fuel = FUEL
+    this.mustPause = false
+  }
+
+  /** After the script has ended or was interrupted: collects, writes its reply, or leaves it suspended. */
+  private advance(hasEnded: boolean): boolean {
+    const { execution } = this
+    let ended = hasEnded
+    while (!ended) {
+      if (this.mustPause) return false
+      ended = this.collect()
     }
-    this.api.run(ref, keys, others, at, bits)
-    return this.ran(then)
+    if (execution.error !== null || this.reply !== null || this.resp3 === null) return true
+    return this.advance(execution.begin(this.writeReply, first(execution.result) as Value))
   }
 
-  /** Writes a request's arguments to Lua's memory: an offset and a length for each, then their bytes. */
-  private hand({ buf, off, len, argc }: Args): number {
-    const count = argc - FIRST
-    if (count <= 0) return this.request
-    const from = off[FIRST]!
-    const length = off[argc - 1]! + len[argc - 1]! - from
-    const size = length + 8 * count
-    const at = size <= REQUEST_SIZE ? this.request : this.api.room(size)
-    const { words } = this
-    let word = at >>> 2
-    for (let i = FIRST; i < argc; i++) {
-      words[word++] = off[i]! - from
-      words[word++] = len[i]!
-    }
-    copyBytes(buf, from, this.heap, at + 8 * count, length)
-    return at
+  private collect(): boolean {
+    const { execution, collector } = this
+    execution.thread.push({ kind: 'tail', site: IN_LIBRARY, resume: () => perform(collector.collect()) })
+    return execution.proceed()
   }
 
-  private ran(then: (how: 'ended' | 'failed') => void): Ended {
-    if (this.words[this.report + report.status] !== status.paused) return 'ended'
-    this.goOn = () => {
-      let how: Ended
-      try {
-        this.api.resume()
-        how = this.ran(then)
-      } catch (error) {
-        how = lastWords(error)
-      }
-      if (how !== 'paused') then(how)
-    }
-    return 'paused'
+  /** See `Watcher`. */
+  look(): boolean {
+    if (++this.looks % LOOKS_PER_CHECK === 0) checkHeap(0)
+    this.mustPause = this.host.world.look()
+    return this.mustPause || (this.reply === null && this.collector.isDue)
   }
 
-  private ranNesting(promise: WebAssembly.Suspended, then: (how: 'ended' | 'failed') => void): Ended {
-    if (this.words[this.report + report.status] !== status.running) return 'ended'
-    if (!this.paused) {
-      promise.then(NOTHING, NOTHING)
-      return 'failed'
-    }
-    promise.then(
-      () => then('ended'),
-      () => then('failed'),
-    )
-    return 'paused'
+  /** See `Watcher`. */
+  reach(): boolean {
+    return false
   }
 
-  /** Suspends the WebAssembly stack until `resume`. */
-  private pause(): unknown {
-    this.paused = true
-    this.wanted = false
-    // WebAssembly accepts any object with a `then` to wait for; it calls it a little later.
-    return {
-      // biome-ignore lint/suspicious/noThenProperty: that is the point.
-      then: (goOn: () => void) => {
-        if (this.wanted) goOn()
-        else this.goOn = goOn
-      },
-    }
+  /** The error of the script that has ended, or null. */
+  raised(): Raised | null {
+    const { error } = this.execution
+    if (error === null) return null
+    const { value, site } = error
+    const place = site === null ? '' : `${site.source.name.slice(0, SOURCE_SHOWN)}:${site.line}`
+    if (!(value instanceof Table) || value.meta !== null)
+      return { text: `ERR ${plainText(value)}`, place, counted: false }
+    const given = ERR.of(value)
+    const text = isTrue(given) && typeof given !== 'object' ? plainText(given) : ''
+    return { text: text === '' ? 'ERR unknown error' : text, place, counted: isTrue(COUNTED.of(value)) }
   }
 
-  /** Resumes the suspended script, now or soon. */
-  resume(): void {
-    const { goOn } = this
-    this.goOn = null
-    if (goOn === null) this.wanted = true
-    else goOn()
+  /** Sends the reply of a script without an error. Returns whether it is an error that was counted before. */
+  send(to: ReplyWriter): boolean {
+    this.reply!.send(to)
+    return this.reply!.counted
   }
 
-  // What a script has left
-  // ----------------------
-
-  /** Whether the script raised an error. */
-  get failed(): boolean {
-    return this.words[this.report + report.status] !== status.ended
+  /** Lets go of what the last script has left. */
+  rest(): void {
+    this.reply = null
+    this.execution.result = null
+    this.execution.error = null
+    if (!this.isForFunctions) this.globals.setArguments(NO_ARGUMENTS, NO_ARGUMENTS)
+    none()
+    forgetHash()
+    releaseGarbage()
   }
+}
 
-  /** Address of its reply, ready to be sent. */
-  get resultAt(): number {
-    return this.words[this.report + report.text]!
+function call(code: LuaFunction): Result {
+  return code.code()
+}
+
+/** The bytes from the first to the last argument of a script, if they are few. */
+function sharedText({ buf, off, len, argc }: Args): string | null {
+  if (argc <= FIRST + 1) return null
+  const to = off[argc - 1]! + len[argc - 1]!
+  return to - off[FIRST]! <= SHARED_MAX ? textOf(buf, off[FIRST]!, to) : null
+}
+
+function listOfArguments({ buf, off, len }: Args, whole: string | null, from: number, to: number): Table {
+  const list = new Table(to - from)
+  for (let i = from; i < to; i++) {
+    const at = whole === null ? off[i]! : off[i]! - off[FIRST]!
+    list.array[i - from] = whole === null ? textOf(buf, at, at + len[i]!) : whole.slice(at, at + len[i]!)
   }
-
-  get resultLength(): number {
-    return this.words[this.report + report.length]!
-  }
-
-  /** Number of errors in the reply. */
-  get errors(): number {
-    return this.words[this.report + report.errors]!
-  }
-
-  /** The text of the last error. */
-  get lastError(): string {
-    return this.reportedText(report.error)
-  }
-
-  /** Whether the error in the reply was already counted when it occurred. */
-  get counted(): boolean {
-    return this.words[this.report + report.counted] !== 0
-  }
-
-  raised(): Raised {
-    const { heap, words, report: at } = this
-    const source = words[at + report.source]!
-    const name =
-      source === 0 ? '' : this.text(source, Math.min(heap.indexOf(0, source) - source, SOURCE_SHOWN))
-    return {
-      text: this.reportedText(report.text),
-      place: name === '' ? '' : `${name}:${words[at + report.line]}`,
-      counted: this.counted,
-      died: words[at + report.status] === status.died,
-    }
-  }
-
-  /** A text of the report; this word contains its address and the next one its length. */
-  private reportedText(word: number): string {
-    return this.text(this.words[this.report + word]!, this.words[this.report + word + 1]!)
-  }
-
-  // For the functions that Lua calls
-  // --------------------------------
-
-  text(at: number, length: number): string {
-    return latin1(this.heap, at, length)
-  }
-
-  /**
-   * The arguments of a command, from the addresses of their offsets and lengths; valid while the command
-   * runs.
-   */
-  arguments(count: number, offsets: number, lengths: number): Args {
-    if (offsets !== this.argsAt) {
-      const { buffer } = this.api.memory
-      const args = new Args(0)
-      args.buf = this.heap
-      args.off = new Int32Array(buffer, offsets, Math.max(count, ARGUMENTS))
-      args.len = new Int32Array(buffer, lengths, Math.max(count, ARGUMENTS))
-      this.args = args
-      this.argsAt = count > ARGUMENTS ? 0 : offsets
-    }
-    this.args.argc = count
-    return this.args
-  }
-
-  /** Returns the number of steps until the next check, when `us` have passed since the last one. */
-  stepsAfter(us: number): number {
-    const { pace } = this
-    this.pace = us > LOOK_US ? Math.ceil((pace * LOOK_US) / us) : Math.min(LOOK_EVERY, pace * 4)
-    return this.pace
-  }
-
-  /** Returns the result for `look` that raises an error object. */
-  raiseObject(text: string): number {
-    this.say(text)
-    return ERROR_OBJECT
-  }
-
-  /** Returns the result for `look` that raises a plain text. */
-  raiseText(text: string): number {
-    this.say(text)
-    return ERROR_TEXT
-  }
-
-  /** Writes a text for Lua. */
-  say(text: string): void {
-    const end = writeLatin1(this.heap, this.message, text.slice(0, MESSAGE_SIZE - 1))
-    this.heap[end] = 0
-  }
+  list.filled = to - from
+  return list
 }

@@ -1,4 +1,4 @@
-/* Scripts that try to use all memory, the whole stack or unlimited time; each ends with this error. */
+/* Scripts that try to use all memory or the whole stack; each ends with this error. */
 export const abuses: [code: string, error: RegExp][] = [
   ["local s = 'x' while true do s = s .. s end", /not enough memory/],
   ["return #string.rep('x', 2^30)", /not enough memory/],
@@ -6,8 +6,6 @@ export const abuses: [code: string, error: RegExp][] = [
   ['local function f() return 1 + f() end return f()', /stack overflow/],
   ['table.sort({3,2,1}, function(a, b) return a.x end)', /attempt to index/],
   ["local function f(s) return (string.gsub(s, '.', f)) end return f('x')", /C stack overflow/],
-  ["return string.find(string.rep('a', 40), string.rep('a-', 12) .. 'b')", /pattern too complex/],
-  ["return string.gsub(string.rep('a', 3000), '.-.-.-b', '')", /pattern too complex/],
   ['local t = {} for i = 1, 1e5 do t = {t} end return cjson.encode(t)', /excessive nesting/],
   ["return cjson.decode(string.rep('[', 1e6))", /too many nested data structures/],
   ["return cmsgpack.unpack('\\221\\255\\255\\255\\255')", /Missing bytes in input/],

@@ -180,7 +180,7 @@ local c=cjson.new() c.encode_max_depth(1) return cjson.encode({{1}})
 local c=cjson.new() c.x=1 return {c.x,c._NAME,c._VERSION,tostring(c.null)}
 cjson.x=1
 cjson.encode=nil
-local r={} for k,v in pairs(cjson) do r[#r+1]=k end table.sort(r) return r
+local r={} for k in pairs(cjson) do if not k:find('_mt$') then r[#r+1]=k end end table.sort(r) return r
 return cjson.encode(setmetatable({},{__index=function() return 1 end}))
 return cjson.encode({{a=1},{b={1,{c=2}}}})
 return cjson.decode('{"":1}')['']

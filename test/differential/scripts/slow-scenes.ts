@@ -33,6 +33,9 @@ export const endless: Record<string, string> = {
   'a comparison': 'table.sort({3, 2, 1}, function() while true do end end)',
   'a replacement': "string.gsub('aaa', 'a', function() while true do end end)",
   'a coroutine': 'coroutine.wrap(function() while true do end end)()',
+  'an iterator': 'for _ in function() while true do end end do end',
+  'a function with a hidden name': "string['gs' .. 'ub']('a', 'a', function() while true do end end)",
+  'tail calls': 'local function f() return f() end f()',
   'a metamethod': 'return setmetatable({}, {__index = function() while true do end end}).x',
 }
 

@@ -8,11 +8,7 @@ const room = new ServerRoom({ 'busy-reply-threshold': '1' }, scriptingCommands)
 const steps = room.scriptSteps
 
 /** A script's reply, and how often it was suspended; `meanwhile` runs at each suspension. */
-async function run(
-  script: string,
-  meanwhile = (): unknown => null,
-  usPerLook = 100,
-): Promise<[string, number]> {
+function run(script: string, meanwhile = (): unknown => null, usPerLook = 100): [string, number] {
   const client = room.connect()
   room.usPerLook = usPerLook
   let reply = room.raw(['EVAL', script, '0'], client)
@@ -23,25 +19,23 @@ async function run(
       meanwhile()
       step()
     }
-    // A script that is inside a C function is suspended a little later.
-    await new Promise(setImmediate)
     room.engine.endTurn()
   }
   room.usPerLook = 0
   return [reply, pauses]
 }
 
-async function pausesOf(script: string): Promise<number> {
-  const [reply, pauses] = await run(script)
+function pausesOf(script: string): number {
+  const [reply, pauses] = run(script)
   expect(reply).toBe(':1\r\n')
   return pauses
 }
 
 const large = 'local t = {} for i = 1, 210000 do t[i] = -i end'
 
-test('a large table is sorted in many steps', async () => {
-  const without = await pausesOf(`${large} return 1`)
-  expect(await pausesOf(`${large} table.sort(t) return 1`)).toBeGreaterThan(without + 100)
+test('a large table is sorted in many steps', () => {
+  const without = pausesOf(`${large} return 1`)
+  expect(pausesOf(`${large} table.sort(t) return 1`)).toBeGreaterThan(without + 100)
 })
 
 test.each([
@@ -50,40 +44,42 @@ test.each([
   "local s = ('x'):rep(5000)",
   'local s = text:upper()',
   "local s = text:gsub('x', 'y')",
-  "local s = ('x'):rep(100):find('.-b')",
+  "local s = ('x'):rep(100):find('.-.-b')",
   "local s = redis.call('keys', 'none*')",
   'local s = cjson.encode(t)',
   'local s = cmsgpack.unpack(packed)',
-])('the time is looked at after each %s', async code => {
+])('the time is looked at after each %s', code => {
   const begin =
     "local text, t = ('x'):rep(5000), {} for i = 1, 5000 do t[i] = i end local packed = cmsgpack.pack(t)"
   // Once per reading, since the time has passed at every one of them.
-  expect(await pausesOf(`${begin} for i = 1, 400 do ${code} end return 1`)).toBeGreaterThan(18)
+  expect(pausesOf(`${begin} for i = 1, 400 do ${code} end return 1`)).toBeGreaterThan(18)
 })
 
 const shared = 'local t = {} for i = 1, 13 do t = {t, t, t, t} end'
-/** Gives a script its own stack. */
-const nesting = 'local _ = pcall'
 const kill = () => room.say('SCRIPT KILL')
 
-test.each(['cmsgpack.pack(t)', 'cjson.encode(t)', 'table.insert({}, -2^27, 1)'])(
-  'a very long %s gets an error, or can be killed',
-  async code => {
-    expect((await run(`${shared} ${code}`, () => null, 1000))[0]).toContain('too long inside one call')
-    expect((await run(`${nesting} ${shared} ${code}`, kill))[0]).toContain('Script killed')
-  },
-)
+test.each([
+  'cmsgpack.pack(t)',
+  'cjson.encode(t)',
+  'table.insert({}, -2^27, 1)',
+  "string.find(('a'):rep(40), ('a-'):rep(12) .. 'b')",
+  "string.gsub(('a'):rep(3000), '.-.-.-b', '')",
+  "for _ in ('a'):rep(3000):gmatch('.*.*.*b') do end",
+  'load(os.clock)',
+])('a very long %s can be killed', code => {
+  expect(run(`${shared} ${code}`, kill)[0]).toContain('Script killed')
+})
 
-test.each(['', nesting])('a script is suspended while its reply is written: %s', async start => {
-  expect((await run(`${start} ${shared} return t`, kill))[0]).toContain('Script killed')
-  const [reply, pauses] = await run(`${start} local t = 7 for i = 1, 16 do t = {t, t} end return t`)
+test('a script is suspended while its reply is written', () => {
+  expect(run(`${shared} return t`, kill)[0]).toContain('Script killed')
+  const [reply, pauses] = run('local t = 7 for i = 1, 16 do t = {t, t} end return t')
   let expected = ':7\r\n'
   for (let i = 0; i < 16; i++) expected = `*2\r\n${expected}${expected}`
   expect(reply === expected).toBe(true)
   expect(pauses).toBeGreaterThan(0)
 })
 
-test('XREAD with BLOCK does not make a script wait', async () => {
-  const [reply] = await run("return redis.call('XREAD', 'BLOCK', 0, 'STREAMS', 'nosuch', '$')")
+test('XREAD with BLOCK does not make a script wait', () => {
+  const [reply] = run("return redis.call('XREAD', 'BLOCK', 0, 'STREAMS', 'nosuch', '$')")
   expect(reply).toBe('$-1\r\n')
 })

@@ -1,0 +1,42 @@
+/** The hashes of table keys. They decide the order of `pairs`, which is that of Redis 7 and 8. */
+import { spend } from './machine.ts'
+import { idOf, type Value } from './values.ts'
+
+const double = new Float64Array(1)
+const halves = new Int32Array(double.buffer)
+
+/** A string of this length is worth remembering: JavaScript's strings have no place for a hash. */
+const LONG = 128
+let lastLong = ''
+let lastLongHash = 0
+
+function mix(text: string): number {
+  let hash = text.length
+  for (let i = text.length - 1; i >= 0; i--) hash ^= ((hash << 5) + (hash >>> 2) + text.charCodeAt(i)) | 0
+  return hash
+}
+
+export function hashString(text: string): number {
+  if (text.length < LONG) return mix(text)
+  spend(text.length >> 3)
+  if (text !== lastLong) {
+    lastLong = text
+    lastLongHash = mix(text)
+  }
+  return lastLongHash
+}
+
+/** Lets go of the string that `hashString` remembers. */
+export function forgetHash(): void {
+  lastLong = ''
+}
+
+export function hashOf(key: Exclude<Value, null>): number {
+  if (typeof key === 'string') return hashString(key)
+  if (typeof key === 'number') {
+    if (key === 0) return 0
+    double[0] = key
+    return (halves[0]! + halves[1]!) | 0
+  }
+  return typeof key === 'boolean' ? Number(key) : idOf(key)
+}
