@@ -202,7 +202,8 @@ export class Engine<Parts extends object = object> {
       }
     }
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
-    this.executeGuarded(client, entry, args)
+    const request = (state & clientState.debugging) === 0 ? args : this.server.debugRequest(client, args)
+    this.executeGuarded(client, request === args ? entry : this.find(request), request)
   }
 
   /** The command that a request names, or its subcommand; null when there is none. */

@@ -16,6 +16,7 @@ import type { Observe } from '../../shared/ports/observe.ts'
 import type { ProcessFacts } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
+import type { Args } from '../../shared/resp/args.ts'
 import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
 import { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Settings } from '../config/settings.ts'
@@ -131,6 +132,8 @@ export class Server implements ReplySink {
   allowsAllToScripts: boolean
   /** Bytes of the stored scripts and libraries, without the interpreters. */
   scriptMemory: () => number
+  /** What to run for a request of a client that debugs a script. */
+  debugRequest: (client: Client, args: Args) => Args
   /** Called by CONFIG RESETSTAT, to reset counters that are kept elsewhere. */
   readonly onResetStats: (() => void)[]
   /** Called when the kernel did not accept everything that was sent to a client. */
@@ -198,6 +201,7 @@ export class Server implements ReplySink {
     this.skippedKeys = 0
     this.allowsAllToScripts = false
     this.scriptMemory = () => 0
+    this.debugRequest = (_, args) => args
     this.onResetStats = []
     this.onBackpressure = () => {}
     this.deferred = new Set()

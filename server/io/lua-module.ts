@@ -2,11 +2,11 @@
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import '../../shared/io/typescript-modules.ts'
-import type { Lua } from '../scripting/lua/lua.ts'
+import type * as Interpreters from '../scripting/lua/index.ts'
 import type { Heap } from '../scripting/lua/runtime/memory.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
-const FILE = new URL('../scripting/lua/lua.ts', import.meta.url)
+const FILE = new URL('../scripting/lua/index.ts', import.meta.url)
 /** The most that the heap may hold while a script allocates, bytes; half of V8's limit if that is less. */
 const HEAP_MAX = 1024 * 1024 * 1024
 
@@ -29,8 +29,9 @@ function openHeap(): Heap {
   }
 }
 
-let loaded: { Lua: typeof Lua; heap: Heap } | undefined
+let loaded: (typeof Interpreters & { heap: Heap }) | undefined
 
 export const luaWorld = {
-  loadLua: () => (loaded ??= { Lua: createRequire(FILE)(fileURLToPath(FILE)).Lua, heap: openHeap() }),
+  loadLua: () =>
+    (loaded ??= { ...(createRequire(FILE)(fileURLToPath(FILE)) as typeof Interpreters), heap: openHeap() }),
 }

@@ -34,6 +34,12 @@ export class CommandCalls {
     const { reply, monitors } = engine.server
     const entry = engine.find(args)
     const refusal = this.refusal(job, entry, args)
+    const apart = refusal === null && job.debugging?.sandbox?.call(job.client, entry!, args, protocol)
+    if (apart) {
+      // The data is unchanged, so the script can still be killed.
+      job.wrote = false
+      return apart
+    }
     reply.capture(captured, captured.buffer, protocol === 3)
     try {
       if (refusal === null) engine.call(job.client, entry!, args)
@@ -60,7 +66,7 @@ export class CommandCalls {
     const { arity } = entry
     const right = arity > 0 ? args.argc === arity : args.argc >= -arity
     if (!right || entry.run === null) return 'Wrong number of args calling Redis command from script'
-    return this.gates.scripts.call(job.client, entry, args, job)
+    return job.debugging?.sandbox?.refusal(entry) ?? this.gates.scripts.call(job.client, entry, args, job)
   }
 
   /** As outside a script, a command that may not run is counted as rejected. */

@@ -2,6 +2,7 @@
 import type { Client } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ScriptTerms } from '../engine/admission/script-checks.ts'
+import type { Sandbox } from './debugging/sandbox.ts'
 import { scriptFlag } from './flags.ts'
 import type { Lua } from './lua/lua.ts'
 import type { LuaFunction } from './lua/runtime/values.ts'
@@ -15,6 +16,16 @@ export interface Runnable {
   readonly code: LuaFunction
 }
 
+/** A session of the debugger, of which a job is one step. */
+export interface Debugging {
+  /** Where commands run if the data must stay as it is. */
+  readonly sandbox: Sandbox | null
+  /** Begins the script, or follows a command of the debugger; returns false if the script was suspended. */
+  step(request: Args, keys: number): boolean
+  /** Replies to the step, which ended in a database. False: the script has ended, and its reply follows. */
+  pause(db: number): boolean
+}
+
 export class Job implements ScriptTerms {
   readonly client: Client
   readonly request: Args
@@ -25,6 +36,7 @@ export class Job implements ScriptTerms {
   readonly allowsOom: boolean
   readonly full: boolean
   wrote: boolean
+  debugging: Debugging | null
 
   constructor(
     client: Client,
@@ -44,6 +56,7 @@ export class Job implements ScriptTerms {
     this.allowsOom = (what.flags & scriptFlag['allow-oom']) !== 0
     this.full = full
     this.wrote = false
+    this.debugging = null
   }
 }
 

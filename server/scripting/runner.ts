@@ -39,14 +39,15 @@ export class Runner implements ScriptWorld {
    * Runs a job with the request's keys, which are `keys` arguments from 3 on, and the arguments after them.
    */
   run(job: Job, keys: number): void {
-    const { lua, request, what } = job
+    const { lua, request, what, debugging } = job
     const { nested, ctx, timer, server } = this.engine
     this.job = job
     const frame = nested.enter(job.client, true)
     this.frame = frame
     ctx.inScript = true
     this.slow.watch(job, frame)
-    if (!lua.run(what.code, request, keys, server.reply.resp3)) return this.slow.suspended()
+    const ended = debugging?.step(request, keys) ?? lua.run(what.code, request, keys, server.reply.resp3)
+    if (!ended) return this.slow.suspended()
     this.finish()
     timer.leave(frame.entry, frame.since)
   }
@@ -59,12 +60,14 @@ export class Runner implements ScriptWorld {
     const { ctx, nested, propagation } = this.engine
     nested.complete(frame)
     ctx.inScript = false
+    const { db } = client
     client.db = frame.db
     propagation.silent = false
     this.job = null
     this.frame = null
-    this.reply(job)
     this.calls.rest()
+    if (job.debugging?.pause(db)) return
+    this.reply(job)
     lua.rest()
   }
 

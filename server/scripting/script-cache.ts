@@ -89,8 +89,7 @@ export class ScriptCache {
       this.use(last)
       return last
     }
-    sha1Into(digest, 0, buf, off, off + length)
-    const sha = digest.toString('hex')
+    const sha = digestOf(buf, off, length)
     const script = this.scripts.get(sha)
     if (script === undefined) return sha
     this.use(script)
@@ -152,6 +151,11 @@ export class ScriptCache {
     this.latest = null
     this.bytes = 0
   }
+}
+
+export function digestOf(buf: Uint8Array, off: number, length: number): string {
+  sha1Into(digest, 0, buf, off, off + length)
+  return digest.toString('hex')
 }
 
 function same(body: Uint8Array, buf: Uint8Array, off: number): boolean {

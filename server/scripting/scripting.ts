@@ -8,12 +8,14 @@ import type { Gates } from '../engine/admission/gates.ts'
 import type { ScriptClaims } from '../engine/admission/script-checks.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
+import { Sessions } from './debugging/sessions.ts'
 import { demandsOfRequest } from './demands.ts'
 import { COMPATIBLE, flagOf, scriptFlag } from './flags.ts'
 import { Functions } from './functions/functions.ts'
 import type { ScriptFunction } from './functions/library.ts'
 import { Job, type Runnable } from './job.ts'
-import type { Lua } from './lua/lua.ts'
+import type { DebuggedLua, Lua } from './lua/index.ts'
+import type { LuaHost } from './lua/redis/host.ts'
 import type { Heap } from './lua/runtime/memory.ts'
 import { ScriptRandom } from './random.ts'
 import { Runner } from './runner.ts'
@@ -22,7 +24,7 @@ import { type Script, ScriptCache } from './script-cache.ts'
 /** What scripts need from the outside world. */
 interface ScriptingWorld {
   /** Loads the code of the interpreter, and finds the heap that its values will be in. */
-  loadLua(): { Lua: typeof Lua; heap: Heap }
+  loadLua(): { Lua: typeof Lua; DebuggedLua: typeof DebuggedLua; heap: Heap }
   /** Runs a step of a script after other clients were served; see `ScriptSteps`. */
   soon(step: () => void): void
 }
@@ -44,6 +46,7 @@ export class Scripting {
   readonly cache: ScriptCache
   readonly runner: Runner
   readonly functions: Functions
+  readonly sessions: Sessions
   private readonly engine: Engine
   private readonly gates: Gates
   private readonly world: ScriptingWorld
@@ -54,6 +57,7 @@ export class Scripting {
     this.cache = new ScriptCache()
     this.runner = new Runner(engine, gates, world.soon)
     this.functions = new Functions(this.runner, engine.server.parts.clock, () => this.interpreter(true))
+    this.sessions = new Sessions(engine, source => new (world.loadLua().DebuggedLua)(this.host(), source))
     this.engine = engine
     this.gates = gates
     this.world = world
@@ -67,14 +71,15 @@ export class Scripting {
     gates.ownDemands = (entry, args) => demandsOfRequest(entry, args, this.cache, this.functions)
   }
 
-  private interpreter(isForFunctions: boolean): Lua {
-    const { Lua, heap } = this.world.loadLua()
+  private host(): LuaHost {
     const { clock } = this.engine.server.parts
+    const { heap } = this.world.loadLua()
     const seconds = (): number => clock.monotonicUs() / 1e6
-    return new Lua(
-      { world: this.runner, heap, random: this.random, args: new Args(), seconds, flagOf },
-      isForFunctions,
-    )
+    return { world: this.runner, heap, random: this.random, args: new Args(), seconds, flagOf }
+  }
+
+  private interpreter(isForFunctions: boolean): Lua {
+    return new (this.world.loadLua().Lua)(this.host(), isForFunctions)
   }
 
   /** Compiles and stores the script with this text; or returns an error text. */
@@ -91,6 +96,20 @@ export class Scripting {
   run(ctx: ServerContext, script: Script, args: Args, keys: number, readOnly: boolean): void {
     const claims = script.flags === COMPATIBLE ? null : claimsOf(script.flags)
     this.start(ctx, script.lua, script, false, claims, args, keys, readOnly)
+  }
+
+  /** EVAL of a client that has chosen SCRIPT DEBUG: begins its session, or makes a step in it. */
+  debug({ client }: ServerContext, args: Args, keys: number, readOnly: boolean): void {
+    const { sessions, gates } = this
+    const session = sessions.open(client, args, readOnly)
+    if (session === null) return
+    const { script, lua } = session
+    const claims = script.flags === COMPATIBLE ? null : claimsOf(script.flags)
+    const refusal = gates.scripts.start(client, claims, session.readOnly)
+    if (refusal !== null) return void sessions.refuse(client, refusal)
+    const job = new Job(client, args, lua, script, false, session.readOnly, gates.checks.full)
+    job.debugging = session
+    this.runner.run(job, keys)
   }
 
   /** Runs a function for FCALL and FCALL_RO. */

@@ -40,6 +40,8 @@ export const clientState = {
   redirects: 1048576,
   /** The client nevertheless wants to read from a replica (READONLY). */
   readsReplica: 2097152,
+  /** Its next script runs in the debugger, or does so now (SCRIPT DEBUG). */
+  debugging: 8388608,
   /** Under import-mode, the client sees keys that have expired (CLIENT IMPORT-SOURCE). */
   importSource: 4194304,
 } as const

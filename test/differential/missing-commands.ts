@@ -29,5 +29,5 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 /** Commands that accept fewer arguments here than at one of them. */
 export const NARROWER_COMMANDS: Readonly<Record<string, string>> = {
   'cluster|replicate': 'there is no cluster mode',
-  'script|debug': 'there is one engine for scripts, and no debugger',
+  'script|debug': 'there is one engine for scripts',
 }

@@ -25,6 +25,8 @@ const asRedis: Reasons = {
     'LUA test pcall with non string/integer arg',
     'Shebang support for lua engine',
     'Script ACL check',
+    'Test scripting debug protocol parsing',
+    'Test scripting debug lua stack overflow',
     'Scripts can handle commands with incorrect arity',
   ],
   'as in Redis 7, the range is read only if the key exists: fewer requests are refused': [
@@ -113,6 +115,10 @@ const internal: Reasons = {
 }
 
 const onPurpose: Reasons = {
+  'DEBUG RELOAD NOFLUSH replaces the libraries of functions by those of the file': [
+    'FUNCTION - test debug reload different options',
+    'FUNCTION - test debug reload with nosave and noflush',
+  ],
   'the limit counts what waits, so a longer reply reaches a client that reads it, as a GET does in Valkey 9':
     ['stats: client input and output buffer limit disconnections'],
   'a sentinel that cannot write its file keeps its state elsewhere': [
@@ -143,6 +149,4 @@ export const skipped: readonly string[] = [
   'AOF enable during BGSAVE will not write data util AOFRW finish',
   'AOF will trigger limit when AOFRW fails many times',
   'AOF will open a temporary INCR AOF to accumulate data until the first AOFRW success when AOF is dynamically enabled',
-  // There is no debugger for scripts yet.
-  '/.*scripting debug.*',
 ]

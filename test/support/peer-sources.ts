@@ -25,8 +25,6 @@ const DIALECT: readonly (readonly [RegExp, string])[] = [
   [/testType \{Successful Aborted\}/g, 'testType {Successful Successful}'],
   // Every known version of the format is read, and no other, so this server would not start.
   [/"encodings-rdb987.rdb" \\\n\s+"rdb-version-check" "relaxed"/g, '"encodings.rdb"'],
-  // There is no debugger for scripts; outside a test, its error would end the unit.
-  [/^ {4}r script debug sync\n/gm, ''],
   [/\{set foo1 bar pxat \*\}/g, '{set foo1 bar PXAT *}'],
   [/Unable to AUTH to PRIMARY/g, 'Unable to AUTH to MASTER'],
   [/Invalid primary port/g, 'Invalid master port'],

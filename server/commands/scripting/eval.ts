@@ -1,4 +1,5 @@
 /** EVAL, EVAL_RO, EVALSHA and EVALSHA_RO: run a script given as text or by its digest. */
+import { clientState } from '../../../shared/client/client.ts'
 import { type Command, type CommandFlag, command, countedKeys } from '../../../shared/command/command.ts'
 import { DIGEST_LENGTH } from '../../scripting/script-cache.ts'
 import { countKeys } from '../../scripting/scripting.ts'
@@ -31,6 +32,10 @@ function evaluation(name: string, since: string, readOnly: boolean, bySha: boole
       const keys = countKeys(ctx, args)
       if (keys < 0) return
       const { scripting } = node
+      if (ctx.client.has(clientState.debugging) && !ctx.inTransaction) {
+        if (bySha) return reply.error('ERR Please use EVAL instead of EVALSHA for debugging')
+        return scripting.debug(ctx, args, keys, readOnly)
+      }
       const script = bySha
         ? (scripting.cache.get(args, 1) ?? NOT_KNOWN)
         : scripting.load(args.buf, args.off[1]!, args.len[1]!, false)

@@ -84,11 +84,13 @@ const debug = command<NodeContext>({
   complexity: 'O(1)',
   syntax: 'mode=(YES|SYNC|NO)',
   flags: ['noscript'],
-  run({ reply }, args) {
-    if (args.is(2, 'NO')) reply.ok()
-    else if (args.is(2, 'YES') || args.is(2, 'SYNC')) {
-      reply.error('ERR There is no debugger for scripts in this server')
-    } else reply.error('ERR Use SCRIPT DEBUG YES/SYNC/NO')
+  run({ reply, client, node, inTransaction }, args) {
+    if (inTransaction) return reply.error('ERR SCRIPT DEBUG must be called outside a pipeline')
+    const mode = lowerCase(args.text(2, 5))
+    if (mode !== 'no' && mode !== 'yes' && mode !== 'sync')
+      return reply.error('ERR Use SCRIPT DEBUG YES/SYNC/NO')
+    node.scripting.sessions.setMode(client, mode)
+    reply.ok()
   },
 })
 

@@ -1,7 +1,4 @@
-/**
- * One Lua 5.1 interpreter with the libraries for scripts, and the script that runs in it. This is the only
- * file of this folder that the server uses, and it is loaded with the first script (io/lua-module.ts).
- */
+/** One Lua 5.1 interpreter with the libraries for scripts, and the script that runs in it. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { compile } from './compiler/compile.ts'
@@ -17,7 +14,7 @@ import { ScriptReply } from './redis/script-reply.ts'
 import { perform } from './runtime/calls.ts'
 import { BASE_BYTES, Collector } from './runtime/collector.ts'
 import { forgetHash } from './runtime/hash.ts'
-import { FUEL, first, IN_LIBRARY, LuaError, none, vm, type Watcher } from './runtime/machine.ts'
+import { FUEL, first, IN_LIBRARY, LuaError, none, type Site, vm, type Watcher } from './runtime/machine.ts'
 import { checkHeap, releaseGarbage, useHeap } from './runtime/memory.ts'
 import { Table } from './runtime/table.ts'
 import { textOf } from './runtime/text-builder.ts'
@@ -46,14 +43,15 @@ interface Raised {
 export class Lua implements Watcher {
   /** About how many bytes the libraries and the compiled code take. */
   used = BASE_BYTES
-  private readonly host: LuaHost
+  protected readonly isDebugged: boolean = false
+  protected readonly host: LuaHost
   private readonly isForFunctions: boolean
-  private readonly commands: Commands
-  private readonly globals: Globals
+  protected readonly commands: Commands
+  protected readonly globals: Globals
   private readonly collector = new Collector(() => this.roots())
   /** The compiled chunks and registered functions, with their sizes. */
   private readonly kept = new Map<LuaFunction, number>()
-  private readonly execution = new Execution()
+  protected readonly execution = new Execution()
   /** Whether the client speaks RESP3; null if no reply is wanted. */
   private resp3: boolean | null = null
   /** Null until the script has returned. */
@@ -61,7 +59,7 @@ export class Lua implements Watcher {
   /** The request of the script that is about to start, and its number of keys. */
   private request: Args | null = null
   private keys = 0
-  private mustPause = false
+  protected mustPause = false
   private looks = 0
   /** The size of the library that is being loaded, until one of its functions counts it. */
   private unowned = 0
@@ -74,7 +72,11 @@ export class Lua implements Watcher {
     this.commands = new Commands(host)
     const basic = basicMembers(world)
     const redis = { ...basic, ...commandMembers(world, this.commands) }
-    const older = { replicate_commands: () => true, breakpoint: () => false, debug: none }
+    const older = {
+      replicate_commands: () => true,
+      breakpoint: () => this.breakpoint(),
+      debug: (...values: Value[]) => this.debug(values),
+    }
     const loading = (table: string) => ({
       ...basic,
       register_function: (...args: Value[]) => this.register(args, `${table}.register_function`),
@@ -113,7 +115,7 @@ export class Lua implements Watcher {
     useHeap(this.host.heap)
     try {
       const name = this.isForFunctions ? '@user_function' : '@user_script'
-      const { main, bytes } = compile(textOf(code, 0, code.length), name, this.globals)
+      const { main, bytes } = compile(textOf(code, 0, code.length), name, this.globals, this.isDebugged)
       return this.keep(main.close([]), bytes)
     } catch (thrown) {
       if (thrown instanceof LuaError) return plainText(thrown.value)
@@ -186,7 +188,7 @@ export class Lua implements Watcher {
     this.execution.abort(message)
   }
 
-  private enter(): void {
+  protected enter(): void {
     useHeap(this.host.heap)
     vm.watcher = this
     vm.fuel = FUEL
@@ -218,9 +220,18 @@ export class Lua implements Watcher {
     return this.mustPause || (this.reply === null && this.collector.isDue)
   }
 
-  /** See `Watcher`. */
-  reach(): boolean {
+  // Without the debugger, these three do nothing.
+
+  reach(_site: Site): boolean {
     return false
+  }
+
+  protected breakpoint(): Result {
+    return false
+  }
+
+  protected debug(_values: Value[]): Result {
+    return none()
   }
 
   /** The error of the script that has ended, or null. */

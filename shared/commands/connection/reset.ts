@@ -38,5 +38,6 @@ const UNDONE =
   clientState.replyOff |
   clientState.replySkipNext |
   clientState.noTouch |
+  clientState.debugging |
   clientState.noEvict |
   clientState.readsReplica

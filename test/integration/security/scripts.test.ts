@@ -103,8 +103,27 @@ test('CVE-2025-46818: a script can leave nothing in a table that another one see
   expect(await ask('EVAL', 'return {type(KEYS[1]), type(ARGV.x)}', 0)).toBe('*2\n$nil\n$nil')
 })
 
-test('CVE-2026-125939, CVE-2026-125943, CVE-2026-136155: there is no debugger', async () => {
-  for (const mode of ['YES', 'SYNC']) expect(await ask('SCRIPT', 'DEBUG', mode)).toMatch(/no debugger/)
+test('CVE-2026-125939, CVE-2026-125943, CVE-2026-136155: the debugger obeys ACL and shows any value', async () => {
+  await ask('ACL', 'SETUSER', 'debugs', 'on', 'nopass', '+@all', '~mine')
+  const debugging = await server.connect()
+  const replies = await debugging.pipeline([
+    ['AUTH', 'debugs', 'any'],
+    ['SCRIPT', 'DEBUG', 'YES'],
+    ['EVAL', 'return 1', 0],
+    ['redis', 'get', 'other'],
+    ['redis', 'script', 'flush'],
+    ['maxlen', 0],
+    ['eval', 'local t = {} for i = 1, 99 do t[i] = t end return t'],
+    ['redis', ...new Array(5000).fill('echo')],
+  ])
+  expect(replies.slice(3).map(reply => show(reply).slice(0, 300))).toEqual([
+    expect.stringContaining('ACL failure in script'),
+    expect.stringContaining('not allowed from script'),
+    expect.stringContaining('unlimited'),
+    expect.stringContaining('max recursion level'),
+    expect.stringContaining('Wrong number of args'),
+  ])
+  debugging.close()
 })
 
 test('CVE-2026-125941: a first line of more than 1 MiB is not split into words', async () => {

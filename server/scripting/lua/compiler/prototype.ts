@@ -30,7 +30,7 @@ function link(code: string, constants: readonly unknown[], save: unknown): unkno
 }
 
 /** A suspended call of a Lua function. */
-class LuaFrame implements Frame {
+export class LuaFrame implements Frame {
   readonly kind = 'lua'
   readonly site: Site
   readonly registers: unknown[]

@@ -74,7 +74,8 @@ export class Statements {
       const { top } = out
       const { kind } = action
       out.checkIfDue(line)
-      if (kind !== 'do' && kind !== 'repeat' && kind !== 'while' && kind !== 'if') this.reach(line)
+      if (kind !== 'do' && kind !== 'repeat' && kind !== 'while' && kind !== 'if')
+        this.reach(kind === 'local function' ? action.body.endLine : line)
       this.action(action, line)
       if (kind !== 'local' && kind !== 'local function') out.top = top
     }

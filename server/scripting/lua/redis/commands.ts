@@ -1,6 +1,7 @@
 /** `redis.call`, `redis.pcall` and `redis.acl_check_cmd`. */
 import { DOUBLE_TEXT_MAX, writeDouble } from '../../../../shared/bytes/double.ts'
 import { viewedBuffer } from '../../../../shared/bytes/view.ts'
+import type { Args } from '../../../../shared/resp/args.ts'
 import { outOfMemory, raised } from '../runtime/errors.ts'
 import { spend } from '../runtime/machine.ts'
 import { numberText } from '../runtime/number-text.ts'
@@ -8,7 +9,7 @@ import { writeText } from '../runtime/text-builder.ts'
 import type { Result, Value } from '../runtime/values.ts'
 import { ReplyReader } from './command-reply.ts'
 import { errorTable, refusal } from './error-tables.ts'
-import type { LuaHost } from './host.ts'
+import type { CommandReply, LuaHost } from './host.ts'
 
 const MINUS = 45
 /** Arguments of up to so many bytes share a buffer. */
@@ -26,6 +27,8 @@ function writeNumber(bytes: Uint8Array, at: number, n: number): number {
 export class Commands {
   /** The protocol of the replies, which `redis.setresp` changes. */
   protocol = 2
+  /** For the debugger. */
+  onReply: ((args: Args, reply: CommandReply) => void) | null = null
   private readonly host: LuaHost
   private readonly reader = new ReplyReader()
 
@@ -42,6 +45,7 @@ export class Commands {
       return errorTable(wrong)
     }
     const reply = world.call(args, this.protocol)
+    this.onReply?.(args, reply)
     args.buf = usual
     const value = this.reader.read(reply)
     if (raises && reply.bytes[0] === MINUS) throw raised(value)

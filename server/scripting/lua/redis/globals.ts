@@ -48,7 +48,7 @@ export class Globals implements Environment {
   private keysAt = 0
   private othersAt = 0
 
-  /** @param loading what a library of functions finds in `redis` or `server` while it is loaded; null for scripts */
+  /** @param loading what a library finds in `redis` or `server` while it is loaded; null for scripts */
   constructor(
     host: LuaHost,
     collector: Collector,
