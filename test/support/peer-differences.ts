@@ -145,6 +145,7 @@ export const skipped: readonly string[] = [
   // It stops the ticks to delay a signal, which needs no tick here.
   'SHUTDOWN ABORT can cancel SIGTERM',
   // They wait for a child process that they have killed.
+  'failed bgsave prevents writes',
   'AOF multiple rewrite failures will open multiple INCR AOFs',
   'AOF enable during BGSAVE will not write data util AOFRW finish',
   'AOF will trigger limit when AOFRW fails many times',
