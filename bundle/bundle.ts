@@ -12,7 +12,7 @@ import { readBuild } from '../shared/io/build.ts'
 
 const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
-/** Everything that determines the result; for a folder, every file below it. */
+/** Everything that determines the result; for a directory, every file below it. */
 const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'cli', 'server', 'sentinel', 'shared']
 /** Parts of earlier bundles are kept for this long, for running servers that load them later. */
 const KEPT_MS = 24 * 3600 * 1000
@@ -69,11 +69,11 @@ export function fingerprint(paths: readonly string[]): string {
   return hash.digest('hex')
 }
 
-/** Paths relative to the folder, sorted. */
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
+/** Paths relative to the directory, sorted. */
+function filesBelow(directory: string): string[] {
+  return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile())
-    .map(entry => join(entry.parentPath, entry.name).slice(folder.length + 1))
+    .map(entry => join(entry.parentPath, entry.name).slice(directory.length + 1))
     .sort()
 }
 

@@ -5,7 +5,7 @@ import { rolldown } from 'rolldown'
 
 const PAGE = 'sentinel/control/page'
 
-/** @param dist the folder that becomes dist/ */
+/** @param dist the directory that becomes dist/ */
 export async function bundlePage(root: string, dist: string): Promise<void> {
   const [sources, built] = [join(root, PAGE), join(dist, PAGE, 'built')]
   const ofPackage = (name: string, path: string) =>

@@ -37,32 +37,36 @@ const FOR_NODE_20 = [...COMMANDS, 'cli/library/index.ts']
 const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
 
-/** Files and folders that the programs read but do not import. They keep their places. */
+/** Files and directories that the programs read but do not import. They keep their places. */
 const READ = ['LICENSE']
 
 const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
 
-/** @param folder the folder for server/main.js and the others */
-export async function bundlePrograms(root: string, folder: string): Promise<void> {
+/** @param directory the directory for server/main.js and the others */
+export async function bundlePrograms(root: string, directory: string): Promise<void> {
   const packages = new Set<string>()
   for (const [source, target] of Object.entries(BUNDLES)) {
-    const chunks = await bundle({ root, folder: join(folder, dirname(target)) }, source, basename(target))
+    const chunks = await bundle(
+      { root, directory: join(directory, dirname(target)) },
+      source,
+      basename(target),
+    )
     for (const id of chunks.flatMap(({ moduleIds }) => moduleIds)) {
       const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(id)?.[1]
       if (name !== undefined) packages.add(name)
     }
   }
-  for (const source of COMMANDS) chmodSync(join(folder, BUNDLES[source]!), 0o755)
-  cpSync(join(root, 'cli/library/api.d.ts'), join(folder, 'library/index.d.ts'))
-  for (const path of READ) cpSync(join(root, path), join(folder, path), { recursive: true })
+  for (const source of COMMANDS) chmodSync(join(directory, BUNDLES[source]!), 0o755)
+  cpSync(join(root, 'cli/library/api.d.ts'), join(directory, 'library/index.d.ts'))
+  for (const path of READ) cpSync(join(root, path), join(directory, path), { recursive: true })
   const texts = licences(root, [...packages].sort())
-  writeFileSync(join(folder, 'THIRD-PARTY-LICENSES'), texts.join(`\n${'-'.repeat(80)}\n\n`))
+  writeFileSync(join(directory, 'THIRD-PARTY-LICENSES'), texts.join(`\n${'-'.repeat(80)}\n\n`))
 }
 
 interface Place {
   readonly root: string
-  /** The folder of the bundle, one level below dist/. */
-  readonly folder: string
+  /** The directory of the bundle, one level below dist/. */
+  readonly directory: string
 }
 
 async function bundle(place: Place, source: string, fileName: string): Promise<OutputChunk[]> {
@@ -75,7 +79,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     plugins: [inPlace(place), !FOR_NODE_20.includes(source) && lateBuiltins, usedParts],
   })
   const { output } = await build.write({
-    dir: place.folder,
+    dir: place.directory,
     format: 'cjs',
     dynamicImportInCjs: false,
     entryFileNames: fileName,
@@ -187,10 +191,10 @@ const usedParts: Plugin = {
 /** The licences of the packages in the bundles. */
 function licences(root: string, packages: readonly string[]): string[] {
   return packages.map(name => {
-    const folder = join(root, 'node_modules', name)
-    const { version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-    const file = readdirSync(folder).find(each => /^licen[cs]e/i.test(each))
-    const text = file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim()
+    const directory = join(root, 'node_modules', name)
+    const { version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))
+    const file = readdirSync(directory).find(each => /^licen[cs]e/i.test(each))
+    const text = file === undefined ? '' : readFileSync(join(directory, file), 'utf8').trim()
     return `${name} ${version} (${license})\n\n${text}\n`
   })
 }

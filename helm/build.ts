@@ -9,7 +9,7 @@ import { withDirectives } from './directives.ts'
 const root = join(import.meta.dirname, '..')
 const chart = join(root, 'helm/holdfast')
 
-/** Folders of grafana/ and the folders of the chart that receive their files. */
+/** Directories of grafana/ and the directories of the chart that receive their files. */
 const COPIES = [
   { from: 'grafana/dashboards', to: 'files/dashboards', ending: /\.json$/ },
   { from: 'grafana/alerts', to: 'files/rules', ending: /\.ya?ml$/ },
@@ -25,20 +25,20 @@ interface Value {
 export function built(): Map<string, string> {
   const files = new Map<string, string>()
   for (const { from, to, ending } of COPIES) {
-    const folder = join(root, from)
-    const names = existsSync(folder) ? readdirSync(folder).filter(name => ending.test(name)) : []
-    for (const name of names) files.set(`${to}/${name}`, readFileSync(join(folder, name), 'utf8'))
+    const directory = join(root, from)
+    const names = existsSync(directory) ? readdirSync(directory).filter(name => ending.test(name)) : []
+    for (const name of names) files.set(`${to}/${name}`, readFileSync(join(directory, name), 'utf8'))
   }
   files.set('README.md', readme())
   files.set('values.schema.json', withDirectives(readFileSync(join(chart, 'values.schema.json'), 'utf8')))
   return files
 }
 
-/** Files of the chart in the folders of the copies. */
+/** Files of the chart in the directories of the copies. */
 export function copies(): string[] {
   return COPIES.flatMap(({ to }) => {
-    const folder = join(chart, to)
-    return existsSync(folder) ? readdirSync(folder).map(name => `${to}/${basename(name)}`) : []
+    const directory = join(chart, to)
+    return existsSync(directory) ? readdirSync(directory).map(name => `${to}/${basename(name)}`) : []
   })
 }
 

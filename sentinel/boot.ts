@@ -33,7 +33,7 @@ import type { SentinelState } from './core/types.ts'
 import { FailoverWatch, notObserved } from './engine/failover-watch.ts'
 import { coreTime } from './engine/sentinel.ts'
 import { makeClientRoom } from './io/client-room.ts'
-import { ConfigFile, findSaved, mendConfigFile, refuseConfigFile } from './io/config-file.ts'
+import { ConfigFile, findSaved, refuseConfigFile, repairConfigFile } from './io/config-file.ts'
 import { systemEnvironment } from './io/environment.ts'
 import { Names } from './io/names.ts'
 import { Scripts } from './io/scripts.ts'
@@ -165,12 +165,12 @@ function load(
       stdin: line.stdin ? readStdin() : null,
       options: line.options,
     }
-    const folder = process.cwd()
+    const directory = process.cwd()
     const warnings = new Set<string>()
     let config = read(source, configFile, warnings)
     // A copy under `dir` can be found only after the configuration has named that directory.
-    if (configFile !== null && mendConfigFile(configFile)) {
-      process.chdir(folder)
+    if (configFile !== null && repairConfigFile(configFile)) {
+      process.chdir(directory)
       config = read(source, configFile, warnings)
     }
     const { configured, store } = config
@@ -190,9 +190,9 @@ function load(
 }
 
 function read(source: ConfigSource, configFile: string | null, warnings: Set<string>): SentinelConfig {
-  if (configFile !== null) mendConfigFile(configFile)
+  if (configFile !== null) repairConfigFile(configFile)
   const config = new SentinelConfig()
-  config.store.onRead('dir', ([path]) => changeFolder(path!))
+  config.store.onRead('dir', ([path]) => changeDirectory(path!))
   config.load(readConfig(source, configFiles, text => warnings.add(text)))
   return config
 }
@@ -232,7 +232,7 @@ function fail(log: ProcessLog, reason: string): never {
 }
 
 /** Returns null, or why this cannot be the working directory. */
-function changeFolder(path: string): string | null {
+function changeDirectory(path: string): string | null {
   try {
     process.chdir(Buffer.from(path, 'latin1').toString('utf8'))
     return null

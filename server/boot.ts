@@ -157,9 +157,9 @@ async function run(given: Given, build: Build): Promise<void> {
 /** Connects the node to what a process has only once: its memory, threads, title and score. */
 function attachProcess(node: Node, descriptors: Descriptors, configFile: string): void {
   const { replication, cron } = node
-  const { store, notice: log } = node.server
+  const { store, logger: log } = node.server
   workers.keepsOne = !descriptors.tight
-  workers.rehearses = store.bool('warm-up')
+  workers.warmsUp = store.bool('warm-up')
   workers.warn = text => log.warning(text)
   attachMemory(node)
   cron.listeners.push(limitYoungHeap())
@@ -172,7 +172,7 @@ function attachProcess(node: Node, descriptors: Descriptors, configFile: string)
 
 function warmUp({ background, turns: { timers }, server }: Node, build: Build): void {
   const done = (): void => {
-    server.notice.debug('The common commands have been rehearsed')
+    server.logger.debug('The common commands have been rehearsed')
     timers.after(COMPILED_AFTER_MS, returnFreedMemory)
   }
   scheduleWarmUp(background, timers, () => new WarmUp(offlineParts(build)), done)

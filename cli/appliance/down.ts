@@ -1,7 +1,7 @@
 /* `holdfast down`: stops the supervisor, or else the nodes that it has left behind. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
-import { nodePid, orphans, removePid, resolveFolder, supervisorPid } from './folder.ts'
+import { nodePid, orphans, removePid, resolveDirectory, supervisorPid } from './directory.ts'
 import { layout } from './layout.ts'
 import type { Words } from './wording.ts'
 
@@ -9,7 +9,7 @@ import type { Words } from './wording.ts'
 const stopPatienceMs = 400_000
 
 export async function down(data: string, words: Words): Promise<void> {
-  const plan = layout(0, 0, resolveFolder(data, words))
+  const plan = layout(0, 0, resolveDirectory(data, words))
   const running = supervisorPid(plan)
   if (running) {
     process.kill(running, 'SIGTERM')

@@ -23,7 +23,7 @@ export interface Node {
   port: number
   controlPort: number
   /** Working directory, below the data directory. */
-  folder: string
+  directory: string
   configPath: string
   logPath: string
   pidPath: string
@@ -32,35 +32,35 @@ export interface Node {
 }
 
 export interface Layout {
-  dataFolder: string
+  dataDirectory: string
   /** Contains the pid of the supervisor while it runs. */
   pidPath: string
   nodes: Node[]
 }
 
-export function layout(firstPort: number, firstSentinelPort: number, dataFolder: string): Layout {
+export function layout(firstPort: number, firstSentinelPort: number, dataDirectory: string): Layout {
   const nodes: Node[] = []
   const token = randomBytes(9).toString('base64url')
   for (const kind of ['server', 'sentinel'] as const) {
     const configOf = kind === 'server' ? serverConfig : sentinelConfig
     for (let at = 0; at < nodesPerKind; at++) {
       const name = `${kind}-${at + 1}`
-      const folder = join(dataFolder, name)
+      const directory = join(dataDirectory, name)
       const port = (kind === 'server' ? firstPort : firstSentinelPort) + at
       nodes.push({
         kind,
         name,
         port,
         controlPort: port + controlOffset,
-        folder,
-        configPath: join(folder, kind === 'server' ? 'redis.conf' : 'sentinel.conf'),
-        logPath: join(folder, 'log'),
-        pidPath: join(folder, 'pid'),
+        directory,
+        configPath: join(directory, kind === 'server' ? 'redis.conf' : 'sentinel.conf'),
+        logPath: join(directory, 'log'),
+        pidPath: join(directory, 'pid'),
         firstConfig: configOf(port, firstPort) + controlConfig(port, token),
       })
     }
   }
-  return { dataFolder, pidPath: join(dataFolder, 'appliance.pid'), nodes }
+  return { dataDirectory, pidPath: join(dataDirectory, 'appliance.pid'), nodes }
 }
 
 /** @returns an error text when the two base ports cannot be used together, else undefined */

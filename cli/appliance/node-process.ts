@@ -9,7 +9,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { entryPoint } from '../become.ts'
-import { removePid, writePid } from './folder.ts'
+import { removePid, writePid } from './directory.ts'
 import type { Node } from './layout.ts'
 
 /** A server saves its data before it ends. */
@@ -31,10 +31,10 @@ export class NodeProcess {
   }
 
   start(): void {
-    const { kind, configPath, logPath, folder, pidPath } = this.node
+    const { kind, configPath, logPath, directory, pidPath } = this.node
     const log = openSync(logPath, 'a')
     const child = spawn(process.execPath, [entryPoint(kind), configPath], {
-      cwd: folder,
+      cwd: directory,
       detached: true,
       stdio: ['ignore', log, log],
     })

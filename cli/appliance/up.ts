@@ -6,18 +6,18 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { Mistake } from '../mistake.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
-  folderProblem,
+  directoryProblem,
   keptConfigProblem,
   keptPorts,
   orphans,
   pageLink,
   removePid,
-  resolveFolder,
+  resolveDirectory,
   supervisorPid,
   supervisorTitle,
   writeFirstConfigs,
   writePid,
-} from './folder.ts'
+} from './directory.ts'
 import { type Layout, layout, masterName, portProblem } from './layout.ts'
 import { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, USUAL, type Words } from './wording.ts'
@@ -32,11 +32,11 @@ interface Given {
 }
 
 export async function up(given: Given, words: Words): Promise<void> {
-  const dataFolder = resolveFolder(given.data, words)
-  const kept = keptPorts(dataFolder)
+  const dataDirectory = resolveDirectory(given.data, words)
+  const kept = keptPorts(dataDirectory)
   const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
   const settings = { port: portOf('port'), sentinelPort: portOf('sentinelPort'), data: given.data }
-  const plan = layout(settings.port, settings.sentinelPort, dataFolder)
+  const plan = layout(settings.port, settings.sentinelPort, dataDirectory)
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 
@@ -76,7 +76,7 @@ export async function up(given: Given, words: Words): Promise<void> {
 /** @returns why the appliance cannot start, or undefined */
 async function obstacle(plan: Layout, settings: Settings, words: Words): Promise<string | undefined> {
   const { data } = settings
-  const problem = portProblem(settings, words) ?? folderProblem(data, plan.dataFolder, words)
+  const problem = portProblem(settings, words) ?? directoryProblem(data, plan.dataDirectory, words)
   if (problem) return problem
   const running = supervisorPid(plan)
   const down = commandFor(words, 'down', settings)
@@ -88,7 +88,7 @@ async function obstacle(plan: Layout, settings: Settings, words: Words): Promise
   const elsewhere = commandFor(words, 'up', {
     port: 7001,
     sentinelPort: 27001,
-    data: otherFolder(plan, data),
+    data: otherDirectory(plan, data),
   })
   const hint = orphans(plan.nodes).length
     ? `Nodes of an earlier run are still there; ${down} stops them.`
@@ -113,7 +113,7 @@ function stopWithStarter(stop: () => Promise<void>, fromMake: boolean): void {
 }
 
 /** A directory with configurations is tied to their ports. */
-function otherFolder({ nodes }: Layout, data: string): string {
+function otherDirectory({ nodes }: Layout, data: string): string {
   return nodes.some(node => existsSync(node.configPath)) ? `${data}-2` : data
 }
 
@@ -136,7 +136,7 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   )
 }
 
-/** As it is typed here; a path that leads out of this folder stays whole. */
+/** As it is typed here; a path that leads out of this directory stays whole. */
 function fromHere(path: string): string {
   const way = relative(process.cwd(), path)
   return way.startsWith('..') ? path : way

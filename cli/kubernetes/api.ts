@@ -17,21 +17,21 @@ const SHOWN_MAX = 200
 
 /** Reads token and certificate each time, because the kubelet renews them. */
 export function podLabels(env: NodeJS.ProcessEnv, namespace: string): SetLabel {
-  const folder = required(env, 'HOLDFAST_SERVICE_ACCOUNT')
+  const directory = required(env, 'HOLDFAST_SERVICE_ACCOUNT')
   const host = required(env, 'KUBERNETES_SERVICE_HOST')
   const port = required(env, 'KUBERNETES_SERVICE_PORT')
   return async (pod, name, value) => {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}`
     const body = JSON.stringify({ metadata: { labels: { [name]: value } } })
     try {
-      const token = trim(readFileSync(join(folder, 'token'), 'utf8'))
+      const token = trim(readFileSync(join(directory, 'token'), 'utf8'))
       const headers = {
         authorization: `Bearer ${token}`,
         'content-type': 'application/merge-patch+json',
         'content-length': Buffer.byteLength(body),
         accept: 'application/json',
       }
-      const ca = readFileSync(join(folder, 'ca.crt'))
+      const ca = readFileSync(join(directory, 'ca.crt'))
       return await send({ host, port, path, method: 'PATCH', headers, ca }, body)
     } catch (error) {
       return (error as Error).message

@@ -30,7 +30,7 @@ const ANSWER_WITHIN_MS = 1000
 
 /** `<host> <port> <since>`, or '' */
 function readNote(pod: Pod): string {
-  const path = join(pod.dataFolder, FILE)
+  const path = join(pod.dataDirectory, FILE)
   return existsSync(path) ? trim(readFileSync(path, 'utf8')) : ''
 }
 
@@ -42,7 +42,7 @@ function parseNote(text: string): LastPrimary {
 
 /** Returns a function that notes the primary if it has changed. A failover does not wait for the disk. */
 export function primaryNotes(pod: Pod, log: (text: string) => void): (primary: Peer) => void {
-  const path = join(pod.dataFolder, FILE)
+  const path = join(pod.dataDirectory, FILE)
   let last = parseNote(readNote(pod)).primary
   let written = Promise.resolve()
   return primary => {

@@ -28,11 +28,11 @@ export interface Pod {
   /** The mounted configuration, which is read-only for this program. */
   readonly configPath: string
   /** Mount point of the volume. */
-  readonly dataFolder: string
+  readonly dataDirectory: string
   /** '' for none. */
   readonly password: string
   /** Directory of `TLS_FILES`, and the options for TLS with other pods; '' and null: without TLS. */
-  readonly tlsFolder: string
+  readonly tlsDirectory: string
   readonly secure: ConnectionOptions | null
   /** The token of the control plane; '' for none. */
   readonly controlToken: string
@@ -57,8 +57,8 @@ export function readPod(env: NodeJS.ProcessEnv): Pod {
     port: portOf(required(env, 'HOLDFAST_PORT'), 'HOLDFAST_PORT'),
     bind: required(env, 'HOLDFAST_BIND'),
     configPath: required(env, 'HOLDFAST_CONFIG'),
-    dataFolder: required(env, 'HOLDFAST_DATA'),
-    tlsFolder: env.HOLDFAST_TLS_FOLDER ?? '',
+    dataDirectory: required(env, 'HOLDFAST_DATA'),
+    tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
     users: readUsers(env.HOLDFAST_USERS_FILE ?? ''),
     ...readSentinels(env),
@@ -121,10 +121,10 @@ export function readSecret(env: NodeJS.ProcessEnv, variable: string): string {
 
 /** Each pod has the certificate of the set, and trusts its authority. */
 export function readSecure(env: NodeJS.ProcessEnv): ConnectionOptions | null {
-  const folder = env.HOLDFAST_TLS_FOLDER ?? ''
-  if (folder === '') return null
+  const directory = env.HOLDFAST_TLS_FOLDER ?? ''
+  if (directory === '') return null
   const read = (name: keyof typeof TLS_FILES) => {
-    const path = join(folder, TLS_FILES[name])
+    const path = join(directory, TLS_FILES[name])
     if (existsSync(path)) return readFileSync(path)
     throw new Error(`${path} is missing: the Secret needs the keys ${Object.values(TLS_FILES).join(', ')}`)
   }
@@ -134,9 +134,11 @@ export function readSecure(env: NodeJS.ProcessEnv): ConnectionOptions | null {
 /** The `user` lines of an ACL file in a mounted Secret, which may have users for only one kind of pod. */
 function readUsers(path: string): string[] {
   if (path === '') return []
-  const folder = dirname(path)
-  if (!USERS_KEYS.some(name => existsSync(join(folder, name)))) {
-    throw new Error(`${folder} has neither ${USERS_KEYS.join(' nor ')}: the Secret needs one of these keys`)
+  const directory = dirname(path)
+  if (!USERS_KEYS.some(name => existsSync(join(directory, name)))) {
+    throw new Error(
+      `${directory} has neither ${USERS_KEYS.join(' nor ')}: the Secret needs one of these keys`,
+    )
   }
   if (!existsSync(path)) return []
   const lines = utf8(readEdited(path))

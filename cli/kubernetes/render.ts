@@ -22,7 +22,7 @@ export function renderServer(pod: Pod, primary: Peer | null): string {
   const lines = [
     `bind ${pod.bind}`,
     `control-bind ${pod.bind}`,
-    line('dir', pod.dataFolder),
+    line('dir', pod.dataDirectory),
     line('replica-announce-ip', pod.host),
     `replica-announce-port ${pod.port}`,
   ]
@@ -42,7 +42,7 @@ export function renderSentinel(pod: Pod): string {
   const lines = [
     `bind ${pod.bind}`,
     `control-bind ${pod.bind}`,
-    line('dir', pod.dataFolder),
+    line('dir', pod.dataDirectory),
     line('sentinel', 'announce-ip', pod.host),
     `sentinel announce-port ${pod.port}`,
   ]
@@ -61,12 +61,12 @@ export function renderSentinel(pod: Pod): string {
  * The token of the control plane, which exposes keys and clients and can start a failover; certificates;
  * additional users.
  */
-function access({ controlToken, tlsFolder, users }: Pod): string[] {
-  const file = (directive: string, name: string) => line(directive, join(tlsFolder, name))
+function access({ controlToken, tlsDirectory, users }: Pod): string[] {
+  const file = (directive: string, name: string) => line(directive, join(tlsDirectory, name))
   const { ca, cert, key } = TLS_FILES
   return [
     ...(controlToken === '' ? [] : [line('control-token', controlToken)]),
-    ...(tlsFolder === ''
+    ...(tlsDirectory === ''
       ? []
       : [file('tls-ca-cert-file', ca), file('tls-cert-file', cert), file('tls-key-file', key)]),
     ...users.map(fromUtf8),
@@ -75,7 +75,7 @@ function access({ controlToken, tlsFolder, users }: Pod): string[] {
 
 function write(pod: Pod, name: string, lines: readonly string[], mode: number): string {
   const mounted = readEdited(pod.configPath)
-  const path = join(pod.dataFolder, name)
+  const path = join(pod.dataDirectory, name)
   const draft = `${path}.new`
   const note = `# Made at each start of ${pod.name}; changes belong into the chart's values.`
   writeFileSync(draft, [note, trimEnd(mounted), ...lines, ''].join('\n'), {

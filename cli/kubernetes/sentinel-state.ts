@@ -12,7 +12,7 @@ import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
 
 function statePath(pod: Pod): string {
-  return join(pod.dataFolder, 'sentinel.conf.state')
+  return join(pod.dataDirectory, 'sentinel.conf.state')
 }
 
 export function hasState(pod: Pod): boolean {

@@ -37,8 +37,8 @@ function packaged(): string[] {
 }
 
 function onPath(): string[] {
-  const folders = (process.env.PATH ?? '').split(delimiter)
-  return folders.filter(folder => isAbsolute(folder)).map(folder => join(folder, 'node'))
+  const directories = (process.env.PATH ?? '').split(delimiter)
+  return directories.filter(directory => isAbsolute(directory)).map(directory => join(directory, 'node'))
 }
 
 function isFit(node: string): boolean {

@@ -46,7 +46,7 @@ export class TestNode implements Server {
   readonly dir: string
   readonly #plan: Plan
   readonly #workspace: Workspace
-  readonly #folder: string
+  readonly #directory: string
   #run: Run | undefined
   #paused = false
   /** Kills, restarts and the stop happen one after the other. */
@@ -60,10 +60,10 @@ export class TestNode implements Server {
     this.port = plan.reservation.port
     this.#plan = plan
     this.#workspace = workspace
-    this.#folder = join(workspace.folder, plan.name)
-    this.dir = plan.dir ?? this.#folder
+    this.#directory = join(workspace.directory, plan.name)
+    this.dir = plan.dir ?? this.#directory
     const own = { bind: host, port: this.port, pidfile: this.#file('pid'), requirepass: plan.password }
-    mkdirSync(this.#folder)
+    mkdirSync(this.#directory)
     writeFileSync(this.#file('conf'), configText(own) + configText(plan.config))
     writeFileSync(this.#file('log'), '')
   }
@@ -138,7 +138,7 @@ export class TestNode implements Server {
   }
 
   #file(ending: string): string {
-    return join(this.#folder, `${this.kind}.${ending}`)
+    return join(this.#directory, `${this.kind}.${ending}`)
   }
 
   #inTurn(change: () => Promise<void>): Promise<void> {

@@ -19,9 +19,9 @@ while read -r line; do pids=$line; done
 rm -rf "$1" || { sleep 1; rm -rf "$1"; }`
 
 export class Workspace {
-  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-')))
+  readonly directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-')))
   private readonly pids = new Set<number>()
-  private readonly janitor = spawn('/bin/sh', ['-c', JANITOR, 'holdfast-janitor', this.folder], {
+  private readonly janitor = spawn('/bin/sh', ['-c', JANITOR, 'holdfast-janitor', this.directory], {
     cwd: '/',
     detached: true,
     env: { PATH: `/usr/bin:/bin:${process.env.PATH}` },

@@ -8,8 +8,8 @@ import { ValueBuilder } from '../../server/rdb/build-value.ts'
 import { RdbError } from '../../server/rdb/rdb-error.ts'
 import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/rdb-reader.ts'
 import { valueCodecs } from '../../server/rdb/value-codecs.ts'
-import type { Home } from '../../server/values/home.ts'
 import { type, typeOf } from '../../server/values/type-numbers.ts'
+import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { systemRandom } from '../../shared/io/system.ts'
@@ -30,7 +30,7 @@ export interface Visited {
   /** The least memory that the key and its value take. */
   readonly bytes: number
   /** A string's bytes, or the record of a collection. */
-  readonly value: Uint8Array | { readonly values: Values; readonly home: Home }
+  readonly value: Uint8Array | { readonly values: Values; readonly owner: ValueOwner }
 }
 
 /** What has been read of a file. */
@@ -114,7 +114,7 @@ export async function readRdb(
 function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader {
   const keyspace = new Keyspace(1, systemRandom)
   const { values, limits } = keyspace
-  const home = keyspace.newLoose()
+  const owner = keyspace.newDetached()
   const idle = keyspace.arena.used
   const now = Date.now()
   let db = 0
@@ -128,9 +128,9 @@ function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader
     visit(key)
   }
   const collection = ({ key, expireAtMs }: RdbEntry) => {
-    const typeName = TYPE_NAMES.get(typeOf(home.records.meta))!
-    found(typeName, { db, key, expireAtMs, bytes: keyspace.arena.used - idle, value: { values, home } })
-    home.discard()
+    const typeName = TYPE_NAMES.get(typeOf(owner.records.meta))!
+    found(typeName, { db, key, expireAtMs, bytes: keyspace.arena.used - idle, value: { values, owner } })
+    owner.discard()
     while (keyspace.reclaim());
   }
   const handler: RdbHandler = {
@@ -150,7 +150,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader
     end() {},
   }
   // A server skips collections without elements, too.
-  const codecs = valueCodecs(new ValueBuilder(home, values, limits), collection, () => {})
+  const codecs = valueCodecs(new ValueBuilder(owner, values, limits), collection, () => {})
   return new RdbReader(handler, {
     codecs,
     onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, db),

@@ -5,17 +5,17 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Document, visit } from 'yaml'
-import { buildBoard } from './board.ts'
-import { overview } from './boards/overview.ts'
-import { persistenceMemory } from './boards/persistence-memory.ts'
-import { replicationFailover } from './boards/replication-failover.ts'
+import { buildDashboard } from './dashboard.ts'
+import { overview } from './dashboards/overview.ts'
+import { persistenceMemory } from './dashboards/persistence-memory.ts'
+import { replicationFailover } from './dashboards/replication-failover.ts'
 import { availability, performance } from './rules/availability.ts'
 import { memory, persistence } from './rules/data.ts'
 import { recordings } from './rules/recording.ts'
 import { replication, sentinels } from './rules/replication.ts'
 import { type Alert, expression } from './rules/rule.ts'
 
-export const boards = [overview, replicationFailover, persistenceMemory]
+export const dashboards = [overview, replicationFailover, persistenceMemory]
 
 export const alertGroups = [availability, performance, replication, sentinels, persistence, memory]
 
@@ -53,8 +53,8 @@ function yaml(value: object): string {
 /** Text by path below grafana/. */
 export function generate(): Map<string, string> {
   const files = new Map<string, string>()
-  for (const board of boards) {
-    files.set(`dashboards/${board.name}.json`, `${JSON.stringify(buildBoard(board), null, 2)}\n`)
+  for (const dashboard of dashboards) {
+    files.set(`dashboards/${dashboard.name}.json`, `${JSON.stringify(buildDashboard(dashboard), null, 2)}\n`)
   }
   const recorded = recordings.map(({ name, rules }) => ({ name, rules: rules.map(rule => ({ ...rule })) }))
   files.set('alerts/recordings.yaml', note + yaml({ groups: recorded }))

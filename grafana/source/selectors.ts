@@ -3,7 +3,7 @@
  * The sentinels may have a separate job, so their series are selected by the name of the master.
  */
 
-/** Series of servers, or of every process, by the board's variables. */
+/** Series of servers, or of every process, by the dashboard's variables. */
 export const process = 'namespace=~"$namespace",job=~"$job",instance=~"$instance"'
 
 /** Series that sentinels export about a master. */

@@ -6,11 +6,11 @@ import { byName, flag, integer, list, number, shape, text } from '../../shared/c
 import { STATE } from '../../shared/control/api.ts'
 import { configView } from '../../shared/control/config-view.ts'
 import { dataRefusal } from '../../shared/control/data-access.ts'
-import type { Door } from '../../shared/control/door.ts'
 import type { EventLog, LoggedEvent } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
-import type { Subject } from '../facts/subject.ts'
-import { sentinelTopology } from '../facts/topology.ts'
+import type { InternalClient } from '../../shared/control/internal-client.ts'
+import type { Subject } from '../info/subject.ts'
+import { sentinelTopology } from '../info/topology.ts'
 import type { Sampler } from './sampler.ts'
 
 export interface SentinelApi {
@@ -18,7 +18,7 @@ export interface SentinelApi {
   /** Returns the current state of the sentinel. */
   look: () => Subject
   /** Through which the control plane sends commands. */
-  door: Door
+  internalClient: InternalClient
   events: EventLog
   sampler: Sampler
 }
@@ -58,7 +58,7 @@ function isAboutTopology({ text }: LoggedEvent): boolean {
 }
 
 export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
-  const { look, access, door, events, sampler } = api
+  const { look, access, internalClient, events, sampler } = api
   app.get(
     '/topology',
     {
@@ -107,7 +107,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     config: STATE,
     visibleTo: ({ raw }) => (dataRefusal(access, raw, SETTINGS) === null ? () => true : isAboutTopology),
   })
-  actionRoute(app, door, {
+  actionRoute(app, internalClient, {
     name: 'failover',
     summary: 'Has the primary hand over to the best replica, without loss (SENTINEL FAILOVER).',
     body: { required: ['master'], properties: { master: { type: 'string' } } },

@@ -1,4 +1,6 @@
-/** The sentinel's control plane: routes from shared/control/, facts from sentinel/facts/, and the page. */
+/**
+ * The sentinel's control plane: routes from shared/control/, INFO fields from sentinel/info/, and the page.
+ */
 import { join } from 'node:path'
 import type { TlsOptions } from 'node:tls'
 import { PAGE_PATH } from '../../shared/control/access.ts'
@@ -6,9 +8,9 @@ import { type Control, createControl } from '../../shared/control/control.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import { sentinelReadiness, sentinelServing } from '../facts/readiness.ts'
-import { SECTIONS } from '../facts/sections.ts'
-import { shortTopology } from '../facts/topology.ts'
+import { sentinelReadiness, sentinelServing } from '../info/readiness.ts'
+import { SECTIONS } from '../info/sections.ts'
+import { shortTopology } from '../info/topology.ts'
 import type { SentinelApi } from './api-routes.ts'
 import type { SentinelMetrics } from './metrics.ts'
 
@@ -21,7 +23,7 @@ interface SentinelControlOptions extends SentinelApi {
 
 /** The files of the topology page. `make dist` makes them, also for a sentinel that runs from the sources. */
 const DIST = import.meta.filename.endsWith('.ts') ? '../../dist' : '../..'
-const PAGE_FOLDER = join(import.meta.dirname, DIST, 'sentinel/control/page/built')
+const PAGE_DIRECTORY = join(import.meta.dirname, DIST, 'sentinel/control/page/built')
 
 /** Closing the control plane also stops the samplers. */
 export function createSentinelControl(options: SentinelControlOptions): Control {
@@ -49,7 +51,7 @@ export function createSentinelControl(options: SentinelControlOptions): Control 
         version: look().process.version,
         routes: app => sentinelRoutes(app, options),
         more: async app => {
-          await app.register(files, { root: PAGE_FOLDER, prefix: PAGE_PATH })
+          await app.register(files, { root: PAGE_DIRECTORY, prefix: PAGE_PATH })
         },
       })
     },

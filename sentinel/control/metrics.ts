@@ -1,4 +1,4 @@
-/** The sentinel's metrics that are not facts: the number, outcome and duration of failovers. */
+/** The sentinel's metrics that are not INFO fields: the number, outcome and duration of failovers. */
 import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import { collectProcess } from '../../shared/control/process-metrics.ts'
 

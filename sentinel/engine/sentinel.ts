@@ -18,8 +18,8 @@ import { type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/repl
 import type { CoreCommand, Event, SentinelState } from '../core/types.ts'
 import { Stats } from './stats.ts'
 
-/** Facts of the process, for INFO. */
-export interface ProcessFacts {
+/** Information about the process, for INFO. */
+export interface ProcessInfo {
   pid: number
   /** Seconds. */
   cpuUser: number
@@ -37,7 +37,7 @@ export interface ProcessFacts {
 
 /** What the commands need from the outside world. */
 export interface World extends Files {
-  process(): ProcessFacts
+  process(): ProcessInfo
   /** Resolves a host name if names are allowed; `done` may be called at once. */
   prepareHost(host: string, done: () => void): void
   /** SHUTDOWN: ends the process in an orderly way after this turn. */

@@ -29,7 +29,7 @@ import {
   type SavedState,
 } from '../config/saved-state.ts'
 import type { StateFile } from '../node/ports.ts'
-import { markOf, mendTorn, overwriteFile, replaceFile } from './durable-file.ts'
+import { markOf, overwriteFile, repairTorn, replaceFile } from './durable-file.ts'
 
 /** A state file contains passwords, which the configuration file may hide from other users. */
 const STATE_MODE = 0o600
@@ -63,12 +63,12 @@ export function findSaved(path: string, dir = process.cwd()): SavedState | null 
 }
 
 /**
- * Repairs a configuration file that was being overwritten in place when the process ended; see mendTorn.
+ * Repairs a configuration file that was being overwritten in place when the process ended; see repairTorn.
  * @throws ConfigError when it cannot be written
  */
-export function mendConfigFile(path: string, dir = process.cwd()): boolean {
+export function repairConfigFile(path: string, dir = process.cwd()): boolean {
   if (!existsSync(path)) return false
-  return orRefuse(`Can't put ${path} right from its copy`, () => mendTorn(path, copyPaths(path, dir)))
+  return orRefuse(`Can't put ${path} right from its copy`, () => repairTorn(path, copyPaths(path, dir)))
 }
 
 function orRefuse<T>(what: string, work: () => T): T {

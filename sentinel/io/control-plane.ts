@@ -1,8 +1,8 @@
 /** The HTTP control plane of a sentinel, on each address of control-bind. */
 import { accessBy } from '../../shared/control/access.ts'
 import type { Control } from '../../shared/control/control.ts'
-import { doorTo } from '../../shared/control/door.ts'
 import { EventLog } from '../../shared/control/event-log.ts'
+import { internalClientOf } from '../../shared/control/internal-client.ts'
 import { roomBy } from '../../shared/control/room.ts'
 import { readBindAddress } from '../../shared/io/bind-address.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
@@ -14,7 +14,7 @@ import { createSentinelMetrics } from '../control/metrics.ts'
 import { Sampler } from '../control/sampler.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { FailoverObserver } from '../engine/failover-watch.ts'
-import { Subject } from '../facts/subject.ts'
+import { Subject } from '../info/subject.ts'
 
 interface OpenControl {
   readonly observe: FailoverObserver
@@ -36,7 +36,7 @@ export async function openControl(
     log,
     metrics,
     look: () => new Subject(sentinel),
-    door: doorTo(
+    internalClient: internalClientOf(
       sentinel.clients,
       (client, bytes) => engine.receive(client, bytes, bytes.length),
       client => engine.disconnected(client),

@@ -4,8 +4,8 @@
  * in place.
  *
  * In place, a crash can leave a mixture of the old and the new text. So both are kept in a copy until the new
- * one is on disk, and `mendTorn` repairs the file at the next start. Blocks are overwritten before the length
- * changes, so a full disk rarely causes an error.
+ * one is on disk, and `repairTorn` repairs the file at the next start. Blocks are overwritten before the
+ * length changes, so a full disk rarely causes an error.
  */
 
 import {
@@ -111,7 +111,7 @@ async function keepCopy(copies: readonly string[], old: string, text: string): P
  * by other means since is left alone. Returns whether anything was repaired.
  * @throws the system's error when the file cannot be written
  */
-export function mendTorn(path: string, copies: readonly string[]): boolean {
+export function repairTorn(path: string, copies: readonly string[]): boolean {
   for (const copy of copies) {
     const kept = readCopy(copy)
     if (kept === null) continue

@@ -5,7 +5,7 @@ import type { ProcessLog } from '../../shared/io/log/log.ts'
 import type { Build } from '../../shared/io/log/startup.ts'
 import type { Supervision } from '../../shared/io/supervision.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
-import type { ProcessFacts } from '../engine/sentinel.ts'
+import type { ProcessInfo } from '../engine/sentinel.ts'
 import type { SentinelProcess } from '../node/ports.ts'
 
 const MICROS = 1e-6
@@ -40,7 +40,7 @@ export class SystemProcess implements SentinelProcess {
     process.on('SIGHUP', () => {})
   }
 
-  info(): ProcessFacts {
+  info(): ProcessInfo {
     const cpu = process.cpuUsage()
     return {
       pid: process.pid,

@@ -6,7 +6,7 @@ import type { Network } from '../../shared/ports/network.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Event, RunScript } from '../core/types.ts'
-import type { ProcessFacts } from '../engine/sentinel.ts'
+import type { ProcessInfo } from '../engine/sentinel.ts'
 
 export interface SentinelPorts {
   readonly clock: Clock
@@ -44,7 +44,7 @@ export interface ScriptRunner {
 }
 
 export interface SentinelProcess {
-  info(): ProcessFacts
+  info(): ProcessInfo
   setLogLevel(level: LogLevel): void
   /** Ends the process in an orderly way after this turn. */
   shutdown(): void

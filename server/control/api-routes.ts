@@ -17,16 +17,16 @@ import {
 } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
 import { configView } from '../../shared/control/config-view.ts'
-import type { Door } from '../../shared/control/door.ts'
 import type { EventLog } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
+import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
-import { type BigKey, BigKeysWalk } from '../facts/big-keys.ts'
-import { PERSISTENCE } from '../facts/persistence.ts'
-import { REPLICATION } from '../facts/replication.ts'
-import type { Subject } from '../facts/subject.ts'
-import { serverTopology } from '../facts/topology.ts'
-import { clientViews, hotKeysView, infoValues, latencyView, slowLogView, utf8 } from '../facts/views.ts'
+import { type BigKey, BigKeysWalk } from '../info/big-keys.ts'
+import { PERSISTENCE } from '../info/persistence.ts'
+import { REPLICATION } from '../info/replication.ts'
+import type { Subject } from '../info/subject.ts'
+import { serverTopology } from '../info/topology.ts'
+import { clientViews, hotKeysView, infoValues, latencyView, slowLogView, utf8 } from '../info/views.ts'
 import type { KnownSentinel } from '../replication/known-sentinels.ts'
 
 export interface ServerApi {
@@ -34,7 +34,7 @@ export interface ServerApi {
   /** Returns the current state of the server. */
   look: () => Subject
   /** Through which the control plane sends commands. */
-  door: Door
+  internalClient: InternalClient
   events: EventLog
   /** Returns the sentinels that watch this server. */
   sentinels: () => KnownSentinel[]
@@ -98,7 +98,7 @@ const BIG_KEYS = shape({
 const like = (...commands: string[]): FastifyContextConfig => ({ shows: { commands } })
 
 export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
-  const { look, access, door, events, sentinels } = api
+  const { look, access, internalClient, events, sentinels } = api
   const view = (
     url: string,
     config: FastifyContextConfig,
@@ -143,7 +143,7 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   bigKeysRoute(app, look)
   // The log can quote any request, and whatever a script writes to it.
   eventRoutes(app, { events, access, config: like('monitor') })
-  actionRoutes(app, door, sentinels)
+  actionRoutes(app, internalClient, sentinels)
 }
 
 const count = (usual: number, maximum: number) => ({ type: 'integer', minimum: 1, maximum, default: usual })
@@ -185,18 +185,22 @@ function bigKeysRoute(app: FastifyInstance, look: () => Subject): void {
   )
 }
 
-function actionRoutes(app: FastifyInstance, door: Door, sentinels: ServerApi['sentinels']): void {
-  actionRoute(app, door, {
+function actionRoutes(
+  app: FastifyInstance,
+  internalClient: InternalClient,
+  sentinels: ServerApi['sentinels'],
+): void {
+  actionRoute(app, internalClient, {
     name: 'save',
     summary: 'Saves the data set in the background (BGSAVE).',
     words: () => ['BGSAVE'],
   })
-  actionRoute(app, door, {
+  actionRoute(app, internalClient, {
     name: 'rewrite',
     summary: 'Rewrites the append only file (BGREWRITEAOF).',
     words: () => ['BGREWRITEAOF'],
   })
-  actionRoute(app, door, {
+  actionRoute(app, internalClient, {
     name: 'failover',
     summary: 'Without sentinels: hands the role of primary to the named or the furthest replica (FAILOVER).',
     body: {

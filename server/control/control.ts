@@ -1,12 +1,12 @@
-/** The server's control plane: routes from shared/control/, facts from server/facts/. */
+/** The server's control plane: routes from shared/control/, INFO fields from server/info/. */
 import type { TlsOptions } from 'node:tls'
 import { type Control, createControl } from '../../shared/control/control.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import { conditionOf, serverReadiness, serverServing } from '../facts/readiness.ts'
-import { SECTIONS } from '../facts/sections.ts'
-import { serverTopology } from '../facts/topology.ts'
+import { conditionOf, serverReadiness, serverServing } from '../info/readiness.ts'
+import { SECTIONS } from '../info/sections.ts'
+import { serverTopology } from '../info/topology.ts'
 import type { ServerApi } from './api-routes.ts'
 import type { ServerMetrics } from './metrics.ts'
 

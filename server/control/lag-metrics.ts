@@ -1,6 +1,6 @@
 /** Histograms of each replica's lag, which also show the peaks between two scrapes that the gauges miss. */
 import { Histogram, type Registry } from 'prom-client'
-import type { Subject } from '../facts/subject.ts'
+import type { Subject } from '../info/subject.ts'
 
 /** Replicas acknowledge once a second, so more samples would add nothing. */
 export const LAG_SAMPLE_MS = 1000
@@ -36,7 +36,7 @@ export function lagMetrics(registry: Registry): (subject: Subject) => void {
       const labels = { slave_ip: ip, slave_port: String(port) }
       sampled.set(`${ip}:${port}`, labels)
       seconds.observe(labels, lagSeconds)
-      bytes.observe(labels, Math.max(0, server.log.end - offset))
+      bytes.observe(labels, Math.max(0, server.replicationLog.end - offset))
     }
     for (const [address, labels] of before) {
       if (sampled.has(address)) continue

@@ -1,8 +1,8 @@
-/** The server's metrics that are not facts: events that are observed as they happen. */
+/** The server's metrics that are not INFO fields: events that are observed as they happen. */
 import { Registry } from 'prom-client'
 import { collectProcess } from '../../shared/control/process-metrics.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
-import type { Subject } from '../facts/subject.ts'
+import type { Subject } from '../info/subject.ts'
 import { lagMetrics } from './lag-metrics.ts'
 import { observedMetrics } from './observed-metrics.ts'
 

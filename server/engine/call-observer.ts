@@ -7,7 +7,7 @@ import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Settings } from '../config/settings.ts'
-import { type CallLog, seenCall } from './call-log.ts'
+import { type CallLog, seenCall } from '../observability/call-log.ts'
 import type { CallTimer } from './call-timer.ts'
 import type { Server } from './server.ts'
 

@@ -53,7 +53,7 @@ export class ClientEviction {
 
   /** Weighs all connections again, since some have shrunk, and closes the largest until the rest fits. */
   private evict(limit: number): void {
-    const { clients, stats, notice } = this.server
+    const { clients, stats, logger } = this.server
     this.weights = new Map()
     this.total = 0
     for (const client of clients.byId.values()) {
@@ -66,7 +66,7 @@ export class ClientEviction {
     const largest = [...this.weights].sort((a, b) => b[1] - a[1])
     for (const [client, bytes] of largest) {
       if (this.total <= limit) break
-      notice.notice(`Evicting client: ${describeClient(client, this.server.keyspace.state.now, 0)}`)
+      logger.notice(`Evicting client: ${describeClient(client, this.server.keyspace.state.now, 0)}`)
       stats.evictedClients++
       this.server.close(client, true)
       this.weights.delete(client)

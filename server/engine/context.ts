@@ -16,8 +16,8 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { EventClass, KeyEvents } from '../keyspace/key-events.ts'
 import { CommandBuffer } from '../log/command-buffer.ts'
-import { LARGE } from '../values/home.ts'
 import { type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import { LARGE } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Draws, MOST_AT_ONCE, MOST_BYTES_AT_ONCE } from './replies/draws.ts'
 import type { LargeReplies, Producer } from './replies/large-replies.ts'
@@ -269,7 +269,7 @@ export class ServerContext<Parts extends object = object> implements CommandCont
    * its arguments, or null if this server logs nothing: `ctx.logAs('DEL')?.arg(args, 1)`.
    */
   logAs(name?: string): CommandBuffer | null {
-    return this.server.log.active ? this.omitRequest().command(name) : null
+    return this.server.replicationLog.active ? this.omitRequest().command(name) : null
   }
 
   /** Keeps the request out of the log, even if `logAs` is never called. Returns `logged`. */

@@ -44,7 +44,7 @@ export class Cron {
     this.sampledAt = now
     const { stats } = this.server
     const { commands, log, netIn, netOut, replIn, replOut, loopCycles, loopUsec } = this.server.rates
-    log.sample(this.server.log.end, now)
+    log.sample(this.server.replicationLog.end, now)
     commands.sample(stats.commands, now)
     netIn.sample(stats.netIn, now)
     netOut.sample(stats.netOut, now)
@@ -69,7 +69,7 @@ export class Cron {
 
   private closeIdle(client: Client): void {
     if (client.has(NEVER_IDLE)) return
-    this.server.notice.verbose('Closing idle client')
+    this.server.logger.verbose('Closing idle client')
     this.server.close(client, true)
   }
 }

@@ -182,7 +182,7 @@ export class Defrag {
   private warn(): void {
     const unbounded = !this.isOn && this.server.settings.maxmemoryBytes > 0
     if (unbounded && !this.warned) {
-      this.server.notice.warning(
+      this.server.logger.warning(
         "With 'activedefrag no', resident memory can grow to several times maxmemory when the sizes of " +
           'values change. Remove the directive, or set it to yes',
       )

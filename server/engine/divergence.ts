@@ -23,7 +23,7 @@ import type { Stats } from './stats.ts'
 interface Server {
   readonly clients: Clients
   readonly keyspace: Keyspace
-  readonly notice: Log
+  readonly logger: Log
   readonly settings: Settings
   readonly stats: Stats
   readonly store: ConfigStore
@@ -95,7 +95,7 @@ export class Divergence {
 
   /** A command has replied `error`; `entry` is null when there is no such command. */
   failed(source: Source, entry: CommandEntry | null, args: Args, error: string): void {
-    const { keyspace, notice, settings, stats } = this.server
+    const { keyspace, logger, settings, stats } = this.server
     if (entry !== null && this.skipsFailed(entry, args, error)) return
     const name = entry?.name ?? nameOf(args.text(0, NAME_MAX))
     const who =
@@ -103,7 +103,7 @@ export class Divergence {
         ? 'This replica is sending an error to its master'
         : 'This server is sending an error to its AOF-loading-client'
     stats.unexpectedErrors++
-    notice.warning(
+    logger.warning(
       `== CRITICAL == ${who}: '${withoutData(error, args)}' after processing the command '${name}'`,
     )
     const isLocal = !settings.replicaReadOnly && ABOUT_DATA.some(start => error.startsWith(start))
@@ -115,7 +115,7 @@ export class Divergence {
     if (this.command !== null) return
     this.command = command
     this.server.stats.divergences++
-    this.server.notice.warning(
+    this.server.logger.warning(
       'This replica has diverged from its master. It acknowledges nothing and cannot be promoted until a ' +
         'full resynchronization has replaced its data.',
     )
@@ -124,9 +124,9 @@ export class Divergence {
 
   /** The file that the data was loaded from says that it had diverged at `command`. */
   restore(command: string): void {
-    const { keyspace, notice } = this.server
+    const { keyspace, logger } = this.server
     const name = nameOf(command)
-    notice.warning(
+    logger.warning(
       `The data was saved by a replica that could not apply the command '${name}' of its master.`,
     )
     if (keyspace.state.isReplica) this.begin(name)

@@ -151,7 +151,7 @@ export class Engine<Parts extends object = object> {
 
   /** Logs the running command for the replicas although it changed no data (PUBLISH). */
   replicate(args: Args): void {
-    if (this.server.log.backlog && !this.ctx.client.has(master))
+    if (this.server.replicationLog.backlog && !this.ctx.client.has(master))
       this.propagation.write(this.ctx.db.index, args)
   }
 
@@ -282,7 +282,7 @@ export class Engine<Parts extends object = object> {
 
   /** A browser was made to send us requests (cross-protocol scripting): closes the connection. */
   private endHttp(client: Client): void {
-    this.http.warn(this.server.notice, this.ctx.now, client.addr)
+    this.http.warn(this.server.logger, this.ctx.now, client.addr)
     this.server.close(client, true)
   }
 
@@ -337,12 +337,12 @@ export class Engine<Parts extends object = object> {
   /** Counts and logs what the command changed. */
   private log(client: Client, args: Args): void {
     const { ctx, server } = this
-    const { log, keyspace } = server
+    const { replicationLog, keyspace } = server
     server.dirty += ctx.dirty
     if (keyspace.arena.used >= this.gates.memoryMark && this.gates.closed !== -1) this.gates.refresh()
-    if (!log.active) return
+    if (!replicationLog.active) return
     this.propagation.propagate(ctx, client, args)
-    client.logged = log.end
+    client.logged = replicationLog.end
   }
 
   /** Runs a command from a file: it is neither timed, counted nor logged. */
@@ -466,16 +466,16 @@ export class Engine<Parts extends object = object> {
   }
 
   private protocolError(client: Client): void {
-    const { stats, notice } = this.server
+    const { stats, logger } = this.server
     stats.protocolErrors++
-    notice.verbose(`Protocol error (${client.parser.error}) from client: id=${client.id} addr=${client.addr}`)
+    logger.verbose(`Protocol error (${client.parser.error}) from client: id=${client.id} addr=${client.addr}`)
     if (!client.has(replyOff | replySkip | replySkipNext)) this.reply.error(`ERR ${client.parser.error}`)
     client.set(closeAfterReply)
   }
 
   private dropForInput(client: Client): void {
     this.server.stats.queryBufferDrops++
-    this.server.notice.warning(
+    this.server.logger.warning(
       `Closing client that reached max query buffer length: id=${client.id} addr=${client.addr}`,
     )
     this.server.close(client, true)

@@ -42,13 +42,13 @@ export class ServerHost implements CommandHost {
   }
 
   role(): string {
-    return this.gates.facts.isReplica() ? 'replica' : 'master'
+    return this.gates.admission.isReplica() ? 'replica' : 'master'
   }
 
   userFile(): UserFile | null {
-    const { store, parts, notice } = this.server
+    const { store, parts, logger } = this.server
     const path = store.path('aclfile')
-    return path === '' ? null : userFile(path, this.users, parts.world, notice)
+    return path === '' ? null : userFile(path, this.users, parts.world, logger)
   }
 
   close(client: Client, now: boolean): void {

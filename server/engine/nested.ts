@@ -75,7 +75,7 @@ export class Nested {
       logs,
       wasInTransaction: ctx.inTransaction,
       db: client.db,
-      logEnd: server.log.end,
+      logEnd: server.replicationLog.end,
       errors: server.reply.errors,
       since: timer.enter(isScript),
       isScript,
@@ -97,7 +97,7 @@ export class Nested {
     const { propagation, server } = this.engine
     const { client } = frame
     if (frame.logs) propagation.commit()
-    if (server.log.end !== frame.logEnd) client.logged = server.log.end
+    if (server.replicationLog.end !== frame.logEnd) client.logged = server.replicationLog.end
     if (!frame.wasInTransaction && server.clients.suspended === client) server.clients.complete()
     this.restore(frame)
     // The errors of the inner commands are counted already.

@@ -56,18 +56,18 @@ export class Propagation implements KeyLog {
     if (logged !== null) this.emit(db, logged)
     else if (args.end > args.start && this.transaction !== 'open') {
       this.select(db)
-      this.server.log.append(args.buf, args.start, args.end)
+      this.server.replicationLog.append(args.buf, args.start, args.end)
     } else this.write(db, args)
   }
 
   /** Logs a request as it is. */
   write(db: number, request: Args): void {
-    if (this.server.log.active) this.emit(db, this.encoded.command().args(request))
+    if (this.server.replicationLog.active) this.emit(db, this.encoded.command().args(request))
   }
 
   /** Logs that the server itself has deleted keys; `lazy` as for `deletion`. */
   deleted(db: number, keys: readonly Uint8Array[], lazy: boolean): void {
-    if (this.server.log.active) this.emit(db, this.encoded.command(deletion(lazy)).words(keys))
+    if (this.server.replicationLog.active) this.emit(db, this.encoded.command(deletion(lazy)).words(keys))
   }
 
   /** See `KeyLog`. */
@@ -77,7 +77,8 @@ export class Propagation implements KeyLog {
 
   /** See `KeyLog`. */
   fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[]): void {
-    if (this.server.log.active) this.emit(db, this.encoded.command('HDEL').bytes(key).words(fields))
+    if (this.server.replicationLog.active)
+      this.emit(db, this.encoded.command('HDEL').bytes(key).words(fields))
   }
 
   /** See `KeyLog`. */
@@ -101,7 +102,7 @@ export class Propagation implements KeyLog {
     const was = this.transaction
     this.transaction = 'none'
     if (was === 'logged') this.mark('EXEC')
-    else if (was === 'held' && this.server.log.active) this.emit(this.heldDb, this.held)
+    else if (was === 'held' && this.server.replicationLog.active) this.emit(this.heldDb, this.held)
     this.held.clear()
   }
 
@@ -133,7 +134,7 @@ export class Propagation implements KeyLog {
     const wraps = count > 1 && this.transaction === 'none'
     if (wraps) this.begin()
     this.select(db)
-    commands.moveTo(this.server.log)
+    commands.moveTo(this.server.replicationLog)
     if (wraps) this.commit()
   }
 
@@ -145,16 +146,16 @@ export class Propagation implements KeyLog {
       this.mark('MULTI')
       if (was === 'held') this.emit(this.heldDb, this.held)
     }
-    const { log } = this.server
-    if (log.selected !== db) this.framing.command('SELECT').number(db).moveTo(log)
-    log.selected = db
+    const { replicationLog } = this.server
+    if (replicationLog.selected !== db) this.framing.command('SELECT').number(db).moveTo(replicationLog)
+    replicationLog.selected = db
     this.grown = true
   }
 
   private mark(name: 'MULTI' | 'EXEC'): void {
-    const { log } = this.server
-    log.openAt = name === 'MULTI' ? log.end : -1
-    this.framing.command(name).moveTo(log)
+    const { replicationLog } = this.server
+    replicationLog.openAt = name === 'MULTI' ? replicationLog.end : -1
+    this.framing.command(name).moveTo(replicationLog)
     this.grown = true
   }
 }

@@ -13,7 +13,7 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
-import type { ProcessFacts } from '../../shared/ports/process.ts'
+import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -23,15 +23,15 @@ import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
 import { Confirmation } from '../log/confirmation.ts'
+import { CallLogs } from '../observability/call-log.ts'
+import { HotKeys } from '../observability/hot-keys.ts'
+import { LatencyMonitor } from '../observability/latency.ts'
+import { Monitors } from '../observability/monitors.ts'
 import { Pauses } from './admission/pauses.ts'
-import { CallLogs } from './call-log.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Divergence } from './divergence.ts'
 import type { FunctionLibraries } from './function-libraries.ts'
-import { Holds } from './holds.ts'
-import { HotKeys } from './hot-keys/hot-keys.ts'
-import { LatencyMonitor } from './latency.ts'
-import { Monitors } from './monitors.ts'
+import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
 import { Rates } from './rates.ts'
 import { Stats } from './stats.ts'
@@ -47,8 +47,8 @@ interface Piece {
 
 /** What the engine needs from the outside world, beyond time and randomness. */
 export interface World {
-  /** Facts of the process: pid, memory, processor time, paths; see `ProcessFacts`. */
-  process(): ProcessFacts
+  /** Information about the process: pid, memory, processor time, paths; see `ProcessInfo`. */
+  process(): ProcessInfo
   /** Writes a file completely and durably (CONFIG REWRITE); returns an error text, or null. */
   writeFile(path: string, bytes: Uint8Array): string | null
   readFile(path: string): Uint8Array | null
@@ -78,9 +78,9 @@ export class Server implements ReplySink {
   readonly store: ConfigStore
   readonly settings: Settings
   readonly random: Random
-  readonly notice: Log
+  readonly logger: Log
   readonly keyspace: Keyspace
-  readonly log: CommandLog
+  readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter
   readonly clients: Clients
@@ -89,7 +89,7 @@ export class Server implements ReplySink {
   readonly watches: Watches
   readonly notifications: Notifications
   readonly tracking: Tracking
-  readonly holds: Holds
+  readonly migratingKeys: MigratingKeys
   readonly divergence: Divergence
   readonly stats: Stats
   readonly rates: Rates
@@ -153,10 +153,10 @@ export class Server implements ReplySink {
     this.store = parts.store
     this.settings = parts.settings
     this.random = parts.random
-    this.notice = parts.log
+    this.logger = parts.log
     this.keyspace = new Keyspace(parts.store.number('databases'), parts.random, parts.settings)
-    this.log = new CommandLog()
-    this.confirmation = new Confirmation(this.log, parts.settings, parts.log)
+    this.replicationLog = new CommandLog()
+    this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log)
     this.reply = new ReplyWriter(this)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
@@ -167,15 +167,15 @@ export class Server implements ReplySink {
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)
     state.events.tracking = this.tracking
-    this.holds = new Holds()
+    this.migratingKeys = new MigratingKeys()
     this.divergence = new Divergence(this)
     this.stats = new Stats()
     this.stats.onFlood = words => {
-      this.notice.warning(
+      this.logger.warning(
         'Errorstats stopped adding new errors because the number of errors reached the limit ' +
           `(${words.length}).`,
       )
-      this.notice.warning(`Current errors code list: ${words.join(', ')}`)
+      this.logger.warning(`Current errors code list: ${words.join(', ')}`)
     }
     this.functions = null
     this.onReplaced = () => {}
@@ -223,7 +223,10 @@ export class Server implements ReplySink {
 
   /** See ReplySink. */
   flush(buf: Uint8Array, start: number, end: number): Uint8Array {
-    let free = this.log.backlog && this.log.committed !== this.passedOn ? this.sendAhead(buf) : true
+    let free =
+      this.replicationLog.backlog && this.replicationLog.committed !== this.passedOn
+        ? this.sendAhead(buf)
+        : true
     for (let i = 0; i < this.pieceCount; i++) {
       const piece = this.pieces[i]!
       if (piece.client !== null) free = this.send(piece.client, buf, piece.start, piece.end) && free
@@ -247,7 +250,7 @@ export class Server implements ReplySink {
       free = this.send(piece.client!, buf, piece.start, piece.end) && free
       piece.client = null
     }
-    this.passedOn = this.log.committed
+    this.passedOn = this.replicationLog.committed
     this.confirmation.writeAhead()
     this.passOn()
     return free
@@ -322,7 +325,7 @@ export class Server implements ReplySink {
    * `MemoryUse` defines how this relates to the other figures.
    */
   usedMemory(): number {
-    return STARTUP_MEMORY + this.keyspace.arena.used + this.log.memory() + this.scriptMemory()
+    return STARTUP_MEMORY + this.keyspace.arena.used + this.replicationLog.memory() + this.scriptMemory()
   }
 
   /** used_memory: `usedMemory` plus the memory of connections. */
@@ -341,8 +344,10 @@ export class Server implements ReplySink {
    * log keep beyond repl-backlog-size, to which the DELs of an eviction would only add.
    */
   uncountedMemory(): number {
-    const { keyspace, log } = this
-    return keyspace.held() + Math.max(0, log.memory() - log.keep) + this.buffers.replicas
+    const { keyspace, replicationLog } = this
+    return (
+      keyspace.held() + Math.max(0, replicationLog.memory() - replicationLog.keep) + this.buffers.replicas
+    )
   }
 
   /** Closes a client's connection: now, or after its pending replies. */

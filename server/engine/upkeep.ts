@@ -75,10 +75,10 @@ export class Upkeep {
     const start = clock.monotonicUs()
     this.eviction.makeRoom()
     if (this.expiring) this.expire(start, budgetUs)
-    const { keyspace, log } = this.server
+    const { keyspace, replicationLog } = this.server
     keyspace.arena.release()
     let more: boolean
-    do more = keyspace.reclaim() || log.release()
+    do more = keyspace.reclaim() || replicationLog.release()
     while (more && clock.monotonicUs() - start < budgetUs)
     return this.expiring || this.eviction.unfinished || more || keyspace.arena.releasable
   }

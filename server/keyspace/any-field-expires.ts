@@ -12,9 +12,9 @@ const LOOKS_MAX = 10_000
 export function anyFieldExpires({ databases, values: { hashes } }: Keyspace): boolean {
   let looks = 0
   for (const db of databases) {
-    for (let slot = 0; slot < db.timedHashes.count; slot++) {
+    for (let entry = 0; entry < db.timedHashes.count; entry++) {
       if (++looks > LOOKS_MAX) return true
-      db.records.load(db.timedHashes.ref(slot))
+      db.records.load(db.timedHashes.ref(entry))
       hashes.open(db)
       if (hashes.nextExpiry() !== 0) return true
     }

@@ -1,8 +1,8 @@
 /**
  * Visits the buckets of a snapshot in another thread, while the main thread goes on changing them. It first
- * copies the records of a bucket's open slots, then claims these (`bucket-claim.ts`). The main thread claims
- * a slot before it changes anything there, so a successful claim proves that the copies are consistent;
- * otherwise they are discarded, whatever was read. Neither thread ever waits for the other.
+ * copies the records of a bucket's open entries, then claims these (`bucket-claim.ts`). The main thread
+ * claims an entry before it changes anything there, so a successful claim proves that the copies are
+ * consistent; otherwise they are discarded, whatever was read. Neither thread ever waits for the other.
  *
  * Collections with a structure of their own are copied too, element by element (`CollectionCopies`). What
  * cannot be copied is left to the main thread, together with its bucket: long strings, streams, the largest
@@ -10,9 +10,9 @@
  */
 import type { Arena } from '../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_WORDS, REFS, SLOTS } from '../memory/buckets.ts'
-import { writeRoot } from '../values/home.ts'
-import { claim, openSlots } from './bucket-claim.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
+import { writeRoot } from '../values/value-owner.ts'
+import { claim, unclaimed } from './bucket-claim.ts'
 import type { CollectionCopies } from './collection-copies.ts'
 import { COPIED_MAX, hasStructure, isCopied, type RecordCopies } from './record-copies.ts'
 import { Records } from './records.ts'
@@ -23,7 +23,7 @@ const ENOUGH_BUCKETS = 1024
 /** Words in a cache line. Most records reach into a second one. */
 const LINE_WORDS = 16
 /** Space for a piece of work whose last bucket is as large as possible. */
-export const COPIES_BYTES: number = ENOUGH_BYTES + (SLOTS + 1) * COPIED_MAX
+export const COPIES_BYTES: number = ENOUGH_BYTES + (BUCKET_ENTRIES + 1) * COPIED_MAX
 
 /** The buckets of a table as they were when a snapshot began. */
 export interface TableMap {
@@ -88,7 +88,7 @@ export class BucketReader {
 
   private visit(words: Int32Array, w: number, { db, version }: TableMap, copies: RecordCopies): void {
     const seen = Atomics.load(words, w + 3)
-    const open = openSlots(seen, version)
+    const open = unclaimed(seen, version)
     if (open === 0) return
     const { used, count } = copies
     if (this.copy(words, w, open, db, copies) && claim(words, w, seen, version, open)) return
@@ -96,19 +96,19 @@ export class BucketReader {
     copies.count = count
   }
 
-  /** Copies the records in `slots` of a bucket; false when one of them cannot be copied or is changing. */
-  private copy(words: Int32Array, w: number, slots: number, db: number, copies: RecordCopies): boolean {
+  /** Copies the records in `entries` of a bucket; false when one of them cannot be copied or is changing. */
+  private copy(words: Int32Array, w: number, entries: number, db: number, copies: RecordCopies): boolean {
     const { arena, records } = this
     // Independent loads, whose cache misses overlap.
-    for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-      const ref = words[w + slot]!
+    for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+      const ref = words[w + entry]!
       const segment = arena.words[ref >>> SEGMENT_SHIFT]
       const at = (ref & SEGMENT_MASK) << 1
       if (segment !== undefined) this.warmed ^= (segment[at] ?? 0) ^ (segment[at + LINE_WORDS] ?? 0)
     }
-    for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-      const ref = words[w + slot]!
-      if (ref === 0 || (slots & (1 << (slot - REFS))) === 0) continue
+    for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+      const ref = words[w + entry]!
+      if (ref === 0 || (entries & (1 << (entry - REFS))) === 0) continue
       if (arena.words[ref >>> SEGMENT_SHIFT] === undefined) return false
       records.load(ref)
       if (!isWhole(records)) return false

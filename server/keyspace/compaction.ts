@@ -3,11 +3,11 @@
  * has in those pages moves (docs/memory.md). A pass runs in short steps between commands, and holds only
  * positions meanwhile. What it misses stays valid where it is, for a later pass.
  *
- * To a snapshot, a move is a change like any other: the record's slot is claimed first. Values that a large
+ * To a snapshot, a move is a change like any other: the record's entry is claimed first. Values that a large
  * reply is written from do not move, nor do long strings that a snapshot has yet to write.
  */
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_WORDS, REFS, SLOTS } from '../memory/buckets.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
 import { type Compactor, Mover } from '../memory/mover.ts'
 import { CLASS_COUNT } from '../memory/size-classes.ts'
 import type { Limits } from '../values/limits.ts'
@@ -54,12 +54,12 @@ export class Compaction {
   private readonly compactors: (Compactor | undefined)[]
   /** The next size class whose pages are chosen. */
   private sizeClass: number
-  /** The position: a database, the segment of its table that has `hash`, a bucket's word there, a slot. */
+  /** The position: a database, the segment of its table that has `hash`, a bucket's word there, an entry. */
   private db: number
   private hash: number
   private word: number
-  private slot: number
-  /** That segment and the hash at which it ends; if either changes, records have changed their slots. */
+  private entry: number
+  /** That segment and the hash at which it ends; if either changes, records have changed their entries. */
   private segment: number
   private segmentEnd: number
   private unfinished: Unfinished | null
@@ -80,7 +80,7 @@ export class Compaction {
     this.db = 0
     this.hash = 0
     this.word = 0
-    this.slot = 0
+    this.entry = 0
     this.segment = 0
     this.segmentEnd = 0
     this.unfinished = null
@@ -144,7 +144,7 @@ export class Compaction {
     table.compact()
     const segment = table.segmentOf(this.hash)
     const end = table.segmentEnd(this.hash)
-    if (segment !== this.segment || end !== this.segmentEnd) this.word = this.slot = 0
+    if (segment !== this.segment || end !== this.segmentEnd) this.word = this.entry = 0
     this.segment = segment
     this.segmentEnd = end
     if (segment !== 0 && !this.visitRecords(db, segment)) return
@@ -165,43 +165,43 @@ export class Compaction {
     return true
   }
 
-  /** The same for the bucket at word `w`, from the position's slot on. */
+  /** The same for the bucket at word `w`, from the position's entry on. */
   private visitBucket(db: Database, words: Int32Array, w: number): boolean {
     const { mover } = this
     const { defrag } = this.keyspace.state
-    for (let rest = this.slotsToRead(words, w); rest !== 0; rest &= rest - 1) {
-      this.slot = 31 - Math.clz32(rest & -rest)
+    for (let rest = this.entriesToRead(words, w); rest !== 0; rest &= rest - 1) {
+      this.entry = 31 - Math.clz32(rest & -rest)
       db.table.foundBucket = w
-      db.table.foundSlot = this.slot
+      db.table.foundEntry = this.entry
       const { moved } = mover
-      if (mover.tired || !this.visit(db, words[w + REFS + this.slot]!)) return false
+      if (mover.tired || !this.visit(db, words[w + REFS + this.entry]!)) return false
       if (mover.moved === moved) defrag.keyMisses++
       else defrag.keyHits++
     }
-    this.slot = 0
+    this.entry = 0
     return true
   }
 
   /**
-   * The slots of a bucket whose records may have something to move, one bit each. Their first words are read
-   * here, where the cache misses overlap; the other records are counted without being read.
+   * The entries of a bucket whose records may have something to move, one bit each. Their first words are
+   * read here, where the cache misses overlap; the other records are counted without being read.
    */
-  private slotsToRead(words: Int32Array, w: number): number {
+  private entriesToRead(words: Int32Array, w: number): number {
     const { mover, records } = this
     const { arena } = mover
-    let slots = 0
+    let entries = 0
     let others = 0
-    for (let slot = this.slot; slot < SLOTS; slot++) {
-      const ref = words[w + REFS + slot]!
+    for (let entry = this.entry; entry < BUCKET_ENTRIES; entry++) {
+      const ref = words[w + REFS + entry]!
       if (ref === 0) continue
       if (arena.mayOwn(ref) || arena.isEvacuated(ref)) {
-        slots |= 1 << slot
+        entries |= 1 << entry
         this.warmed ^= records.word0(ref)
       } else others++
     }
     mover.seen += others
     this.keyspace.state.defrag.keyMisses += others
-    return slots
+    return entries
   }
 
   /** Moves the found record and what it owns; false when a part is left for the next step. */

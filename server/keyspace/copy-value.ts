@@ -1,9 +1,9 @@
-/** COPY: builds a copy of a value, in the same encoding, in the keyspace's loose record. */
+/** COPY: builds a copy of a value, in the same encoding, in the keyspace's detached record. */
 import { copyBytes } from '../../shared/bytes/copy.ts'
-import { ENCODING, LARGE } from '../values/home.ts'
 import { LP_EMPTY } from '../values/packed/listpack.ts'
 import { typeOf } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'
+import { ENCODING, LARGE } from '../values/value-owner.ts'
 import type { Database } from './database.ts'
 import type { Keyspace } from './keyspace.ts'
 
@@ -18,16 +18,16 @@ export function copyCollection(
   off: number,
   len: number,
 ): void {
-  const { loose } = keyspace
+  const { detached } = keyspace
   const { meta, expireAt, valueBytes, valueAt, valueLength } = db.records
   const typeNumber = typeOf(meta)
   if ((meta & LARGE) === 0) {
-    loose.begin(typeNumber, key, off, len, expireAt, valueLength)
-    const { records } = loose
+    detached.begin(typeNumber, key, off, len, expireAt, valueLength)
+    const { records } = detached
     copyBytes(valueBytes, valueAt, records.valueBytes, records.valueAt, valueLength)
-    loose.setEncoding(meta & ENCODING)
+    detached.setEncoding(meta & ENCODING)
     return
   }
-  loose.begin(typeNumber, key, off, len, expireAt, LP_EMPTY)
-  collectionType(typeNumber).copyLarge(keyspace.values, loose, keyspace.others, db)
+  detached.begin(typeNumber, key, off, len, expireAt, LP_EMPTY)
+  collectionType(typeNumber).copyLarge(keyspace.values, detached, keyspace.others, db)
 }

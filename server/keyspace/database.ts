@@ -9,14 +9,14 @@ import { hashBytes } from '../../shared/bytes/hash.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { hasPassed } from '../values/has-passed.ts'
-import type { Home } from '../values/home.ts'
 import { RAW, UNSHARED } from '../values/string/string-forms.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
+import type { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry-index.ts'
 import { FieldExpiryIndex } from './field-expiry-index.ts'
 import type { Presence } from './key-events.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
-import type { LooseRecord } from './loose-record.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
 import { Table } from './table.ts'
 
@@ -25,7 +25,7 @@ function asRaw(meta: number): number {
   return (meta & ~UNSHARED) | RAW
 }
 
-export class Database implements Home {
+export class Database implements ValueOwner {
   readonly index: number
   readonly records: Records
   table: Table
@@ -38,7 +38,7 @@ export class Database implements Home {
    * On a writable replica: the keys (latin1) that its own clients made expire, or whose fields they did; null
    * elsewhere.
    */
-  ownDated: Set<string> | null
+  replicaKeysWithExpire: Set<string> | null
   private readonly state: KeyspaceState
   /** The key looked up last: its place in the request, its hash, and its record (0 when there is none). */
   private keyBuf: Uint8Array
@@ -58,7 +58,7 @@ export class Database implements Home {
     this.expires = new ExpiryIndex(records)
     this.timedHashes = new FieldExpiryIndex(records)
     this.avgTtl = 0
-    this.ownDated = null
+    this.replicaKeysWithExpire = null
     this.keyBuf = Buffer.alloc(0)
     this.keyOff = 0
     this.keyLen = 0
@@ -265,17 +265,20 @@ export class Database implements Home {
     records.expireAt = at
   }
 
-  /** Notes that a client set the expiry of the key looked up last, or of its fields: see `ownDated`. */
+  /**
+   * Notes that a client set the expiry of the key looked up last, or of its fields: see
+   * `replicaKeysWithExpire`.
+   */
   private noteDate(): void {
-    const { state, ownDated } = this
-    if (!state.isReplica || state.applying || state.loading || ownDated === null) return
-    ownDated.add(latin1(this.keyBuf, this.keyOff, this.keyLen))
+    const { state, replicaKeysWithExpire } = this
+    if (!state.isReplica || state.applying || state.loading || replicaKeysWithExpire === null) return
+    replicaKeysWithExpire.add(latin1(this.keyBuf, this.keyOff, this.keyLen))
   }
 
   private tellNew(): void {
     const { events } = this.state
     if (events.wanted === 0) return
-    events.came(this.index, typeOf(this.records.meta), this.keyBuf, this.keyOff, this.keyLen)
+    events.created(this.index, typeOf(this.records.meta), this.keyBuf, this.keyOff, this.keyLen)
   }
 
   /**
@@ -316,7 +319,7 @@ export class Database implements Home {
     this.refit(asRaw(records.meta), len)
   }
 
-  /** `resize` for a collection's value; see `Home`. */
+  /** `resize` for a collection's value; see `ValueOwner`. */
   resizeValue(length: number): void {
     const records = this.records
     if (!records.resizePacked(length)) this.refit(records.meta, length)
@@ -347,13 +350,13 @@ export class Database implements Home {
   }
 
   /**
-   * Puts a loose record under the key looked up last, which must hold nothing. `overwrote`: the key held a
+   * Puts a detached record under the key looked up last, which must hold nothing. `overwrote`: the key held a
    * value until now; then it is not reported as new, and as in Redis clients that wait for a key are not
    * woken.
    */
-  adoptLoose(loose: LooseRecord, overwrote = false): void {
+  adoptDetached(detached: DetachedRecord, overwrote = false): void {
     const { records } = this
-    const ref = loose.release()
+    const ref = detached.release()
     records.load(ref)
     this.ref = ref
     this.enter(ref)
@@ -419,11 +422,11 @@ export class Database implements Home {
   /** What the key holds. Changes nothing, not even the key looked up last. */
   presence(key: Uint8Array): Presence {
     const { table } = this
-    const { foundWords, foundBucket, foundSlot } = table
+    const { foundWords, foundBucket, foundEntry } = table
     const ref = table.find(hashBytes(key, 0, key.length), key, 0, key.length)
     table.foundWords = foundWords
     table.foundBucket = foundBucket
-    table.foundSlot = foundSlot
+    table.foundEntry = foundEntry
     if (ref === 0) return 'nothing'
     if ((this.records.word0(ref) & EXPIRES) === 0) return 'live'
     return hasPassed(this.records.expiry(ref), this.state.now) ? 'expired' : 'live'

@@ -19,7 +19,7 @@ export type Presence = 'nothing' | 'expired' | 'live'
  * The events that depend on the type of the value. Each has a byte in `KeyEvents.wanted`, with a bit per
  * type.
  */
-const SHIFTS = { came: 0, grew: 8, lost: 16 } as const
+const SHIFTS = { created: 0, grew: 8, lost: 16 } as const
 
 /**
  * `came`: a key was created; `grew`: its value got more elements; `lost`: the value, or a part that clients
@@ -156,10 +156,10 @@ export class KeyEvents {
   // ---------------------------------------------------------------------------------------------------------
 
   /** A key that held nothing now holds a value. */
-  came(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
+  created(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
     const { wanted } = this
     if ((wanted & NEW) !== 0) this.notices!.publish('new', db, copyOf(buf, off, len))
-    if ((wanted & (1 << (SHIFTS.came + typeNumber))) !== 0) this.waiters!.stirred(db, buf, off, len)
+    if ((wanted & (1 << (SHIFTS.created + typeNumber))) !== 0) this.waiters!.stirred(db, buf, off, len)
   }
 
   /** Whether anything listens to `grew`. */

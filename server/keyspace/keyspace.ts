@@ -12,10 +12,10 @@ import { collectionType } from '../values/types.ts'
 import { Values } from '../values/values.ts'
 import { Compaction } from './compaction.ts'
 import { Database } from './database.ts'
+import { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry-index.ts'
 import { FieldExpiryIndex } from './field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
-import { LooseRecord } from './loose-record.ts'
 import { Records } from './records.ts'
 import { Table } from './table.ts'
 
@@ -46,8 +46,8 @@ export class Keyspace {
   /** A third set, which frees values while commands use the others. */
   private readonly freeing: Values
   /** Commands build a value here before it replaces a key's value. */
-  readonly loose: LooseRecord
-  /** Reads DUMP payloads into `loose`. */
+  readonly detached: DetachedRecord
+  /** Reads DUMP payloads into `detached`. */
   readonly payloads: PayloadReader
   readonly compaction: Compaction
   /** While a snapshot walks the tables, none may be freed. */
@@ -87,22 +87,22 @@ export class Keyspace {
     this.others = new Values(this.arena, limits)
     this.freeing = new Values(this.arena, limits)
     this.records.onDiscard = (type, root) => this.discard(type, root)
-    this.loose = this.newLoose()
-    this.payloads = new PayloadReader(this.loose, this.values, limits)
+    this.detached = this.newDetached()
+    this.payloads = new PayloadReader(this.detached, this.values, limits)
     this.compaction = new Compaction(this)
     this.databases = []
     for (let i = 0; i < count; i++) {
       const db = new Database(i, this.records, this.state)
-      db.ownDated = new Set()
+      db.replicaKeysWithExpire = new Set()
       this.databases.push(db)
     }
   }
 
   /** A record that no table holds, for a value under construction. */
-  newLoose(): LooseRecord {
-    const loose = new LooseRecord(this.arena, this.state)
-    loose.records.onDiscard = this.records.onDiscard
-    return loose
+  newDetached(): DetachedRecord {
+    const detached = new DetachedRecord(this.arena, this.state)
+    detached.records.onDiscard = this.records.onDiscard
+    return detached
   }
 
   /** A large value has no owner any more: frees it, or leaves it to `reclaim` if it has many elements. */
@@ -180,7 +180,7 @@ export class Keyspace {
 
   /** `empty` for a database that clients cannot see, or will not see empty. */
   flush(db: Database): number {
-    db.ownDated?.clear()
+    db.replicaKeysWithExpire?.clear()
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
     if (keys === 0 && overhead === 0) return 0
@@ -197,15 +197,15 @@ export class Keyspace {
   }
 
   /** On a writable replica: number of keys that its own clients made expire. */
-  ownDated(): number {
+  replicaKeysWithExpire(): number {
     let keys = 0
-    for (const db of this.databases) keys += db.ownDated?.size ?? 0
+    for (const db of this.databases) keys += db.replicaKeysWithExpire?.size ?? 0
     return keys
   }
 
   /** This server has become a primary: all keys expire in the same way. */
-  forgetOwnDated(): void {
-    for (const db of this.databases) db.ownDated?.clear()
+  forgetReplicaKeysWithExpire(): void {
+    for (const db of this.databases) db.replicaKeysWithExpire?.clear()
   }
 
   flushAll(): number {
@@ -265,7 +265,7 @@ export class Keyspace {
     ;[a.expires, b.expires] = [b.expires, a.expires]
     ;[a.timedHashes, b.timedHashes] = [b.timedHashes, a.timedHashes]
     ;[a.avgTtl, b.avgTtl] = [b.avgTtl, a.avgTtl]
-    ;[a.ownDated, b.ownDated] = [b.ownDated, a.ownDated]
+    ;[a.replicaKeysWithExpire, b.replicaKeysWithExpire] = [b.replicaKeysWithExpire, a.replicaKeysWithExpire]
     events.replaced(a.index)
     events.replaced(b.index)
   }

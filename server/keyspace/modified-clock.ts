@@ -14,11 +14,11 @@ export function stampModified(
   len: number,
 ): void {
   const { table, records } = keyspace.databases[db]!
-  const { foundWords, foundBucket, foundSlot } = table
+  const { foundWords, foundBucket, foundEntry } = table
   const ref = table.find(hashBytes(buf, off, len), buf, off, len)
   table.foundWords = foundWords
   table.foundBucket = foundBucket
-  table.foundSlot = foundSlot
+  table.foundEntry = foundEntry
   if (ref === 0) return
   records.setClock(ref, keyspace.state.clock)
   if (records.ref === ref) records.meta = records.word0(ref)

@@ -1,7 +1,7 @@
 /**
  * Active expiry on a writable replica of the keys that its own clients made expire, because no DEL from the
- * primary will ever remove them (`Database.ownDated`). The primary's own keys are hidden when they expire,
- * and wait for its DEL. Each cycle looks at a bounded number of keys, in turn.
+ * primary will ever remove them (`Database.replicaKeysWithExpire`). The primary's own keys are hidden when
+ * they expire, and wait for its DEL. Each cycle looks at a bounded number of keys, in turn.
  *
  * If clients made fields of a hash expire, all its expired fields are deleted, including the primary's.
  */
@@ -37,7 +37,7 @@ export class OwnExpiryCycle {
     if (!state.isReplica || state.loading || state.paused) return false
     while (this.left === 0) {
       if (++this.at >= databases.length) return false
-      this.left = Math.min(KEYS_PER_CYCLE, databases[this.at]!.ownDated?.size ?? 0)
+      this.left = Math.min(KEYS_PER_CYCLE, databases[this.at]!.replicaKeysWithExpire?.size ?? 0)
     }
     const count = Math.min(this.left, KEYS_PER_STEP)
     this.left -= count
@@ -52,7 +52,7 @@ export class OwnExpiryCycle {
   }
 
   private look(db: Database, count: number): void {
-    const own = db.ownDated!
+    const own = db.replicaKeysWithExpire!
     let left = count
     for (const key of own) {
       if (left-- === 0) return

@@ -9,8 +9,8 @@
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import type { EntryHead } from '../rdb/image.ts'
-import { type Home, LARGE, type View } from '../values/home.ts'
 import { TYPE_BITS } from '../values/type-numbers.ts'
+import { LARGE, type ValueOwner, type View } from '../values/value-owner.ts'
 import type { Records } from './records.ts'
 
 const HEAD_BYTES = 24
@@ -70,7 +70,7 @@ export function hasStructure({ meta }: { readonly meta: number }): boolean {
 }
 
 /** Shows one copy at a time, read-only. */
-export class CopiedRecord implements EntryHead, View, Home {
+export class CopiedRecord implements EntryHead, View, ValueOwner {
   db: number
   meta: number
   expireAt: number

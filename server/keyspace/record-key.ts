@@ -39,8 +39,8 @@ export function sameKey(arena: Arena, ref: number, buf: Uint8Array, off: number,
  */
 export function touchRecords(arena: Arena, words: Int32Array, w: number): number {
   let sum = 0
-  for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-    const ref = words[w + slot]!
+  for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+    const ref = words[w + entry]!
     if (ref !== 0) sum ^= arena.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1]!
   }
   return sum

@@ -20,9 +20,9 @@ import type { Arena } from '../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import type { Mover } from '../memory/mover.ts'
 import { blockSize, SMALL_MAX } from '../memory/size-classes.ts'
-import { ENCODING, LARGE, readRoot, VARIANT, writeRoot } from '../values/home.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'
+import { ENCODING, LARGE, readRoot, VARIANT, writeRoot } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 
 export const CLOCK_MASK = 0xffffff
@@ -312,7 +312,9 @@ export class Records {
     return own + this.blobWord(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, this.tailAt(meta, words, w) + 8)
   }
 
-  /** Sets the encoding bits of the loaded record's value: LARGE, VARIANT (`values/home.ts`), both or 0. */
+  /**
+   * Sets the encoding bits of the loaded record's value: LARGE, VARIANT (`values/value-owner.ts`), both or 0.
+   */
   setEncoding(bits: number): void {
     this.setWord0(this.ref, (this.meta = (this.meta & ~ENCODING) | bits))
     if ((bits & LARGE) !== 0) this.arena.markOwner(this.ref)

@@ -13,7 +13,7 @@
  * before a command changes it.
  *
  * While one value is incomplete in the stream, everything else that must be written goes to a separate
- * buffer, which follows when the value is complete. So a record waits only between the visit of its slot
+ * buffer, which follows when the value is complete. So a record waits only between the visit of its entry
  * and its own change, and `changing` is called before it moves.
  *
  * Records are therefore not sorted by database: SELECTDB is repeated at each change of database, which the
@@ -30,7 +30,7 @@ import type { EntryHead, ImageForm } from '../rdb/image.ts'
 import type { KeyDelay } from '../rdb/key-delay.ts'
 import { walkValue } from '../rdb/value-walks.ts'
 import { type ValueWalk, WalkTools } from '../rdb/walk-tools.ts'
-import type { Home } from '../values/home.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
 import { Values } from '../values/values.ts'
 import type { BucketVisitor } from './bucket-visitor.ts'
 import { EntryStream, Uses } from './entry-stream.ts'
@@ -75,7 +75,7 @@ class Part implements BucketVisitor {
 }
 
 /** The records' values, read-only. */
-class Reading implements Home {
+class Reading implements ValueOwner {
   readonly records: Records
 
   constructor(records: Records) {
@@ -109,7 +109,7 @@ export class Snapshot {
   /** Collects what must be written while an entry in `main` is incomplete, and the number of its bytes. */
   private readonly aside: EntryStream
   private readonly asideBytes: ChunkList
-  private readonly home: Reading
+  private readonly owner: Reading
   /** Flyweights of its own: the keyspace's may be in use by a command that is changing a value. */
   private readonly values: Values
   private readonly tools: WalkTools
@@ -149,7 +149,7 @@ export class Snapshot {
     this.asideBytes = new ChunkList()
     const keep = (chunk: Uint8Array, length: number): void => this.asideBytes.append(chunk, length)
     this.aside = new EntryStream(image.sibling(keep), uses)
-    this.home = new Reading(new Records(keyspace.arena))
+    this.owner = new Reading(new Records(keyspace.arena))
     this.tools = new WalkTools(this.values, image, worker?.borrows ? worker : null)
     this.parts = []
     this.worker = worker
@@ -258,8 +258,8 @@ export class Snapshot {
 
   /** Writes a record as it was at the start: now or, if it is big, soon. Called by the tables. */
   visit(db: number, ref: number): void {
-    const { home, worker } = this
-    const { records } = home
+    const { owner, worker } = this
+    const { records } = owner
     records.load(ref)
     if (worker !== null && isCopied(records)) {
       this.written++
@@ -278,9 +278,9 @@ export class Snapshot {
     const db = this.waiting.get(ref)
     if (db === undefined) return
     this.waiting.delete(ref)
-    const { home } = this
-    home.records.load(ref)
-    if (home.records.isLarge(ref)) {
+    const { owner } = this
+    owner.records.load(ref)
+    if (owner.records.isLarge(ref)) {
       this.rooted.push(this.root(db))
       return
     }
@@ -292,18 +292,18 @@ export class Snapshot {
   }
 
   private isBig(ref: number): boolean {
-    const { records } = this.home
+    const { records } = this.owner
     if (records.valueLength > BIG_BYTES) return true
     return records.isLarge(ref) && records.footprint(ref, this.values) > BIG_BYTES
   }
 
   /** Makes the loaded record's collection, in its current state, independent of the record. */
   private root(db: number): Rooted {
-    const { home, keyspace } = this
-    const { meta, expireAt, bytes, keyAt, keyLength } = home.records
+    const { owner, keyspace } = this
+    const { meta, expireAt, bytes, keyAt, keyLength } = owner.records
     const key = copyOf(bytes, keyAt, keyLength)
     const head = { meta, expireAt, bytes: key, keyAt: 0, keyLength }
-    const value = walkValue(this.tools, home, head)
+    const value = walkValue(this.tools, owner, head)
     keyspace.pin(value.root)
     keyspace.arena.walks.open(value.root, value.parts)
     return { db, head, value }
@@ -324,16 +324,16 @@ export class Snapshot {
 
   /** Writes the loaded record at once. */
   private write(db: number): void {
-    const { home } = this
+    const { owner } = this
     const stream = this.free ? this.main : this.aside
-    this.writeHead(stream, db, home.records)
-    stream.image.write(home)
+    this.writeHead(stream, db, owner.records)
+    stream.image.write(owner)
     this.whole()
   }
 
   /** Begins the big value that has waited longest. */
   private beginNext(): void {
-    const { home, main, waiting } = this
+    const { owner, main, waiting } = this
     const rooted = this.rooted.shift()
     if (rooted !== undefined) {
       this.beginRooted(rooted)
@@ -341,13 +341,13 @@ export class Snapshot {
     }
     const [ref, db] = waiting.entries().next().value!
     waiting.delete(ref)
-    home.records.load(ref)
-    if (home.records.isLarge(ref)) {
+    owner.records.load(ref)
+    if (owner.records.isLarge(ref)) {
       this.beginRooted(this.root(db))
       return
     }
-    this.writeHead(main, db, home.records)
-    if (main.image.begin(home)) this.unfinished = ref
+    this.writeHead(main, db, owner.records)
+    if (main.image.begin(owner)) this.unfinished = ref
   }
 
   private beginRooted(rooted: Rooted): void {
@@ -359,14 +359,14 @@ export class Snapshot {
 
   /** Writes the next piece of the incomplete entry in `main`, or of what was written aside meanwhile. */
   private goOn(): void {
-    const { home, main, walked } = this
+    const { owner, main, walked } = this
     if (walked !== null) {
       if (walked.value.step()) return
       this.walked = null
       this.close(walked)
     } else if (this.unfinished !== 0) {
-      home.records.load(this.unfinished)
-      if (!main.image.step(home)) this.unfinished = 0
+      owner.records.load(this.unfinished)
+      if (!main.image.step(owner)) this.unfinished = 0
     } else this.goOnAside()
   }
 

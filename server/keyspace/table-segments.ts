@@ -1,6 +1,6 @@
 /** Passes over the segments of a table (`table.ts`) that need no hash. A segment has 2^`bits` buckets. */
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_WORDS, REFS, SLOTS } from '../memory/buckets.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
 import { OVERFLOW_MASK } from './bucket-claim.ts'
 import type { Directory } from './directory.ts'
 
@@ -9,8 +9,8 @@ export function eachRecord(arena: Arena, segment: number, bits: number, visit: (
   const words = arena.words[segment >>> SEGMENT_SHIFT]!
   const base = (segment & SEGMENT_MASK) << 1
   for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
-    for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-      const ref = words[w + slot]!
+    for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+      const ref = words[w + entry]!
       if (ref !== 0) visit(ref)
     }
   }
@@ -22,7 +22,7 @@ export function countFill(arena: Arena, segment: number, bits: number, counts: I
   const base = (segment & SEGMENT_MASK) << 1
   for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
     let n = 0
-    for (let slot = REFS; slot < BUCKET_WORDS; slot++) if (words[w + slot] !== 0) n++
+    for (let entry = REFS; entry < BUCKET_WORDS; entry++) if (words[w + entry] !== 0) n++
     counts[n]!++
   }
 }
@@ -46,14 +46,14 @@ export function eraseClaims(arena: Arena, segments: Int32Array, bucket: number):
 export function sampleRecord(arena: Arena, directory: Directory, bits: number, a: number, b: number): number {
   const length = directory.length
   let i = a % length
-  let at = b % (SLOTS << bits)
+  let at = b % (BUCKET_ENTRIES << bits)
   for (let steps = 0; ; steps++) {
     const segment = directory.segments[i]!
     const words = arena.words[segment >>> SEGMENT_SHIFT]!
     const base = (segment & SEGMENT_MASK) << 1
-    const end = SLOTS << bits
+    const end = BUCKET_ENTRIES << bits
     for (; at < end; at++) {
-      const ref = words[base + (((at / SLOTS) | 0) << 4) + REFS + (at % SLOTS)]!
+      const ref = words[base + (((at / BUCKET_ENTRIES) | 0) << 4) + REFS + (at % BUCKET_ENTRIES)]!
       if (ref !== 0) return ref
       // Stepping on would favour keys after gaps; while the table is well filled, draw again instead.
       if (steps++ < 32) {

@@ -13,18 +13,18 @@ import type { Arena } from '../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import {
   BUCKET_BYTES,
+  BUCKET_ENTRIES,
   BUCKET_WORDS,
-  emptySlot,
-  lowestSlot,
+  emptyEntry,
+  lowestEntry,
   MAX_BITS,
   matchTags,
   occupy,
   REFS,
-  SLOTS,
   tagsOf,
   vacate,
 } from '../memory/buckets.ts'
-import { ALL_SLOTS, claimOpen, OVERFLOW_MASK, openSlots, VERSION_MASK, withClaim } from './bucket-claim.ts'
+import { ALL_ENTRIES, claimOpen, OVERFLOW_MASK, unclaimed, VERSION_MASK, withClaim } from './bucket-claim.ts'
 import type { TableMap } from './bucket-reader.ts'
 import type { BucketVisitor } from './bucket-visitor.ts'
 import { Directory } from './directory.ts'
@@ -42,10 +42,10 @@ const NO_WORDS = new Int32Array(0)
 export class Table {
   readonly arena: Arena
   count: number
-  /** After `find`: the bucket (`foundWords`, index of its first word) and slot of the record. */
+  /** After `find`: the bucket (`foundWords`, index of its first word) and entry of the record. */
   foundWords: Int32Array
   foundBucket: number
-  foundSlot: number
+  foundEntry: number
   private visitor: BucketVisitor | null
   private version: number
   /** log2 of the number of buckets in a segment; below MAX_BITS only while there is one segment. */
@@ -59,7 +59,7 @@ export class Table {
     this.count = 0
     this.foundWords = NO_WORDS
     this.foundBucket = 0
-    this.foundSlot = 0
+    this.foundEntry = 0
     this.visitor = null
     this.version = 0
     this.bits = MIN_BITS
@@ -102,12 +102,12 @@ export class Table {
       for (let i = 0; i < 3; i++) {
         let match = matchTags(words[w + i]!, tags)
         while (match !== 0) {
-          const slot = (i << 2) + lowestSlot(match)
-          const ref = words[w + REFS + slot]!
+          const entry = (i << 2) + lowestEntry(match)
+          const ref = words[w + REFS + entry]!
           if (sameKey(this.arena, ref, buf, off, len)) {
             this.foundWords = words
             this.foundBucket = w
-            this.foundSlot = slot
+            this.foundEntry = entry
             return ref
           }
           match &= match - 1
@@ -121,7 +121,7 @@ export class Table {
 
   /** Whether a record is the one that was found or inserted last, and is still there. */
   isFound(ref: number): boolean {
-    return this.foundWords[this.foundBucket + REFS + this.foundSlot] === ref
+    return this.foundWords[this.foundBucket + REFS + this.foundEntry] === ref
   }
 
   /** Adds a record whose key is known to be absent; it becomes the found record. */
@@ -147,7 +147,7 @@ export class Table {
   /** Prepares an empty table for this many records: it gets its segments now and has to split few later. */
   reserve(records: number): void {
     if (this.count > 0 || this.directory.segments[0] !== 0) return
-    const perSegment = (SLOTS << MAX_BITS) * RESERVED_FILL
+    const perSegment = (BUCKET_ENTRIES << MAX_BITS) * RESERVED_FILL
     if (records < perSegment) return
     this.bits = MAX_BITS
     this.mask = (1 << MAX_BITS) - 1
@@ -157,14 +157,14 @@ export class Table {
 
   /** Puts another record in the place of the found one. */
   replaceFound(ref: number): void {
-    this.foundWords[this.foundBucket + REFS + this.foundSlot] = ref
+    this.foundWords[this.foundBucket + REFS + this.foundEntry] = ref
   }
 
   /** Removes the found record from the table, but does not free it; `hash` is its key's. */
   removeFound(hash: number): void {
     const words = this.foundWords
     const w = this.foundBucket
-    vacate(words, w, this.foundSlot)
+    vacate(words, w, this.foundEntry)
     const i = this.directory.index(hash)
     const base = (this.directory.segments[i]! & SEGMENT_MASK) << 1
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
@@ -217,8 +217,8 @@ export class Table {
     let bucket = home
     for (let probes = 0; probes <= this.mask; probes++) {
       const w = base + (bucket << 4)
-      for (let slot = 0; slot < SLOTS; slot++) {
-        const ref = words[w + REFS + slot]!
+      for (let entry = 0; entry < BUCKET_ENTRIES; entry++) {
+        const ref = words[w + REFS + entry]!
         if (ref !== 0 && (this.hashOf(ref) & 0xff) >>> (MAX_BITS - this.bits) === home) emit(ref)
       }
       if ((words[w + 3]! & OVERFLOW_MASK) === 0) return
@@ -228,7 +228,7 @@ export class Table {
 
   /** How many buckets hold how many records: the index is the number of records. */
   fill(): Int32Array {
-    const counts = new Int32Array(SLOTS + 1)
+    const counts = new Int32Array(BUCKET_ENTRIES + 1)
     for (const segment of this.segments()) countFill(this.arena, segment, this.bits, counts)
     return counts
   }
@@ -267,8 +267,8 @@ export class Table {
   /** Must be called before the record that `find` found changes in any way. */
   beforeChange(): void {
     if (this.visitor === null) return
-    this.visitSlots(this.foundWords, this.foundBucket, 1 << this.foundSlot)
-    this.visitor.changing(this.foundWords[this.foundBucket + REFS + this.foundSlot]!)
+    this.visitEntries(this.foundWords, this.foundBucket, 1 << this.foundEntry)
+    this.visitor.changing(this.foundWords[this.foundBucket + REFS + this.foundEntry]!)
   }
 
   /**
@@ -284,8 +284,8 @@ export class Table {
     if (segment !== 0) {
       const base = (segment & SEGMENT_MASK) << 1
       const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-      while (bucket < this.mask && openSlots(words[base + (bucket << 4) + 3]!, this.version) === 0) bucket++
-      this.visitSlots(words, base + (bucket << 4), ALL_SLOTS)
+      while (bucket < this.mask && unclaimed(words[base + (bucket << 4) + 3]!, this.version) === 0) bucket++
+      this.visitEntries(words, base + (bucket << 4), ALL_ENTRIES)
     }
     const nextLow = (bucket + 1) << (MAX_BITS - this.bits)
     if (nextLow < 256) return at * 256 + nextLow
@@ -297,12 +297,12 @@ export class Table {
     const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
     const base = (segment & SEGMENT_MASK) << 1
     for (let bucket = 0; bucket <= this.mask; bucket++)
-      this.visitSlots(words, base + (bucket << 4), ALL_SLOTS)
+      this.visitEntries(words, base + (bucket << 4), ALL_ENTRIES)
   }
 
-  /** Claims those of `slots` that are open, and visits their records. */
-  private visitSlots(words: Int32Array, w: number, slots: number): void {
-    for (let rest = claimOpen(words, w, this.version, slots); rest !== 0; rest &= rest - 1) {
+  /** Claims those of `entries` that are open, and visits their records. */
+  private visitEntries(words: Int32Array, w: number, entries: number): void {
+    for (let rest = claimOpen(words, w, this.version, entries); rest !== 0; rest &= rest - 1) {
       const ref = words[w + REFS + 31 - Math.clz32(rest & -rest)]!
       if (ref !== 0) this.visitor!.visit(ref)
     }
@@ -310,10 +310,10 @@ export class Table {
 
   /** Whether the running snapshot has yet to read the record that `find` found. */
   isUnsaved(): boolean {
-    const { foundWords, foundBucket, foundSlot, visitor } = this
+    const { foundWords, foundBucket, foundEntry, visitor } = this
     if (visitor === null) return false
-    const open = openSlots(Atomics.load(foundWords, foundBucket + 3), this.version)
-    return ((open >>> foundSlot) & 1) === 1 || visitor.awaits(foundWords[foundBucket + REFS + foundSlot]!)
+    const open = unclaimed(Atomics.load(foundWords, foundBucket + 3), this.version)
+    return ((open >>> foundEntry) & 1) === 1 || visitor.awaits(foundWords[foundBucket + REFS + foundEntry]!)
   }
 
   // Compaction
@@ -368,10 +368,10 @@ export class Table {
   // Structure
   // -------------------------------------------------------------------------------------------------------
 
-  /** The number of keys at which a segment splits: 87% of its slots; tiny segments are filled completely. */
+  /** The number of keys at which a segment splits: 87% of its capacity; tiny ones are filled completely. */
   private limit(): number {
-    const slots = SLOTS << this.bits
-    return this.bits < 3 ? slots - 2 : slots - (slots >>> 3)
+    const entries = BUCKET_ENTRIES << this.bits
+    return this.bits < 3 ? entries - 2 : entries - (entries >>> 3)
   }
 
   private newSegment(): number {
@@ -379,7 +379,7 @@ export class Table {
     const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
     const base = (ref & SEGMENT_MASK) << 1
     words.fill(0, base, base + (BUCKET_WORDS << this.bits))
-    const state = withClaim(0, this.version, this.visitor === null ? 0 : ALL_SLOTS)
+    const state = withClaim(0, this.version, this.visitor === null ? 0 : ALL_ENTRIES)
     for (let bucket = 0; bucket <= this.mask; bucket++) words[base + (bucket << 4) + 3] = state
     return ref
   }
@@ -390,13 +390,13 @@ export class Table {
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
-      const slot = emptySlot(words, w)
-      if (slot >= 0) {
-        if (this.visitor !== null) this.visitSlots(words, w, 1 << slot)
-        occupy(words, w, slot, hash, ref)
+      const entry = emptyEntry(words, w)
+      if (entry >= 0) {
+        if (this.visitor !== null) this.visitEntries(words, w, 1 << entry)
+        occupy(words, w, entry, hash, ref)
         this.foundWords = words
         this.foundBucket = w
-        this.foundSlot = slot
+        this.foundEntry = entry
         return
       }
       this.countOverflow(words, w, 1)
@@ -455,8 +455,8 @@ export class Table {
     let moved = 0
     for (let w = base, end = base + (BUCKET_WORDS << oldBits); w < end; w += BUCKET_WORDS) {
       this.warmed ^= touchRecords(this.arena, words, w)
-      for (let slot = REFS; slot < 16; slot++) {
-        const ref = words[w + slot]!
+      for (let entry = REFS; entry < 16; entry++) {
+        const ref = words[w + entry]!
         if (ref === 0) continue
         const hash = this.hashOf(ref)
         if (low !== high && ((hash >>> bit) & 1) === 1) {

@@ -1,13 +1,13 @@
 /**
  * Buckets of the hash tables (the keyspace's and those of members): one cache line of sixteen words each.
  *
- *   words 0-2    twelve tag bytes: 0x80 | seven bits of hash, 0 for an empty slot
+ *   words 0-2    twelve tag bytes: 0x80 | seven bits of hash, 0 for an empty entry
  *   word 3       defined by the table: the number of entries stored further on, and more
  *   words 4-15   twelve references
  *
  * Seven tag bits rule out 99% of mismatches without following a reference.
  */
-export const SLOTS = 12
+export const BUCKET_ENTRIES = 12
 export const BUCKET_WORDS = 16
 export const BUCKET_BYTES = 64
 /** Index of a bucket's first reference. */
@@ -22,16 +22,16 @@ export function tagsOf(hash: number): number {
 }
 
 /**
- * Compares the tags of four slots with `tags`; sets a bit for each that is equal. A match may be false: only
- * the key behind the reference is proof.
+ * Compares the tags of four entries with `tags`; sets a bit for each that is equal. A match may be false:
+ * only the key behind the reference is proof.
  */
 export function matchTags(word: number, tags: number): number {
   const x = word ^ tags
   return (x - 0x01010101) & ~x & HIGH_BITS
 }
 
-/** The slot (0 to 3) of the lowest bit in a result of `matchTags`. */
-export function lowestSlot(match: number): number {
+/** The entry (0 to 3) of the lowest bit in a result of `matchTags`. */
+export function lowestEntry(match: number): number {
   return (31 - Math.clz32(match & -match)) >>> 3
 }
 
@@ -40,28 +40,28 @@ export function candidate(words: Int32Array, w: number, hash: number): number {
   const tags = tagsOf(hash)
   for (let i = 0; i < 3; i++) {
     const match = matchTags(words[w + i]!, tags)
-    if (match !== 0) return words[w + REFS + (i << 2) + lowestSlot(match)]!
+    if (match !== 0) return words[w + REFS + (i << 2) + lowestEntry(match)]!
   }
   return 0
 }
 
-/** The first empty slot of the bucket at word `w`; -1 when the bucket is full. */
-export function emptySlot(words: Int32Array, w: number): number {
+/** The first empty entry of the bucket at word `w`; -1 when the bucket is full. */
+export function emptyEntry(words: Int32Array, w: number): number {
   for (let i = 0; i < 3; i++) {
     const empty = ~words[w + i]! & HIGH_BITS
-    if (empty !== 0) return (i << 2) + lowestSlot(empty)
+    if (empty !== 0) return (i << 2) + lowestEntry(empty)
   }
   return -1
 }
 
-/** Puts a reference in an empty slot of the bucket at word `w`. */
-export function occupy(words: Int32Array, w: number, slot: number, hash: number, ref: number): void {
-  words[w + (slot >> 2)]! |= (((hash >>> 8) & 0x7f) | 0x80) << ((slot & 3) << 3)
-  words[w + REFS + slot] = ref
+/** Puts a reference in an empty entry of the bucket at word `w`. */
+export function occupy(words: Int32Array, w: number, entry: number, hash: number, ref: number): void {
+  words[w + (entry >> 2)]! |= (((hash >>> 8) & 0x7f) | 0x80) << ((entry & 3) << 3)
+  words[w + REFS + entry] = ref
 }
 
-/** Empties a slot of the bucket at word `w`. */
-export function vacate(words: Int32Array, w: number, slot: number): void {
-  words[w + (slot >> 2)]! &= ~(0xff << ((slot & 3) << 3))
-  words[w + REFS + slot] = 0
+/** Empties an entry of the bucket at word `w`. */
+export function vacate(words: Int32Array, w: number, entry: number): void {
+  words[w + (entry >> 2)]! &= ~(0xff << ((entry & 3) << 3))
+  words[w + REFS + entry] = 0
 }

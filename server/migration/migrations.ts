@@ -2,9 +2,9 @@
  * MIGRATE: the running migrations, and the connections that are kept for reuse.
  *
  * Redis serves no client until the target has replied. Here only the client of MIGRATE blocks, as in BLPOP.
- * MIGRATE serialises the keys at once; until the move has ended, `Holds` delays writes to them, as Redis
- * would in effect, so the keys that are deleted here are the ones that arrived there. Keys that expired or
- * were evicted meanwhile need no deletion. A server that has become a replica meanwhile deletes nothing.
+ * MIGRATE serialises the keys at once; until the move has ended, `MigratingKeys` delays writes to them, as
+ * Redis would in effect, so the keys that are deleted here are the ones that arrived there. Keys that expired
+ * or were evicted meanwhile need no deletion. A server that has become a replica meanwhile deletes nothing.
  *
  * Further departures: a slow target is not given up as long as bytes move; inside MULTI, where a client
  * cannot block, MIGRATE of an existing key is an error.
@@ -57,7 +57,7 @@ export class Migrations implements MigrationKeeper {
   /** Begins to move keys; the client gets its reply at the end. */
   begin(request: MigrationRequest): void {
     // COPY leaves the keys here, so writes to them need not wait.
-    if (!request.copy) for (const { key } of request.parcels) this.server.holds.add(key)
+    if (!request.copy) for (const { key } of request.parcels) this.server.migratingKeys.add(key)
     this.gates.refresh()
     const migration = new Migration(request, this)
     this.wasReplica.set(migration, this.server.keyspace.state.isReplica)
@@ -102,11 +102,11 @@ export class Migrations implements MigrationKeeper {
 
   ended(migration: Migration, arrived: Parcel[], error: string | null, keep: boolean): void {
     const { request, target } = migration
-    const { holds, keyspace } = this.server
+    const { migratingKeys, keyspace } = this.server
     this.busy--
     if (keep) this.keep(target)
     else target.destroy()
-    if (!request.copy) for (const { key } of request.parcels) holds.drop(key)
+    if (!request.copy) for (const { key } of request.parcels) migratingKeys.drop(key)
     this.gates.refresh()
     const { outcome, copy } = request
     if (!copy && keyspace.state.isReplica && !this.wasReplica.get(migration)) error ??= errors.readOnly

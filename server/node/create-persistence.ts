@@ -38,7 +38,7 @@ export function createPersistence(
     saves: new FileDisk(turns, files, threads, () => store.bool('rdb-save-incremental-fsync')),
     bases: new FileDisk(turns, files, threads, () => store.bool('aof-rewrite-incremental-fsync')),
     manifests: new FileDisk(turns, files, null, () => false),
-    appends: new AppendFiles(turns, files, ports.process.pid, text => server.notice.warning(text)),
+    appends: new AppendFiles(turns, files, ports.process.pid, text => server.logger.warning(text)),
   }
   const changed = (): void => {
     gates.refresh()
@@ -48,7 +48,7 @@ export function createPersistence(
     disk: disks.bases,
     manifests: disks.manifests,
     appendDisk: disks.appends,
-    streamDb: () => (replication.isReplica() ? replication.streamDb() : server.log.selected),
+    streamDb: () => (replication.isReplica() ? replication.streamDb() : server.replicationLog.selected),
     origin: () => replication.origin,
     wake: background.add({ slice: us => aof.slice(us) }),
     progressed: () => replication.wake(),
@@ -68,6 +68,6 @@ export function createPersistence(
     if (engine.propagation.inTransaction) return 'the commands of a transaction are not in it yet'
     return reloadAof(engine, disks.saves, position)
   }
-  gates.facts.diskError = () => persistence.diskError()
+  gates.admission.diskError = () => persistence.diskError()
   return { persistence, disks }
 }

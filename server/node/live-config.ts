@@ -25,7 +25,7 @@ type LiveParts = {
 export function applyConfig(parts: LiveParts): void {
   const { engine, gates, upkeep, cron, files } = parts
   const { server } = engine
-  const { store, settings, notice: log } = server
+  const { store, settings, logger } = server
   const refresh = (): void => {
     server.notifications.set(settings.notifyKeyspaceEvents)
     engine.observer.configure(settings)
@@ -36,16 +36,16 @@ export function applyConfig(parts: LiveParts): void {
     engine.timer.setThreshold(slowUsec(settings.slowlogLogSlowerThanMicros, server.latency.threshold))
     engine.timer.tracking = settings.latencyTracking
     upkeep.configure()
-    server.log.keep = settings.replBacklogSizeBytes
+    server.replicationLog.keep = settings.replBacklogSizeBytes
     cron.setFrequency(settings.hz)
     gates.refresh()
   }
   refresh()
   store.onCommit(refresh)
-  warnOfArena(settings.maxmemoryBytes, log)
+  warnOfArena(settings.maxmemoryBytes, logger)
   store.onChange('maxmemory', () => {
-    warnOfArena(settings.maxmemoryBytes, log)
-    warnOfUse(settings.maxmemoryBytes, server.usedMemory(), log)
+    warnOfArena(settings.maxmemoryBytes, logger)
+    warnOfUse(settings.maxmemoryBytes, server.usedMemory(), logger)
   })
   store.onChange('repl-backlog-size', () => {
     const bytes = Math.max(BACKLOG_MIN, settings.replBacklogSizeBytes)
@@ -72,17 +72,17 @@ export function applyConfig(parts: LiveParts): void {
  * Keeps a limit that the arena can never reach, because scripts and CONFIG REWRITE expect to find it, but
  * logs a warning.
  */
-function warnOfArena(maxmemory: number, log: Log): void {
+function warnOfArena(maxmemory: number, logger: Log): void {
   if (maxmemory <= ARENA_BYTES_MAX) return
-  log.warning(
+  logger.warning(
     `WARNING: maxmemory is ${maxmemory} bytes, but data can take ${ARENA_BYTES_MAX} bytes at most ` +
       '(32 GiB): this limit is never reached, so nothing is ever evicted. Set it below that.',
   )
 }
 
-function warnOfUse(maxmemory: number, used: number, log: Log): void {
+function warnOfUse(maxmemory: number, used: number, logger: Log): void {
   if (maxmemory === 0 || maxmemory >= used) return
-  log.warning(
+  logger.warning(
     `WARNING: the new maxmemory value set via CONFIG SET (${maxmemory}) is smaller than the current memory ` +
       `usage (${used}). This will result in key eviction and/or the inability to accept new write commands ` +
       'depending on the maxmemory-policy.',

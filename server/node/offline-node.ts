@@ -3,14 +3,14 @@
  * connections. Its owner drives the engine directly, to warm up the code or to check a file.
  */
 import { FileError, type Files } from '../../shared/ports/files.ts'
-import type { ProcessFacts } from '../../shared/ports/process.ts'
+import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { defaultConfig } from './config.ts'
 import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
 
 export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua'> {
-  processInfo(): ProcessFacts
+  processInfo(): ProcessInfo
 }
 
 /** Has the default configuration. */

@@ -35,6 +35,6 @@ export function warnOfLacking(server: Server): void {
       feature.name === 'fieldExpiry'
         ? 'The file is written for Redis 7.4, so that nothing is lost'
         : 'Only Holdfast will load that part of the file'
-    server.notice.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
+    server.logger.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
   }
 }

@@ -153,9 +153,9 @@ export class Persistence {
 
   /** Saves before the process ends; false when that fails or a snapshot is running. */
   saveFinally(): boolean {
-    this.server.notice.notice('Saving the final RDB snapshot before exiting.')
+    this.server.logger.notice('Saving the final RDB snapshot before exiting.')
     if (this.saver.saveNow()) return true
-    this.server.notice.warning("Error trying to save the DB, can't exit.")
+    this.server.logger.warning("Error trying to save the DB, can't exit.")
     return false
   }
 
@@ -167,16 +167,16 @@ export class Persistence {
     this.loadedKeys = keys
     this.expiredKeys = expired
     this.server.skippedKeys = loader.skipped.count
-    const { notice } = this.server
+    const { logger } = this.server
     const { empty } = loader
     const done = `Done loading RDB, keys loaded: ${keys}, keys expired: ${expired}`
-    if (empty === 0) notice.notice(`${done}.`)
-    else notice.warning(`${done}, empty keys skipped: ${empty}.`)
+    if (empty === 0) logger.notice(`${done}.`)
+    else logger.warning(`${done}, empty keys skipped: ${empty}.`)
   }
 
   /** See `keepSkipped`. */
   keepSkipped(stem: string, files: readonly string[] = [stem]): string | null {
-    return keepSkipped(this.parts.disk, this.server.notice, stem, files)
+    return keepSkipped(this.parts.disk, this.server.logger, stem, files)
   }
 
   /**
@@ -192,7 +192,7 @@ export class Persistence {
     try {
       const failure = this.feedNow(name, loader)
       if (failure !== null) {
-        server.notice.warning(`The RDB file ${name} cannot be loaded: ${failure}`)
+        server.logger.warning(`The RDB file ${name} cannot be loaded: ${failure}`)
         return false
       }
       this.loaded(loader)
@@ -202,7 +202,7 @@ export class Persistence {
       if (!(error instanceof RdbError)) throw error
       loader.discard()
       if (replaces) dropDatabases(server, databases)
-      reportKept(server.notice, `The RDB file ${name}`, error)
+      reportKept(server.logger, `The RDB file ${name}`, error)
       return false
     } finally {
       server.setLoading(false)

@@ -1,13 +1,13 @@
 /**
- * Loads an RDB stream into databases, from a file or a primary. Each value is built in a loose record and put
- * under its key when it is complete.
+ * Loads an RDB stream into databases, from a file or a primary. Each value is built in a detached record and
+ * put under its key when it is complete.
  */
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { FunctionLibraries } from '../engine/function-libraries.ts'
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
-import type { LooseRecord } from '../keyspace/loose-record.ts'
+import type { DetachedRecord } from '../keyspace/detached-record.ts'
 import { CLOCK_MASK } from '../keyspace/records.ts'
 import { ValueBuilder } from '../rdb/build-value.ts'
 import type { ByteSlice } from '../rdb/rdb-cursor.ts'
@@ -55,7 +55,7 @@ export class RdbLoader implements RdbHandler {
   private readonly options: RdbLoaderOptions
   private readonly reader: RdbReader
   /** Collections are built here; one may be incomplete between two pieces of the stream. */
-  private readonly loose: LooseRecord
+  private readonly detached: DetachedRecord
   private readonly builder: ValueBuilder
   /** The libraries of functions, created with the first. */
   private libraries: FunctionLibraries | null
@@ -75,14 +75,14 @@ export class RdbLoader implements RdbHandler {
     this.expired = 0
     this.overdue = 0
     this.empty = 0
-    this.skipped = new SkippedKeys(server.notice)
+    this.skipped = new SkippedKeys(server.logger)
     this.ignored = new Set()
     this.auxiliary = new Map()
     this.server = server
     this.databases = databases
     this.options = options
-    this.loose = server.keyspace.newLoose()
-    this.builder = new ValueBuilder(this.loose, server.keyspace.values, server.keyspace.limits)
+    this.detached = server.keyspace.newDetached()
+    this.builder = new ValueBuilder(this.detached, server.keyspace.values, server.keyspace.limits)
     this.reader = new RdbReader(this, {
       checksum: server.store.bool('rdbchecksum') && !server.skipChecksums,
       onUnsupported: server.store.bool('skip-unsupported-keys')
@@ -172,7 +172,7 @@ export class RdbLoader implements RdbHandler {
     this.auxiliary.set(name, value)
     this.drops = this.options.dropExpired && this.place() === null
     const maker = MAKERS[name]
-    if (maker !== undefined) this.server.notice.notice(`Loading RDB produced by ${maker}version ${value}`)
+    if (maker !== undefined) this.server.logger.notice(`Loading RDB produced by ${maker}version ${value}`)
   }
 
   selectDb(db: number): void {
@@ -204,10 +204,10 @@ export class RdbLoader implements RdbHandler {
     if (idleSeconds >= 0 || freq >= 0) this.setClock(idleSeconds, freq)
   }
 
-  /** A collection is complete, in the loose record. */
+  /** A collection is complete, in the detached record. */
   private collection({ key, expireAtMs, idleSeconds, freq }: RdbEntry): void {
     if (this.isExpired(expireAtMs)) {
-      this.loose.discard()
+      this.detached.discard()
       return
     }
     const { db } = this
@@ -215,7 +215,7 @@ export class RdbLoader implements RdbHandler {
       db.remove()
       db.writeKey(key, 0, key.length)
     }
-    db.adoptLoose(this.loose)
+    db.adoptDetached(this.detached)
     this.keys++
     if (idleSeconds >= 0 || freq >= 0) this.setClock(idleSeconds, freq)
   }
@@ -224,13 +224,13 @@ export class RdbLoader implements RdbHandler {
   private passOver({ key }: RdbEntry): void {
     this.empty++
     if (this.empty > EMPTY_TOLD) return
-    this.server.notice.warning(`rdbLoadObject skipping empty key: ${latin1(key, 0, key.length)}`)
+    this.server.logger.warning(`rdbLoadObject skipping empty key: ${latin1(key, 0, key.length)}`)
   }
 
   private ignore(what: string): void {
     if (this.ignored.has(what) || this.ignored.size >= IGNORED_TOLD) return
     this.ignored.add(what)
-    this.server.notice.warning(`The RDB data is loaded without ${what}`)
+    this.server.logger.warning(`The RDB data is loaded without ${what}`)
   }
 
   private isExpired(expireAtMs: number): boolean {

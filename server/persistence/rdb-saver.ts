@@ -99,7 +99,7 @@ export class RdbSaver {
     this.scheduled = false
     this.saves++
     this.triedAt = this.now
-    server.notice.notice('Background saving started')
+    server.logger.notice('Background saving started')
     this.start()
   }
 
@@ -126,7 +126,7 @@ export class RdbSaver {
     if (run === null) return
     this.run = null
     run.image.stop()
-    this.server.notice.warning(`Background saving cancelled: ${why}`)
+    this.server.logger.warning(`Background saving cancelled: ${why}`)
     this.parts.ended()
   }
 
@@ -143,12 +143,12 @@ export class RdbSaver {
       if (!image.slice(SLICE_US) && image.delayUs > 0) server.parts.world.sleep(image.delayUs / 1000)
     }
     if (failure !== null) {
-      server.notice.warning(`Write error saving DB on disk: ${failure}`)
+      server.logger.warning(`Write error saving DB on disk: ${failure}`)
       return false
     }
     this.succeeded(server.dirty)
     parts.begins()()
-    server.notice.notice('DB saved on disk')
+    server.logger.notice('DB saved on disk')
     return true
   }
 
@@ -168,7 +168,7 @@ export class RdbSaver {
       const seconds = points[i]!
       const changes = points[i + 1]!
       if (server.dirty < changes || now - server.lastSave <= seconds * 1000) continue
-      server.notice.notice(`${changes} changes in ${seconds} seconds. Saving...`)
+      server.logger.notice(`${changes} changes in ${seconds} seconds. Saving...`)
       this.begin()
       return
     }
@@ -176,11 +176,11 @@ export class RdbSaver {
 
   /** The background save has ended. */
   private ended(error: string | null): void {
-    const { notice } = this.server
+    const { logger } = this.server
     const { image, startedAt, dirty, succeeded } = this.run!
     this.run = null
     if (error !== null && image.forsaken) {
-      notice.warning(`Saving goes on without a thread of its own: ${error}`)
+      logger.warning(`Saving goes on without a thread of its own: ${error}`)
       this.start()
       return
     }
@@ -188,11 +188,11 @@ export class RdbSaver {
     if (error === null) {
       this.succeeded(dirty)
       succeeded()
-      notice.notice('Background saving terminated with success')
+      logger.notice('Background saving terminated with success')
     } else {
       this.lastOk = false
-      notice.warning(`Write error saving DB on disk: ${error}`)
-      notice.warning('Background saving error')
+      logger.warning(`Write error saving DB on disk: ${error}`)
+      logger.warning('Background saving error')
     }
     this.parts.ended()
   }

@@ -76,7 +76,7 @@ export function beginSnapshot(
   form: ImageForm,
   worker: SnapshotWorker | null = null,
 ): Snapshot {
-  const { keyspace, notice, parts, settings, stats, store } = server
+  const { keyspace, logger, parts, settings, stats, store } = server
   const before = parts.clock.monotonicUs()
   const snapshot = new Snapshot(keyspace, form, settings.maxmemoryPolicy, worker)
   const usec = Math.round(parts.clock.monotonicUs() - before)
@@ -87,7 +87,7 @@ export function beginSnapshot(
   stats.totalForks++
   parts.observe.snapshotStart(usec / 1e6)
   server.latency.add('fork', usec / 1000, keyspace.state.now)
-  notice.notice(`Snapshot of ${snapshot.keys} keys started in ${usec} microseconds, without fork`)
+  logger.notice(`Snapshot of ${snapshot.keys} keys started in ${usec} microseconds, without fork`)
   return snapshot
 }
 

@@ -16,12 +16,12 @@ export class SkippedKeys {
   count: number
   /** By type: how many, and the names of the first, safe to print. */
   readonly byType: Map<string, { count: number; keys: string[] }>
-  private readonly notice: Log
+  private readonly logger: Log
 
-  constructor(notice: Log) {
+  constructor(logger: Log) {
     this.count = 0
     this.byType = new Map()
-    this.notice = notice
+    this.logger = logger
   }
 
   add({ key, type, isMetadata }: Unsupported, db: number): void {
@@ -33,14 +33,14 @@ export class SkippedKeys {
     if (++found.count > NAMED_MAX) return
     found.keys.push(key)
     const what = isMetadata ? `the ${type} of the key '${key}'` : `the key '${key}' of type ${type}`
-    this.notice.warning(`Skipping ${what} in database ${db}`)
+    this.logger.warning(`Skipping ${what} in database ${db}`)
   }
 
   /** Logs the totals, after the last key. */
   report(): void {
     if (this.count === 0) return
     const types = [...this.byType].map(([type, { count }]) => `${type}: ${count}`).join(', ')
-    this.notice.warning(`Keys skipped because of skip-unsupported-keys: ${this.count} (${types})`)
+    this.logger.warning(`Keys skipped because of skip-unsupported-keys: ${this.count} (${types})`)
   }
 }
 
@@ -49,7 +49,7 @@ export class SkippedKeys {
  * file make one that Redis loads. The checksum is that of the first file, so loading the same data again adds
  * no further copy. Returns null, or why that is impossible.
  */
-export function keepSkipped(disk: Disk, notice: Log, stem: string, files: readonly string[]): string | null {
+export function keepSkipped(disk: Disk, logger: Log, stem: string, files: readonly string[]): string | null {
   const crc = new Crc64()
   // Without the last byte: an RDB file ends with its own checksum, which makes that of the whole file zero.
   let failure = disk.readNow(files[0]!, (bytes, length) => crc.update(bytes, 0, length - 1))
@@ -63,6 +63,6 @@ export function keepSkipped(disk: Disk, notice: Log, stem: string, files: readon
     })
   }
   if (failure !== null) return `Can't keep the skipped keys in ${name}: ${failure}`
-  notice.warning(`What was skipped will be missing from the next save or rewrite. A full copy is in ${name}`)
+  logger.warning(`What was skipped will be missing from the next save or rewrite. A full copy is in ${name}`)
   return null
 }

@@ -1,20 +1,20 @@
 /**
- * Builds one value at a time from an RDB stream, a DUMP or another value: in a loose record, with the code
+ * Builds one value at a time from an RDB stream, a DUMP or another value: in a detached record, with the code
  * that commands use, so that this server's conversion limits apply. Clients cannot see it until it is
  * complete; `discard` leaves no trace.
  *
  * Between two elements, commands may run that use the same flyweights: call `resume` before continuing.
  */
 import { assert } from '../../shared/bytes/assert.ts'
-import type { Home } from '../values/home.ts'
 import type { Limits } from '../values/limits.ts'
 import { LP_EMPTY, lpInit } from '../values/packed/listpack.ts'
 import type { TypeNumber } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 
-/** Where a value is built: a LooseRecord. */
-export interface Workbench extends Home {
+/** Where a value is built: a DetachedRecord. */
+export interface Workbench extends ValueOwner {
   begin(
     typeNumber: TypeNumber,
     buf: Uint8Array,

@@ -6,7 +6,7 @@
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
-import type { Home } from '../values/home.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
@@ -68,18 +68,18 @@ function payloadIn(dialect: Dialect, write: (writer: RdbWriter) => void, compres
   return payload
 }
 
-/** The payload for the value of the record that `home` has loaded. */
+/** The payload for the value of the record that `owner` has loaded. */
 export function dumpValue(
   values: Values,
-  home: Home,
+  owner: ValueOwner,
   compression = true,
   target: Target = TARGETS.auto,
 ): Uint8Array {
-  const { meta } = home.records
-  const dialect = dialectFor(target, featuresOfValue(values, home))
+  const { meta } = owner.records
+  const dialect = dialectFor(target, featuresOfValue(values, owner))
   const write = (writer: RdbWriter): void => {
     writer.byte(rdbType(meta, dialect))
-    new ValueWriter(values, writer).write(home)
+    new ValueWriter(values, writer).write(owner)
   }
   return payloadIn(dialect, write, compression)
 }

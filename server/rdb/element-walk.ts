@@ -4,9 +4,9 @@
  * not this value's turn there or the order matters (lists), into a buffer.
  */
 import type { PartWalk } from '../memory/walks.ts'
-import type { Home } from '../values/home.ts'
-import { readRoot } from '../values/home.ts'
 import { typeOf } from '../values/type-numbers.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
+import { readRoot } from '../values/value-owner.ts'
 import { ChunkList } from './chunk-list.ts'
 import type { Image, Shape } from './image.ts'
 import type { ValueWalk, WalkTools } from './walk-tools.ts'
@@ -31,9 +31,10 @@ export abstract class ElementWalk implements ValueWalk {
   private out: Image | null
 
   /**
-   * Begins a walk over the LARGE value that `home` has loaded, in its current state; `shape` must not change.
+   * Begins a walk over the LARGE value that `owner` has loaded, in its current state; `shape` must not
+   * change.
    */
-  constructor(tools: WalkTools, { records }: Home, shape: Shape) {
+  constructor(tools: WalkTools, { records }: ValueOwner, shape: Shape) {
     this.root = readRoot(records.valueBytes, records.valueAt)
     this.tools = tools
     this.shape = shape

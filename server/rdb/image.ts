@@ -7,10 +7,10 @@
  * `begin` and `step`; a large collection element by element, between `open` and `close`.
  */
 import type { Hashes } from '../values/hash/hash.ts'
-import type { Home } from '../values/home.ts'
 import type { QuicklistNode } from '../values/list/quicklist-node.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import type { StreamSink } from './stream-sink.ts'
 
@@ -58,12 +58,12 @@ export interface Image {
   /** Begins an entry; idle time in seconds and LFU counter are -1 when they are not saved. */
   head(head: EntryHead, idleSeconds: number, freq: number): void
 
-  /** Writes the value of the record that `home` has loaded. */
-  write(home: Home): void
+  /** Writes the value of the record that `owner` has loaded. */
+  write(owner: ValueOwner): void
   /** Like `write`, but for a long string writes only what precedes its bytes, and then returns true. */
-  begin(home: Home): boolean
+  begin(owner: ValueOwner): boolean
   /** Writes the next piece of a long string, which must not have changed; true when there is more. */
-  step(home: Home): boolean
+  step(owner: ValueOwner): boolean
 
   /** Begins a large collection; elements that changed before their turn follow, as `raw` bytes. */
   open(shape: Shape): void

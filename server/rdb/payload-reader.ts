@@ -1,4 +1,4 @@
-/** Reads collections from DUMP payloads into a loose record. One object serves a whole keyspace. */
+/** Reads collections from DUMP payloads into a detached record. One object serves a whole keyspace. */
 import type { Limits } from '../values/limits.ts'
 import type { Values } from '../values/values.ts'
 import { ValueBuilder, type Workbench } from './build-value.ts'

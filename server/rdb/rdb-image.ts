@@ -1,9 +1,9 @@
 /** The image as RDB, through a writer that has written the header; the owner writes the end. */
 import type { Hashes } from '../values/hash/hash.ts'
-import type { Home } from '../values/home.ts'
 import type { QuicklistNode } from '../values/list/quicklist-node.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
+import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type EntryHead, type Image, type ImageForm, type ImageSink, type Shape, UNTIMED } from './image.ts'
 import type { RdbWriter } from './rdb-writer.ts'
@@ -63,16 +63,16 @@ class RdbImage implements Image {
     writer.key(rdbType(head.meta, writer.dialect), head.bytes, head.keyAt, head.keyLength)
   }
 
-  write(home: Home): void {
-    this.value.write(home)
+  write(owner: ValueOwner): void {
+    this.value.write(owner)
   }
 
-  begin(home: Home): boolean {
-    return this.value.begin(home)
+  begin(owner: ValueOwner): boolean {
+    return this.value.begin(owner)
   }
 
-  step(home: Home): boolean {
-    return this.value.step(home)
+  step(owner: ValueOwner): boolean {
+    return this.value.step(owner)
   }
 
   open({ earliest, parts }: Shape): void {

@@ -7,10 +7,10 @@ import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import { Loan } from '../memory/loan.ts'
 import { RefSet } from '../memory/ref-set.ts'
 import type { Walk } from '../memory/walks.ts'
-import { type Home, readRoot } from '../values/home.ts'
 import type { Streams } from '../values/stream/stream.ts'
 import { StreamId } from '../values/stream/stream-id.ts'
 import { StreamNode } from '../values/stream/stream-node.ts'
+import { readRoot, type ValueOwner } from '../values/value-owner.ts'
 import { GroupWalk } from './group-walk.ts'
 import { type EntryHead, type Image, type Shape, UNTIMED } from './image.ts'
 import { ProducerWalk } from './stream-producer-walk.ts'
@@ -55,11 +55,11 @@ export class StreamWalk implements ValueWalk, Walk {
   /** The next nodes, while another thread writes them. */
   private readonly loan: Loan
 
-  /** Begins a walk over the stream that `home` has loaded; `head` must not change. */
-  constructor(tools: WalkTools, home: Home, head: EntryHead) {
+  /** Begins a walk over the stream that `owner` has loaded; `head` must not change. */
+  constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
     const { streams } = tools.values
     this.tools = tools
-    this.root = readRoot(home.records.valueBytes, home.records.valueAt)
+    this.root = readRoot(owner.records.valueBytes, owner.records.valueAt)
     this.parts = this
     this.streams = streams
     this.node = new StreamNode(streams.arena)
@@ -74,7 +74,7 @@ export class StreamWalk implements ValueWalk, Walk {
     this.loan = new Loan()
     this.out = null
     this.stateWritten = false
-    streams.open(home)
+    streams.open(owner)
     this.nodes = new Int32Array(streams.nodes.size)
     let n = 0
     for (let ref = streams.nodes.first(); ref !== 0; ref = streams.nodes.next()) this.nodes[n++] = ref

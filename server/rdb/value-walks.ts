@@ -1,9 +1,10 @@
 /** Chooses the walk that writes a large value, by type. */
-import { type Home, VARIANT } from '../values/home.ts'
+
 import { NodeWalk } from '../values/list/node-walk.ts'
 import { SortedWalk } from '../values/sorted-set/sorted-walk.ts'
 import { MemberWalk } from '../values/table/member-walk.ts'
 import { type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import { VARIANT, type ValueOwner } from '../values/value-owner.ts'
 import { ElementWalk } from './element-walk.ts'
 import { type EntryHead, UNTIMED } from './image.ts'
 import { StreamWalk } from './stream-walk.ts'
@@ -12,11 +13,11 @@ import type { ValueWalk, WalkTools } from './walk-tools.ts'
 class ListWalk extends ElementWalk {
   readonly parts: NodeWalk
 
-  constructor(tools: WalkTools, home: Home, head: EntryHead) {
+  constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
     const { lists } = tools.values
-    lists.open(home)
+    lists.open(owner)
     const elements = lists.length()
-    super(tools, home, { head, parts: lists.quicklist.nodes, elements, earliest: UNTIMED })
+    super(tools, owner, { head, parts: lists.quicklist.nodes, elements, earliest: UNTIMED })
     this.parts = new NodeWalk(lists.quicklist)
   }
 }
@@ -24,11 +25,11 @@ class ListWalk extends ElementWalk {
 class SetWalk extends ElementWalk {
   readonly parts: MemberWalk
 
-  constructor(tools: WalkTools, home: Home, head: EntryHead) {
+  constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
     const { sets } = tools.values
-    sets.open(home)
+    sets.open(owner)
     const elements = sets.length()
-    super(tools, home, { head, parts: elements, elements, earliest: UNTIMED })
+    super(tools, owner, { head, parts: elements, elements, earliest: UNTIMED })
     this.parts = new MemberWalk(tools.sets, this.root, this.save)
   }
 }
@@ -36,11 +37,11 @@ class SetWalk extends ElementWalk {
 class SortedSetWalk extends ElementWalk {
   readonly parts: SortedWalk
 
-  constructor(tools: WalkTools, home: Home, head: EntryHead) {
+  constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
     const { zsets } = tools.values
-    zsets.open(home)
+    zsets.open(owner)
     const elements = zsets.length()
-    super(tools, home, { head, parts: elements, elements, earliest: UNTIMED })
+    super(tools, owner, { head, parts: elements, elements, earliest: UNTIMED })
     this.parts = new SortedWalk(tools.items, tools.tree, this.root, this.save)
   }
 }
@@ -48,17 +49,17 @@ class SortedSetWalk extends ElementWalk {
 class HashWalk extends ElementWalk {
   readonly parts: MemberWalk
 
-  constructor(tools: WalkTools, home: Home, head: EntryHead) {
+  constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
     const { hashes } = tools.values
-    hashes.open(home)
+    hashes.open(owner)
     const elements = hashes.length()
     const earliest = (head.meta & VARIANT) === 0 ? UNTIMED : hashes.nextExpiry()
-    super(tools, home, { head, parts: elements, elements, earliest })
+    super(tools, owner, { head, parts: elements, elements, earliest })
     this.parts = new MemberWalk(tools.hashes, this.root, this.save)
   }
 }
 
-type WalkClass = new (tools: WalkTools, home: Home, head: EntryHead) => ValueWalk
+type WalkClass = new (tools: WalkTools, owner: ValueOwner, head: EntryHead) => ValueWalk
 
 const WALKS: { readonly [n in TypeNumber]: WalkClass | null } = {
   // A string is never LARGE.
@@ -71,9 +72,9 @@ const WALKS: { readonly [n in TypeNumber]: WalkClass | null } = {
 }
 
 /**
- * Begins a walk over the LARGE value that `home` has loaded, in its current state; `head` must not change.
+ * Begins a walk over the LARGE value that `owner` has loaded, in its current state; `head` must not change.
  */
-export function walkValue(tools: WalkTools, home: Home, head: EntryHead): ValueWalk {
+export function walkValue(tools: WalkTools, owner: ValueOwner, head: EntryHead): ValueWalk {
   const WalkOfType = WALKS[typeOf(head.meta)]!
-  return new WalkOfType(tools, home, head)
+  return new WalkOfType(tools, owner, head)
 }

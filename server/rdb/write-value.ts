@@ -8,8 +8,9 @@
  * texts, a listpack in memory, is written as a plain set, because Redis 7.2's own type for it is newer than
  * 7.0.
  */
-import { type Home, LARGE, VARIANT } from '../values/home.ts'
+
 import { type, typeOf } from '../values/type-numbers.ts'
+import { LARGE, VARIANT, type ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import type { Dialect } from './dialect.ts'
 import { UNTIMED } from './image.ts'
@@ -80,50 +81,50 @@ export class ValueWriter {
     this.position = 0
   }
 
-  /** Writes the whole value of the record that `home` has loaded. */
-  write(home: Home): void {
-    let more = this.begin(home)
-    while (more) more = this.step(home)
+  /** Writes the whole value of the record that `owner` has loaded. */
+  write(owner: ValueOwner): void {
+    let more = this.begin(owner)
+    while (more) more = this.step(owner)
   }
 
   /** Writes the value; for a long string only what precedes its bytes, and then returns true. */
-  begin(home: Home): boolean {
-    const { meta } = home.records
+  begin(owner: ValueOwner): boolean {
+    const { meta } = owner.records
     const large = (meta & LARGE) !== 0
     const variant = (meta & VARIANT) !== 0
     switch (typeOf(meta)) {
       case type.list:
-        return this.writeList(home)
+        return this.writeList(owner)
       case type.set:
-        return variant ? this.writePacked(home) : this.writeSet(home)
+        return variant ? this.writePacked(owner) : this.writeSet(owner)
       case type.zset:
-        return large ? this.writeSortedSet(home) : this.writePacked(home)
+        return large ? this.writeSortedSet(owner) : this.writePacked(owner)
       case type.hash:
-        return large || variant ? this.writeHash(home) : this.writePacked(home)
+        return large || variant ? this.writeHash(owner) : this.writePacked(owner)
       case type.stream:
-        return this.writeStream(home)
+        return this.writeStream(owner)
       case type.string:
-        return this.writeString(home)
+        return this.writeString(owner)
     }
   }
 
-  private writeString(home: Home): boolean {
+  private writeString(owner: ValueOwner): boolean {
     const { writer } = this
-    const { valueLength } = home.records
-    if (valueLength < LONG_STRING || writer.compresses(valueLength)) return this.writePacked(home)
+    const { valueLength } = owner.records
+    if (valueLength < LONG_STRING || writer.compresses(valueLength)) return this.writePacked(owner)
     this.position = 0
     writer.beginString(valueLength)
     return true
   }
 
   /** Writes a value that is in RDB format already. */
-  private writePacked({ records }: Home): false {
+  private writePacked({ records }: ValueOwner): false {
     this.writer.string(records.valueBytes, records.valueAt, records.valueLength)
     return false
   }
 
   /** Writes the next piece of a long string, which must not have changed; true when there is more. */
-  step({ records }: Home): boolean {
+  step({ records }: ValueOwner): boolean {
     const { position } = this
     const size = Math.min(records.valueLength - position, PIECE_BYTES)
     this.writer.raw(records.valueBytes, records.valueAt + position, size)
@@ -131,16 +132,16 @@ export class ValueWriter {
     return this.position < records.valueLength
   }
 
-  private writeList(home: Home): false {
+  private writeList(owner: ValueOwner): false {
     const { values, writer } = this
-    const { meta, valueBytes, valueAt, valueLength } = home.records
+    const { meta, valueBytes, valueAt, valueLength } = owner.records
     if ((meta & LARGE) === 0) {
       writer.length(1)
       writer.length(NODE_PACKED)
       writer.string(valueBytes, valueAt, valueLength)
       return false
     }
-    values.lists.open(home)
+    values.lists.open(owner)
     const { quicklist } = values.lists
     const { node } = quicklist
     writer.length(quicklist.nodes)
@@ -151,26 +152,26 @@ export class ValueWriter {
     return false
   }
 
-  private writeStream(home: Home): false {
+  private writeStream(owner: ValueOwner): false {
     const { streams } = this.values
-    streams.open(home)
+    streams.open(owner)
     this.writer.length(streams.nodes.size)
     writeStreamParts(streams, this.streams)
     return false
   }
 
-  private writeSet(home: Home): false {
+  private writeSet(owner: ValueOwner): false {
     const { sets } = this.values
-    sets.open(home)
+    sets.open(owner)
     this.writer.length(sets.length())
     for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) this.elements.member(sets.element)
     return false
   }
 
   /** Writes the last member first, as Redis does: the reader then inserts each at the front. */
-  private writeSortedSet(home: Home): false {
+  private writeSortedSet(owner: ValueOwner): false {
     const { zsets } = this.values
-    zsets.open(home)
+    zsets.open(owner)
     const length = zsets.length()
     this.writer.length(length)
     zsets.at(length - 1)
@@ -179,11 +180,11 @@ export class ValueWriter {
     return false
   }
 
-  private writeHash(home: Home): false {
+  private writeHash(owner: ValueOwner): false {
     const { writer } = this
     const { hashes } = this.values
-    const { meta, valueBytes, valueAt, valueLength } = home.records
-    hashes.open(home)
+    const { meta, valueBytes, valueAt, valueLength } = owner.records
+    hashes.open(owner)
     const earliest = (meta & VARIANT) === 0 ? UNTIMED : hashes.nextExpiry()
     this.elements.earliest(earliest)
     if ((meta & LARGE) === 0 && writer.dialect.fieldTimes === 'redis') {

@@ -68,7 +68,7 @@ export class Failover {
     const { wiring } = this
     this.state = 'waiting-for-sync'
     this.target = target
-    wiring.server.notice.notice(`FAILOVER requested to ${this.targetName}.`)
+    wiring.server.logger.notice(`FAILOVER requested to ${this.targetName}.`)
     this.force = force
     this.deadline = timeout > 0 ? wiring.now() + timeout : Number.POSITIVE_INFINITY
     wiring.server.pauses.begin('failover', wiring.now() + PAUSE_MS, false)
@@ -100,16 +100,16 @@ export class Failover {
     const ready = this.ready()
     if (ready !== undefined) {
       this.target = { host: ready.ip, port: ready.port }
-      wiring.server.notice.notice(`Failover target ${this.targetName} is synced, failing over.`)
+      wiring.server.logger.notice(`Failover target ${this.targetName} is synced, failing over.`)
       this.handOver(this.target)
     } else if (late && this.force && this.target !== null) {
-      wiring.server.notice.notice(`FAILOVER to ${this.targetName} time out exceeded, failing over.`)
+      wiring.server.logger.notice(`FAILOVER to ${this.targetName} time out exceeded, failing over.`)
       this.handOver(this.target)
     } else if (late) this.undo('Replica never caught up before timeout')
   }
 
   private ready(): ReplicaPeer | undefined {
-    const { end } = this.wiring.server.log
+    const { end } = this.wiring.server.replicationLog
     const { target } = this
     return [...this.primary.peers].find(peer => {
       if (peer.state !== 'online' || peer.ackOffset < end) return false
@@ -131,7 +131,7 @@ export class Failover {
   }
 
   private undo(reason: string): void {
-    this.wiring.server.notice.notice(`FAILOVER to ${this.targetName} aborted: ${reason}`)
+    this.wiring.server.logger.notice(`FAILOVER to ${this.targetName} aborted: ${reason}`)
     const inProgress = this.state === 'failover-in-progress'
     this.link.failover = false
     this.end()

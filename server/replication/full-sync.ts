@@ -109,15 +109,15 @@ export class FullSync {
 
   private begin(): void {
     const { server } = this.wiring
-    const { log } = server
+    const { replicationLog } = server
     const next = this.nextGroup()
     if (next === null) return
     const { waiting, dialect } = next
-    server.notice.notice('Starting BGSAVE for SYNC with target: replicas sockets')
+    server.logger.notice('Starting BGSAVE for SYNC with target: replicas sockets')
     // The first write after the payload must select its database, because the replica does not know it.
-    log.selected = -1
+    replicationLog.selected = -1
     this.mark = server.random.hex(40)
-    for (const peer of waiting) this.greet(peer, log.end)
+    for (const peer of waiting) this.greet(peer, replicationLog.end)
     for (const peer of waiting) if (peer.noData) this.sendEmpty(peer, dialect)
     this.attached = waiting.filter(peer => !peer.noData)
     if (this.attached.length === 0) {
@@ -146,7 +146,7 @@ export class FullSync {
       if (peer.state !== 'wait_bgsave') continue
       const refusal = syncRefusal(server, peer)
       if (refusal !== null) {
-        server.notice.warning(`Full resync of replica ${peer.name} refused: ${refusal}`)
+        server.logger.warning(`Full resync of replica ${peer.name} refused: ${refusal}`)
         world.send(peer.client.transport, latin1Bytes(`-ERR ${refusal}\r\n`))
         this.drop(peer)
         continue
@@ -193,7 +193,7 @@ export class FullSync {
   }
 
   private fail(error: string): void {
-    this.wiring.server.notice.warning(`Background transfer error: ${error}`)
+    this.wiring.server.logger.warning(`Background transfer error: ${error}`)
     for (const peer of [...this.attached]) this.drop(peer)
   }
 
@@ -202,7 +202,7 @@ export class FullSync {
     return openRdb(
       server,
       sink,
-      { db: this.streamDb(), id: history.id, offset: server.log.end },
+      { db: this.streamDb(), id: history.id, offset: server.replicationLog.end },
       { byWorker, dialect },
     )
   }
@@ -226,7 +226,7 @@ export class FullSync {
     peer.state = 'send_bulk'
     peer.offset = offset
     peer.progressAt = this.wiring.now()
-    server.log.addReader(peer)
+    server.replicationLog.addReader(peer)
     if (!peer.oldProtocol) world.send(transport, latin1Bytes(`+FULLRESYNC ${history.id} ${offset}\r\n`))
     if (peer.eof) world.send(transport, latin1Bytes(`$EOF:${this.mark}\r\n`))
   }
@@ -259,12 +259,12 @@ export class FullSync {
    * dropped when these reach client-output-buffer-limit.
    */
   urgency(): number {
-    const { log, settings } = this.wiring.server
+    const { replicationLog, settings } = this.wiring.server
     const { hardBytes, softBytes } = settings.replicaLimit
     const limit = Math.min(hardBytes || Number.POSITIVE_INFINITY, softBytes || Number.POSITIVE_INFINITY)
     const most = Math.max(limit, settings.replBacklogSizeBytes)
     let owed = 0
-    for (const { offset } of this.attached) owed = Math.max(owed, log.end - offset)
+    for (const { offset } of this.attached) owed = Math.max(owed, replicationLog.end - offset)
     return Math.min(1, Math.max(0, (2 * owed) / most - 0.5))
   }
 
@@ -299,7 +299,7 @@ export class FullSync {
       this.finishFor(peer, bytes)
       server.parts.observe.fullSync(seconds, bytes)
     }
-    server.notice.notice(
+    server.logger.notice(
       `Background RDB transfer terminated with success: ${bytes} bytes in ${seconds.toFixed(3)} seconds`,
     )
     this.end()
@@ -331,7 +331,7 @@ export class FullSync {
     if (this.attached.length > 0) return
     this.snapshot!.stop()
     this.worker?.abandon()
-    this.wiring.server.notice.warning('Snapshot for SYNC ended early: every replica it was for is gone')
+    this.wiring.server.logger.warning('Snapshot for SYNC ended early: every replica it was for is gone')
     this.end()
   }
 }

@@ -165,7 +165,7 @@ export class Handover {
   /** Whether a replica would refuse an application's request, or keep its effect to itself. */
   private needsPrimary(client: Client, { name }: CommandEntry, flags: number): boolean {
     const { checks } = this.wiring.gates
-    if (checks.elsewhere(client, flags) !== null) return this.phase === 'switching'
+    if (checks.redirect(client, flags) !== null) return this.phase === 'switching'
     const writes = (flags & (flagBit.write | flagBit.may_replicate)) !== 0
     const refused = name === 'wait' || name === 'waitaof' || checks.staleness(flags) !== null
     return (writes || refused) && isApplication(client)

@@ -14,7 +14,7 @@ import { type Lineage, lineageOf } from '../../shared/replication/lineage.ts'
  */
 const ANNOUNCED_VERSION = '9.0.0'
 
-export interface HandshakeFacts {
+export interface HandshakeOptions {
   user: string
   password: string
   /** The address that we announce; '' and 0 for none. */
@@ -51,17 +51,17 @@ type Expected = 'pong' | 'auth' | 'listening-port' | 'ip-address' | 'capa' | 've
 const INFO_MAX = 1024 * 1024
 
 export class Handshake {
-  private readonly facts: HandshakeFacts
-  private readonly notice: Log
+  private readonly options: HandshakeOptions
+  private readonly logger: Log
   private expected: Expected[]
   /** The primary's description; null when it was not asked or did not give one. */
   described: Lineage | null
   private bulkLeft: number
   private info: string
 
-  constructor(facts: HandshakeFacts, notice: Log) {
-    this.facts = facts
-    this.notice = notice
+  constructor(options: HandshakeOptions, logger: Log) {
+    this.options = options
+    this.logger = logger
     this.expected = ['pong']
     this.described = null
     this.bulkLeft = 0
@@ -75,7 +75,7 @@ export class Handshake {
    */
   start(): Uint8Array {
     const ping = request('PING')
-    if (!this.facts.failover) return ping
+    if (!this.options.failover) return ping
     const words = this.introduction()
     this.expected.push(...words.map(([step]) => step))
     return Buffer.concat([ping, ...words.map(([, argv]) => request(...argv))])
@@ -108,7 +108,7 @@ export class Handshake {
       return failed(`Unexpected reply to ${step} from master: ${shown(text)}`)
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
     if (text[0] === '-' && step !== 'version') {
-      this.notice.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
+      this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
     }
     return this.next()
   }
@@ -125,7 +125,7 @@ export class Handshake {
   /** PSYNC is next when all earlier requests have been answered. */
   private next(): Verdict {
     if (this.expected.length > 0) return MORE
-    if (this.described !== null && this.facts.accepts?.(this.described) === false) return { is: 'held' }
+    if (this.described !== null && this.options.accepts?.(this.described) === false) return { is: 'held' }
     this.expected.push('psync')
     return { is: 'more', send: this.askPsync() }
   }
@@ -134,8 +134,8 @@ export class Handshake {
     if (text.startsWith('-LOADING')) return { ...pongError(text), loading: true }
     const needsPassword = /^-(NOAUTH|NOPERM|ERR operation not permitted)/.test(text)
     if (text[0] !== '+' && !needsPassword) return pongError(text)
-    this.notice.notice('Master replied to PING, replication can continue...')
-    if (this.facts.failover) return MORE
+    this.logger.notice('Master replied to PING, replication can continue...')
+    if (this.options.failover) return MORE
     const words = this.introduction()
     this.expected = words.map(([step]) => step)
     return { is: 'more', send: Buffer.concat(words.map(([, argv]) => request(...argv))) }
@@ -143,24 +143,24 @@ export class Handshake {
 
   /** The requests between PING and PSYNC, each with the kind of its reply. */
   private introduction(): [Expected, string[]][] {
-    const { facts } = this
+    const { options } = this
     const words: [Expected, string[]][] = []
-    if (facts.password !== '') {
-      const user = facts.user === '' ? [] : [facts.user]
-      words.push(['auth', ['AUTH', ...user, facts.password]])
+    if (options.password !== '') {
+      const user = options.user === '' ? [] : [options.user]
+      words.push(['auth', ['AUTH', ...user, options.password]])
     }
-    words.push(['listening-port', ['REPLCONF', 'listening-port', String(facts.port)]])
-    if (facts.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', facts.announceIp]])
+    words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
+    if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
     words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast']])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
-    if (facts.accepts !== null) words.push(['info', ['INFO']])
+    if (options.accepts !== null) words.push(['info', ['INFO']])
     return words
   }
 
   private askPsync(): Uint8Array {
-    const { replid, offset, failover } = this.facts
-    if (replid === '?') this.notice.notice('Partial resynchronization not possible (no cached master)')
-    else this.notice.notice(`Trying a partial resynchronization (request ${replid}:${offset}).`)
+    const { replid, offset, failover } = this.options
+    if (replid === '?') this.logger.notice('Partial resynchronization not possible (no cached master)')
+    else this.logger.notice(`Trying a partial resynchronization (request ${replid}:${offset}).`)
     return request('PSYNC', replid, String(offset), ...(failover ? ['FAILOVER'] : []))
   }
 

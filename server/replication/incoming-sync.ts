@@ -24,14 +24,14 @@ export class IncomingSync {
   private readonly startedAt: number
 
   constructor(wiring: Wiring, offer: { replid: string; offset: number }, events: SyncEvents) {
-    const { notice } = wiring.server
+    const { logger } = wiring.server
     this.payload = null
     this.wiring = wiring
     this.events = events
     this.offer = offer
     this.startedAt = wiring.now()
-    notice.notice(`Full resync from master: ${offer.replid}:${offer.offset}`)
-    if (wiring.history.known) notice.notice('Discarding previously cached master state.')
+    logger.notice(`Full resync from master: ${offer.replid}:${offer.offset}`)
+    if (wiring.history.known) logger.notice('Discarding previously cached master state.')
   }
 
   /** The payload begins. */
@@ -39,35 +39,35 @@ export class IncomingSync {
     const { server } = this.wiring
     const what =
       'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
-    server.notice.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
+    server.logger.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
     this.payload = new Payload(framing, new SyncLoader(server, () => this.oldDataGone()))
-    server.notice.notice('MASTER <-> REPLICA sync: Loading DB in memory')
+    server.logger.notice('MASTER <-> REPLICA sync: Loading DB in memory')
   }
 
   /** The old data goes before the new is complete: until then we have no history at all. */
   private oldDataGone(): void {
     const { gates, history, server } = this.wiring
-    server.notice.notice('MASTER <-> REPLICA sync: Flushing old data')
+    server.logger.notice('MASTER <-> REPLICA sync: Flushing old data')
     this.events.historyChanged()
     this.events.emptied()
     history.renew()
     history.known = false
-    server.log.reset(0)
+    server.replicationLog.reset(0)
     gates.refresh()
   }
 
   /** The payload is complete: its data and history are ours now. Returns the database of the stream. */
   commit({ loader, read }: Payload): number {
     const { history, server } = this.wiring
-    const { log, notice, parts } = server
+    const { replicationLog, logger, parts } = server
     this.events.historyChanged()
     loader.commit()
     server.divergence.end()
     history.adopt(this.offer.replid)
-    log.reset(this.offer.offset)
+    replicationLog.reset(this.offer.offset)
     parts.observe.fullSync((this.wiring.now() - this.startedAt) / 1000, read)
-    notice.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)
-    notice.notice('MASTER <-> REPLICA sync: Finished with success')
+    logger.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)
+    logger.notice('MASTER <-> REPLICA sync: Finished with success')
     return loader.streamDb
   }
 

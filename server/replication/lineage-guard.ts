@@ -49,7 +49,7 @@ export interface Guarded {
 
 export class LineageGuard {
   private readonly us: Guarded
-  private readonly notice: Log
+  private readonly logger: Log
   /** Address (see `addressOf`) of the primary that our data came from; null when the guard does not apply. */
   private home: string | null
   /**
@@ -66,9 +66,9 @@ export class LineageGuard {
   /** Run ID of the refused primary, '' when it did not name one. */
   against: string
 
-  constructor(us: Guarded, notice: Log) {
+  constructor(us: Guarded, logger: Log) {
     this.us = us
-    this.notice = notice
+    this.logger = logger
     this.home = null
     this.bootMs = 0
     this.heardAt = 0
@@ -104,7 +104,7 @@ export class LineageGuard {
 
   /** An operator or sentinel chose our primary: its data must be accepted. */
   released(): void {
-    if (this.since !== 0) this.notice.notice('Lineage guard: ended by REPLICAOF.')
+    if (this.since !== 0) this.logger.notice('Lineage guard: ended by REPLICAOF.')
     this.home = null
     this.heardAt = 0
     this.startingAt = 0
@@ -176,7 +176,7 @@ export class LineageGuard {
 
   private objection(behind: boolean, address: string, theirs: Offer): boolean {
     if (!behind) {
-      if (this.active) this.notice.notice('Lineage guard: ended, the master has what we have.')
+      if (this.active) this.logger.notice('Lineage guard: ended, the master has what we have.')
       this.since = 0
       return false
     }
@@ -187,7 +187,7 @@ export class LineageGuard {
       this.explain(address, theirs)
     }
     if (now - this.since < this.us.seconds() * 1000) return true
-    this.notice.warning(
+    this.logger.warning(
       `Lineage guard: nobody decided in ${this.us.seconds()} seconds (replica-lineage-guard-seconds). ` +
         `Giving in: the data set of MASTER ${shown(address)} replaces ours.`,
     )
@@ -199,7 +199,7 @@ export class LineageGuard {
   private explain(address: string, theirs: Offer): void {
     const ours = this.us.lineage()
     const theirKeys = theirs.keys < 0 ? '' : `, ${theirs.keys} keys`
-    this.notice.warning(
+    this.logger.warning(
       `Lineage guard: MASTER ${shown(address)} came back without the data we have from it: it is at ` +
         `${theirs.id}:${theirs.offset}${theirKeys}, we are at ${ours.id}:${ours.offset}, ${ours.keys} ` +
         `keys. Keeping our data set for up to ${this.us.seconds()} seconds ` +

@@ -15,7 +15,7 @@ import { targetOf } from './replica-dialect.ts'
  */
 export function logRestored(ctx: NodeContext, args: Args, expireAt: number): void {
   const { db, server, values } = ctx
-  if (!server.log.active) return
+  if (!server.replicationLog.active) return
   const used = featuresOfValue(values, db)
   if (used.fieldExpiry) {
     logTimedHash(ctx, args, expireAt)

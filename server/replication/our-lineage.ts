@@ -5,12 +5,12 @@ import type { Guarded } from './lineage-guard.ts'
 import type { Wiring } from './wiring.ts'
 
 export function guarded(wiring: Wiring): Guarded {
-  const { log, settings } = wiring.server
+  const { replicationLog, settings } = wiring.server
   return {
     seconds: () => settings.replicaLineageGuardSeconds,
     now: () => wiring.now(),
     lineage: () => ourLineage(wiring),
-    idleSince: offset => onlyKeepalives(log, offset),
+    idleSince: offset => onlyKeepalives(replicationLog, offset),
   }
 }
 
@@ -19,7 +19,7 @@ function ourLineage({ history, server }: Wiring): Lineage {
   lineage.id = history.id
   lineage.secondId = history.secondId
   lineage.secondOffset = history.secondOffset
-  lineage.offset = server.log.end
+  lineage.offset = server.replicationLog.end
   for (const db of server.keyspace.databases) {
     lineage.keys += db.table.count
     lineage.volatileKeys += db.expires.count

@@ -85,7 +85,7 @@ export class PrimaryLink {
     this.lastIo = 0
     this.downSince = 0
     this.record = new LinkRecord()
-    this.guard = new LineageGuard(guarded(wiring), wiring.server.notice)
+    this.guard = new LineageGuard(guarded(wiring), wiring.server.logger)
     this.payloadRefused = false
     this.resyncs = new ResyncPace()
     this.wiring = wiring
@@ -107,7 +107,7 @@ export class PrimaryLink {
 
   /** Offset after the last byte that arrived, applied or not (slave_read_repl_offset). */
   get received(): number {
-    return this.applier?.received ?? this.wiring.server.log.end
+    return this.applier?.received ?? this.wiring.server.replicationLog.end
   }
 
   private get payload(): Payload | null {
@@ -178,8 +178,8 @@ export class PrimaryLink {
     this.record.attempted()
     this.phase = 'connecting'
     this.lastIo = this.wiring.now()
-    server.notice.notice(this.announcement.replace('%', `${this.host}:${this.port}`))
-    server.notice.notice('MASTER <-> REPLICA sync started')
+    server.logger.notice(this.announcement.replace('%', `${this.host}:${this.port}`))
+    server.logger.notice('MASTER <-> REPLICA sync started')
     this.connecting = world.connect(this.host, this.port, events)
   }
 
@@ -190,25 +190,25 @@ export class PrimaryLink {
 
   private opened(transport: Transport, addr: string, laddr: string): void {
     const { server, history } = this.wiring
-    const { store, log, notice } = server
-    notice.notice('Non blocking connect for SYNC fired the event.')
+    const { store, replicationLog, logger } = server
+    logger.notice('Non blocking connect for SYNC fired the event.')
     this.transport = transport
     this.addr = addr
     this.laddr = laddr
     this.phase = 'handshake'
     this.lastIo = this.wiring.now()
     this.line = ''
-    const facts = {
+    const options = {
       user: store.text('masteruser'),
       password: store.text('masterauth'),
       announceIp: store.text('replica-announce-ip'),
       port: this.wiring.ownPort(),
       replid: history.known ? history.id : '?',
-      offset: history.known ? log.end + 1 : -1,
+      offset: history.known ? replicationLog.end + 1 : -1,
       failover: this.failover,
       accepts: !this.failover && this.guard.watches(this.address) ? this.accepts : null,
     }
-    this.handshake = new Handshake(facts, notice)
+    this.handshake = new Handshake(options, logger)
     this.send(this.handshake.start())
   }
 
@@ -220,14 +220,14 @@ export class PrimaryLink {
 
   /** The connection was closed, or could not be opened. */
   private closed(reason: string | null): void {
-    const { notice } = this.wiring.server
+    const { logger } = this.wiring.server
     if (this.phase === 'connecting') {
       if (reason === REFUSED) this.guard.starting()
-      notice.warning(`Error condition on socket for SYNC: ${reason}`)
+      logger.warning(`Error condition on socket for SYNC: ${reason}`)
     } else if (this.phase === 'transfer') {
-      notice.warning('I/O error trying to sync with MASTER: connection lost')
+      logger.warning('I/O error trying to sync with MASTER: connection lost')
     } else if (this.phase !== 'connected') {
-      notice.warning(
+      logger.warning(
         `Master closed the connection during the handshake${reason === null ? '' : `: ${reason}`}`,
       )
     }
@@ -237,7 +237,7 @@ export class PrimaryLink {
   /** Ends this link and schedules the next attempt, with a delay that depends on how it ended. */
   private retry(atLeast = 0): void {
     const wasGood = this.phase === 'connected'
-    if (wasGood) this.wiring.server.notice.notice('Connection with master lost.')
+    if (wasGood) this.wiring.server.logger.notice('Connection with master lost.')
     const failed = this.phase === 'transfer' ? ANNOUNCED.failed : ANNOUNCED.first
     this.announcement = wasGood ? ANNOUNCED.lost : failed
     this.hangUp()
@@ -272,12 +272,12 @@ export class PrimaryLink {
     this.guard.lost(this.lastIo)
     if (client.has(clientState.multi)) gates.discard(client)
     engine.disconnected(client)
-    server.notice.notice('Caching the disconnected master state.')
+    server.logger.notice('Caching the disconnected master state.')
     gates.refresh()
   }
 
   private fail(reason: string, retryMs = 0): void {
-    this.wiring.server.notice.warning(reason)
+    this.wiring.server.logger.warning(reason)
     this.retry(retryMs)
   }
 
@@ -384,18 +384,18 @@ export class PrimaryLink {
 
   private continueStream(replid: string): void {
     const { history, server } = this.wiring
-    const { log, notice } = server
+    const { replicationLog, logger } = server
     if (!history.known) {
       this.fail('Master continued a history we did not ask for', RETRY.max)
       return
     }
-    notice.notice('Successful partial resynchronization with master.')
+    logger.notice('Successful partial resynchronization with master.')
     if (replid !== '' && replid !== history.id) {
-      history.branch(log.end, replid)
-      notice.notice(`Master replication ID changed to ${replid}`)
+      history.branch(replicationLog.end, replid)
+      logger.notice(`Master replication ID changed to ${replid}`)
       this.around.historyChanged()
     }
-    notice.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
+    logger.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
     this.connected()
   }
 
@@ -458,9 +458,9 @@ export class PrimaryLink {
   acknowledge(): void {
     this.ackWanted = false
     if (this.client === null) return
-    const { confirmation, log } = this.wiring.server
+    const { confirmation, replicationLog } = this.wiring.server
     const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
-    this.send(request('REPLCONF', 'ACK', String(log.end), ...safe))
+    this.send(request('REPLCONF', 'ACK', String(replicationLog.end), ...safe))
   }
 
   // Time ----------------------------------------------------------------------------------------------------

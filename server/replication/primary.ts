@@ -58,15 +58,15 @@ export class Primary {
    */
   continueFrom(client: Client, id: string, wanted: number): boolean {
     const { server, history } = this.wiring
-    const { log, stats, notice } = server
+    const { replicationLog, stats, logger } = server
     const peer = ReplicaPeer.of(client)
     if (!history.shares(id, wanted)) {
       if (id !== '?') this.explainMismatch(id, wanted)
       return false
     }
-    const exists = log.backlog || this.around.isReplica()
-    if (!exists || !log.covers(wanted - 1)) {
-      notice.notice(
+    const exists = replicationLog.backlog || this.around.isReplica()
+    if (!exists || !replicationLog.covers(wanted - 1)) {
+      logger.notice(
         `Unable to partial resync with replica ${peer.name} for lack of backlog ` +
           `(Replica request was: ${wanted}).`,
       )
@@ -75,12 +75,12 @@ export class Primary {
     this.join(client, peer)
     peer.state = 'online'
     peer.offset = wanted - 1
-    log.addReader(peer)
+    replicationLog.addReader(peer)
     server.reply.status(peer.psync2 ? `CONTINUE ${history.id}` : 'CONTINUE')
     stats.syncPartialOk++
-    notice.notice(
+    logger.notice(
       `Partial resynchronization request from ${peer.name} accepted. ` +
-        `Sending ${log.end - peer.offset} bytes of backlog starting from offset ${wanted}.`,
+        `Sending ${replicationLog.end - peer.offset} bytes of backlog starting from offset ${wanted}.`,
     )
     this.wiring.wake()
     return true
@@ -93,22 +93,22 @@ export class Primary {
       ? `Requested offset for second ID was ${wanted}, but I can reply up to ${history.secondOffset}`
       : `Replication ID mismatch (Replica asked for '${id}', my replication IDs are '${history.id}' and ` +
         `'${history.secondId}')`
-    server.notice.notice(`Partial resynchronization not accepted: ${why}`)
+    server.logger.notice(`Partial resynchronization not accepted: ${why}`)
   }
 
   /** Registers a replica that needs all data: it waits for a walk. */
   fullResync(client: Client, oldProtocol: boolean): void {
     const { server, history } = this.wiring
-    const { log, notice } = server
+    const { replicationLog, logger } = server
     const peer = ReplicaPeer.of(client)
-    notice.notice(`Full resync requested by replica ${peer.name}`)
+    logger.notice(`Full resync requested by replica ${peer.name}`)
     server.stats.syncFull++
-    if (!log.backlog && !this.around.isReplica()) {
+    if (!replicationLog.backlog && !this.around.isReplica()) {
       // Earlier writes are not in any log, so no replica can continue from there under the old ID.
       history.renew()
-      log.beginHistory()
-      log.mode({ backlog: true })
-      notice.notice(
+      replicationLog.beginHistory()
+      replicationLog.mode({ backlog: true })
+      logger.notice(
         `Replication backlog created, my new replication IDs are '${history.id}' and '${history.secondId}'`,
       )
     }
@@ -205,17 +205,20 @@ export class Primary {
   private goOnline(peer: ReplicaPeer): void {
     peer.state = 'online'
     peer.ackAt = this.wiring.now()
-    this.wiring.server.notice.notice(`Synchronization with replica ${peer.name} succeeded`)
+    this.wiring.server.logger.notice(`Synchronization with replica ${peer.name} succeeded`)
     this.wiring.wake()
   }
 
   private feedLog(peer: ReplicaPeer): void {
-    const { log } = this.wiring.server
+    const { replicationLog } = this.wiring.server
     const { transport } = peer.client
     peer.streaming = true
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
-    while (peer.offset < log.committed && transport.pending() === 0) {
-      const bytes = log.read(peer.offset, Math.min(FEED_MAX, log.committed - peer.offset))
+    while (peer.offset < replicationLog.committed && transport.pending() === 0) {
+      const bytes = replicationLog.read(
+        peer.offset,
+        Math.min(FEED_MAX, replicationLog.committed - peer.offset),
+      )
       peer.offset += bytes.length
       this.send(peer, bytes)
     }
@@ -235,7 +238,7 @@ export class Primary {
   private checkOutput(peer: ReplicaPeer): void {
     const { server } = this.wiring
     const { replicaLimit, replBacklogSizeBytes } = server.settings
-    const owed = server.log.end - peer.offset + peer.client.transport.pending()
+    const owed = server.replicationLog.end - peer.offset + peer.client.transport.pending()
     // As in Redis: a limit below the backlog's size would drop replicas that cost nothing.
     const hard = replicaLimit.hardBytes > 0 && owed >= Math.max(replicaLimit.hardBytes, replBacklogSizeBytes)
     let soft = false
@@ -247,7 +250,7 @@ export class Primary {
     if (!hard && !soft) return
     server.stats.outputBufferDrops++
     server.parts.observe.outputBufferDrop('replica')
-    server.notice.warning(
+    server.logger.warning(
       `Client id=${peer.client.id} addr=${peer.client.addr} (replica ${peer.name}) omem=${owed} scheduled ` +
         'to be closed ASAP for overcoming of output buffer limits.',
     )
@@ -257,7 +260,7 @@ export class Primary {
   /** Adds a command of our own to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
     if (this.around.isReplica() || this.peers.size === 0) return
-    this.wiring.server.log.append(bytes, 0, bytes.length)
+    this.wiring.server.replicationLog.append(bytes, 0, bytes.length)
     this.wiring.wake()
   }
 
@@ -295,7 +298,7 @@ export class Primary {
     const since = sending ? peer.progressAt : Math.max(heard, peer.progressAt)
     if (now - since <= limit || (peer.oldProtocol && !sending)) return
     const what = peer.state === 'online' ? 'streaming sync' : 'full sync'
-    this.wiring.server.notice.warning(`Disconnecting timedout replica (${what}): ${peer.name}`)
+    this.wiring.server.logger.warning(`Disconnecting timedout replica (${what}): ${peer.name}`)
     this.drop(peer)
   }
 
@@ -303,14 +306,14 @@ export class Primary {
   private retireLog(now: number): void {
     const { server, history } = this.wiring
     const ttl = server.settings.replBacklogTtlSeconds
-    if (!server.log.backlog || this.around.isReplica()) return
+    if (!server.replicationLog.backlog || this.around.isReplica()) return
     if (this.aloneSince === 0) this.aloneSince = now
     if (ttl === 0 || now - this.aloneSince <= ttl * 1000) return
     history.renew()
-    server.log.beginHistory()
-    server.log.mode({ backlog: false })
+    server.replicationLog.beginHistory()
+    server.replicationLog.mode({ backlog: false })
     this.aloneSince = 0
-    server.notice.notice(`Replication backlog freed after ${ttl} seconds without connected replicas.`)
+    server.logger.notice(`Replication backlog freed after ${ttl} seconds without connected replicas.`)
   }
 
   // Leaving -------------------------------------------------------------------------------------------------
@@ -330,14 +333,14 @@ export class Primary {
   disconnected(client: Client): void {
     const peer = client.replication
     if (!(peer instanceof ReplicaPeer) || !this.peers.has(peer)) return
-    this.wiring.server.notice.notice(`Connection with replica ${peer.name} lost.`)
+    this.wiring.server.logger.notice(`Connection with replica ${peer.name} lost.`)
     this.forget(peer)
   }
 
   private forget(peer: ReplicaPeer): void {
     if (!this.peers.delete(peer)) return
     this.wiring.server.confirmation.replicas.delete(peer)
-    this.wiring.server.log.removeReader(peer, peer.offset)
+    this.wiring.server.replicationLog.removeReader(peer, peer.offset)
     this.fullSync.dropped(peer)
     if (this.peers.size === 0) this.aloneSince = this.wiring.now()
   }

@@ -37,7 +37,7 @@ export function warnOfReplica(server: Server, peer: ReplicaPeer): void {
   const warn = (feature: string, text: string): void => {
     if (peer.warnedOf.has(feature)) return
     peer.warnedOf.add(feature)
-    server.notice.warning(`Replica ${peer.name} ${text}`)
+    server.logger.warning(`Replica ${peer.name} ${text}`)
   }
   for (const { name, words } of lacking(target, used)) {
     warn(name, `is taken for ${target.name}, which has no ${words}: its data differs from ours in that`)

@@ -33,7 +33,7 @@ import { type ReplicationWorld, Wiring } from './wiring.ts'
 export class Replication {
   readonly wiring: Wiring
   readonly server: Server
-  readonly log: CommandLog
+  readonly replicationLog: CommandLog
   readonly history: History
   readonly primary: Primary
   readonly link: PrimaryLink
@@ -48,7 +48,7 @@ export class Replication {
     this.wiring = wiring
     this.onRole = []
     this.server = server
-    this.log = server.log
+    this.replicationLog = server.replicationLog
     this.history = wiring.history
     this.link = new PrimaryLink(wiring, {
       historyChanged: () => this.primary.dropAll(),
@@ -111,8 +111,8 @@ export class Replication {
    * primary begins a history of its own there, and its replicas may continue if they have not gone further.
    */
   restore(place: StreamPlace): void {
-    const { history, link, log } = this
-    log.reset(place.offset)
+    const { history, link, replicationLog } = this
+    replicationLog.reset(place.offset)
     if (this.isReplica()) {
       history.adopt(place.id)
       history.known = this.server.divergence.command === null
@@ -120,7 +120,7 @@ export class Replication {
       this.comesFrom(place.origin ?? null)
     } else {
       history.continueFrom(place.id, place.offset)
-      log.mode({ backlog: true })
+      replicationLog.mode({ backlog: true })
     }
   }
 
@@ -142,14 +142,19 @@ export class Replication {
 
   /** The position of the data in the replication history; null when no replica could continue from there. */
   place(): StreamPlace | null {
-    const { history, log } = this
+    const { history, replicationLog } = this
     if (this.isReplica() ? !history.known : !this.backlogActive()) return null
-    return { db: this.streamDb(), id: history.id, offset: log.committed, origin: this.link.guard.origin }
+    return {
+      db: this.streamDb(),
+      id: history.id,
+      offset: replicationLog.committed,
+      origin: this.link.guard.origin,
+    }
   }
 
   /** Database selected in the stream. */
   streamDb(): number {
-    if (!this.isReplica()) return Math.max(0, this.log.selected)
+    if (!this.isReplica()) return Math.max(0, this.replicationLog.selected)
     return this.link.client?.db ?? this.link.streamDb
   }
 
@@ -175,19 +180,21 @@ export class Replication {
 
   /** Whether there is a log from which a replica could continue. */
   backlogActive(): boolean {
-    return this.log.backlog || this.linkUp() || (this.isReplica() && this.log.length() > 0)
+    return (
+      this.replicationLog.backlog || this.linkUp() || (this.isReplica() && this.replicationLog.length() > 0)
+    )
   }
 
   // Roles ---------------------------------------------------------------------------------------------------
 
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
-    const { handover, log, server } = this
+    const { handover, replicationLog, server } = this
     handover.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))
     if (!this.isReplica()) {
-      this.link.streamDb = Math.max(0, log.selected)
-      server.notice.notice(
+      this.link.streamDb = Math.max(0, replicationLog.selected)
+      server.logger.notice(
         'Before turning into a replica, using my own master parameters to synthesize a cached master: I ' +
           'may be able to synchronize with the new master with just a partial transfer.',
       )
@@ -197,9 +204,9 @@ export class Replication {
   }
 
   private enterReplica(host: string, port: number): void {
-    const { log, server, wiring } = this
+    const { replicationLog, server, wiring } = this
     // From now on the log is a copy of our primary's stream; local writes do not belong to it.
-    log.mode({ backlog: false, foreign: true })
+    replicationLog.mode({ backlog: false, foreign: true })
     server.keyspace.state.isReplica = true
     this.link.follow(host, port)
     wiring.gates.refresh()
@@ -208,26 +215,26 @@ export class Replication {
 
   /** Becomes a primary: the data stays, and a new history begins here. */
   promote(): void {
-    const { history, log, server } = this
+    const { history, replicationLog, server } = this
     if (!this.isReplica()) return
     const hasLog = history.known
     this.link.leave()
     server.divergence.end()
     this.handover.end()
-    if (hasLog) server.notice.notice('Discarding previously cached master state.')
+    if (hasLog) server.logger.notice('Discarding previously cached master state.')
     if (hasLog) {
-      history.branch(log.end)
-      server.notice.notice(
+      history.branch(replicationLog.end)
+      server.logger.notice(
         `Setting secondary replication ID to ${history.secondId}, valid up to offset: ` +
           `${history.secondOffset}. New replication ID is ${history.id}`,
       )
     } else history.renew()
     // They reconnect, continue from their offset, and learn the new ID.
     this.primary.dropAll()
-    log.selected = -1
-    log.mode({ backlog: hasLog, foreign: false })
+    replicationLog.selected = -1
+    replicationLog.mode({ backlog: hasLog, foreign: false })
     server.keyspace.state.isReplica = false
-    server.keyspace.forgetOwnDated()
+    server.keyspace.forgetReplicaKeysWithExpire()
     server.store.put('replicaof', [])
     this.wiring.gates.refresh()
     this.wiring.wake()

@@ -30,7 +30,7 @@ export class StreamApplier {
   constructor(wiring: Wiring, client: Client) {
     this.heldBytes = 0
     this.held = []
-    this.fed = wiring.server.log.end
+    this.fed = wiring.server.replicationLog.end
     this.wiring = wiring
     this.client = client
     this.tail = []
@@ -67,7 +67,7 @@ export class StreamApplier {
     const bytes = off === 0 ? chunk : chunk.subarray(off)
     const n = end - off
     let wrong: string | null = null
-    let applied = server.log.end
+    let applied = server.replicationLog.end
     this.fed += n
     client.bytesIn += n
     client.lastInteraction = this.wiring.now()
@@ -94,7 +94,7 @@ export class StreamApplier {
     server.keyspace.state.applying = false
     this.log(bytes, n, applied)
     if (wrong === null) return
-    server.notice.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
+    server.logger.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
     // Earlier bytes may be wrong as well.
     server.divergence.begin('protocol-error')
   }
@@ -125,13 +125,13 @@ export class StreamApplier {
 
   /** Appends what was applied to the log: the tail, and part of the chunk; keeps the rest. */
   private log(bytes: Uint8Array, n: number, applied: number): void {
-    const { log } = this.wiring.server
+    const { replicationLog } = this.wiring.server
     let from = 0
-    if (applied > log.end) {
-      for (const piece of this.tail) log.append(piece, 0, piece.length)
+    if (applied > replicationLog.end) {
+      for (const piece of this.tail) replicationLog.append(piece, 0, piece.length)
       this.tail = []
       from = n - (this.fed - applied)
-      log.append(bytes, 0, from)
+      replicationLog.append(bytes, 0, from)
       this.wiring.wake()
     }
     if (from < n) this.tail.push(Buffer.from(bytes.subarray(from, n)))

@@ -63,7 +63,7 @@ export class SyncLoader {
       if (arena.used > before && !this.done) this.makeRoom()
       return taken
     } catch (error) {
-      if (error instanceof RdbError) reportStream(this.server.notice, error)
+      if (error instanceof RdbError) reportStream(this.server.logger, error)
       throw error
     }
   }
@@ -75,7 +75,7 @@ export class SyncLoader {
     this.loader.takeLibraries()
     server.skippedKeys = skipped.count
     if (skipped.count > 0) {
-      server.notice.warning(
+      server.logger.warning(
         'This replica lacks the skipped keys. If it is promoted, servers that sync from it lose them too.',
       )
     }
@@ -93,12 +93,12 @@ export class SyncLoader {
   /** Above maxmemory: frees what was removed before, and then the old data. */
   private makeRoom(): void {
     if (this.mode === 'swapdb' || this.fits()) return
-    const { keyspace, notice } = this.server
+    const { keyspace, logger } = this.server
     // At once and completely: slices would not keep pace with the payload, and only empty pages can take
     // values of other sizes.
     while (keyspace.reclaim());
     if (this.fits() || keyspace.keys() === 0) return
-    notice.warning(
+    logger.warning(
       'MASTER <-> REPLICA sync: The old and the new data together exceed maxmemory, so the old data is ' +
         'removed now. repl-diskless-load swapdb would keep it.',
     )

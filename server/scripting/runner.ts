@@ -72,7 +72,7 @@ export class Runner implements ScriptWorld {
   }
 
   private reply({ lua, what, isFunction }: Job): void {
-    const { reply, stats, notice } = this.engine.server
+    const { reply, stats, logger } = this.engine.server
     const raised = lua.raised()
     if (raised === null) {
       if (lua.send(reply)) stats.countedBefore = true
@@ -81,7 +81,7 @@ export class Runner implements ScriptWorld {
     const { text, place, counted } = raised
     if (counted) stats.countedBefore = true
     reply.error(text + (place === '' ? '' : ` script: ${what.name}, on ${place}.`))
-    if (this.slow.killed) notice.notice(`Lua script killed by user with ${killCommand(isFunction)}.`)
+    if (this.slow.killed) logger.notice(`Lua script killed by user with ${killCommand(isFunction)}.`)
   }
 
   // What the script asks for; see ScriptWorld
@@ -100,7 +100,7 @@ export class Runner implements ScriptWorld {
   }
 
   log(level: number, text: string): void {
-    this.engine.server.notice[LEVELS[level]!](text)
+    this.engine.server.logger[LEVELS[level]!](text)
   }
 
   setReplication(flags: number): void {

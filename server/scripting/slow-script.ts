@@ -91,7 +91,7 @@ export class SlowScript {
     this.startedUs = this.frame!.since
     const command = killCommand(job.isFunction)
     const ms = Math.floor(this.elapsed() / 1000)
-    server.notice.warning(
+    server.logger.warning(
       `Slow script detected: still in execution after ${ms} milliseconds. You can try killing the script ` +
         `using the ${command} command. Script name is: ${job.what.name}.`,
     )

@@ -1,9 +1,9 @@
 /** What every type of value can do: the form of a row in `types.ts`. */
 import type { BlockCopies } from '../memory/block-copies.ts'
 import type { Compactor, Mover } from '../memory/mover.ts'
-import type { Home, View } from './home.ts'
 import type { Limits } from './limits.ts'
 import type { TypeNumber } from './type-numbers.ts'
+import type { ValueOwner, View } from './value-owner.ts'
 import type { Values } from './values.ts'
 
 export interface ValueType {
@@ -12,8 +12,8 @@ export interface ValueType {
   readonly name: string
   /** The loaded record's encoding, for OBJECT ENCODING. */
   encoding(view: View): string
-  /** Adds the value in `home` to its digest. */
-  digest(digest: Uint8Array, values: Values, home: Home): void
+  /** Adds the value in `owner` to its digest. */
+  digest(digest: Uint8Array, values: Values, owner: ValueOwner): void
   /** The methods of types with elements; null for strings. */
   readonly collection: Collection | null
 }
@@ -22,17 +22,17 @@ export interface ValueType {
 export interface Collection {
   /** Whether a LARGE value begins with the root of a table of members, `table/member-table.ts`. */
   readonly hasMembers: boolean
-  /** Opens the value of the home's record with the type's flyweight. */
-  open(values: Values, home: Home): void
+  /** Opens the value of the owner's record with the type's flyweight. */
+  open(values: Values, owner: ValueOwner): void
   /** Number of elements of the open value. */
   length(values: Values): number
   /**
    * Turns the value of a new record, an empty listpack, into an empty collection and opens it. `count` is the
    * expected number of elements: if that is too many for a packed encoding, it begins as a large one.
    */
-  begin(values: Values, home: Home, limits: Limits, count: number): void
-  /** Copies the LARGE value in `home`, which `others` read, into a new loose record. */
-  copyLarge(values: Values, loose: Home, others: Values, home: Home): void
+  begin(values: Values, owner: ValueOwner, limits: Limits, count: number): void
+  /** Copies the LARGE value in `owner`, which `others` read, into a new detached record. */
+  copyLarge(values: Values, detached: ValueOwner, others: Values, owner: ValueOwner): void
   /**
    * Copies the elements of a LARGE value (for a list, its nodes) that another thread may be changing, in
    * RDB's order; false when that is impossible.

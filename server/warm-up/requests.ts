@@ -1,5 +1,5 @@
 /**
- * The requests of the rehearsal: those that real clients begin with, so that the code for them is compiled,
+ * The requests of the warm-up: those that real clients begin with, so that the code for them is compiled,
  * and the code for the most frequent ones optimised. Collections of thousands of elements are left out: they
  * took 10 MB, the price of the first such request.
  */
@@ -99,10 +99,10 @@ function shortRequests(round: number): readonly Words[] {
 }
 
 /**
- * The whole rehearsal, the most frequent requests first: it may be cut short by real ones.
+ * The whole warm-up, the most frequent requests first: it may be cut short by real ones.
  * @param snapshot begins a snapshot, and returns a function that completes it
  */
-export function* rehearsal(snapshot: () => () => void): Generator<Words, undefined> {
+export function* warmUpRequests(snapshot: () => () => void): Generator<Words, undefined> {
   yield* greetings
   for (let round = 0; round < COMMON_ROUNDS; round++) {
     const complete = round % SNAPSHOT_EVERY === 0 ? snapshot() : null

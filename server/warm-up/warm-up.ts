@@ -1,7 +1,7 @@
 /**
  * The first requests of a process are slow: each function they call is compiled, then interpreted, and
  * optimised only after some time. So a second server, with its own data, configuration, statistics and slow
- * log, serves a rehearsal and is then discarded. The two servers share nothing but their code.
+ * log, serves a warm-up and is then discarded. The two servers share nothing but their code.
  * `schedule.ts` decides when this happens.
  */
 
@@ -11,14 +11,14 @@ import type { Clock } from '../../shared/ports/clock.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import { NullTransport, type OfflineParts, offlineNode } from '../node/offline-node.ts'
-import { rehearseSnapshot } from './rehearsed-snapshot.ts'
-import { rehearsal, type Words } from './requests.ts'
+import { type Words, warmUpRequests } from './requests.ts'
+import { warmUpSnapshot } from './warm-up-snapshot.ts'
 
-/** Longer than any request of the rehearsal. */
+/** Longer than any request of the warm-up. */
 const BUFFER_BYTES = 4096
 
 export class WarmUp {
-  /** The server that rehearses. */
+  /** The server that warms up. */
   readonly server: Server
   private readonly clock: Clock
   private readonly engine: Engine
@@ -33,11 +33,11 @@ export class WarmUp {
     this.clock = parts.clock
     this.engine = offlineNode(parts).engine
     this.server = this.engine.server
-    this.server.log.mode({ backlog: true })
+    this.server.replicationLog.mode({ backlog: true })
     const place = '127.0.0.1:0'
     this.client = this.server.clients.add(new NullTransport(), place, place, false, parts.clock.wallMs())
     this.received = viewedBuffer(BUFFER_BYTES)
-    this.requests = rehearsal(() => rehearseSnapshot(this.server))
+    this.requests = warmUpRequests(() => warmUpSnapshot(this.server))
   }
 
   /** Serves requests for about `budgetUs`; true when there are more. */

@@ -1,5 +1,5 @@
 /**
- * The rehearsal of the worker thread: snapshots of a small table of its own. Without it, V8 compiles the
+ * The warm-up of the worker thread: snapshots of a small table of its own. Without it, V8 compiles the
  * worker's code during the first save, on the processor that the worker has left to the clients.
  */
 import { writeLatin1 } from '../../shared/bytes/text.ts'
@@ -25,7 +25,7 @@ const LATER = 2 ** 41
 const ORDER: ImageOrder = { rdb: {}, policy: 'noeviction', now: LATER, lfuDecayMinutes: 1 }
 
 /** Does one piece of work per step, and yields the image that it is making. `return` ends it early. */
-export function* workerRehearsal(): Generator<WorkerImage, undefined> {
+export function* workerWarmUp(): Generator<WorkerImage, undefined> {
   const arena = new Arena()
   const table = sampleTable(arena)
   const map = arena.beginReading()

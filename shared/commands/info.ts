@@ -1,7 +1,7 @@
-/** INFO, the same command in both processes, each with its own facts. */
+/** INFO, the same command in both processes, each with its own INFO fields. */
 import { type Command, command } from '../command/command.ts'
 import type { CommandContext } from '../command/context.ts'
-import { infoText, type Section } from '../facts/info.ts'
+import { infoText, type Section } from '../info/info.ts'
 
 export function infoCommand<Context extends CommandContext, Subject>(
   sections: readonly Section<Subject>[],

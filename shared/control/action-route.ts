@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { ACTIONS_PER_MINUTE } from './api.ts'
 import { runCommand } from './console.ts'
-import type { Door } from './door.ts'
+import type { InternalClient } from './internal-client.ts'
 
 export interface Action<Body> {
   name: string
@@ -12,7 +12,11 @@ export interface Action<Body> {
   words: (given: Body) => string[]
 }
 
-export function actionRoute<Body>(app: FastifyInstance, door: Door, action: Action<Body>): void {
+export function actionRoute<Body>(
+  app: FastifyInstance,
+  internalClient: InternalClient,
+  action: Action<Body>,
+): void {
   const { name, summary, body = {}, words } = action
   app.post(
     `/actions/${name}`,
@@ -31,7 +35,7 @@ export function actionRoute<Body>(app: FastifyInstance, door: Door, action: Acti
       },
     },
     async (request, reply) => {
-      const answer = await runCommand(door, ...words(request.body as Body))
+      const answer = await runCommand(internalClient, ...words(request.body as Body))
       return reply.code(202).send({ answer: String(answer) })
     },
   )

@@ -4,7 +4,7 @@
  */
 import RedisParser from 'redis-parser'
 import type { Answer } from '../io/conversation.ts'
-import { type Door, NO_TRANSPORT } from './door.ts'
+import { type InternalClient, NO_TRANSPORT } from './internal-client.ts'
 import { ProblemError } from './problem.ts'
 
 /**
@@ -14,7 +14,7 @@ import { ProblemError } from './problem.ts'
 const PATIENCE_MS = 10_000
 
 /** Sends one command; an error reply rejects as a problem with the same text. */
-export function runCommand(door: Door, ...words: string[]): Promise<Answer> {
+export function runCommand(internalClient: InternalClient, ...words: string[]): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const parser = new RedisParser({
       returnReply: reply => end(() => resolve(reply as Answer)),
@@ -29,7 +29,7 @@ export function runCommand(door: Door, ...words: string[]): Promise<Answer> {
       // The process may still be writing this client's reply.
       setImmediate(() => connection.close())
     }
-    const connection = door({
+    const connection = internalClient({
       ...NO_TRANSPORT,
       send: (buffer, from, to) => {
         parser.execute(Buffer.from(buffer.subarray(from, to)))

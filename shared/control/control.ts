@@ -18,7 +18,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
-import type { Readiness } from '../facts/readiness.ts'
+import type { Readiness } from '../info/readiness.ts'
 import { withObjections } from '../io/serving-news.ts'
 import type { Log } from '../ports/log.ts'
 import { type Access, PAGE_PATH, refusal } from './access.ts'

@@ -15,7 +15,7 @@ import { describeClient } from '../client/describe.ts'
 import { formatAddress } from '../io/bind-address.ts'
 import { Args } from '../resp/args.ts'
 import { type Access, type Refusal, refusal } from './access.ts'
-import { NO_TRANSPORT } from './door.ts'
+import { NO_TRANSPORT } from './internal-client.ts'
 import { isKnownHost } from './known-host.ts'
 
 /** What a user must be allowed for a route. */

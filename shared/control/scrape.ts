@@ -1,11 +1,11 @@
 /**
- * Writes the facts and the measured metrics of a process in Prometheus's text format, in pieces so small that
- * no client waits for long.
+ * Writes the INFO fields and the measured metrics of a process in Prometheus's text format, in pieces so
+ * small that no client waits for long.
  */
 import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
 import type { Registry } from 'prom-client'
-import { familyLines, sampleLine } from '../facts/exposition.ts'
-import type { Section } from '../facts/info.ts'
+import { familyLines, sampleLine } from '../info/exposition.ts'
+import type { Section } from '../info/info.ts'
 
 /** After this time, the serving thread returns to its clients. */
 const SLICE_MS = 0.25
@@ -33,8 +33,8 @@ export async function scrape<Subject>(
   // before the event loop polls again.
   await nextRound()
   await serveClients()
-  for (const { facts } of sections) {
-    for (const family of facts.flatMap(fact => fact.families)) {
+  for (const { fields } of sections) {
+    for (const family of fields.flatMap(fact => fact.families)) {
       text += familyLines(family)
       for (const sample of family.samples(subject)) {
         text += sampleLine(family.name, sample)

@@ -11,7 +11,7 @@ import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from './daemon-report.ts'
 export const DAEMON_PIDFILE = '/var/run/redis.pid'
 
 /** Before the directive `dir` changes it, because the daemon reads the same configuration again. */
-const startFolder = process.cwd()
+const startDirectory = process.cwd()
 const isDaemon = process.env[DAEMON_MARK] !== undefined
 delete process.env[DAEMON_MARK]
 
@@ -57,7 +57,7 @@ export function isDaemonized(): boolean {
  */
 export async function startDaemon(stdin: string | null): Promise<never> {
   const daemon = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    cwd: startFolder,
+    cwd: startDirectory,
     detached: true,
     env: { ...process.env, [DAEMON_MARK]: '1' },
     stdio: [stdin === null ? 'ignore' : 'pipe', 'ignore', 'ignore', 'pipe'],

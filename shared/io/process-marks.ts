@@ -24,7 +24,7 @@ export function writePidFile(store: ConfigStore, log: Log): string {
 }
 
 /** The variables of a title. */
-interface TitleFacts {
+interface TitleInfo {
   /** `redis-server` or `redis-sentinel`. */
   readonly program: string
   /** `[sentinel]`, or ''. */
@@ -33,15 +33,15 @@ interface TitleFacts {
 }
 
 /** Sets the title from proc-title-template, now and whenever one of its variables changes. */
-export function showTitle(store: ConfigStore, facts: TitleFacts): void {
+export function showTitle(store: ConfigStore, info: TitleInfo): void {
   const show = (): void => {
-    if (store.bool('set-proc-title')) process.title = title(store, facts)
+    if (store.bool('set-proc-title')) process.title = title(store, info)
   }
   show()
   store.onChange(['proc-title-template', 'port', 'tls-port', 'bind'], show)
 }
 
-function title(store: ConfigStore, { program, mode, configFile }: TitleFacts): string {
+function title(store: ConfigStore, { program, mode, configFile }: TitleInfo): string {
   const port = store.number('port')
   const host = store.list('bind')[0] ?? '*'
   const unix = store.path('unixsocket')

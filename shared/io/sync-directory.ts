@@ -1,7 +1,7 @@
 /**
  * Makes new and renamed files in a directory durable. Some file systems (CIFS, many FUSE mounts, the shared
- * folders of virtual machines) cannot sync a directory. As in Redis, that is no error: nothing more can be
- * done there, and the file itself has been synced.
+ * directories of virtual machines) cannot sync a directory. As in Redis, that is no error: nothing more can
+ * be done there, and the file itself has been synced.
  */
 import { close, closeSync, fsync, fsyncSync, open, openSync } from 'node:fs'
 

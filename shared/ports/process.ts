@@ -10,7 +10,7 @@ export interface Certificate {
 /** The certificates in use: shown to clients, shown to other servers, and the CA that expires first. */
 export type Certificates = Readonly<Record<'server' | 'client' | 'ca', Certificate | null>>
 
-export interface ProcessFacts {
+export interface ProcessInfo {
   pid: number
   rss: number
   /** Seconds. */
@@ -37,7 +37,7 @@ export type ShutdownSignal = 'SIGTERM' | 'SIGINT'
 
 export interface Process {
   readonly pid: number
-  info(): ProcessFacts
+  info(): ProcessInfo
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void
   /** Replaces the process, after `delayMs`, by a new one with the same arguments. */

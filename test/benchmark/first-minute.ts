@@ -106,10 +106,10 @@ interface Minute {
   queued: number
 }
 
-async function minuteOf(start: Start, rehearsal: ServerProcess, seconds: number): Promise<Minute> {
+async function minuteOf(start: Start, warmUpServer: ServerProcess, seconds: number): Promise<Minute> {
   const server = await start()
   const before = mainThreadTimes(server.pid).queued
-  const times = await pacedLoad(server, rehearsal, seconds)
+  const times = await pacedLoad(server, warmUpServer, seconds)
   const queued = mainThreadTimes(server.pid).queued - before
   await server.stop()
   return { times, queued }
@@ -117,15 +117,15 @@ async function minuteOf(start: Start, rehearsal: ServerProcess, seconds: number)
 
 export async function firstMinute({ quick, rounds }: Options): Promise<Row[]> {
   const seconds = quick ? 5 : 60
-  const rehearsal = await startRedis()
+  const warmUpServer = await startRedis()
   // Compiling the load's own code must not count as time of the servers.
-  await firstCalls(rehearsal)
+  await firstCalls(warmUpServer)
   const started = await starts(startRedis, startHoldfast, rounds)
   const redis = await firstCallsOf(startRedis, rounds)
   const holdfast = await firstCallsOf(startHoldfast, rounds)
-  const theirs = await minuteOf(startRedis, rehearsal, seconds)
-  const ours = await minuteOf(startHoldfast, rehearsal, seconds)
-  await rehearsal.stop()
+  const theirs = await minuteOf(startRedis, warmUpServer, seconds)
+  const ours = await minuteOf(startHoldfast, warmUpServer, seconds)
+  await warmUpServer.stop()
   const firstRows = calls.map(([name], i): Row => {
     const [redisMs, holdfastMs] = [redis[i]!, holdfast[i]!]
     return {

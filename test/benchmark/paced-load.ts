@@ -14,7 +14,7 @@ import { textOf } from './scheduled-load.ts'
 
 const perMs = 5
 export const perSecond: number = 1000 * perMs
-const rehearsalSeconds = 2
+const warmUpSeconds = 2
 const value = textOf(1)
 const bulk = `$${value.length}\r\n${value}\r\n`.length
 const keys = 1000
@@ -63,15 +63,15 @@ interface Task {
 
 /**
  * How long each request took, in milliseconds from when it was due, in the order in which they were due.
- * `rehearsal` is a server on which the load compiles its own code.
+ * `warm-up` is a server on which the load compiles its own code.
  */
 export async function pacedLoad(
   server: ServerProcess,
-  rehearsal: ServerProcess,
+  warmUpServer: ServerProcess,
   seconds: number,
 ): Promise<Float64Array> {
   const paced = [
-    { port: rehearsal.port, seconds: rehearsalSeconds },
+    { port: warmUpServer.port, seconds: warmUpSeconds },
     { port: server.port, seconds },
   ]
   const worker = new Worker(new URL(import.meta.url), { workerData: { paced } satisfies Task })

@@ -10,7 +10,7 @@ import { mainThreadTimes, rssBytes } from './process-usage.ts'
 import { median, type Row } from './table.ts'
 
 const goal = { ms: 200, mib: 70 }
-/** By then the rehearsal has ended, and its memory has been released. */
+/** By then the warm-up has ended, and its memory has been released. */
 const idleMs = 3000
 
 interface Start {

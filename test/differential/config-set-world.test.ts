@@ -13,8 +13,8 @@ import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 
 /**
- * `F` is the server's own folder, which contains a file, a folder `bad` where no AOF can be created, and
- * `sub`.
+ * `F` is the server's own directory, which contains a file, a directory `bad` where no AOF can be created,
+ * and `sub`.
  */
 const CASES = [
   'dir F/nowhere',
@@ -71,10 +71,10 @@ beforeAll(async () => {
     ['redis', startRedis],
     ['holdfast', startHoldfast],
   ] as const) {
-    const folder = join(root, name)
-    for (const sub of ['sub', 'bad']) mkdirSync(join(folder, sub), { recursive: true })
-    for (const file of ['file', 'bad/appendonlydir']) writeFileSync(join(folder, file), 'x')
-    servers.push(await start({ folder, args: ['--enable-protected-configs', 'yes'] }))
+    const directory = join(root, name)
+    for (const sub of ['sub', 'bad']) mkdirSync(join(directory, sub), { recursive: true })
+    for (const file of ['file', 'bad/appendonlydir']) writeFileSync(join(directory, file), 'x')
+    servers.push(await start({ directory, args: ['--enable-protected-configs', 'yes'] }))
   }
 })
 afterAll(() => {
@@ -88,17 +88,17 @@ test('a change that cannot be made says so, and nothing of it is left', async ()
   const { port: takenPort } = taken.address() as { port: number }
   for (const line of CASES) {
     const heard: string[] = []
-    for (const [i, { folder, port }] of servers.entries()) {
+    for (const [i, { directory, port }] of servers.entries()) {
       const words = line
         .split(' ')
-        .map(word => word.replace(/^F/, folder).replace('TAKEN', String(takenPort)))
+        .map(word => word.replace(/^F/, directory).replace('TAKEN', String(takenPort)))
       const client = clients[i]!
       const reply = show(await client.send('CONFIG', 'SET', ...words))
       const names = line.split(' ').filter((_, n) => n % 2 === 0)
       const values = show(await client.send('CONFIG', 'GET', ...names, 'dir', 'appendonly', 'port'))
       heard.push(
         `${reply} ${values.split('\n').sort().join('\n')}`
-          .replaceAll(folder, 'F')
+          .replaceAll(directory, 'F')
           .replaceAll(String(port), 'PORT'),
       )
     }

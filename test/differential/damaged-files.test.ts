@@ -77,8 +77,8 @@ type Case = [what: string, files: Record<string, Bytes>, args: string[]]
 const cases: Case[] = [
   ...images.map(([what, file]): Case => [`RDB file: ${what}`, { 'dump.rdb': file }, []]),
   ...appended.map(([what, files, args = []]): Case => {
-    const inFolder = Object.entries(files).map(([name, content]) => [`appendonlydir/${name}`, content])
-    return [`append only file: ${what}`, Object.fromEntries(inFolder), ['--appendonly', 'yes', ...args]]
+    const inDirectory = Object.entries(files).map(([name, content]) => [`appendonlydir/${name}`, content])
+    return [`append only file: ${what}`, Object.fromEntries(inDirectory), ['--appendonly', 'yes', ...args]]
   }),
 ]
 
@@ -89,7 +89,7 @@ const cases: Case[] = [
 async function start(maker: Maker, files: Record<string, Bytes>, args: string[]) {
   const server = new ServerProcess(maker, false, await freePort(), { args })
   for (const [name, content] of Object.entries(files)) {
-    const path = join(server.folder, name)
+    const path = join(server.directory, name)
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, bytes(content))
   }

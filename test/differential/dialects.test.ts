@@ -2,12 +2,12 @@
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { fillAll, foldersOfEachTest, info, saved, shutDown } from '../integration/saving-fixture.ts'
+import { directoriesOfEachTest, fillAll, info, saved, shutDown } from '../integration/saving-fixture.ts'
 import { hasOracles, oracles } from '../support/oracles.ts'
 import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
 import { BEFORE_WRITES, held, send, writes } from './peer-data.ts'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 const patient = { timeout: 30_000 }
 const AT_ONCE = ['--repl-diskless-sync-delay', '0']
 const DIALECTS = { 'redis-8.8': 'redis-8.8', 'valkey-9.1': 'valkey-9' }
@@ -17,7 +17,8 @@ let second: ServerProcess
 const peers: Record<string, ServerProcess> = {}
 
 const bytes = (text: unknown) => Buffer.from(text as string, 'latin1')
-const headerOf = ({ folder }: ServerProcess) => readFileSync(join(folder, 'dump.rdb'), 'latin1').slice(0, 9)
+const headerOf = ({ directory }: ServerProcess) =>
+  readFileSync(join(directory, 'dump.rdb'), 'latin1').slice(0, 9)
 
 async function reset(...servers: ServerProcess[]) {
   for (const server of servers) await send(server, 'REPLICAOF NO ONE', 'FLUSHALL', 'FUNCTION FLUSH')
@@ -52,7 +53,7 @@ async function expectCopies(primary: ServerProcess, ...replicas: ServerProcess[]
 
 /** Loads the file that `from` has saved. */
 async function load(from: ServerProcess, to: ServerProcess) {
-  copyFileSync(join(from.folder, 'dump.rdb'), join(to.folder, 'dump.rdb'))
+  copyFileSync(join(from.directory, 'dump.rdb'), join(to.directory, 'dump.rdb'))
   await send(to, 'DEBUG RELOAD NOSAVE')
 }
 
@@ -98,14 +99,14 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
 
     test.each(['yes', 'no'])('append only files go there and back; RDB preamble: %s', async preamble => {
       const args = ['--appendonly', 'yes', '--aof-use-rdb-preamble', preamble]
-      const folder = newFolder()
-      const peer = await startServer(maker, { folder, args })
+      const directory = newDirectory()
+      const peer = await startServer(maker, { directory, args })
       await send(peer, ...BEFORE_WRITES, ...writes(maker, 0))
       await rewritten(peer)
       await send(peer, ...writes(maker, 1))
       const theirs = await held(peer)
       await shutDown(peer)
-      const server = await startHoldfast({ folder, args: [...args, '--rdb-dialect', DIALECTS[maker]] })
+      const server = await startHoldfast({ directory, args: [...args, '--rdb-dialect', DIALECTS[maker]] })
       expect(await held(server)).toEqual(theirs)
       await rewritten(server)
       await send(server, ...writes('holdfast', 2))
@@ -249,41 +250,41 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
       'VADD vectors VALUES 2 1 2 e',
     ]
     const skipping = ['--skip-unsupported-keys', 'yes']
-    const copies = (folder: string) => readdirSync(folder).filter(name => name.includes('.skipped-'))
+    const copies = (directory: string) => readdirSync(directory).filter(name => name.includes('.skipped-'))
 
     test('stop a start with their name and type; if skipped, a copy of the file is kept', async () => {
       const peer = peers['redis-8.8']!
       await reset(peer)
       await send(peer, 'SET kept 1', lacked[0]!, 'SAVE')
-      const folder = newFolder()
-      copyFileSync(join(peer.folder, 'dump.rdb'), join(folder, 'dump.rdb'))
-      await expect(startHoldfast({ folder })).rejects.toThrow(
+      const directory = newDirectory()
+      copyFileSync(join(peer.directory, 'dump.rdb'), join(directory, 'dump.rdb'))
+      await expect(startHoldfast({ directory })).rejects.toThrow(
         /the key 'array' has the unsupported type array.*\n.*set skip-unsupported-keys to yes/,
       )
       await send(peer, ...lacked, 'PEXPIRE array 900000', 'SAVE')
-      copyFileSync(join(peer.folder, 'dump.rdb'), join(folder, 'dump.rdb'))
-      const server = await startHoldfast({ folder, args: skipping })
+      copyFileSync(join(peer.directory, 'dump.rdb'), join(directory, 'dump.rdb'))
+      const server = await startHoldfast({ directory, args: skipping })
       expect(await send(server, 'SAVE', 'KEYS *')).toEqual(['kept'])
       expect(await send(server, 'PTTL kept')).toBe(-1)
       expect(await info(server, 'rdb_last_load_keys_skipped')).toBe('3')
       expect(server.output).toContain("Skipping the key 'vectors' of type vectorset in database 0")
-      const kept = copies(folder).map(name => readFileSync(join(folder, name)))
-      expect(kept).toEqual([readFileSync(join(peer.folder, 'dump.rdb'))])
+      const kept = copies(directory).map(name => readFileSync(join(directory, name)))
+      expect(kept).toEqual([readFileSync(join(peer.directory, 'dump.rdb'))])
     })
 
     test('an append only file is kept as one file that Redis loads', async () => {
-      const [folder, other] = [newFolder(), newFolder()]
+      const [directory, other] = [newDirectory(), newDirectory()]
       const args = ['--appendonly', 'yes']
-      const peer = await startServer('redis-8.8', { folder, args })
+      const peer = await startServer('redis-8.8', { directory, args })
       await send(peer, ...lacked)
       await rewritten(peer)
       await send(peer, 'ARSET later 0 x', 'RENAME queue renamed', 'VREM vectors e', 'SET kept 1')
       await shutDown(peer)
-      const server = await startHoldfast({ folder, args: [...args, ...skipping] })
+      const server = await startHoldfast({ directory, args: [...args, ...skipping] })
       await rewritten(server)
       expect(await send(server, 'KEYS *')).toEqual(['kept'])
-      copyFileSync(join(folder, copies(folder)[0]!), join(other, 'appendonly.aof'))
-      expect(await send(await startServer('redis-8.8', { folder: other, args }), 'DBSIZE')).toBe(4)
+      copyFileSync(join(directory, copies(directory)[0]!), join(other, 'appendonly.aof'))
+      expect(await send(await startServer('redis-8.8', { directory: other, args }), 'DBSIZE')).toBe(4)
     })
 
     test('a full sync is refused and the old data stays, until they may be skipped', async () => {

@@ -7,8 +7,8 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import {
   ask,
   contents,
+  directoriesOfEachTest,
   fillAll,
-  foldersOfEachTest,
   info,
   saved,
   shutDown,
@@ -18,7 +18,7 @@ import { type ServerProcess, startHoldfast, startRedis } from '../support/server
 import { small } from './streams/thresholds.ts'
 
 const run = promisify(execFile)
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 
 /**
  * Fills one server, makes it save, and compares its data with what the other one has `loaded` from the file.
@@ -33,7 +33,7 @@ async function expectSame(server: ServerProcess, loaded: () => Promise<ServerPro
   expect(await ask(server, 'BGSAVE')).toMatch(/^\+Background saving started/)
   await saved(server)
   expect(await info(server, 'rdb_last_bgsave_status')).toBe('ok')
-  const checked = await run('redis-check-rdb', [join(server.folder, 'dump.rdb')])
+  const checked = await run('redis-check-rdb', [join(server.directory, 'dump.rdb')])
   expect(checked.stdout).toContain('RDB looks OK')
   const other = await loaded()
   expect(await contents(other, false)).toEqual(before)
@@ -44,13 +44,13 @@ async function expectSame(server: ServerProcess, loaded: () => Promise<ServerPro
 const plain = ['--rdbcompression', 'no', '--rdbchecksum', 'no']
 
 test('redis-server starts from what we save, uncompressed, without a checksum', async () => {
-  const server = await startHoldfast({ folder: newFolder(), args: plain })
-  await expectSame(server, () => startRedis({ folder: server.folder, args: plain }))
+  const server = await startHoldfast({ directory: newDirectory(), args: plain })
+  await expectSame(server, () => startRedis({ directory: server.directory, args: plain }))
 })
 
 test('we start from what redis-server saves, uncompressed, without a checksum', async () => {
-  const server = await startRedis({ folder: newFolder(), args: plain })
-  await expectSame(server, () => startHoldfast({ folder: server.folder, args: plain }))
+  const server = await startRedis({ directory: newDirectory(), args: plain })
+  await expectSame(server, () => startHoldfast({ directory: server.directory, args: plain }))
 })
 
 describe('one loads what the other saves', () => {
@@ -77,7 +77,7 @@ describe('one loads what the other saves', () => {
     ] as const) {
       for (const each of [server, other]) expect(await ask(each, 'FLUSHALL')).toBe('+OK')
       await expectSame(server, async () => {
-        copyFileSync(join(server.folder, 'dump.rdb'), join(other.folder, 'dump.rdb'))
+        copyFileSync(join(server.directory, 'dump.rdb'), join(other.directory, 'dump.rdb'))
         expect(await ask(other, 'DEBUG', 'RELOAD', 'NOSAVE')).toBe('+OK')
         return other
       })
@@ -89,15 +89,15 @@ test('values keep their encodings where the thresholds are the same and small', 
   const args = Object.entries(small)
     .filter(([name]) => !name.startsWith('set-max-listpack'))
     .flatMap(([name, value]) => [`--${name}`, String(value)])
-  const ours = await startHoldfast({ folder: newFolder(), args })
+  const ours = await startHoldfast({ directory: newDirectory(), args })
   await fillAll(ours, false)
   await ask(ours, 'SAVE')
-  const theirs = await startRedis({ folder: ours.folder, args })
+  const theirs = await startRedis({ directory: ours.directory, args })
   // 7.2 stores some sets and lists as listpacks that 7.0 does not.
   const others = (lines: string[]): string[] => lines.filter(line => !/^\d+ \$(set|list) /.test(line))
   expect(others(await contents(theirs))).toEqual(others(await contents(ours)))
   await ask(theirs, 'SAVE')
-  const again = await startHoldfast({ folder: ours.folder, args })
+  const again = await startHoldfast({ directory: ours.directory, args })
   expect(others(await contents(again))).toEqual(others(await contents(ours)))
 })
 
@@ -133,7 +133,7 @@ async function expectSameFromCommands(server: ServerProcess, next: typeof startR
   )
   const loaded = comparable(await contents(server, false))
   expect(await shutDown(server)).toBe(0)
-  const other = await next({ folder: server.folder, args: aof })
+  const other = await next({ directory: server.directory, args: aof })
   expect(comparable(await contents(other, false))).toEqual(loaded)
 }
 
@@ -143,7 +143,7 @@ function comparable(lines: string[]): string[] {
 }
 
 test('redis-server loads the commands that we write', async () =>
-  expectSameFromCommands(await startHoldfast({ folder: newFolder(), args: aof }), startRedis))
+  expectSameFromCommands(await startHoldfast({ directory: newDirectory(), args: aof }), startRedis))
 
 test('we load the commands that redis-server writes', async () =>
-  expectSameFromCommands(await startRedis({ folder: newFolder(), args: aof }), startHoldfast))
+  expectSameFromCommands(await startRedis({ directory: newDirectory(), args: aof }), startHoldfast))

@@ -18,9 +18,9 @@ beforeAll(async () => {
   ;[theirs, ours] = await Promise.all([real.connect(), server.connect()])
 })
 
-type Facts = Map<string, string>
+type Fields = Map<string, string>
 
-async function info(client: RawClient, ...sections: string[]): Promise<Facts> {
+async function info(client: RawClient, ...sections: string[]): Promise<Fields> {
   const text = plain(await client.send('INFO', ...sections)) as string
   const lines = text.split('\r\n').filter(line => line.includes(':'))
   return new Map(lines.map(line => line.split(/:(.*)/).slice(0, 2) as [string, string]))
@@ -45,9 +45,9 @@ test('INFO has every field of Redis 7.0, with a value of its kind, and those add
   const names = [...a.keys()].filter(name => !PER_NAME.test(name))
   expect(names.filter(name => !b.has(name))).toEqual([])
   expect(LATER_FIELDS.filter(name => !b.has(name))).toEqual([])
-  const kinds = (facts: Facts) =>
+  const kinds = (fields: Fields) =>
     Object.fromEntries(
-      names.filter(name => !(name in OTHER_KIND)).map(name => [name, kindOf(facts.get(name)!)]),
+      names.filter(name => !(name in OTHER_KIND)).map(name => [name, kindOf(fields.get(name)!)]),
     )
   expect(kinds(b)).toEqual(kinds(a))
 })
@@ -206,13 +206,13 @@ const EVENTS: (() => Promise<void>)[] = [
 
 /** Numeric fields for which more than one value was seen. */
 const moved = new Set<string>()
-let last: Facts = new Map()
+let last: Fields = new Map()
 
-async function look(): Promise<Facts> {
-  const facts = new Map([...(await info(ours, 'everything')), ...(await info(ours, 'debug'))])
-  for (const [name, value] of facts) if (last.has(name) && last.get(name) !== value) moved.add(name)
-  last = facts
-  return facts
+async function look(): Promise<Fields> {
+  const fields = new Map([...(await info(ours, 'everything')), ...(await info(ours, 'debug'))])
+  for (const [name, value] of fields) if (last.has(name) && last.get(name) !== value) moved.add(name)
+  last = fields
+  return fields
 }
 
 /** Reads until a field has the value. */
@@ -274,8 +274,8 @@ test('what used_memory tells is what maxmemory is held against', async () => {
   await ours.send('CONFIG', 'SET', 'maxmemory', limit)
   await ours.send('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru')
   await ours.pipeline(Array.from({ length: 5000 }, (_, i) => ['SET', `more:${i}`, 'x'.repeat(1000)]))
-  const facts = await info(ours, 'default')
-  const of = (name: string) => Number(facts.get(name))
+  const fields = await info(ours, 'default')
+  const of = (name: string) => Number(fields.get(name))
   expect(of('used_memory') - of('mem_not_counted_for_evict')).toBeLessThanOrEqual(limit)
   const buffers = of('mem_clients_normal') + of('mem_clients_slaves')
   // The backlog counts up to its size, although its blocks may take more.

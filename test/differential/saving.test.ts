@@ -2,11 +2,11 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { ask, digest, fillAll, foldersOfEachTest, saved } from '../integration/saving-fixture.ts'
+import { ask, digest, directoriesOfEachTest, fillAll, saved } from '../integration/saving-fixture.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 
 const CONVERSATIONS: [string, string[]][] = [
   ['SAVE', ['SET a 1', 'SAVE', 'SAVE now', 'MULTI', 'SAVE', 'EXEC']],
@@ -84,7 +84,9 @@ async function section(server: ServerProcess): Promise<string[]> {
 }
 
 test('INFO persistence has the same fields with the same values, whatever happened last', async () => {
-  const servers = await Promise.all([startRedis, startHoldfast].map(start => startWith(start, newFolder())))
+  const servers = await Promise.all(
+    [startRedis, startHoldfast].map(start => startWith(start, newDirectory())),
+  )
   const same = async (): Promise<string[]> => {
     const [theirs, ours] = await Promise.all(servers.map(section))
     expect(ours).toEqual(theirs)
@@ -121,7 +123,7 @@ test('INFO persistence has the same fields with the same values, whatever happen
   expect(await same()).toContain('rdb_last_bgsave_status:ok')
 })
 
-function startWith(start: typeof startRedis, folder: string): Promise<ServerProcess> {
-  mkdirSync(join(folder, 'folder'))
-  return start({ folder, args: ['--save', '3600 1000', '--enable-protected-configs', 'yes'] })
+function startWith(start: typeof startRedis, directory: string): Promise<ServerProcess> {
+  mkdirSync(join(directory, 'folder'))
+  return start({ directory, args: ['--save', '3600 1000', '--enable-protected-configs', 'yes'] })
 }

@@ -56,7 +56,7 @@ class World {
       `sentinel client-reconfig-script ${masterName} ${this.script('reconfigured')}`,
     ]
     const port = await this.port(name)
-    const file = join(this.cluster.folder, `${name}.conf`)
+    const file = join(this.cluster.directory, `${name}.conf`)
     writeFileSync(file, `${[`port ${port}`, `bind ${host}`, ...lines].join('\n')}\n`)
     const node = this.cluster.sentinelOn(file, port, this.real)
     this.sentinels.push(node)
@@ -76,15 +76,15 @@ class World {
 
   /** A script that writes its arguments to a file. */
   private script(name: string): string {
-    const path = join(this.cluster.folder, `${name}.sh`)
-    writeFileSync(path, `#!/bin/sh\nprintf '%s\\n' "$#: $*" >> ${join(this.cluster.folder, name)}\n`)
+    const path = join(this.cluster.directory, `${name}.sh`)
+    writeFileSync(path, `#!/bin/sh\nprintf '%s\\n' "$#: $*" >> ${join(this.cluster.directory, name)}\n`)
     chmodSync(path, 0o755)
     return path
   }
 
   /** The calls of a script, each once. */
   calls(name: string): Set<string> {
-    const path = join(this.cluster.folder, name)
+    const path = join(this.cluster.directory, name)
     const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
     return new Set(
       text

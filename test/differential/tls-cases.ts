@@ -6,7 +6,7 @@ import type { Certificates } from '../support/certificates.ts'
 export type Visitor = ConnectionOptions & { shows?: string | null; resumes?: boolean }
 
 export interface TlsCase {
-  /** Directives that differ from `Certificates.directives`; `@` stands for the folder of the files. */
+  /** Directives that differ from `Certificates.directives`; `@` stands for the directory of the files. */
   readonly set: Record<string, string>
   /** The values are refused, with this in our log. */
   readonly refused?: string

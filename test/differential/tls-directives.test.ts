@@ -19,8 +19,8 @@ const files = new Certificates()
 beforeAll(() => makeFiles(files))
 afterAll(() => files.remove())
 
-const located = (text: string) => text.replaceAll('@/', `${files.folder}/`)
-const inFolder = (set: Record<string, string>) =>
+const located = (text: string) => text.replaceAll('@/', `${files.directory}/`)
+const inDirectory = (set: Record<string, string>) =>
   Object.fromEntries(Object.entries(set).map(([name, value]) => [name, located(value)]))
 const titled = (cases: TlsCase[]) => cases.map(each => [JSON.stringify(each.set), each] as const)
 
@@ -131,7 +131,7 @@ describe.for(['holdfast', 'redis-8.8'] as const)('%s', maker => {
     if (before.length === 0) return '+OK'
     onTestFinished(async () => expect(await configSet(before)).toBe('+OK'))
     server.takeNews()
-    return configSet(Object.entries(inFolder(set)))
+    return configSet(Object.entries(inDirectory(set)))
   }
 
   it.for(titled(cases))('CONFIG SET %s', async ([, each]) => {
@@ -143,7 +143,7 @@ describe.for(['holdfast', 'redis-8.8'] as const)('%s', maker => {
   it.for(titled(cases.filter(({ atStart }) => atStart)))('start with %s', async ([, each]) => {
     for (const sentinel of [false, true]) {
       const port = await freePort()
-      const args = asArguments({ 'tls-port': port, ...files.directives, ...inFolder(each.set) })
+      const args = asArguments({ 'tls-port': port, ...files.directives, ...inDirectory(each.set) })
       const starting = sentinel ? startSentinel({ args }, maker) : startServer(maker, { args })
       if (each.refused === undefined) {
         await expectVisits(await starting, port, each)
@@ -240,7 +240,7 @@ describe.for(['holdfast', 'redis-8.8'] as const)('%s', maker => {
       'sentinel resolve-hostnames yes\n' +
       `sentinel monitor good localhost ${good.port} 2\nsentinel monitor bad 127.0.0.1 ${bad.port} 2\n`
     const own = { 'tls-port': await freePort(), 'tls-replication': 'yes' }
-    const args = asArguments({ ...own, ...files.directives, ...inFolder(asClient) })
+    const args = asArguments({ ...own, ...files.directives, ...inDirectory(asClient) })
     const sentinel = await startSentinel({ config, args, env }, maker)
     expect(await good.first()).toBe(maker === 'holdfast' ? 'localhost client' : 'unnamed client')
     expect(await bad.first()).toBe('distrusted')

@@ -6,15 +6,15 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
-import { ask, fill, folder, folderOfEachTest, ON, part, parts, until } from './append-only-fixture.ts'
+import { ask, directory, directoryOfEachTest, fill, ON, part, parts, until } from './append-only-fixture.ts'
 import { digest } from './saving-fixture.ts'
 import { until as untilSeen } from './sentinel-fixture.ts'
 
-folderOfEachTest()
+directoryOfEachTest()
 
 test.each(['yes', 'no'])('what it wrote is loaded, with aof-use-rdb-preamble %s', async preamble => {
   const args = [...ON, '--aof-use-rdb-preamble', preamble, '--aof-timestamp-enabled', preamble]
-  const theirs = await startRedis({ folder, args })
+  const theirs = await startRedis({ directory, args })
   await fill(theirs)
   await ask(theirs, 'BGREWRITEAOF')
   await until(theirs, 'aof_rewrite_in_progress', '0')
@@ -31,7 +31,7 @@ test.each(['yes', 'no'])('what it wrote is loaded, with aof-use-rdb-preamble %s'
   client.close()
   const whole = await digest(theirs)
   await theirs.kill9()
-  const ours = await startHoldfast({ folder, args: ON })
+  const ours = await startHoldfast({ directory, args: ON })
   expect(await digest(ours)).toBe(whole)
 })
 
@@ -49,7 +49,7 @@ async function nextSecond(): Promise<number> {
 test('commands and times as we write them redis-server loads, and redis-check-aof cuts off', async () => {
   const args = [...ON, '--aof-use-rdb-preamble', 'no', '--aof-timestamp-enabled', 'yes']
   // As in a primary's file, commands that only replicas need are in the file too.
-  const ours = await startHoldfast({ folder, args: [...args, '--repl-ping-replica-period', '1'] })
+  const ours = await startHoldfast({ directory, args: [...args, '--repl-ping-replica-period', '1'] })
   const replica = await startRedis({ args: ['--replicaof', '127.0.0.1', String(ours.port)] })
   await until(replica, 'master_link_status', 'up')
   await fill(ours)
@@ -75,7 +75,7 @@ test('commands and times as we write them redis-server loads, and redis-check-ao
   for (const text of ['PING', 'PUBLISH', 'GETACK', `#TS:${second}`]) {
     expect(logged()).toContain(text)
   }
-  const theirs = await startRedis({ folder, args })
+  const theirs = await startRedis({ directory, args })
   expect(await digest(theirs)).toBe(whole)
   await theirs.kill9()
   await ours.start()
@@ -92,7 +92,7 @@ test('commands and times as we write them redis-server loads, and redis-check-ao
 })
 
 test('what we wrote it loads', async () => {
-  const ours = await startHoldfast({ folder, args: ON })
+  const ours = await startHoldfast({ directory, args: ON })
   await fill(ours)
   await ask(ours, 'BGREWRITEAOF')
   await until(ours, 'aof_rewrite_in_progress', '0')
@@ -101,7 +101,7 @@ test('what we wrote it loads', async () => {
   const whole = await digest(ours)
   await until(ours, 'aof_buffer_length', '0')
   await ours.kill9()
-  const theirs = await startRedis({ folder, args: ON })
+  const theirs = await startRedis({ directory, args: ON })
   expect(await digest(theirs)).toBe(whole)
   await ask(theirs, 'SET', 'theirs', 1)
   const again = await digest(theirs)
@@ -111,14 +111,14 @@ test('what we wrote it loads', async () => {
 })
 
 test('the single file of an older Redis is moved to its place', async () => {
-  const theirs = await startRedis({ folder, args: ON })
+  const theirs = await startRedis({ directory, args: ON })
   await fill(theirs)
   const whole = await digest(theirs)
   await theirs.kill9()
   const old = ['1.base.rdb', '1.incr.aof'].map(name => readFileSync(part(`appendonly.aof.${name}`)))
-  rmSync(join(folder, 'appendonlydir'), { recursive: true })
-  writeFileSync(join(folder, 'appendonly.aof'), Buffer.concat(old))
-  const ours = await startHoldfast({ folder, args: ON })
+  rmSync(join(directory, 'appendonlydir'), { recursive: true })
+  writeFileSync(join(directory, 'appendonly.aof'), Buffer.concat(old))
+  const ours = await startHoldfast({ directory, args: ON })
   expect(await digest(ours)).toBe(whole)
   expect(parts()).toEqual(['appendonly.aof', 'appendonly.aof.1.incr.aof', 'appendonly.aof.manifest'])
   expect(readFileSync(part('appendonly.aof.manifest'), 'latin1')).toBe(
@@ -148,15 +148,15 @@ test('scripts as Redis before 7 logged them are run, on a replica too', async ()
     command('EVAL', "for i = 1, 200000 do redis.call('INCR', 'm') end redis.call('INCR', 'n')", '0'),
     command('APPEND', 'n', '!'),
   ].join('')
-  writeFileSync(join(folder, 'appendonly.aof'), log)
-  const theirs = await startRedis({ folder, args: ON })
+  writeFileSync(join(directory, 'appendonly.aof'), log)
+  const theirs = await startRedis({ directory, args: ON })
   const whole = await digest(theirs)
   await theirs.kill9()
   const slow = ['--busy-reply-threshold', '1']
   for (const role of [[], ['--replicaof', '127.0.0.1', '1']]) {
-    rmSync(join(folder, 'appendonlydir'), { recursive: true })
-    writeFileSync(join(folder, 'appendonly.aof'), log)
-    const ours = await startHoldfast({ folder, args: [...ON, ...slow, ...role] })
+    rmSync(join(directory, 'appendonlydir'), { recursive: true })
+    writeFileSync(join(directory, 'appendonly.aof'), log)
+    const ours = await startHoldfast({ directory, args: [...ON, ...slow, ...role] })
     expect(await ask(ours, 'GET', 'n')).toBe('42!')
     expect(await digest(ours)).toBe(whole)
     await ours.kill9()

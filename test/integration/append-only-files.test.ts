@@ -1,6 +1,6 @@
 /*
- * Unexpected files in the folder of an append only file: the server starts with everything that was written,
- * or names the files that prevent it, and never writes into a file that it did not create.
+ * Unexpected files in the directory of an append only file: the server starts with everything that was
+ * written, or names the files that prevent it, and never writes into a file that it did not create.
  */
 
 import { execFileSync } from 'node:child_process'
@@ -35,30 +35,30 @@ import { until } from './sentinel-fixture.ts'
 
 const MANIFEST = 'appendonly.aof.manifest'
 const LINES = 'file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n'
-let folder = ''
+let directory = ''
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-aof-files-'))
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-aof-files-'))
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-const part = (name: string): string => join(folder, 'appendonlydir', name)
+const part = (name: string): string => join(directory, 'appendonlydir', name)
 
 /** The manifest of a killed server remains. */
 const isNoLock = (name: string): boolean => !name.endsWith('.lock')
 
-/** The bytes of every file below the folder. */
+/** The bytes of every file below the directory. */
 function contents(): Map<string, string> {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()
   return new Map(
     names.filter(isNoLock).map(name => {
-      const stats = statSync(join(folder, name))
-      return [name, stats.isFile() ? readFileSync(join(folder, name), 'latin1') : '']
+      const stats = statSync(join(directory, name))
+      return [name, stats.isFile() ? readFileSync(join(directory, name), 'latin1') : '']
     }),
   )
 }
 
-/** The files of the folder as a server would see them, and its log. */
+/** The files of the directory as a server would see them, and its log. */
 class Scene {
   readonly said: string[] = []
   readonly files: AofFiles
@@ -68,12 +68,12 @@ class Scene {
   constructor() {
     const { server } = this.room
     const note = (text: string): number => this.said.push(text)
-    Object.assign(server, { notice: { debug: note, verbose: note, notice: note, warning: note } })
+    Object.assign(server, { logger: { debug: note, verbose: note, notice: note, warning: note } })
     const appendDisk = realAppendFiles(expect.fail)
     this.appendDisk = appendDisk
     Object.assign(server.parts.world, { writeFile: appendDisk.writeNow.bind(appendDisk) })
     this.files = new AofFiles(server, realDisk(false), appendDisk, () => {})
-    this.files.folder.left = folder
+    this.files.directory.left = directory
   }
 
   /** What a start finds; the sizes of the parts are checked too. */
@@ -169,7 +169,7 @@ describe('found at start', () => {
       'The AOF file appendonly.aof.1.incr.aof cannot be loaded: Not a regular file',
     ],
   ])('%s', (_, make, reason) => {
-    if (reason.startsWith("Can't open")) writeFileSync(join(folder, 'appendonlydir'), 'x')
+    if (reason.startsWith("Can't open")) writeFileSync(join(directory, 'appendonlydir'), 'x')
     else make()
     expect(new Scene().refused()).toContain(reason)
   })
@@ -242,11 +242,11 @@ describe('with a server', () => {
     )
 
   test('one folder is written to by one server at a time', async () => {
-    const server = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const server = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await ask(server, 'SET', 'a', 1)
-    const second = startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const second = startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await expect(second).rejects.toThrow('another server is running that writes to it')
-    const other = await startHoldfast({ folder })
+    const other = await startHoldfast({ directory })
     const switchOn = async (): Promise<string> =>
       String(await ask(other, 'CONFIG', 'SET', 'appendonly', 'yes'))
     expect(await switchOn()).toContain('Unable to turn on AOF')
@@ -258,7 +258,7 @@ describe('with a server', () => {
   test('two servers with an appendfilename each share a folder', async () => {
     const names = ['a.aof', 'b.aof']
     const start = (name: string): Promise<ServerProcess> =>
-      startHoldfast({ folder, args: ['--appendonly', 'yes', '--appendfilename', name, '--save', ''] })
+      startHoldfast({ directory, args: ['--appendonly', 'yes', '--appendfilename', name, '--save', ''] })
     for (const _ of ['made', 'loaded']) {
       const servers = await Promise.all(names.map(start))
       for (const [i, server] of servers.entries()) await ask(server, 'APPEND', 'k', names[i]!)
@@ -271,7 +271,7 @@ describe('with a server', () => {
   })
 
   test('a folder that is removed while it is written to is made anew', async () => {
-    const server = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const server = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await ask(server, 'SET', 'a', 1)
     rmSync(part(''), { recursive: true })
     await rewritten(server, 1)
@@ -288,13 +288,13 @@ describe('with a server', () => {
       'appendonly.aof.1.base.rdb': '*1\r\n$4\r\nPING\r\n',
       'appendonly.aof.1.incr.aof': '',
     })
-    const server = await startHoldfast({ folder })
+    const server = await startHoldfast({ directory })
     await expect
       .poll(() => server.output)
       .toContain('The append only file in appendonlydir is newer than what is loaded')
     await ask(server, 'SAVE')
     await server.stop()
-    const other = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const other = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await expect
       .poll(() => other.takeNews())
       .toContain('dump.rdb is newer than the append only file in appendonlydir')
@@ -306,7 +306,7 @@ describe('with a server', () => {
   })
 
   test('what was saved after it was switched off is newer, and is loaded when the server restarts', async () => {
-    const server = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const server = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await ask(server, 'SET', 'a', 1)
     await ask(server, 'CONFIG', 'SET', 'appendonly', 'no')
     await ask(server, 'SET', 'b', 2)
@@ -341,18 +341,18 @@ describe('with a server', () => {
   })
 
   test('a link to a dump that is not there ends the start, and stays', async () => {
-    symlinkSync('not-mounted/dump.rdb', join(folder, 'dump.rdb'))
+    symlinkSync('not-mounted/dump.rdb', join(directory, 'dump.rdb'))
     for (const appendonly of ['no', 'yes']) {
-      await expect(startHoldfast({ folder, args: ['--appendonly', appendonly] })).rejects.toThrow(
+      await expect(startHoldfast({ directory, args: ['--appendonly', appendonly] })).rejects.toThrow(
         'dump.rdb is a link to a file that is not there',
       )
     }
-    expect(readlinkSync(join(folder, 'dump.rdb'))).toBe('not-mounted/dump.rdb')
+    expect(readlinkSync(join(directory, 'dump.rdb'))).toBe('not-mounted/dump.rdb')
   })
 
   test('BGREWRITEAOF where no file can be made is refused at once', async () => {
-    const server = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
-    renameSync(part(''), join(folder, 'away'))
+    const server = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
+    renameSync(part(''), join(directory, 'away'))
     writeFileSync(part(''), '')
     expect(String(await ask(server, 'BGREWRITEAOF'))).toContain("Can't execute an AOF background rewriting")
     rmSync(part(''))
@@ -361,14 +361,14 @@ describe('with a server', () => {
   })
 
   test('a lost manifest ends the start; switched on while it runs, nothing that is there is changed', async () => {
-    const server = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const server = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     await ask(server, 'SET', 'a', 1)
     await server.kill9()
     rmSync(part(MANIFEST))
     const before = contents()
     await expect(server.start()).rejects.toThrow('Put the manifest back')
     expect(contents()).toEqual(before)
-    const other = await startHoldfast({ folder })
+    const other = await startHoldfast({ directory })
     await ask(other, 'SET', 'b', 1)
     expect(await ask(other, 'CONFIG', 'SET', 'appendonly', 'yes')).toBe('OK')
     await rewritten(other, 1)
@@ -384,7 +384,7 @@ describe('with a server', () => {
   })
 
   test('switched on where the newest data is one that was never loaded, that one stays', async () => {
-    const server = await startHoldfast({ folder })
+    const server = await startHoldfast({ directory })
     const switchOn = async (): Promise<void> => {
       expect(await ask(server, 'CONFIG', 'SET', 'appendonly', 'yes')).toBe('OK')
       await rewritten(server, 1)
@@ -410,7 +410,7 @@ describe('with a server', () => {
     )
     await server.kill9()
     renameSync(part(kept), part(MANIFEST))
-    const next = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const next = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     expect(await ask(next, 'MGET', 'a', 'b')).toEqual(['1', null])
     await next.stop()
   })
@@ -419,17 +419,17 @@ describe('with a server', () => {
     const old = ['appendonly.aof.1.base.rdb', 'appendonly.aof.1.incr.aof']
     put({ [MANIFEST]: LINES, [old[0]!]: 'old', [old[1]!]: 'old' })
     for (const name of old) utimesSync(part(name), 0, 0)
-    mkdirSync(join(folder, 'there'))
-    writeFileSync(join(folder, 'there/appendonlydir'), 'x')
-    const server = await startHoldfast({ folder, args: ['--enable-protected-configs', 'yes'] })
+    mkdirSync(join(directory, 'there'))
+    writeFileSync(join(directory, 'there/appendonlydir'), 'x')
+    const server = await startHoldfast({ directory, args: ['--enable-protected-configs', 'yes'] })
     await ask(server, 'SET', 'a', 1)
-    const change = ['maxmemory', '1gb', 'appendonly', 'yes', 'dir', join(folder, 'there')]
+    const change = ['maxmemory', '1gb', 'appendonly', 'yes', 'dir', join(directory, 'there')]
     expect(String(await ask(server, 'CONFIG', 'SET', ...change))).toContain(
       "argument 'appendonly') - Unable to turn on",
     )
     const asked = await ask(server, 'CONFIG', 'GET', 'maxmemory', 'appendonly', 'dir')
-    expect(asked).toEqual(['maxmemory', '0', 'appendonly', 'no', 'dir', folder])
-    rmSync(join(folder, 'there/appendonlydir'))
+    expect(asked).toEqual(['maxmemory', '0', 'appendonly', 'no', 'dir', directory])
+    rmSync(join(directory, 'there/appendonlydir'))
     expect(await ask(server, 'CONFIG', 'SET', 'appendonly', 'yes')).toBe('OK')
     await rewritten(server, 1)
     const parts = (): string[] => readdirSync(part('')).filter(isNoLock).sort()
@@ -440,18 +440,18 @@ describe('with a server', () => {
       names => names === second.join(),
     )
     // In another directory, the next rewrite creates a new file; until then the old one is used.
-    await ask(server, 'CONFIG', 'SET', 'dir', join(folder, 'there'))
+    await ask(server, 'CONFIG', 'SET', 'dir', join(directory, 'there'))
     await ask(server, 'SET', 'b', 1)
-    expect(readdirSync(join(folder, 'there'))).toEqual([])
+    expect(readdirSync(join(directory, 'there'))).toEqual([])
     await ask(server, 'BGREWRITEAOF')
     await rewritten(server, 2)
     await ask(server, 'SET', 'c', 1)
     await server.kill9()
     expect(parts()).toEqual(second)
     rmSync(part(''), { recursive: true })
-    renameSync(join(folder, 'there/appendonlydir'), part(''))
+    renameSync(join(directory, 'there/appendonlydir'), part(''))
     expect(parts()).toEqual(['appendonly.aof.3.base.rdb', 'appendonly.aof.3.incr.aof', MANIFEST])
-    const next = await startHoldfast({ folder, args: ['--appendonly', 'yes'] })
+    const next = await startHoldfast({ directory, args: ['--appendonly', 'yes'] })
     expect(await ask(next, 'MGET', 'a', 'b', 'c')).toEqual(['1', '1', '1'])
     await next.stop()
   })

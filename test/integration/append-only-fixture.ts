@@ -11,24 +11,24 @@ import { until as untilSeen } from './sentinel-fixture.ts'
 
 export const ON = ['--appendonly', 'yes']
 
-/** The servers' folder. */
-export let folder = ''
+/** The servers' directory. */
+export let directory = ''
 
-/** Creates a folder for each test of a file. */
-export function folderOfEachTest(): void {
+/** Creates a directory for each test of a file. */
+export function directoryOfEachTest(): void {
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'holdfast-aof-'))
+    directory = mkdtempSync(join(tmpdir(), 'holdfast-aof-'))
   })
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
+  afterEach(() => rmSync(directory, { recursive: true, force: true }))
 }
 
 /** The names of the files that contain the data. */
 export function parts(): string[] {
-  const names = readdirSync(join(folder, 'appendonlydir'))
+  const names = readdirSync(join(directory, 'appendonlydir'))
   return names.filter(name => !name.endsWith('.lock')).sort()
 }
 
-export const part = (name: string): string => join(folder, 'appendonlydir', name)
+export const part = (name: string): string => join(directory, 'appendonlydir', name)
 
 export async function ask(server: ServerProcess, ...words: (string | number)[]): Promise<unknown> {
   const client = await server.connect()

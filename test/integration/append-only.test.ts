@@ -11,10 +11,10 @@ import { describe, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
-import { ask, fill, folder, folderOfEachTest, ON, part, parts, until } from './append-only-fixture.ts'
+import { ask, directory, directoryOfEachTest, fill, ON, part, parts, until } from './append-only-fixture.ts'
 import { digest, info, shutDown } from './saving-fixture.ts'
 
-folderOfEachTest()
+directoryOfEachTest()
 
 /** Clients that count up, each in its own key, until they are stopped or lose the server. */
 class Counting {
@@ -60,7 +60,7 @@ class Counting {
 
 describe('kills and restarts', () => {
   test('kill -9 under load, and again, loses nothing that was acknowledged', async () => {
-    const server = await startHoldfast({ folder, args: ON })
+    const server = await startHoldfast({ directory, args: ON })
     const counting = new Counting(50)
     const keys = counting.confirmed.map((_, i) => `counter ${i}`)
     const policies = ['everysec', 'no', 'always', 'everysec', 'no']
@@ -83,7 +83,7 @@ describe('kills and restarts', () => {
   })
 
   test('everysec: after SHUTDOWN, and after a kill, everything that was written is there', async () => {
-    const server = await startHoldfast({ folder, args: ON })
+    const server = await startHoldfast({ directory, args: ON })
     await fill(server)
     const first = await digest(server)
     const client = await server.connect()
@@ -101,23 +101,23 @@ describe('kills and restarts', () => {
   })
 
   test('switched on in the configuration it begins with the data that was saved', async () => {
-    let server = await startHoldfast({ folder })
+    let server = await startHoldfast({ directory })
     await fill(server)
     const before = await digest(server)
     expect(await ask(server, 'SAVE')).toBe('OK')
     await server.stop()
     // Twice: the second time, the data comes from the append only file.
     for (const name of ['dump.rdb', 'appendonly.aof.1.base.rdb']) {
-      server = await startHoldfast({ folder, args: ON })
+      server = await startHoldfast({ directory, args: ON })
       await expect.poll(() => server.takeNews()).toContain(name)
       expect(await digest(server)).toBe(before)
       await server.stop()
-      rmSync(join(folder, 'dump.rdb'), { force: true })
+      rmSync(join(directory, 'dump.rdb'), { force: true })
     }
   })
 
   test('rewrites under load, then a kill: the same data', async () => {
-    const server = await startHoldfast({ folder, args: ON })
+    const server = await startHoldfast({ directory, args: ON })
     await fill(server)
     const load = await new Counting(4).start(server)
     for (let i = 0; i < 3; i++) {
@@ -142,7 +142,7 @@ describe('kills and restarts', () => {
   })
 
   test('always: large replies, closing connections and half-closed ones get all they are owed', async () => {
-    const server = await startHoldfast({ folder, args: [...ON, '--appendfsync', 'always'] })
+    const server = await startHoldfast({ directory, args: [...ON, '--appendfsync', 'always'] })
     await fill(server)
     const client = await server.connect()
     const many = Array.from({ length: 50_000 }, (_, n) => `m${n}`)
@@ -173,7 +173,7 @@ describe('damaged files', () => {
   const incremental = 'appendonly.aof.1.incr.aof'
 
   async function written(): Promise<ServerProcess> {
-    const server = await startHoldfast({ folder, args: ON })
+    const server = await startHoldfast({ directory, args: ON })
     const client = await server.connect()
     await client.pipeline([
       ['SET', 'a', 1],
@@ -189,7 +189,7 @@ describe('damaged files', () => {
     const server = await written()
     const { length } = readFileSync(part(incremental))
     appendFileSync(part(incremental), '*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$1')
-    await expect(startHoldfast({ folder, args: [...ON, '--aof-load-truncated', 'no'] })).rejects.toThrow(
+    await expect(startHoldfast({ directory, args: [...ON, '--aof-load-truncated', 'no'] })).rejects.toThrow(
       `Unexpected end of file reading the append only file ${incremental}. You can:`,
     )
     await server.start()
@@ -207,18 +207,18 @@ describe('damaged files', () => {
     const damaged = Buffer.from(bytes)
     damaged[at] = 0x2b
     writeFileSync(part(incremental), damaged)
-    await expect(startHoldfast({ folder, args: ON })).rejects.toThrow(
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
       `neither a command nor an annotation at byte offset ${at}`,
     )
     writeFileSync(part(incremental), bytes)
     truncateSync(part('appendonly.aof.1.base.rdb'), 60)
-    await expect(startHoldfast({ folder, args: ON })).rejects.toThrow(
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
       'Short read or OOM loading DB. Unrecoverable error, aborting now.',
     )
     writeFileSync(part('appendonly.aof.manifest'), 'file a seq 1 typo b\n')
-    await expect(startHoldfast({ folder, args: ON })).rejects.toThrow('at line 1')
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow('at line 1')
     writeFileSync(part('appendonly.aof.manifest'), 'file a seq 1 type b\n')
-    await expect(startHoldfast({ folder, args: ON })).rejects.toThrow(
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
       'Unable to obtain the AOF file a length. stat: No such file or directory',
     )
   })
@@ -226,7 +226,7 @@ describe('damaged files', () => {
 
 describe('replicas', () => {
   test('WAITAOF waits for the own disk and for those of replicas', async () => {
-    const primary = await startHoldfast({ folder, args: ON })
+    const primary = await startHoldfast({ directory, args: ON })
     const replica = await startHoldfast({ args: ON })
     const other = await startHoldfast()
     const wait = async (...words: number[]): Promise<unknown> => {
@@ -255,7 +255,7 @@ describe('replicas', () => {
   test('a replica keeps its own, begins anew after a full sync, and goes on with it as a primary', async () => {
     const primary = await startHoldfast()
     await fill(primary)
-    const replica = await startHoldfast({ folder, args: ON })
+    const replica = await startHoldfast({ directory, args: ON })
     await ask(replica, 'SET', 'old', 1)
     await ask(replica, 'REPLICAOF', '127.0.0.1', primary.port)
     await until(replica, 'master_link_status', 'up')
@@ -280,7 +280,7 @@ describe('replicas', () => {
     const args = [...ON, '--appendfsync', 'always', '--repl-diskless-sync-delay', '0']
     const primary = await startHoldfast({ args: [...args, '--appendfsync', 'no'] })
     const follow = ['--replicaof', `127.0.0.1 ${primary.port}`]
-    const replica = await startHoldfast({ folder, args: [...args, ...follow] })
+    const replica = await startHoldfast({ directory, args: [...args, ...follow] })
     await until(replica, 'master_link_status', 'up')
     // It does not end before the first base is complete.
     await until(replica, 'aof_rewrites', '1')
@@ -305,7 +305,7 @@ describe('replicas', () => {
     expect(await again(replica)).toEqual(['1', '2'])
     expect(await again(primary)).toEqual(['0', '1'])
     const another = async (): Promise<void> => {
-      const server = await startRedis({ folder, args: ON })
+      const server = await startRedis({ directory, args: ON })
       await ask(server, 'SET', 'of another', 1)
       await server.stop()
     }
@@ -313,7 +313,7 @@ describe('replicas', () => {
   })
 
   test('always: a replica comes, and follows, while clients write', async () => {
-    const primary = await startHoldfast({ folder, args: [...ON, '--appendfsync', 'always'] })
+    const primary = await startHoldfast({ directory, args: [...ON, '--appendfsync', 'always'] })
     const load = await new Counting(4).start(primary)
     const replica = await startHoldfast()
     await ask(replica, 'REPLICAOF', '127.0.0.1', primary.port)

@@ -30,13 +30,15 @@ afterEach(async () => {
 
 afterAll(() => rmSync(data, { recursive: true }))
 
-function makeArguments(verb: string, folder = data): string[] {
-  return [verb, `PORT=${port}`, `SENTINEL_PORT=${sentinelPort}`, `DATA=${folder}`]
+function makeArguments(verb: string, directory = data): string[] {
+  return [verb, `PORT=${port}`, `SENTINEL_PORT=${sentinelPort}`, `DATA=${directory}`]
 }
 
-async function make(verb: string, folder = data): Promise<{ code: number; said: string }> {
+async function make(verb: string, directory = data): Promise<{ code: number; said: string }> {
   try {
-    const { stdout, stderr } = await promisify(execFile)('make', makeArguments(verb, folder), { cwd: root })
+    const { stdout, stderr } = await promisify(execFile)('make', makeArguments(verb, directory), {
+      cwd: root,
+    })
     return { code: 0, said: stdout + stderr }
   } catch (error) {
     const { code, stdout, stderr } = error as { code: number; stdout: string; stderr: string }
@@ -88,12 +90,12 @@ test('a busy port is named before anything starts', async () => {
 test('a folder that is none is said in one sentence', async () => {
   const file = join(data, 'file')
   writeFileSync(file, '')
-  for (const [folder, sentence] of [
+  for (const [directory, sentence] of [
     ['', 'DATA is empty: it must name a folder, for example DATA=data.'],
     [join(file, 'below'), `DATA=${file}/below is not a folder; choose another one.`],
     ['/proc/nowhere', 'DATA=/proc/nowhere cannot be used: No such file or directory; choose another folder.'],
   ] as const) {
-    const { code, said: words } = await make('up', folder)
+    const { code, said: words } = await make('up', directory)
     const own = words.split('\n').filter(line => line !== '' && !line.startsWith('make'))
     expect([code === 0, own]).toEqual([false, [sentence]])
   }

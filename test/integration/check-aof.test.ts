@@ -21,24 +21,24 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { node, program } from '../support/programs.ts'
 import { startRedis } from '../support/servers.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-check-aof-'))
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-check-aof-'))
 const MANIFEST = 'appendonly.aof.manifest'
 const BASE = 'appendonly.aof.1.base.rdb'
 const LAST = 'appendonly.aof.1.incr.aof'
 /** What scripts look for in the report. */
 const REPORTED =
   /^Start .*|\S* ?AOF \S+ is (not )?valid|Successfully truncated.*|^All AOF.*|^RDB preamble.*/gm
-const whole = join(folder, 'whole')
-const named = join(folder, 'redis-check-aof')
+const whole = join(directory, 'whole')
+const named = join(directory, 'redis-check-aof')
 
 const command = (...words: string[]): string =>
   `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`
 
 beforeAll(async () => {
   const args = ['--appendonly', 'yes']
-  const redis = await startRedis({ folder, args })
+  const redis = await startRedis({ directory, args })
   await redis.kill9()
-  cpSync(join(folder, 'appendonlydir'), whole, { recursive: true })
+  cpSync(join(directory, 'appendonlydir'), whole, { recursive: true })
   const texts = [
     `#TS:100\r\n${command('SELECT', '0')}${command('SET', 'a', '1')}`,
     `#TS:200\r\n${command('MULTI')}${command('INCR', 'a')}`,
@@ -48,7 +48,7 @@ beforeAll(async () => {
   symlinkSync(program('server'), named)
 })
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 const cut = (name: string, bytes: number) => (at: string) => {
   truncateSync(join(at, name), statSync(join(at, name)).size - bytes)
@@ -68,7 +68,7 @@ test.each<[what: string, harm: (at: string) => void, argv: string[], answer: str
   ['no file', () => {}, [], ''],
 ])('%s', (_, harm, argv, input) => {
   const [theirs, ours] = [['redis-check-aof'], [node, named]].map(([file, ...first]) => {
-    const at = mkdtempSync(join(folder, 'copy-'))
+    const at = mkdtempSync(join(directory, 'copy-'))
     cpSync(whole, at, { recursive: true })
     harm(at)
     const { status, stdout } = spawnSync(file!, [...first, ...argv], { cwd: at, input, timeout: 60_000 })

@@ -120,7 +120,7 @@ describe('DEBUG', () => {
     expect(await ask(server, 'EXISTS', 'unsaved')).toBe(':0')
     expect(await ask(server, 'DEBUG', 'RELOAD')).toBe('+OK')
     const saved = await digest(server)
-    writeFileSync(join(server.folder, 'dump.rdb'), 'REDIS0010\xfe\0\0\x01k\x20ab', 'latin1')
+    writeFileSync(join(server.directory, 'dump.rdb'), 'REDIS0010\xfe\0\0\x01k\x20ab', 'latin1')
     const refusal = '-ERR Error trying to load the RDB dump, check server logs'
     expect(await ask(server, 'DEBUG', 'RELOAD', 'NOSAVE')).toBe(refusal)
     await expect
@@ -147,7 +147,7 @@ test('key-load-delay: the load takes its time, is seen, and ends when the delay 
   const whole = await digest(server)
   await server.kill9()
   const args = ['--appendonly', 'yes', '--key-load-delay', '20000']
-  const slow = new ServerProcess('holdfast', false, server.port, { folder: server.folder, args })
+  const slow = new ServerProcess('holdfast', false, server.port, { directory: server.directory, args })
   const ready = slow.start()
   const load = async (): Promise<number> =>
     Number((await info(slow, 'loading_loaded_bytes').catch(() => '0')) ?? 0)

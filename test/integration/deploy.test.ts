@@ -16,7 +16,7 @@ import { node } from '../support/programs.ts'
 
 const root = join(import.meta.dirname, '../..')
 const offered = join(root, 'examples/deploy')
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-deploy-'))
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-deploy-'))
 const password = 'a long password'
 const running = new Set<ChildProcess>()
 
@@ -25,7 +25,7 @@ afterAll(async () => {
     child.kill('SIGKILL')
     await once(child, 'exit')
   }
-  rmSync(folder, { recursive: true })
+  rmSync(directory, { recursive: true })
 })
 
 function start(args: string[], env: Record<string, string> = {}): ChildProcess & { said: () => string } {
@@ -59,17 +59,17 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   const hosts = names.flatMap(name =>
     services[name]!.networks.holdfast.aliases.map(alias => [alias, address(name)]),
   )
-  writeFileSync(join(folder, 'hosts.json'), JSON.stringify(Object.fromEntries(hosts)))
-  writeFileSync(join(folder, 'password'), password)
+  writeFileSync(join(directory, 'hosts.json'), JSON.stringify(Object.fromEntries(hosts)))
+  writeFileSync(join(directory, 'password'), password)
   const run = (name: string) => {
     const { command, environment, configs: wanted, volumes } = services[name]!
     expect(volumes).toEqual([`${name}:/data`])
-    const own = join(folder, name)
+    const own = join(directory, name)
     mkdirSync(own, { recursive: true })
     const here: Record<string, string> = {
       '*': address(name),
       '/data': own,
-      '/run/secrets/password': join(folder, 'password'),
+      '/run/secrets/password': join(directory, 'password'),
     }
     for (const { source, target } of wanted) {
       // For a read-only container, Compose refuses every other source.
@@ -81,7 +81,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
       command.map(word => word.replace(/^\/app(?=\/)/, join(root, 'dist'))),
       {
         ...Object.fromEntries(env),
-        CLUSTER_HOSTS: join(folder, 'hosts.json'),
+        CLUSTER_HOSTS: join(directory, 'hosts.json'),
         NODE_OPTIONS: `--import=${join(root, 'test/support/kubernetes/cluster-dns.ts')}`,
       },
     )
@@ -116,12 +116,12 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   const named = await ask('sentinel-1', 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster')
   const second = String(named).split('.')[0]!
   expect(await ask(second, 'SET', 'late', 'write')).toBe('OK')
-  const note = (name: string) => async () => readFileSync(join(folder, name, 'last-primary'), 'utf8')
+  const note = (name: string) => async () => readFileSync(join(directory, name, 'last-primary'), 'utf8')
   for (const name of ['server-2', 'server-3']) await until(note(name), new RegExp(`^${second}`))
   for (const name of names.slice(1).reverse()) {
     processes.get(name)!.kill('SIGKILL')
     await once(processes.get(name)!, 'exit')
-    if (name.startsWith('sentinel')) rmSync(join(folder, name), { recursive: true })
+    if (name.startsWith('sentinel')) rmSync(join(directory, name), { recursive: true })
   }
   for (const name of names) run(name)
   await until(() => ask('server-1', 'INFO', 'replication'), /role:slave[\s\S]*master_link_status:up/)
@@ -154,7 +154,7 @@ test.each(Object.entries(debian))("%s.service runs with Debian's configuration",
   const setting = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(unit)?.[1]?.split(' ') ?? []
   const [program, ...args] = setting('ExecStart')
   expect(program).toBe('/opt/node/bin/node')
-  const own = join(folder, name)
+  const own = join(directory, name)
   const below = (text: string) => text.replace(/(?<=^| )\/(?=etc|run|var)/, `${own}/`)
   const created = Object.entries(CREATED).flatMap(([key, base]) => setting(key).map(each => join(base, each)))
   for (const path of [...created, '/etc/holdfast']) mkdirSync(below(path), { recursive: true })

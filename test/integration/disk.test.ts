@@ -1,6 +1,6 @@
 /*
  * Files that other threads write: cancelled at any moment, followed at once by another file of the same name,
- * in a folder that is changed or deleted.
+ * in a directory that is changed or deleted.
  */
 import { execFileSync } from 'node:child_process'
 import {
@@ -21,17 +21,17 @@ import type { NewFile } from '../../server/persistence/disk.ts'
 import { idle, realDisk } from '../support/real-disk.ts'
 
 const MIB = 1024 * 1024
-let folder: string
+let directory: string
 let disk: FileDisk
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-disk-'))
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-disk-'))
   disk = realDisk(true)
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-const path = (name: string): string => join(folder, name)
-const files = (): string[] => readdirSync(folder).toSorted()
+const path = (name: string): string => join(directory, name)
+const files = (): string[] => readdirSync(directory).toSorted()
 
 /** Writes `mib` MiB of a letter, in chunks of an odd size. */
 function write(file: NewFile, letter: string, mib: number): void {

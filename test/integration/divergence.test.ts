@@ -171,9 +171,9 @@ test.each([
   expect([await info(replica, 'master_diverged'), await ask(replica, 'EXISTS half')]).toEqual([undefined, 0])
 })
 
-function lastPart({ folder }: ServerProcess): string {
-  const manifest = readFileSync(join(folder, 'appendonlydir/appendonly.aof.manifest'), 'latin1')
-  return join(folder, 'appendonlydir', [...manifest.matchAll(/^file (\S+)/gm)].at(-1)![1]!)
+function lastPart({ directory }: ServerProcess): string {
+  const manifest = readFileSync(join(directory, 'appendonlydir/appendonly.aof.manifest'), 'latin1')
+  return join(directory, 'appendonlydir', [...manifest.matchAll(/^file (\S+)/gm)].at(-1)![1]!)
 }
 
 test('a failure in its own append only file is a divergence; with panic it ends the start', async () => {
@@ -208,7 +208,7 @@ test.each(['panic', 'panic-on-replicas'])('propagation-error-behavior %s ends a 
 test('it does not follow while its disk fails, unless replica-ignore-disk-write-errors says so', async () => {
   const primary = await startHoldfast()
   const replica = await replicaOf(primary)
-  const obstacle = join(replica.folder, 'dump.rdb')
+  const obstacle = join(replica.directory, 'dump.rdb')
   mkdirSync(obstacle)
   await ask(replica, ['CONFIG', 'SET', 'save', '3600 1'], 'BGSAVE')
   await reports(replica, 'master_link_waits_for_disk', '1')

@@ -6,15 +6,15 @@ import { afterAll, expect, test } from 'vitest'
 import { plain } from '../support/reply.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-édité-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-édité-'))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 const bytes = (text: string) => Buffer.from(text).toString('latin1')
 const notepad = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').toString('latin1')
 
 test('a server reads UTF-16, and CONFIG REWRITE keeps all of the file', async () => {
   const config = notepad('# für später\r\nrequirepass voilà\r\nrename-command KEYS ""\r\nhz 20')
-  const server = await startHoldfast({ config, folder })
+  const server = await startHoldfast({ config, directory })
   let client = await server.connect()
   expect(plain(await client.send('AUTH', bytes('voilà')))).toBe('OK')
   expect(plain(await client.send('INFO', 'server'))).toContain(bytes(`config_file:${server.configPath}`))
@@ -45,7 +45,7 @@ test.each([
 })
 
 test('an ACL file keeps every byte of passwords and patterns, and a lookalike is named', async () => {
-  const path = join(folder, 'users.acl')
+  const path = join(directory, 'users.acl')
   writeFileSync(path, '\ufeffuser app on ~città:* &città +@all >voilà\r\nuser Àà on nopass +ping\r\n')
   const server = await startHoldfast({ args: ['--aclfile', path] })
   const [admin, client] = [await server.connect(), await server.connect()]

@@ -45,7 +45,7 @@ afterAll(() => rmSync(copy, { recursive: true }))
 
 /** The paths of the Nodes on the PATH that are older than the required version. */
 function oldNodes(): string[] {
-  const found = (process.env.PATH ?? '').split(delimiter).map(folder => join(folder, 'node'))
+  const found = (process.env.PATH ?? '').split(delimiter).map(directory => join(directory, 'node'))
   return [...new Set(found)].filter(path => {
     const { stdout } = spawnSync(path, ['-p', 'process.versions.node'], { encoding: 'utf8' })
     return Number.parseInt(stdout || '99', 10) < 26

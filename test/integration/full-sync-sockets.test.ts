@@ -30,9 +30,10 @@ afterAll(() => primary.stop())
 
 /** Only sockets count: the worker thread stays, with the descriptors of its event loop. */
 function descriptors(): number {
-  const folder = `/proc/${primary.pid}/fd`
-  return readdirSync(folder).filter(fd => statSync(`${folder}/${fd}`, { throwIfNoEntry: false })?.isSocket())
-    .length
+  const directory = `/proc/${primary.pid}/fd`
+  return readdirSync(directory).filter(fd =>
+    statSync(`${directory}/${fd}`, { throwIfNoEntry: false })?.isSocket(),
+  ).length
 }
 
 /** Reads up to the mark that the first lines contain; returns the payload before it. */

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../grafana/source/build.ts'
 import { until } from '../support/appliance.ts'
-import { interpolated, readBoards, ruleFiles } from '../support/board-files.ts'
+import { interpolated, readDashboards, ruleFiles } from '../support/dashboard-files.ts'
 import { freePort } from '../support/free-port.ts'
 import { Prometheus, type Series } from '../support/prometheus.ts'
 import type { RawClient } from '../support/raw-client.ts'
@@ -127,9 +127,9 @@ async function empty(expressions: Iterable<string>): Promise<string[]> {
 }
 
 test('every expression of every panel has values', async () => {
-  const boards = readBoards()
-  const panels = boards.flatMap(board => board.panels.flatMap(panel => panel.targets ?? []))
-  const marks = boards.flatMap(board => board.annotations.list.map(({ target }) => target))
+  const dashboards = readDashboards()
+  const panels = dashboards.flatMap(dashboard => dashboard.panels.flatMap(panel => panel.targets ?? []))
+  const marks = dashboards.flatMap(dashboard => dashboard.annotations.list.map(({ target }) => target))
   expect(await empty([...panels, ...marks].map(({ expr }) => expr))).toEqual([])
 })
 

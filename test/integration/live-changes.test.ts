@@ -36,8 +36,8 @@ beforeAll(async () => {
   const own = { bind: '127.1', 'tls-port': tlsPort, 'enable-protected-configs': 'yes' }
   server = await startHoldfast({ args: asArguments({ ...own, ...files.directives }) })
   admin = await server.connect({ patienceMs: 30_000 })
-  mkdirSync(join(server.folder, 'bad'))
-  writeFileSync(join(server.folder, 'bad/appendonlydir'), '')
+  mkdirSync(join(server.directory, 'bad'))
+  writeFileSync(join(server.directory, 'bad/appendonlydir'), '')
 })
 afterAll(() => {
   blocker.close()
@@ -179,7 +179,7 @@ test('a failed command trims no log and evicts no key', async () => {
 
 test('a failed command neither starts nor stops the append only file', async () => {
   await failWith({ appendonly: 'yes' })
-  expect(existsSync(join(server.folder, 'appendonlydir'))).toBe(false)
+  expect(existsSync(join(server.directory, 'appendonlydir'))).toBe(false)
   await set({ appendonly: 'yes' })
   await expect.poll(() => send('INFO', 'persistence')).toContain('aof_rewrite_in_progress:0')
   await failWith({ appendonly: 'no' })

@@ -1,6 +1,6 @@
 /*
  * docs/migration.md, followed command by command, there and back, with real servers and sentinels of each
- * peer, while an application writes. Each machine of the page is a folder with two ports here. A witness,
+ * peer, while an application writes. Each machine of the page is a directory with two ports here. A witness,
  * which takes no part in the migration, gets the same writes and tells what the data must be.
  */
 import { execFile, execFileSync } from 'node:child_process'
@@ -38,7 +38,7 @@ function blocks(heading: string): { machines: string[]; commands: string }[] {
 class Machines {
   readonly peer: Peer
   readonly base: number
-  readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-migration-'))
+  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-migration-'))
 
   constructor(peer: Peer, base: number) {
     this.peer = peer
@@ -61,7 +61,7 @@ class Machines {
       .replaceAll(/^redis-server /gm, `${server} `)
       .replaceAll(/^redis-sentinel (\S+)/gm, `${server} $1 --sentinel`)
       .replaceAll(/^holdfast /gm, `${node} ${program('cli')} `)
-      .replaceAll('/etc/redis/', `${join(this.folder, machine)}/`)
+      .replaceAll('/etc/redis/', `${join(this.directory, machine)}/`)
       .replaceAll(
         /(redis-\d)([ :])6379/g,
         (_, name, between) => `127.0.0.1${between}${this.serverPort(name)}`,
@@ -71,11 +71,11 @@ class Machines {
       .replaceAll('sleep 1;', 'sleep 0.2;')
     try {
       await promisify(execFile)('bash', ['-e', '-c', script], {
-        cwd: join(this.folder, machine),
+        cwd: join(this.directory, machine),
         timeout: 90_000,
       })
     } catch (error) {
-      const logs = execFileSync('bash', ['-c', 'tail -n 12 */*.log'], { cwd: this.folder })
+      const logs = execFileSync('bash', ['-c', 'tail -n 12 */*.log'], { cwd: this.directory })
       throw new Error(
         `${machine}: ${(error as Error).message}\n${(error as { stdout: string }).stdout}\n${logs}`,
       )
@@ -84,15 +84,15 @@ class Machines {
 
   async start(): Promise<void> {
     for (const name of names) {
-      const folder = join(this.folder, name)
-      mkdirSync(folder)
-      const own = `bind 127.0.0.1\ndir ${folder}\n`
+      const directory = join(this.directory, name)
+      mkdirSync(directory)
+      const own = `bind 127.0.0.1\ndir ${directory}\n`
       const server = `port ${this.serverPort(name)}\nlogfile server.log\nsave ""\n`
-      writeFileSync(join(folder, 'redis.conf'), `${own}${server}repl-diskless-sync-delay 0\n`)
+      writeFileSync(join(directory, 'redis.conf'), `${own}${server}repl-diskless-sync-delay 0\n`)
       if (!old.includes(name)) continue
       const sentinel = `port ${this.sentinelPort(name)}\nlogfile sentinel.log\n`
       writeFileSync(
-        join(folder, 'sentinel.conf'),
+        join(directory, 'sentinel.conf'),
         `${own}${sentinel}sentinel monitor mymaster 127.0.0.1 ${this.base} 2\n`,
       )
       const follows = name === 'redis-1' ? '' : '--replicaof redis-1 6379'
@@ -115,7 +115,7 @@ class Machines {
     for (let port = this.base; port < this.base + 8; port++) {
       execFileSync('bash', ['-c', `timeout 5 redis-cli -p ${port} shutdown nosave >/dev/null 2>&1 || true`])
     }
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

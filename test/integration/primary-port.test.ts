@@ -13,8 +13,8 @@ import { plain } from '../support/reply.ts'
 import { startHoldfast, stopAll } from '../support/server-process.ts'
 
 const host = '127.0.0.1'
-const folder = join(import.meta.dirname, '../support/kubernetes')
-const [cert, key] = [join(folder, 'api-cert.pem'), join(folder, 'api-key.pem')]
+const directory = join(import.meta.dirname, '../support/kubernetes')
+const [cert, key] = [join(directory, 'api-cert.pem'), join(directory, 'api-key.pem')]
 const PATIENCE_MS = 30_000
 
 afterAll(stopAll)

@@ -27,19 +27,19 @@ export type Kind = 'holdfast' | 'redis'
 const shownChars = 4000
 
 export class Servers {
-  readonly folder: string
+  readonly directory: string
   private readonly nodes: Node[]
 
   constructor() {
-    this.folder = mkdtempSync(join(tmpdir(), 'holdfast-replication-'))
+    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-replication-'))
     this.nodes = []
   }
 
   /** Starts a server; the options are those of the command line. */
   async start(kind: Kind, port: number, ...options: string[]): Promise<Node> {
     const program = kind === 'redis' ? ['redis-server'] : [process.execPath, MAIN, '--warm-up', 'no']
-    const folder = join(this.folder, `${kind}-${port}-${this.nodes.length}`)
-    const node = new Node(port, folder, [...program, '--port', String(port), ...COMMON, ...options])
+    const directory = join(this.directory, `${kind}-${port}-${this.nodes.length}`)
+    const node = new Node(port, directory, [...program, '--port', String(port), ...COMMON, ...options])
     this.nodes.push(node)
     await node.start()
     return node
@@ -47,7 +47,7 @@ export class Servers {
 
   /** Starts Holdfast with a configuration file. */
   async startOn(file: string, port: number): Promise<Node> {
-    const node = new Node(port, join(this.folder, `on-file-${this.nodes.length}`), [
+    const node = new Node(port, join(this.directory, `on-file-${this.nodes.length}`), [
       process.execPath,
       MAIN,
       file,
@@ -66,7 +66,7 @@ export class Servers {
 
   async close(): Promise<void> {
     await Promise.all(this.nodes.map(node => node.close()))
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

@@ -5,12 +5,12 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { freePort } from '../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
-import { ask, digest, foldersOfEachTest, info, saved, shutDown } from './saving-fixture.ts'
+import { ask, digest, directoriesOfEachTest, info, saved, shutDown } from './saving-fixture.ts'
 import { until } from './sentinel-fixture.ts'
 
 type Kind = 'holdfast' | 'redis'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 const COMMON = ['--repl-diskless-sync-delay', '0', '--save', '3600 1', '--repl-ping-replica-period', '1']
 
 const pairings: [Kind, Kind][] = [
@@ -20,7 +20,7 @@ const pairings: [Kind, Kind][] = [
 ]
 
 function start(kind: Kind, ...args: string[]): Promise<ServerProcess> {
-  const options = { folder: newFolder(), args: [...COMMON, ...args] }
+  const options = { directory: newDirectory(), args: [...COMMON, ...args] }
   return kind === 'redis' ? startRedis(options) : startHoldfast(options)
 }
 
@@ -150,7 +150,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
     await write(replica, 1000, 100)
     const old = first === 'redis' ? startRedis : startHoldfast
     const args = [...COMMON, '--replicaof', `127.0.0.1 ${replica.port}`]
-    const again = await old({ folder: primary.folder, args })
+    const again = await old({ directory: primary.directory, args })
     await same(replica, again)
     expect(await number(replica, 'sync_full')).toBe(0)
     expect(await number(replica, 'sync_partial_ok')).toBe(1)
@@ -159,7 +159,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
   test('a replica that wrote of its own in the meantime is given everything', async () => {
     expect(await shutDown(replica, 'SAVE')).toBe(0)
     const other = second === 'redis' ? startRedis : startHoldfast
-    const alone = await other({ folder: replica.folder, args: COMMON })
+    const alone = await other({ directory: replica.directory, args: COMMON })
     await write(alone, 5000, 10)
     expect(await shutDown(alone, 'SAVE')).toBe(0)
     await replica.start()
@@ -170,8 +170,8 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
 
 test('a primary killed in another database than 0 goes on there as a replica', async () => {
   const port = await freePort()
-  const folder = newFolder()
-  const primary = await startHoldfast({ folder, port, args: COMMON })
+  const directory = newDirectory()
+  const primary = await startHoldfast({ directory, port, args: COMMON })
   const replica = await start('holdfast', '--replicaof', `127.0.0.1 ${port}`)
   await linked(replica)
   const client = await primary.connect()
@@ -187,7 +187,7 @@ test('a primary killed in another database than 0 goes on there as a replica', a
   await ask(replica, 'REPLICAOF', 'NO', 'ONE')
   await ask(replica, 'SET', 'c', '3')
   const args = [...COMMON, '--replicaof', `127.0.0.1 ${replica.port}`]
-  const again = await startHoldfast({ folder, args })
+  const again = await startHoldfast({ directory, args })
   await same(replica, again)
   expect(await number(replica, 'sync_partial_ok')).toBe(1)
   expect(await number(replica, 'sync_full')).toBe(0)

@@ -352,7 +352,7 @@ test('a password on the way to the primary', async () => {
 
 test('replicaof survives CONFIG REWRITE and a restart, and NO ONE takes it out', async () => {
   const primary = await start('holdfast', base)
-  const file = join(servers().folder, 'replica.conf')
+  const file = join(servers().directory, 'replica.conf')
   writeFileSync(file, `port ${base + 1}\nsave ""\n`)
   const withFile = await servers().startOn(file, base + 1)
   await follow(withFile, primary)

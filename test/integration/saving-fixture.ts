@@ -1,4 +1,7 @@
-/* Servers that save and restart in their own folders, and the questions that the tests of saving ask them. */
+/*
+ * Servers that save and restart in their own directories, and the questions that the tests of saving ask
+ * them.
+ */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
@@ -57,19 +60,22 @@ export async function shutDown(server: ServerProcess, ...how: string[]): Promise
   return server.exitCode
 }
 
-/** A new folder per call; after each test, the servers in the folders are ended and the folders deleted. */
-export function foldersOfEachTest(): () => string {
-  let folders: string[] = []
+/**
+ * A new directory per call; after each test, the servers in the directories are ended and the directories
+ * deleted.
+ */
+export function directoriesOfEachTest(): () => string {
+  let directories: string[] = []
   afterEach(async () => {
-    const inThem = [...running].filter(server => folders.includes(server.folder))
+    const inThem = [...running].filter(server => directories.includes(server.directory))
     await Promise.all(inThem.map(server => server.stop()))
-    for (const folder of folders) rmSync(folder, { recursive: true, force: true })
-    folders = []
+    for (const directory of directories) rmSync(directory, { recursive: true, force: true })
+    directories = []
   })
   return () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-saving-'))
-    folders.push(folder)
-    return folder
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-saving-'))
+    directories.push(directory)
+    return directory
   }
 }
 

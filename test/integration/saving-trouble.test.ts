@@ -9,9 +9,9 @@ import { describe, expect, test } from 'vitest'
 import { errors } from '../../shared/resp/errors.ts'
 import { freePort } from '../support/free-port.ts'
 import { ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
-import { ask, digest, fillAll, foldersOfEachTest, info, saved } from './saving-fixture.ts'
+import { ask, digest, directoriesOfEachTest, fillAll, info, saved } from './saving-fixture.ts'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 const makers = { Holdfast: startHoldfast, 'redis-server': startRedis }
 const names = Object.keys(makers) as (keyof typeof makers)[]
 
@@ -21,12 +21,12 @@ describe('a file that cannot be loaded', () => {
   /** A valid file, written once. */
   async function goodFile(): Promise<Buffer> {
     if (whole !== null) return whole
-    const folder = newFolder()
-    const server = await startHoldfast({ folder })
+    const directory = newDirectory()
+    const server = await startHoldfast({ directory })
     await fillAll(server, false)
     await ask(server, 'SAVE')
     await server.stop()
-    whole = readFileSync(join(folder, 'dump.rdb'))
+    whole = readFileSync(join(directory, 'dump.rdb'))
     return whole
   }
 
@@ -55,25 +55,25 @@ describe('a file that cannot be loaded', () => {
   test.each(damages)(
     '%s: the server does not start, says where, and leaves it alone',
     async (_, damage, why) => {
-      const folder = newFolder()
+      const directory = newDirectory()
       const file = damage(await goodFile())
-      writeFileSync(join(folder, 'dump.rdb'), file)
+      writeFileSync(join(directory, 'dump.rdb'), file)
       const args = ['--save', '3600 1']
-      const server = new ServerProcess('holdfast', false, await freePort(), { folder, args })
+      const server = new ServerProcess('holdfast', false, await freePort(), { directory, args })
       await expect(server.start()).rejects.toThrow('ended with 1')
       const line = /^.*The RDB file (\S+) cannot be loaded: (.*)$/m.exec(server.output)
       expect(line?.[1], server.output).toBe('dump.rdb')
       expect(line?.[2]).toMatch(why)
       expect(server.output).not.toContain('Ready to accept connections')
-      expect(readdirSync(folder)).toEqual(['dump.rdb'])
-      expect(readFileSync(join(folder, 'dump.rdb')).equals(file)).toBe(true)
+      expect(readdirSync(directory)).toEqual(['dump.rdb'])
+      expect(readFileSync(join(directory, 'dump.rdb')).equals(file)).toBe(true)
     },
   )
 
   test.each(['mkdir', 'mkfifo'])('what %s makes is no such file', async make => {
-    const folder = newFolder()
-    execFileSync(make, [join(folder, 'dump.rdb')])
-    const server = new ServerProcess('holdfast', false, await freePort(), { folder })
+    const directory = newDirectory()
+    execFileSync(make, [join(directory, 'dump.rdb')])
+    const server = new ServerProcess('holdfast', false, await freePort(), { directory })
     await expect(server.start()).rejects.toThrow('ended with 1')
     await expect
       .poll(() => server.output)
@@ -104,11 +104,11 @@ describe.each(names)('a file that cannot be written, %s', name => {
   }
 
   test('because the folder is gone', async () => {
-    const folder = newFolder()
-    const work = join(folder, 'work')
+    const directory = newDirectory()
+    const work = join(directory, 'work')
     mkdirSync(work)
     const args = ['--save', '3600 1', '--dir', work, '--enable-protected-configs', 'yes']
-    const server = await makers[name]({ folder, args })
+    const server = await makers[name]({ directory, args })
     await writes(server)
     rmdirSync(work)
     expect(await save(server)).toBe('err')
@@ -122,18 +122,18 @@ describe.each(names)('a file that cannot be written, %s', name => {
     await writes(server)
     await ask(server, 'CONFIG', 'SET', 'save', '3600 1')
     await refuses(server)
-    expect(await ask(server, 'CONFIG', 'SET', 'dir', folder)).toBe('+OK')
+    expect(await ask(server, 'CONFIG', 'SET', 'dir', directory)).toBe('+OK')
     expect(await save(server)).toBe('ok')
     await writes(server)
-    expect(readdirSync(folder)).toEqual(['dump.rdb'])
+    expect(readdirSync(directory)).toEqual(['dump.rdb'])
   })
 
   test('because a folder has its name', async () => {
-    const folder = newFolder()
+    const directory = newDirectory()
     const args = ['--save', '3600 1', '--dbfilename', 'taken', '--enable-protected-configs', 'yes']
-    const server = await makers[name]({ folder, args })
+    const server = await makers[name]({ directory, args })
     await writes(server)
-    mkdirSync(join(folder, 'taken'))
+    mkdirSync(join(directory, 'taken'))
     expect(await save(server)).toBe('err')
     await refuses(server)
     expect(await ask(server, 'CONFIG', 'SET', 'dbfilename', 'free')).toBe('+OK')
@@ -142,6 +142,6 @@ describe.each(names)('a file that cannot be written, %s', name => {
     await writes(server)
     expect(await ask(server, 'DEBUG', 'RELOAD')).toBe('+OK')
     expect(await digest(server)).toBe(before)
-    expect(readdirSync(folder).toSorted()).toEqual(['free', 'taken'])
+    expect(readdirSync(directory).toSorted()).toEqual(['free', 'taken'])
   })
 })

@@ -3,17 +3,26 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fr
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
-import { ask, contents, digest, fillAll, foldersOfEachTest, info, saved, shutDown } from './saving-fixture.ts'
+import {
+  ask,
+  contents,
+  digest,
+  directoriesOfEachTest,
+  fillAll,
+  info,
+  saved,
+  shutDown,
+} from './saving-fixture.ts'
 import { until } from './sentinel-fixture.ts'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 
-/** A Holdfast with save points, in a folder that exists longer than the process. */
+/** A Holdfast with save points, in a directory that exists longer than the process. */
 function start(...args: string[]): Promise<ServerProcess> {
-  return startHoldfast({ folder: newFolder(), args: ['--save', '3600 1', ...args] })
+  return startHoldfast({ directory: newDirectory(), args: ['--save', '3600 1', ...args] })
 }
 
-const dump = (server: ServerProcess): string => join(server.folder, 'dump.rdb')
+const dump = (server: ServerProcess): string => join(server.directory, 'dump.rdb')
 
 async function populate(server: ServerProcess, count: number, size = 100): Promise<void> {
   expect(await ask(server, 'DEBUG', 'POPULATE', count, 'key', size)).toBe('+OK')
@@ -69,17 +78,17 @@ describe('an orderly end', () => {
     await ask(server, 'BGSAVE')
     await ask(server, 'SET', 'last', 'word')
     expect(await shutDown(server)).toBe(0)
-    expect(readdirSync(server.folder)).toEqual(['dump.rdb'])
+    expect(readdirSync(server.directory)).toEqual(['dump.rdb'])
     await server.start()
     expect(await ask(server, 'GET', 'last')).toBe('"word"')
     await ask(server, 'BGSAVE')
     expect(await shutDown(server, 'NOSAVE')).toBe(0)
-    expect(readdirSync(server.folder)).toEqual(['dump.rdb'])
+    expect(readdirSync(server.directory)).toEqual(['dump.rdb'])
   })
 
   test('that cannot save is called off, unless forced', async () => {
     const server = await start('--dbfilename', 'folder')
-    mkdirSync(join(server.folder, 'folder'))
+    mkdirSync(join(server.directory, 'folder'))
     const client = await server.connect()
     expect(await client.send('SHUTDOWN')).toEqual({
       kind: 'error',
@@ -90,7 +99,7 @@ describe('an orderly end', () => {
       .toMatch(/Write error saving DB on disk: [\s\S]*Error trying to save the DB, can't exit/)
     expect(await ask(server, 'PING')).toBe('+PONG')
     expect(await shutDown(server, 'SAVE', 'FORCE')).toBe(0)
-    expect(readdirSync(server.folder)).toEqual(['folder'])
+    expect(readdirSync(server.directory)).toEqual(['folder'])
     client.close()
   })
 })
@@ -104,10 +113,10 @@ describe('a sudden end', () => {
     const file = readFileSync(dump(server))
     await ask(server, 'DEBUG', 'POPULATE', 600_000, 'other', 100)
     await ask(server, 'BGSAVE')
-    const unfinished = () => readdirSync(server.folder).find(name => name.startsWith('temp-'))
+    const unfinished = () => readdirSync(server.directory).find(name => name.startsWith('temp-'))
     const size = () => {
       const name = unfinished()
-      return name === undefined ? 0 : statSync(join(server.folder, name)).size
+      return name === undefined ? 0 : statSync(join(server.directory, name)).size
     }
     await until('the save has begun to write', size, bytes => bytes > 0)
     await server.kill9()
@@ -254,7 +263,7 @@ test('a save under load holds one moment, here and in redis-server', async () =>
   expect(await info(server, 'rdb_last_bgsave_status')).toBe('ok')
   expect(Number(await info(server, 'rdb_changes_since_last_save'))).toBeGreaterThan(0)
   expect(await shutDown(server, 'NOSAVE')).toBe(0)
-  const redis = await startRedis({ folder: server.folder })
+  const redis = await startRedis({ directory: server.directory })
   await server.start()
   for (let i = 0; i < 4; i++) {
     const count = Number((await ask(server, 'GET', `counter:${i}`)).slice(1, -1))
@@ -267,13 +276,13 @@ test('a save under load holds one moment, here and in redis-server', async () =>
 
 test('the folder may change while a save runs, which ends where it began', async () => {
   const server = await start('--enable-protected-configs', 'yes')
-  const other = newFolder()
+  const other = newDirectory()
   await populate(server, 100_000)
   const client = await server.connect()
   await client.pipeline([['BGSAVE'], ['CONFIG', 'SET', 'dir', other]])
   await saved(server)
   expect(await info(server, 'rdb_last_bgsave_status')).toBe('ok')
-  expect(readdirSync(server.folder)).toEqual(['dump.rdb'])
+  expect(readdirSync(server.directory)).toEqual(['dump.rdb'])
   expect(readdirSync(other)).toEqual([])
   expect(await ask(server, 'SAVE')).toBe('+OK')
   expect(readFileSync(join(other, 'dump.rdb')).length).toBe(statSync(dump(server)).size)

@@ -13,7 +13,7 @@ import {
 } from '../support/appliance.ts'
 import '../support/servers.ts'
 import { bullmq } from './script-clients/bullmq.ts'
-import { connector, openDoor } from './script-clients/course.ts'
+import { connector, openProxy } from './script-clients/course.ts'
 import { rateLimiter, redlock } from './script-clients/locks.ts'
 import { python } from './script-clients/python.ts'
 import { beeQueue, nodeResque } from './script-clients/queues.ts'
@@ -23,11 +23,11 @@ test('BullMQ, node-resque, bee-queue, redlock, rate-limiter-flexible, redis-py, 
   let primary = appliance.servers[0]!
   const sentinels = sentinelAddresses(appliance)
   const connect = connector(sentinels, masterName)
-  const door = await openDoor(() => primary.port)
+  const proxy = await openProxy(() => primary.port)
   const courses = [
     bullmq(connect),
     nodeResque(connect),
-    beeQueue(door.port),
+    beeQueue(proxy.port),
     redlock(connect),
     rateLimiter(connect),
     python(sentinels, masterName),
@@ -39,7 +39,7 @@ test('BullMQ, node-resque, bee-queue, redlock, rate-limiter-flexible, redis-py, 
   }
   onTestFinished(async () => {
     await end()
-    door.server.close()
+    proxy.server.close()
   })
   await Promise.all(courses.map(course => course.before()))
   const client = await primary.connect()

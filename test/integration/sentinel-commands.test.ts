@@ -167,8 +167,8 @@ test('MONITOR, SET, RESET and REMOVE', async () => {
 })
 
 test('a notification script hears of events, and is shown while it runs', async () => {
-  const script = join(cluster.folder, 'notify.sh')
-  const heard = join(cluster.folder, 'heard')
+  const script = join(cluster.directory, 'notify.sh')
+  const heard = join(cluster.directory, 'heard')
   writeFileSync(script, `#!/bin/sh\necho "$@" >> ${heard}\nsleep 1\n`)
   expect(await ours.ask('SENTINEL', 'SET', masterName, 'notification-script', script)).toMatch(/non existing/)
   chmodSync(script, 0o755)

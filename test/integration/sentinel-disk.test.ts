@@ -1,7 +1,7 @@
 /*
- * A sentinel that cannot write to its file, folder or disk: where it saves its state, what it still does if
- * it cannot save it at all, and what it knows after a restart. It runs without privileges, because root can
- * write everywhere.
+ * A sentinel that cannot write to its file, directory or disk: where it saves its state, what it still does
+ * if it cannot save it at all, and what it knows after a restart. It runs without privileges, because root
+ * can write everywhere.
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -38,13 +38,13 @@ let cluster: Cluster
 
 beforeEach(() => {
   cluster = new Cluster()
-  chmodSync(cluster.folder, 0o755)
+  chmodSync(cluster.directory, 0o755)
 })
 
 afterEach(() => cluster.close())
 
-function start(folder: string, argv: string[]): Node {
-  const node = new Node(PORT, folder, argv)
+function start(directory: string, argv: string[]): Node {
+  const node = new Node(PORT, directory, argv)
   cluster.nodes.push(node)
   return node
 }
@@ -55,13 +55,13 @@ function owned(path: string): string {
 }
 
 /**
- * Copies Node and the sentinel below `folder`, because another user may be unable to read this clone. It
+ * Copies Node and the sentinel below `directory`, because another user may be unable to read this clone. It
  * always uses the bundle, whatever FORM says, because the bundle needs no other files.
  */
-function readableProgram(folder: string): string[] {
-  const dist = join(folder, 'dist')
+function readableProgram(directory: string): string[] {
+  const dist = join(directory, 'dist')
   cpSync(dirname(dirname(program('sentinel', 'bundle'))), dist, { recursive: true })
-  const node = join(folder, 'node')
+  const node = join(directory, 'node')
   try {
     linkSync(process.execPath, node)
   } catch {
@@ -72,22 +72,22 @@ function readableProgram(folder: string): string[] {
 }
 
 test('the state goes where there is a place for it, and into memory where there is none', async () => {
-  const folder = join(cluster.folder, 'etc')
-  const dir = join(cluster.folder, 'var')
-  for (const path of [folder, dir]) mkdirSync(path)
-  const file = join(folder, 'sentinel.conf')
+  const directory = join(cluster.directory, 'etc')
+  const dir = join(cluster.directory, 'var')
+  for (const path of [directory, dir]) mkdirSync(path)
+  const file = join(directory, 'sentinel.conf')
   writeFileSync(file, `${TEXT}dir ${dir}\n`)
-  for (const path of [folder, dir, file]) owned(path)
+  for (const path of [directory, dir, file]) owned(path)
   const drop = isRoot ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : []
-  const sentinel = start(folder, [...drop, ...readableProgram(cluster.folder), file])
+  const sentinel = start(directory, [...drop, ...readableProgram(cluster.directory), file])
 
-  // Nothing can be renamed in the folder, so the file is written in place.
-  chmodSync(folder, 0o555)
+  // Nothing can be renamed in the directory, so the file is written in place.
+  chmodSync(directory, 0o555)
   const { ino } = statSync(file)
   await sentinel.start()
   expect(await sentinel.ask('SENTINEL', 'FLUSHCONFIG')).toBe('OK')
   expect(readFileSync(file, 'utf8')).toContain('sentinel current-epoch 0')
-  expect([statSync(file).ino, readdirSync(folder), readdirSync(dir)]).toEqual([ino, ['sentinel.conf'], []])
+  expect([statSync(file).ino, readdirSync(directory), readdirSync(dir)]).toEqual([ino, ['sentinel.conf'], []])
 
   // The file cannot be written either, so the state is saved in dir.
   chmodSync(file, 0o444)
@@ -133,18 +133,18 @@ test('the state goes where there is a place for it, and into memory where there 
 const unshare = [['-m'], ['-rm']].find(flags => spawnSync('unshare', [...flags, 'true']).status === 0) ?? null
 
 test.skipIf(unshare === null)('a file that is mounted by itself is written in place', async () => {
-  const inside = join(cluster.folder, 'inside.conf')
-  const outside = join(cluster.folder, 'outside.conf')
+  const inside = join(cluster.directory, 'inside.conf')
+  const outside = join(cluster.directory, 'outside.conf')
   writeFileSync(inside, '')
   writeFileSync(outside, TEXT)
   const script = 'mount --bind "$1" "$2" && exec "$3" "$4" "$2"'
   const argv = ['sh', '-c', script, 'sh', outside, inside, process.execPath, main]
-  const sentinel = start(join(cluster.folder, 'work'), ['unshare', ...(unshare ?? []), ...argv])
+  const sentinel = start(join(cluster.directory, 'work'), ['unshare', ...(unshare ?? []), ...argv])
   await sentinel.start()
   expect(await sentinel.ask('SENTINEL', 'SET', masterName, 'quorum', 3)).toBe('OK')
   expect(readFileSync(outside, 'utf8')).toContain(`sentinel monitor ${masterName} ${host} ${base} 3`)
   expect(readFileSync(inside, 'utf8')).toBe('')
-  expect(readdirSync(cluster.folder).sort()).toEqual(['inside.conf', 'outside.conf', 'work'])
+  expect(readdirSync(cluster.directory).sort()).toEqual(['inside.conf', 'outside.conf', 'work'])
   await until(
     'it told nothing else',
     () => sentinel.output,

@@ -1,5 +1,5 @@
 /*
- * A primary, its replicas and their sentinels as real local processes in one temporary folder. Each file
+ * A primary, its replicas and their sentinels as real local processes in one temporary directory. Each file
  * takes its ports from `freePorts`, below the ephemeral range; otherwise a client that keeps reconnecting to
  * the port of a killed server could get this port as its own.
  */
@@ -18,7 +18,7 @@ export const masterName = 'mymaster'
 /** A process that speaks the protocol on a port. */
 export class Node {
   readonly port: number
-  readonly folder: string
+  readonly directory: string
   private readonly argv: string[]
   private process: ChildProcess | undefined
   private connection: Redis | undefined
@@ -26,17 +26,17 @@ export class Node {
   /** The credentials for its clients, if needed. */
   password: string | undefined
 
-  constructor(port: number, folder: string, argv: string[]) {
+  constructor(port: number, directory: string, argv: string[]) {
     this.port = port
-    this.folder = folder
+    this.directory = directory
     this.argv = argv
-    mkdirSync(folder, { recursive: true })
+    mkdirSync(directory, { recursive: true })
   }
 
   /** Starts it; with `answers` false, it may refuse to start. */
   async start(answers = true): Promise<void> {
     const [program = '', ...args] = this.argv
-    const child = spawn(program, args, { cwd: this.folder })
+    const child = spawn(program, args, { cwd: this.directory })
     this.process = child
     for (const stream of [child.stdout, child.stderr]) {
       stream?.on('data', chunk => {
@@ -102,16 +102,16 @@ export class Node {
 }
 
 export class Cluster {
-  readonly folder: string
+  readonly directory: string
   readonly nodes: Node[]
 
   constructor() {
-    this.folder = mkdtempSync(join(tmpdir(), 'holdfast-sentinel-'))
+    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-sentinel-'))
     this.nodes = []
   }
 
   private add(port: number, name: string, argv: string[]): Node {
-    const node = new Node(port, join(this.folder, name), argv)
+    const node = new Node(port, join(this.directory, name), argv)
     this.nodes.push(node)
     return node
   }
@@ -119,7 +119,7 @@ export class Cluster {
   /** A redis-server, which is not started yet. */
   redis(port: number, primary?: number, ...options: string[]): Node {
     const name = `redis-${port}`
-    const file = join(this.folder, `${name}.conf`)
+    const file = join(this.directory, `${name}.conf`)
     const follow = primary === undefined ? '' : `replicaof ${host} ${primary}\n`
     writeFileSync(file, `port ${port}\nbind ${host}\nsave ""\nrepl-diskless-sync-delay 0\n${follow}`)
     return this.add(port, name, ['redis-server', file, ...options])
@@ -128,7 +128,7 @@ export class Cluster {
   /** A Holdfast, which is not started yet. */
   holdfast(port: number, primary?: number): Node {
     const name = `holdfast-${port}`
-    const file = join(this.folder, `${name}.conf`)
+    const file = join(this.directory, `${name}.conf`)
     const follow = primary === undefined ? '' : `replicaof ${host} ${primary}\n`
     writeFileSync(file, `port ${port}\nbind ${host}\nsave ""\nrepl-diskless-sync-delay 0\n${follow}`)
     return this.add(port, name, [process.execPath, program('server'), file, '--warm-up', 'no'])
@@ -137,8 +137,8 @@ export class Cluster {
   /** One of our sentinels or (`real`) a redis-sentinel, which watches the primary on that port. */
   sentinel(port: number, primary: number, lines: string[] = [], real = false): Node {
     const name = `sentinel-${port}`
-    mkdirSync(join(this.folder, name), { recursive: true })
-    const file = join(this.folder, name, 'sentinel.conf')
+    mkdirSync(join(this.directory, name), { recursive: true })
+    const file = join(this.directory, name, 'sentinel.conf')
     const text = [
       `port ${port}`,
       `bind ${host}`,
@@ -158,7 +158,7 @@ export class Cluster {
   }
 
   configPath(node: Node): string {
-    return join(node.folder, 'sentinel.conf')
+    return join(node.directory, 'sentinel.conf')
   }
 
   configOf(node: Node): string {
@@ -167,13 +167,13 @@ export class Cluster {
 
   /** The output of the sentinels, for a test that failed. */
   sentinelLogs(): string {
-    const said = this.nodes.filter(node => node.folder.includes('/sentinel-')).map(node => node.output)
+    const said = this.nodes.filter(node => node.directory.includes('/sentinel-')).map(node => node.output)
     return said.map(text => text.replaceAll(/^.*saved on disk\n/gm, '')).join('\n')
   }
 
   async close(): Promise<void> {
     await Promise.all(this.nodes.map(node => node.close()))
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

@@ -17,10 +17,10 @@ const base = await freePorts(10)
 
 const main = program('sentinel')
 let cluster: Cluster
-let folder: string
+let directory: string
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-sentinel-start-'))
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-sentinel-start-'))
 })
 
 beforeEach(() => {
@@ -29,20 +29,20 @@ beforeEach(() => {
 
 afterEach(() => cluster.close())
 
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 /** Starts a sentinel that is expected to end by itself. */
 function run(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
     encoding: 'utf8',
-    cwd: folder,
+    cwd: directory,
     timeout: 10_000,
   })
   return { status, stdout, stderr }
 }
 
 function config(text: string): string {
-  const path = join(folder, 'sentinel.conf')
+  const path = join(directory, 'sentinel.conf')
   writeFileSync(path, text)
   return path
 }
@@ -112,7 +112,7 @@ test('options go over the file; SIGTERM ends it as it ends redis-sentinel', asyn
   const file = config(
     `# my own words\nport 1\nbind ${host}\ndaemonize no\nlatency-tracking-info-percentiles 50 99 99.9\n`,
   )
-  const pidfile = join(folder, 'pid')
+  const pidfile = join(directory, 'pid')
   const options = [
     '--port',
     `${base + 3}`,
@@ -199,7 +199,7 @@ test('users that are changed are written back, to the file with the rest or to t
     expect(await sentinel.ask('ACL', 'LIST')).toEqual(users)
     expect(String(users)).toMatch(/^user default .*,user shop on .*#/)
   }
-  const file = join(folder, 'users.acl')
+  const file = join(directory, 'users.acl')
   writeFileSync(file, 'user ann on >a +@all\n')
   const [one, two] = [['user ann on >a +@all'], [`aclfile ${file}`]].map((lines, at) =>
     cluster.sentinel(base + 3 + at, base + 2, lines),
@@ -219,14 +219,14 @@ test('a file that cannot be written is said, and what needed it is refused until
     () => cluster.configOf(sentinel),
     text => text.includes('current-epoch'),
   )
-  renameSync(sentinel.folder, `${sentinel.folder}-away`)
+  renameSync(sentinel.directory, `${sentinel.directory}-away`)
   expect(await sentinel.ask('SENTINEL', 'SET', masterName, 'quorum', 1)).toBe(
     'ERR Failed to save config file. Check server logs.',
   )
   await expect
     .poll(() => sentinel.output)
     .toContain('WARNING: Sentinel was not able to save the new configuration on disk!!!')
-  renameSync(`${sentinel.folder}-away`, sentinel.folder)
+  renameSync(`${sentinel.directory}-away`, sentinel.directory)
   expect(await sentinel.ask('SENTINEL', 'SET', masterName, 'quorum', 3)).toBe('OK')
   expect(cluster.configOf(sentinel)).toContain(`sentinel monitor ${masterName} ${host} ${base + 2} 3`)
 })

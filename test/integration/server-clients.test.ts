@@ -96,7 +96,7 @@ test('a unix socket with its permissions; CLIENT LIST tells where it is', async 
   const server = new ServerProcess(['--port', '0', '--unixsocket', 's.sock', '--unixsocketperm', '700'])
   started.push(server)
   await server.says(/Ready to accept connections unix/)
-  const path = join(server.folder, 's.sock')
+  const path = join(server.directory, 's.sock')
   expect(statSync(path).mode & 0o777).toBe(0o700)
   const line = open(path).send('CLIENT INFO\r\n')
   await line.expect(/ addr=s\.sock:0 laddr=s\.sock:0 fd=\d+ .* flags=U /)

@@ -8,7 +8,7 @@ import { expect } from 'vitest'
 import { program } from '../support/programs.ts'
 
 export class ServerProcess {
-  readonly folder: string
+  readonly directory: string
   readonly child: ChildProcess
   stdout = ''
   stderr = ''
@@ -16,9 +16,9 @@ export class ServerProcess {
   ended: number | string | null = null
 
   constructor(args: string[], stdin = '', env: Record<string, string> = {}, main = program('server')) {
-    this.folder = mkdtempSync(join(tmpdir(), 'holdfast-server-'))
+    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-server-'))
     this.child = spawn(process.execPath, [main, ...args], {
-      cwd: this.folder,
+      cwd: this.directory,
       env: { ...process.env, ...env },
     })
     this.child.stdin?.end(stdin)
@@ -52,7 +52,7 @@ export class ServerProcess {
   async stop(): Promise<void> {
     if (this.ended === null) this.child.kill('SIGKILL')
     await this.end()
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

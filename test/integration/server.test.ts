@@ -60,7 +60,7 @@ describe('start', () => {
   test('the path of the file is resolved before dir applies, and REWRITE finds it', async () => {
     const probe = launch(['--version'])
     await probe.end()
-    const file = join(probe.folder, 'redis.conf')
+    const file = join(probe.directory, 'redis.conf')
     writeFileSync(file, `port ${port}\nbind 127.0.0.1\ndir /tmp\nsave ""\n`)
     const server = await launch([file]).ready()
     const line = new Line(port).send('CONFIG GET dir\r\n')
@@ -102,7 +102,7 @@ describe('what it refuses to start with', () => {
     await expect
       .poll(() => server.stdout)
       .toContain(
-        `# Fatal error, can't open config file '${server.folder}/nowhere.conf': No such file or directory`,
+        `# Fatal error, can't open config file '${server.directory}/nowhere.conf': No such file or directory`,
       )
   })
 

@@ -55,7 +55,7 @@ test('without its min-replicas', async () => {
 })
 
 test('after a failed save', async () => {
-  const dump = join(server.folder, 'dump.rdb')
+  const dump = join(server.directory, 'dump.rdb')
   mkdirSync(dump)
   await say('SET k v')
   await client.send('CONFIG', 'SET', 'save', '3600 1')

@@ -11,14 +11,14 @@ import { CHUNK_BYTES } from '../../server/memory/chunk.ts'
 import { ChunkPool } from '../../server/memory/chunk-pool.ts'
 import { FAULTS, type Fault, killThreads, Storm, threads } from '../support/snapshot-storm.ts'
 
-let folder: string
+let directory: string
 let storm: Storm
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-storm-'))
-  storm = new Storm(Number(process.env.HOLDFAST_SEED ?? 1), folder)
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-storm-'))
+  storm = new Storm(Number(process.env.HOLDFAST_SEED ?? 1), directory)
 })
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 test('a save is what was there when it began, whatever happens meanwhile', async () => {
   expect(await storm.save()).toBeNull()
@@ -84,13 +84,13 @@ test('one that is given up leaves no file, and the data to the next one', async 
   save.image.stop()
   expect(storm.keyspace.snapshotRunning).toBe(false)
   expect(await storm.save()).toBeNull()
-  expect(readdirSync(folder)).toEqual(['whole'])
+  expect(readdirSync(directory)).toEqual(['whole'])
 })
 
 test.each(Object.keys(FAULTS) as Fault[])('a %s fails a save, and harms nothing', async fault => {
   expect(await storm.fail(fault)).toBeNull()
   expect(await storm.save()).toBeNull()
-  expect(readdirSync(folder)).toEqual(['whole'])
+  expect(readdirSync(directory)).toEqual(['whole'])
 })
 
 test('one that the disk does not take fails with its reason', async () => {

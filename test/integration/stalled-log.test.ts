@@ -22,8 +22,8 @@ test.each([
   ['server', 'logfile'],
   ['sentinel', 'pipe'],
 ] as const)('a %s goes on while nobody reads its %s', async (kind, output) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-stalled-'))
-  const [fifo, config] = [join(folder, 'fifo'), join(folder, 'conf')]
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-stalled-'))
+  const [fifo, config] = [join(directory, 'fifo'), join(directory, 'conf')]
   execFileSync('mkfifo', [fifo])
   const reader = openSync(fifo, constants.O_RDONLY | constants.O_NONBLOCK)
   const writer = openSync(fifo, 'w')
@@ -34,13 +34,13 @@ test.each([
     `port ${port}\nbind 127.0.0.1\n${own}\nlogfile "${output === 'logfile' ? fifo : ''}"\n`,
   )
   const child = spawn(node, [program(kind), config], {
-    cwd: folder,
+    cwd: directory,
     stdio: ['ignore', output === 'socket' ? 'pipe' : writer, 'inherit'],
   })
   onTestFinished(async () => {
     if (child.kill('SIGKILL')) await once(child, 'exit')
     for (const fd of [reader, writer]) closeSync(fd)
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   const client = await vi.waitFor(() => RawClient.connect({ port }), { timeout: 30_000 })
   for (let i = 0; i < 20; i++) {

@@ -18,11 +18,11 @@ import { type ServerProcess, startHoldfast, startSentinel } from '../support/ser
 
 const serverMain = program('server')
 
-let folder: string
+let directory: string
 beforeAll(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-around-')))
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-around-')))
 })
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 /** Opens connections until one is refused with an error; returns them and the error. */
 async function fill(server: ServerProcess): Promise<{ clients: RawClient[]; refusal: unknown }> {
@@ -98,7 +98,7 @@ describe('with few descriptors', () => {
 
   test('with too few to serve anybody it does not start', () => {
     const start = ['-c', 'ulimit -n 32; exec "$0" "$@"', node, serverMain, '--port', '0']
-    const { status, stdout } = spawnSync('/bin/sh', start, { encoding: 'utf8', cwd: folder })
+    const { status, stdout } = spawnSync('/bin/sh', start, { encoding: 'utf8', cwd: directory })
     expect(status).toBe(1)
     expect(stdout).toContain(
       "Your current 'ulimit -n' of 32 is not enough for the server to start. Please increase your open file " +
@@ -145,15 +145,15 @@ describe('supervised', () => {
 describe('daemonize', () => {
   test('returns when it serves, and says why it does not; --sentinel makes a sentinel', async () => {
     const port = await freePort()
-    const config = join(folder, 'daemon.conf')
+    const config = join(directory, 'daemon.conf')
     writeFileSync(
       config,
-      `daemonize yes\nport ${port}\nbind 127.0.0.1\ndir ${folder}\nlogfile log\npidfile pid\n` +
+      `daemonize yes\nport ${port}\nbind 127.0.0.1\ndir ${directory}\nlogfile log\npidfile pid\n` +
         'sentinel monitor m 127.0.0.1 1 1\n',
     )
-    const start = () => promisify(execFile)(node, [serverMain, config, '--sentinel'], { cwd: folder })
+    const start = () => promisify(execFile)(node, [serverMain, config, '--sentinel'], { cwd: directory })
     expect(await start()).toEqual({ stdout: '', stderr: '' })
-    const pid = Number(readFileSync(join(folder, 'pid'), 'utf8'))
+    const pid = Number(readFileSync(join(directory, 'pid'), 'utf8'))
     try {
       const client = await RawClient.connect({ port })
       expect(plain(await client.send('SENTINEL', 'MASTERS'))).toHaveLength(1)
@@ -162,7 +162,7 @@ describe('daemonize', () => {
         stdout: '',
         stderr: `Failed listening on port ${port} (tcp), aborting.\n`,
       })
-      expect(Number(readFileSync(join(folder, 'pid'), 'utf8'))).toBe(pid)
+      expect(Number(readFileSync(join(directory, 'pid'), 'utf8'))).toBe(pid)
       await client.send('SHUTDOWN').catch(() => {})
       client.close()
     } finally {
@@ -172,7 +172,7 @@ describe('daemonize', () => {
     }
     await until(
       'its log',
-      () => readFileSync(join(folder, 'log'), 'utf8'),
+      () => readFileSync(join(directory, 'log'), 'utf8'),
       text => text.includes('bye bye'),
     )
   })

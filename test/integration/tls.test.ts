@@ -18,8 +18,8 @@ import {
   stopAll,
 } from '../support/server-process.ts'
 
-const folder = join(import.meta.dirname, '../support/kubernetes')
-const [cert, key] = [join(folder, 'api-cert.pem'), join(folder, 'api-key.pem')]
+const directory = join(import.meta.dirname, '../support/kubernetes')
+const [cert, key] = [join(directory, 'api-cert.pem'), join(directory, 'api-key.pem')]
 const own = ['--tls-cert-file', cert, '--tls-key-file', key, '--tls-ca-cert-file', cert]
 const shown = ['--cert', cert, '--key', key]
 

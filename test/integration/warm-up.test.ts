@@ -1,4 +1,4 @@
-// A server shows no trace of its rehearsal.
+// A server shows no trace of its warm-up.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'

@@ -3,14 +3,14 @@ import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { askServer, showingNote } from '../../cli/kubernetes/last-primary.ts'
-import { foldersOfEachTest } from '../integration/saving-fixture.ts'
+import { directoriesOfEachTest } from '../integration/saving-fixture.ts'
 import { freePorts } from '../support/free-port.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'
 import { dataOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { asker } from './tree.ts'
 
 const files = join(import.meta.dirname, 'files')
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 /** Nothing listens on these, so what the files name as other servers and sentinels is never reached. */
 const first = await freePorts(4)
 const withFreePorts = text => text.replace(/\b1700([1-4])\b/g, (_, n) => String(first + Number(n) - 1))
@@ -19,12 +19,12 @@ describe.each(readdirSync(files))('the files of %s', release => {
   const contents = JSON.parse(withFreePorts(readFileSync(join(files, release, 'contents.json'), 'utf8')))
 
   async function open(start, place, name) {
-    const folder = newFolder()
-    cpSync(join(files, release, place), folder, { recursive: true })
-    for (const path of globSync(join(folder, '*.{conf,state}'))) {
+    const directory = newDirectory()
+    cpSync(join(files, release, place), directory, { recursive: true })
+    for (const path of globSync(join(directory, '*.{conf,state}'))) {
       writeFileSync(path, withFreePorts(readFileSync(path, 'latin1')), 'latin1')
     }
-    const process = await start({ folder, config: readFileSync(join(folder, name), 'latin1') })
+    const process = await start({ directory, config: readFileSync(join(directory, name), 'latin1') })
     return { process, ask: asker(await process.connect()) }
   }
 
@@ -53,7 +53,7 @@ describe.each(readdirSync(files))('the files of %s', release => {
   if (contents.note === undefined) return
   test("a pod's note of the last primary", async () => {
     const peer = { host: '127.0.0.1', port: await freePorts(1) }
-    const pod = { dataFolder: join(files, release, 'pod'), port: peer.port, password: '', secure: null }
+    const pod = { dataDirectory: join(files, release, 'pod'), port: peer.port, password: '', secure: null }
     const told = await showingNote(pod, peer.host, () => askServer(pod, peer))
     expect(told.primary).toEqual(contents.note)
     expect(told.since).toBeGreaterThan(0)

@@ -3,7 +3,7 @@
  *
  *   node_modules/.bin/node test/released/record-files.ts <checkout> <name>
  *
- * The files are as the release wrote them, except that `.` replaces the path of their folder. It needs the
+ * The files are as the release wrote them, except that `.` replaces the path of their directory. It needs the
  * ports 17001 to 17004; files.test.ts replaces them by free ones.
  */
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -20,12 +20,12 @@ const FAR = 4_102_444_800_000
 const contents = { data: {}, configs: {}, sentinels: {} }
 
 function start(program, place, port, lines, mode = 0o644) {
-  const folder = join(top, place)
-  const file = join(folder, program === 'server' ? 'redis.conf' : 'sentinel.conf')
-  mkdirSync(folder, { recursive: true })
+  const directory = join(top, place)
+  const file = join(directory, program === 'server' ? 'redis.conf' : 'sentinel.conf')
+  mkdirSync(directory, { recursive: true })
   writeFileSync(file, `${[`port ${port}`, 'bind 127.0.0.1', ...lines].join('\n')}\n`)
   chmodSync(file, mode)
-  return run(root, program, { folder, port, args: [file] })
+  return run(root, program, { directory, port, args: [file] })
 }
 
 /** Every type, small and in its large form. */
@@ -89,8 +89,8 @@ async function writeData(place, lines) {
     await ask('BGREWRITEAOF')
     await until('the rewrite ends', rests)
     await change(ask)
-    const folder = join(top, place, 'appendonlydir')
-    await until('old parts are removed', async () => globSync('*', { cwd: folder }).length === 3)
+    const directory = join(top, place, 'appendonlydir')
+    await until('old parts are removed', async () => globSync('*', { cwd: directory }).length === 3)
   }
   contents.data[place] = await dataOf(ask)
   await stop()
@@ -166,14 +166,14 @@ async function writeSentinels() {
 }
 
 function writeNote() {
-  const dataFolder = join(top, 'pod')
-  mkdirSync(dataFolder)
-  const folder = existsSync(join(root, 'cli')) ? 'cli' : 'shared/io'
+  const dataDirectory = join(top, 'pod')
+  mkdirSync(dataDirectory)
+  const directory = existsSync(join(root, 'cli')) ? 'cli' : 'shared/io'
   contents.note = { host: 'holdfast-1.holdfast-data.default.svc.cluster.local', port: 6379 }
   evaluate(
     root,
-    `const { primaryNotes } = await import('./${folder}/kubernetes/last-primary.ts')
-     primaryNotes(${JSON.stringify({ dataFolder })}, console.error)(${JSON.stringify(contents.note)})`,
+    `const { primaryNotes } = await import('./${directory}/kubernetes/last-primary.ts')
+     primaryNotes(${JSON.stringify({ dataDirectory })}, console.error)(${JSON.stringify(contents.note)})`,
   )
 }
 

@@ -12,18 +12,18 @@ import { node } from '../support/programs.ts'
 import { evaluate, fieldsOf, programOf, run, until } from './tree.ts'
 
 export async function surfaceOf(root) {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-survey-'))
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-survey-'))
   try {
     const lines = [
       ...inFiles(root),
       ...directives(root),
-      ...flags(root, folder),
+      ...flags(root, directory),
       ...packaged(root),
-      ...(await live(root, folder)),
+      ...(await live(root, directory)),
     ]
     return [...new Set(lines)].sort()
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
 }
 
@@ -95,10 +95,10 @@ const FLAGS = [
   ['sentinel', '--help', /Usage/],
 ]
 
-function* flags(root, folder) {
-  writeFileSync(join(folder, 'empty.aof'), '')
+function* flags(root, directory) {
+  writeFileSync(join(directory, 'empty.aof'), '')
   const said = (program, line) => {
-    const options = { cwd: folder, input: 'from-stdin 1\n', encoding: 'utf8', timeout: 60_000 } as const
+    const options = { cwd: directory, input: 'from-stdin 1\n', encoding: 'utf8', timeout: 60_000 } as const
     const { stdout, stderr } = spawnSync(node, [programOf(root, program), ...line.split(' ')], options)
     return stdout + stderr
   }
@@ -126,15 +126,15 @@ function* packaged(root) {
 }
 
 /** A primary, its replica and two sentinels, in use, so that lists and labels are not empty. */
-async function live(root, folder) {
+async function live(root, directory) {
   const started = []
   const start = async (name, lines) => {
     const [port, control] = [await freePort(), await freePort()]
     const own = [`port ${port}`, 'bind 127.0.0.1', `control-port ${control}`, ...lines]
-    const file = join(mkdtempSync(join(folder, name)), 'own.conf')
+    const file = join(mkdtempSync(join(directory, name)), 'own.conf')
     writeFileSync(file, `${own.join('\n')}\n`)
     started.push({
-      ...(await run(root, name, { folder: join(file, '..'), port, args: [file] })),
+      ...(await run(root, name, { directory: join(file, '..'), port, args: [file] })),
       name,
       control,
     })

@@ -41,9 +41,9 @@ export function asker(client) {
   }
 }
 
-/** Starts a server or a sentinel in `folder`, and connects to it. */
-export async function run(root, name, { folder, port, args }) {
-  const child = spawn(node, [programOf(root, name), ...args], { cwd: folder, stdio: 'ignore' })
+/** Starts a server or a sentinel in `directory`, and connects to it. */
+export async function run(root, name, { directory, port, args }) {
+  const child = spawn(node, [programOf(root, name), ...args], { cwd: directory, stdio: 'ignore' })
   const kill = () => child.kill('SIGKILL')
   process.once('exit', kill)
   const ended = once(child, 'exit').then(() => process.off('exit', kill))

@@ -5,15 +5,15 @@
 import type { Source, Violation } from './source.ts'
 
 /**
- * The floors of each part, the lowest first, by folder; folders on one line share a floor. A file may import
- * from its own floor and those below.
+ * The floors of each part, the lowest first, by directory; directories on one line share a floor. A file may
+ * import from its own floor and those below.
  */
 const floors: Record<string, string[][]> = {
   shared: [
     ['bytes', 'ports'],
     ['config', 'replication'],
     ['resp'],
-    ['acl', 'client', 'command', 'facts', 'pubsub', 'tracking'],
+    ['acl', 'client', 'command', 'info', 'pubsub', 'tracking'],
     ['commands'],
     ['disk', 'net'],
     ['io'],
@@ -24,25 +24,26 @@ const floors: Record<string, string[][]> = {
     ['values'],
     ['rdb'],
     ['keyspace', 'log', 'config'],
+    ['observability'],
     ['engine'],
     ['scripting', 'migration'],
     ['persistence'],
     ['replication'],
-    ['facts'],
+    ['info'],
     ['commands'],
     ['node'],
     ['control', 'warm-up'],
     ['io'],
   ],
-  sentinel: [['core'], ['config'], ['engine'], ['facts'], ['commands'], ['node'], ['control'], ['io']],
+  sentinel: [['core'], ['config'], ['engine'], ['info'], ['commands'], ['node'], ['control'], ['io']],
 }
 
-/** For a file in a part's folder: the part and the number of its floor, -1 if the folder has none. */
+/** For a file in a part's directory: the part and the number of its floor, -1 if the directory has none. */
 function floorOf(path: string): { part: string; floor: number } | undefined {
-  const [part = '', folder = '', file] = path.split('/')
+  const [part = '', directory = '', file] = path.split('/')
   const storeys = floors[part]
   if (storeys === undefined || file === undefined) return undefined
-  return { part, floor: storeys.findIndex(storey => storey.includes(folder)) }
+  return { part, floor: storeys.findIndex(storey => storey.includes(directory)) }
 }
 
 /** The floors that contain the data, the lowest first. */
@@ -59,7 +60,11 @@ const directions = [
   { from: 'server/keyspace/', only: [...data, 'shared/'] },
   { from: 'server/log/', only: ['server/log/', 'shared/'] },
   { from: 'server/config/', only: ['server/config/', 'shared/'] },
-  { from: 'server/engine/', only: [...data, 'server/log/', 'server/config/', 'server/engine/', 'shared/'] },
+  { from: 'server/observability/', only: ['server/config/', 'server/observability/', 'shared/'] },
+  {
+    from: 'server/engine/',
+    only: [...data, 'server/log/', 'server/config/', 'server/observability/', 'server/engine/', 'shared/'],
+  },
   {
     from: 'sentinel/core/',
     only: ['sentinel/core/', 'shared/bytes/', 'shared/ports/', 'shared/replication/'],

@@ -1,6 +1,6 @@
 /*
- * The law of the house: only cli/ and the io/ and control/ folders touch the world, and main.ts and boot.ts
- * connect the parts.
+ * The law of the house: only cli/ and the io/ and control/ directories touch the world, and main.ts and
+ * boot.ts connect the parts.
  *
  * All other code is synchronous and deterministic; these rules list the names that it must not use.
  */
@@ -29,8 +29,8 @@ const bannedNames = new Set([...asynchronous, ...timers, ...world])
 const bannedMembers = new Set(['Date.now', 'Math.random'])
 
 export function touchesTheWorld(path: string): boolean {
-  const folders = path.split('/').slice(0, -1)
-  if (folders[0] === 'cli' || folders.includes('io') || folders.includes('control')) return true
+  const directories = path.split('/').slice(0, -1)
+  if (directories[0] === 'cli' || directories.includes('io') || directories.includes('control')) return true
   return /^(server|sentinel)\/(main|boot)\.ts$/.test(path)
 }
 

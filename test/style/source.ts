@@ -71,12 +71,12 @@ export function readProject(projectRoot: string): Source[] {
   )
 }
 
-/** The texts of all files below some folders of the project whose names end so. */
-export function readTexts(projectRoot: string, folders: readonly string[], ending = '.ts'): string[] {
-  return folders.flatMap(folder =>
-    readdirSync(join(projectRoot, folder), { recursive: true, encoding: 'utf8' })
+/** The texts of all files below some directories of the project whose names end so. */
+export function readTexts(projectRoot: string, directories: readonly string[], ending = '.ts'): string[] {
+  return directories.flatMap(directory =>
+    readdirSync(join(projectRoot, directory), { recursive: true, encoding: 'utf8' })
       .filter(file => file.endsWith(ending))
-      .map(file => readFileSync(join(projectRoot, folder, file), 'utf8')),
+      .map(file => readFileSync(join(projectRoot, directory, file), 'utf8')),
   )
 }
 

@@ -23,8 +23,10 @@ export interface Browser {
 
 /** Rejects when there is no Chromium on the PATH. */
 export async function openBrowser(): Promise<Browser> {
-  const folders = (process.env.PATH ?? '').split(delimiter)
-  const executablePath = folders.map(folder => join(folder, 'chromium')).find(path => existsSync(path))
+  const directories = (process.env.PATH ?? '').split(delimiter)
+  const executablePath = directories
+    .map(directory => join(directory, 'chromium'))
+    .find(path => existsSync(path))
   if (executablePath === undefined)
     throw new Error('there is no chromium on the PATH: .ci/prepare installs it')
   const profile = mkdtempSync(join(tmpdir(), 'holdfast-browser-'))

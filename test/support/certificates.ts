@@ -1,4 +1,4 @@
-/* Certificates, keys and damaged files for tests of TLS, made by openssl in a temporary folder. */
+/* Certificates, keys and damaged files for tests of TLS, made by openssl in a temporary directory. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 const EC = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256']
 
 export class Certificates {
-  readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-certificates-'))
+  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-certificates-'))
 
   /** Has the CAs `ca` and `other-ca`; `server` and `client` of the first, and `stranger` of the second. */
   constructor() {
@@ -19,7 +19,7 @@ export class Certificates {
   }
 
   path(file: string): string {
-    return join(this.folder, file)
+    return join(this.directory, file)
   }
 
   read(file: string): string {
@@ -31,7 +31,7 @@ export class Certificates {
   }
 
   openssl(...args: string[]): string {
-    return execFileSync('openssl', args, { cwd: this.folder, encoding: 'utf8', stdio: 'pipe' }).trim()
+    return execFileSync('openssl', args, { cwd: this.directory, encoding: 'utf8', stdio: 'pipe' }).trim()
   }
 
   /** Makes `name.crt` and `name.key`; without an issuer it signs itself. */
@@ -71,7 +71,9 @@ export class Certificates {
     for (const command of commands) this.openssl(...command.split(' '))
   }
 
-  /** Makes `name.crt` and `name.key` from `ca`, for a common name with a zero byte, which `req` cannot write. */
+  /**
+   * Makes `name.crt` and `name.key` from `ca`, for a common name with a zero byte, which `req` cannot write.
+   */
   makeWithZero(name: string, commonName: string): void {
     const standIn = commonName.replace('\0', '_')
     this.make(name, null, { subject: `/CN=${standIn}` })
@@ -108,7 +110,7 @@ export class Certificates {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

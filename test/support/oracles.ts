@@ -10,11 +10,11 @@ import { join } from 'node:path'
 export const oracles = ['redis-8.8', 'valkey-9.1'] as const
 export type Oracle = (typeof oracles)[number]
 
-const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'holdfast/oracles')
+const directory = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'holdfast/oracles')
 
 /** The path of one of its programs. */
 export function oracleProgram(oracle: Oracle, tool: 'server' | 'cli' | 'benchmark' = 'server'): string {
-  return join(folder, oracle, 'bin', `${oracle.split('-')[0]}-${tool}`)
+  return join(directory, oracle, 'bin', `${oracle.split('-')[0]}-${tool}`)
 }
 
 export const hasOracles = oracles.every(oracle => existsSync(oracleProgram(oracle)))

@@ -40,22 +40,22 @@ function config(jobs: Jobs, ruleFiles: readonly string[]): string {
 }
 
 export class Prometheus {
-  private readonly folder: string
+  private readonly directory: string
   private readonly child: ChildProcess
   private readonly url: string
   private said = ''
 
-  private constructor(folder: string, port: number) {
-    this.folder = folder
+  private constructor(directory: string, port: number) {
+    this.directory = directory
     this.url = `http://127.0.0.1:${port}`
     this.child = spawn(
       'prometheus',
       [
-        `--config.file=${join(folder, 'prometheus.yml')}`,
-        `--storage.tsdb.path=${join(folder, 'data')}`,
+        `--config.file=${join(directory, 'prometheus.yml')}`,
+        `--storage.tsdb.path=${join(directory, 'data')}`,
         `--web.listen-address=127.0.0.1:${port}`,
       ],
-      { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] },
+      { cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] },
     )
     this.child.stderr?.on('data', chunk => {
       this.said = (this.said + chunk).slice(-20_000)
@@ -65,9 +65,9 @@ export class Prometheus {
 
   /** Resolves when it is ready; rejects with its output if it ends before, or if it is not installed. */
   static async start(jobs: Jobs, ruleFiles: readonly string[]): Promise<Prometheus> {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-prometheus-'))
-    writeFileSync(join(folder, 'prometheus.yml'), config(jobs, ruleFiles))
-    const started = new Prometheus(folder, await freePort())
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-prometheus-'))
+    writeFileSync(join(directory, 'prometheus.yml'), config(jobs, ruleFiles))
+    const started = new Prometheus(directory, await freePort())
     const ended = new Promise<never>((_, reject) => {
       started.child.once('error', error => reject(new Error(`${error.message}; .ci/prepare installs it`)))
       started.child.once('exit', () => reject(new Error(`prometheus ended:\n${started.said}`)))
@@ -100,12 +100,12 @@ export class Prometheus {
       this.child.kill('SIGKILL')
       await once(this.child, 'exit')
     }
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 
   private readonly destroy = () => {
     this.child.kill('SIGKILL')
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 
   private async api(path: string, asked: Record<string, string>): Promise<unknown> {

@@ -1,7 +1,7 @@
 /*
  * A server or sentinel as a child process, Holdfast's or a peer's: on a free port, in its own temporary
- * folder, ready when it has replied to PING. Its output is kept. When this process exits, all processes that
- * are still running are killed, and their folders are deleted.
+ * directory, ready when it has replied to PING. Its output is kept. When this process exits, all processes
+ * that are still running are killed, and their directories are deleted.
  *
  * This module does not depend on vitest, so that the benchmark can use it; tests import servers.ts.
  */
@@ -24,8 +24,8 @@ export interface ProcessOptions {
   args?: readonly string[]
   /** The text of a configuration file; without it a server gets no file, and a sentinel an empty one. */
   config?: string
-  /** An existing folder to run in, which is not removed afterwards; a temporary one by default. */
-  folder?: string
+  /** An existing directory to run in, which is not removed afterwards; a temporary one by default. */
+  directory?: string
   /** A free port by default. */
   port?: number
   /** The limit on open files, soft and hard; the system's by default. */
@@ -54,12 +54,12 @@ export class ServerProcess {
   readonly maker: Maker
   readonly sentinel: boolean
   readonly port: number
-  readonly folder: string
+  readonly directory: string
   readonly configPath: string
   private readonly args: readonly string[]
   private readonly openFiles: number | undefined
   private readonly env: Readonly<Record<string, string>>
-  private readonly ownsFolder: boolean
+  private readonly ownsDirectory: boolean
   private child: ChildProcess | undefined
   private exit: Promise<void> = Promise.resolve()
   /** Wall-clock ms when it was last started. */
@@ -73,12 +73,12 @@ export class ServerProcess {
     this.port = port
     this.openFiles = options.openFiles
     this.env = options.env ?? {}
-    this.ownsFolder = options.folder === undefined
-    this.folder = options.folder ?? mkdtempSync(join(tmpdir(), `holdfast-test-${maker}-`))
-    this.configPath = join(this.folder, sentinel ? 'sentinel.conf' : 'redis.conf')
+    this.ownsDirectory = options.directory === undefined
+    this.directory = options.directory ?? mkdtempSync(join(tmpdir(), `holdfast-test-${maker}-`))
+    this.configPath = join(this.directory, sentinel ? 'sentinel.conf' : 'redis.conf')
     const hasConfig = sentinel || options.config !== undefined
     if (hasConfig) writeFileSync(this.configPath, options.config ?? '', 'latin1')
-    const own = ['--port', String(port), '--bind', '127.0.0.1', '--dir', this.folder]
+    const own = ['--port', String(port), '--bind', '127.0.0.1', '--dir', this.directory]
     if (!sentinel) own.push('--save', '', '--enable-debug-command', 'yes')
     if (!sentinel && maker === 'holdfast') own.push(...warmUp)
     if (sentinel && maker !== 'holdfast' && maker !== 'redis') own.push('--sentinel')
@@ -122,7 +122,7 @@ export class ServerProcess {
       this.openFiles === undefined ? [command, first] : ['/bin/sh', [...limit, command, ...first]]
     this.spawnedAt = Date.now()
     const child = spawn(program, [...before, ...this.args], {
-      cwd: this.folder,
+      cwd: this.directory,
       env: { ...process.env, ...this.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
@@ -145,7 +145,7 @@ export class ServerProcess {
     return this.exit
   }
 
-  /** Ends it with SIGTERM, with SIGKILL after a few seconds, and removes its folder. */
+  /** Ends it with SIGTERM, with SIGKILL after a few seconds, and removes its directory. */
   async stop(): Promise<void> {
     if (this.isRunning) {
       const child = this.child as ChildProcess
@@ -156,10 +156,10 @@ export class ServerProcess {
       clearTimeout(patience)
     }
     running.delete(this)
-    this.removeFolder()
+    this.removeDirectory()
   }
 
-  /** Kills it at once, as in a power cut; the folder remains, and start() restarts it. */
+  /** Kills it at once, as in a power cut; the directory remains, and start() restarts it. */
   async kill9(): Promise<void> {
     this.child?.kill('SIGKILL')
     await this.exit
@@ -176,7 +176,7 @@ export class ServerProcess {
   /** Called when this process ends and nothing can be awaited any more. */
   destroy(): void {
     this.child?.kill('SIGKILL')
-    this.removeFolder()
+    this.removeDirectory()
   }
 
   private commandLine(): [string, string[]] {
@@ -211,8 +211,8 @@ export class ServerProcess {
     throw new Error(`${this.maker} on port ${this.port} ${ended}\n${said}`)
   }
 
-  private removeFolder(): void {
-    if (this.ownsFolder) rmSync(this.folder, { recursive: true, force: true })
+  private removeDirectory(): void {
+    if (this.ownsDirectory) rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

@@ -50,16 +50,16 @@ export interface Save {
 /** A server full of small values of every kind, and some large ones. */
 export class Storm extends Subject {
   private readonly disk = realDisk(false)
-  private readonly folder: string
+  private readonly directory: string
   private readonly upkeep = new Upkeep(this.room.server)
   readonly shaker: Shaker
   /** The number of records that workers read, and of copies that the main thread made for them. */
   found = 0
   copied = 0
 
-  constructor(seed: number, folder: string) {
+  constructor(seed: number, directory: string) {
     super(seed)
-    this.folder = folder
+    this.directory = directory
     this.shaker = new Shaker(this.keyspace, seed)
     this.fill(0, 600)
     this.fill(1, 600)
@@ -132,12 +132,12 @@ export class Storm extends Subject {
     server.store.set([['maxmemory', '0']])
   }
 
-  /** Starts a save to a file in the folder, as RDB or as commands. */
+  /** Starts a save to a file in the directory, as RDB or as commands. */
   begin(name = 'whole', asCommands = false): Save {
-    const { disk, folder, room } = this
+    const { disk, directory, room } = this
     this.refill()
     const { promise, resolve } = Promise.withResolvers<string | null>()
-    const names = { temporary: join(folder, 'temp'), name: join(folder, name) }
+    const names = { temporary: join(directory, 'temp'), name: join(directory, name) }
     const events = { wake() {}, ended: resolve }
     const image = asCommands
       ? beginCommandFile(room.server, disk, names, events)
@@ -168,8 +168,8 @@ export class Storm extends Subject {
 
   /** Saves with a fault, after a save that succeeded; returns what is wrong afterwards, or null. */
   async fail(fault: Fault): Promise<string | null> {
-    const { folder, keyspace, random } = this
-    const file = readFileSync(join(folder, 'whole'))
+    const { directory, keyspace, random } = this
+    const file = readFileSync(join(directory, 'whole'))
     const limit = fault === 'full disk' ? limitFileSize(String(1 + random.below(500_000))) : null
     const save = this.begin()
     try {
@@ -185,13 +185,13 @@ export class Storm extends Subject {
     }
     await this.idle()
     if (keyspace.snapshotRunning) return 'the snapshot still runs'
-    if (readdirSync(folder).includes('temp')) return 'the temporary file is left'
-    return readFileSync(join(folder, 'whole')).equals(file) ? null : 'the last file has changed'
+    if (readdirSync(directory).includes('temp')) return 'the temporary file is left'
+    return readFileSync(join(directory, 'whole')).equals(file) ? null : 'the last file has changed'
   }
 
   /** Saves once; returns the difference between the old data and the file, or null. */
   async save(asCommands = false): Promise<string | null> {
-    const { folder, keyspace } = this
+    const { directory, keyspace } = this
     this.refill()
     const then = contents(keyspace)
     const keys = keyspace.keys()
@@ -203,7 +203,7 @@ export class Storm extends Subject {
     if (written !== keys) return `${written} keys were written, not ${keys}`
     this.found += found
     this.copied += written - found
-    const file = readFileSync(join(folder, 'whole'))
+    const file = readFileSync(join(directory, 'whole'))
     const loaded = (asCommands ? roomOfCommands(file) : roomWith(file)).server.keyspace
     if (loaded.keys() !== keys) return `the file has ${loaded.keys()} keys, not ${keys}`
     return contents(loaded) === then ? null : 'the file holds something else'

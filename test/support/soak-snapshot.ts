@@ -8,14 +8,14 @@ import { join } from 'node:path'
 import { FAULTS, type Fault, Storm } from './snapshot-storm.ts'
 
 const minutes = Number(process.argv[2])
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-soak-'))
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-soak-'))
 let seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000)
 let saves = 0
 let failed = 0
 const faults = Object.keys(FAULTS) as Fault[]
 try {
   for (const until = performance.now() + minutes * 60_000; performance.now() < until; seed++) {
-    const storm = new Storm(seed, folder)
+    const storm = new Storm(seed, directory)
     for (let n = 0; n < 4; n++, saves++) {
       const difference = await storm.save(n % 2 === 1)
       if (difference !== null) throw new Error(`HOLDFAST_SEED=${seed}, save ${n + 1}: ${difference}`)
@@ -36,6 +36,6 @@ try {
   console.error((error as Error).message)
   process.exitCode = 1
 } finally {
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(directory, { recursive: true, force: true })
 }
 process.exit()

@@ -17,12 +17,12 @@ export function countStart(): void {
 /** vitest calls this before the first test of a project, and the returned function after the last of all. */
 export default function count(): (() => void) | undefined {
   if (process.env[MARK] !== undefined) return
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-starts-'))
-  const file = join(folder, 'starts')
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-starts-'))
+  const file = join(directory, 'starts')
   writeFileSync(file, '')
   process.env[MARK] = file
   return () => {
     console.log(`servers and sentinels started: ${statSync(file).size}`)
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 }

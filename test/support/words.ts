@@ -12,13 +12,13 @@ const skipped = /^(?:\..*|node-.*|.*[-/](?:linux|darwin|win32|wasm32|freebsd|and
 const texts = /\.(?:md|txt|d\.ts|js|mjs|cjs)$/
 const longestLine = 300
 
-function* files(folder: string, below: string): Generator<string> {
-  const entries = readdirSync(folder, { withFileTypes: true })
+function* files(directory: string, below: string): Generator<string> {
+  const entries = readdirSync(directory, { withFileTypes: true })
   for (const { name } of entries.filter(entry => entry.isFile() && texts.test(entry.name)).sort(byName)) {
-    yield join(folder, name)
+    yield join(directory, name)
   }
   for (const { name } of entries.filter(entry => entry.isDirectory()).sort(byName)) {
-    if (!skipped.test(`${below}${name}`)) yield* files(join(folder, name), `${below}${name}/`)
+    if (!skipped.test(`${below}${name}`)) yield* files(join(directory, name), `${below}${name}/`)
   }
 }
 

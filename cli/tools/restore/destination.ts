@@ -5,8 +5,8 @@ import { TARGETS } from '../../../server/rdb/dialect.ts'
 import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
-import type { Home } from '../../../server/values/home.ts'
 import { type, typeOf } from '../../../server/values/type-numbers.ts'
+import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
@@ -84,7 +84,7 @@ export class Destination {
   }
 
   /** A stream may be larger: its nodes load quickly, and commands cannot say when its consumers were seen. */
-  maxPayloadBytes({ records }: Home): number {
+  maxPayloadBytes({ records }: ValueOwner): number {
     return Math.min(
       this.maxBulkBytes / 2,
       typeOf(records.meta) === type.stream ? Infinity : MAX_PAYLOAD_BYTES,
@@ -92,7 +92,7 @@ export class Destination {
   }
 
   /** A value as RESTORE takes it here. Valkey has a form of its own for hash fields that expire. */
-  payloadOf(values: Values, home: Home): Uint8Array {
+  payloadOf(values: Values, home: ValueOwner): Uint8Array {
     const isValkeys = this.before.valkey_version !== undefined && featuresOfValue(values, home).fieldExpiry
     return dumpValue(values, home, true, isValkeys ? TARGETS['valkey-9'] : TARGETS.auto)
   }
@@ -111,7 +111,7 @@ export class Destination {
   }
 
   /** Asks, without changing anything, whether everything that the restore will send would be accepted. */
-  async rehearse(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
+  async dryRun(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
     const { wire } = this
     const cannot = (why: string) =>
       new Mistake(`${wire.where} cannot take the file, and is unchanged: ${sentence(why)}`)

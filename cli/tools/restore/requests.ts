@@ -41,17 +41,17 @@ export class Requests extends CommandWriter {
       this.words('SET', key, value, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
       return
     }
-    const { values, home } = value
-    const payload = this.destination.payloadOf(values, home)
-    const { meta } = home.records
-    if (payload.length <= this.destination.maxPayloadBytes(home)) {
+    const { values, owner } = value
+    const payload = this.destination.payloadOf(values, owner)
+    const { meta } = owner.records
+    if (payload.length <= this.destination.maxPayloadBytes(owner)) {
       this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, 'REPLACE', 'ABSTTL')
       return
     }
     this.words('UNLINK', key)
     const image = commandForm(this)(values)
     image.head({ meta, expireAt: expireAtMs, bytes: key, keyAt: 0, keyLength: key.length }, -1, -1)
-    image.write(home)
+    image.write(owner)
   }
 
   /**

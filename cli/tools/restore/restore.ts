@@ -92,7 +92,7 @@ async function prepare(file: OpenFile, destination: Destination, flags: RestoreF
   }
   await refuseToOverwrite()
   const { contents, needs } = await inspect(file, destination, flags)
-  await destination.rehearse(contents, needs, flags.replace === true)
+  await destination.dryRun(contents, needs, flags.replace === true)
   await refuseToOverwrite()
   await destination.loadFunctions(contents.libraries, flags.replace === true)
   return contents
@@ -111,13 +111,13 @@ async function inspect(
       needs.longestString = Math.max(needs.longestString, value.length)
       return
     }
-    const { values, home } = value
-    const features = featuresOfValue(values, home)
-    const form = `${typeOf(home.records.meta)} ${Object.values(features)}`
+    const { values, owner } = value
+    const features = featuresOfValue(values, owner)
+    const form = `${typeOf(owner.records.meta)} ${Object.values(features)}`
     needs.fieldExpiry ||= features.fieldExpiry
     if (needs.samples.has(form)) return
-    const payload = destination.payloadOf(values, home)
-    if (payload.length <= destination.maxPayloadBytes(home))
+    const payload = destination.payloadOf(values, owner)
+    if (payload.length <= destination.maxPayloadBytes(owner))
       needs.samples.set(form, { what: keyText(key), payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }

@@ -40,10 +40,10 @@ export const bitop = command<ServerContext>({
       if (!isTold) ctx.logAs('DEL')?.arg(args, 2)
       return storeNothing(ctx, args, 2)
     }
-    const { loose } = ctx.server.keyspace
-    loose.begin(type.string, args.buf, args.off[2]!, args.len[2]!, -1, length)
-    loose.setEncoding(RAW)
-    const { valueBytes, valueAt } = loose.records
+    const { detached } = ctx.server.keyspace
+    detached.begin(type.string, args.buf, args.off[2]!, args.len[2]!, -1, length)
+    detached.setEncoding(RAW)
+    const { valueBytes, valueAt } = detached.records
     combineBits(operation, sources, valueBytes, valueAt)
     if (!isTold) ctx.logAs('SET')?.arg(args, 2).bytes(valueBytes, valueAt, length)
     storeResult(ctx, args, 2, length, '$', 'set')

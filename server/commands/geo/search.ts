@@ -49,9 +49,9 @@ function store(ctx: ServerContext, args: Args, search: Search, found: FoundMembe
   const { storeAt, storeDistance, metres } = search
   ctx.logAs('DEL')?.arg(args, storeAt)
   if (found.order.length === 0) return storeNothing(ctx, args, storeAt)
-  const { loose, others } = ctx.server.keyspace
-  loose.begin(type.zset, args.buf, args.off[storeAt]!, args.len[storeAt]!, -1, LP_EMPTY)
-  others.zsets.create(loose, 0, 0)
+  const { detached, others } = ctx.server.keyspace
+  detached.begin(type.zset, args.buf, args.off[storeAt]!, args.len[storeAt]!, -1, LP_EMPTY)
+  others.zsets.create(detached, 0, 0)
   // Replicas get the members found: those of Redis 7.2 do not know polygons, and their distances may differ
   // in the last bit.
   const log = ctx.logAs('ZADD')?.arg(args, storeAt)

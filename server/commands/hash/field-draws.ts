@@ -4,7 +4,7 @@ import type { Random } from '../../../shared/ports/random.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { Draws } from '../../engine/replies/draws.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { replyField } from './reply-fields.ts'
 
@@ -19,8 +19,8 @@ export class FieldDraws extends Draws {
     this.seenAt = seenAt
   }
 
-  protected open({ hashes }: Values, home: Home): number {
-    hashes.open(home)
+  protected open({ hashes }: Values, owner: ValueOwner): number {
+    hashes.open(owner)
     return hashes.length()
   }
 

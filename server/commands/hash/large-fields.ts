@@ -2,7 +2,7 @@
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from '../../engine/replies/large-replies.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class LargeFields implements Producer {
@@ -22,8 +22,8 @@ export class LargeFields implements Producer {
     this.seenAt = seenAt
   }
 
-  step({ hashes }: Values, home: Home, reply: ReplyWriter): boolean {
-    hashes.open(home)
+  step({ hashes }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
+    hashes.open(owner)
     const { element, value } = hashes
     let next = hashes.walk(this.position)
     for (let n = 0, bytes = 0; next >= 0; next = hashes.walk(next)) {

@@ -8,7 +8,7 @@ import type { ServerContext } from '../../engine/context.ts'
  * @param fields names and values by turns
  */
 export function logSetFields(ctx: ServerContext, key: Uint8Array, fields: readonly Uint8Array[]): void {
-  if (!ctx.server.log.active) return
+  if (!ctx.server.replicationLog.active) return
   const { hashes } = ctx.values
   const byTime = new Map<number, Uint8Array[]>()
   for (let i = 0; i < fields.length; i += 2) {

@@ -53,7 +53,7 @@ export const copy = command<ServerContext>({
       const { keyspace } = ctx.server
       copyCollection(keyspace, db, buf, off[2]!, len[2]!)
       target.write(args, 2)
-      target.adoptLoose(keyspace.loose)
+      target.adoptDetached(keyspace.detached)
     }
     ctx.dirty++
     ctx.alsoChanged(target, args, 2, 'g', 'copy_to')

@@ -60,9 +60,9 @@ export const restore = command<NodeContext>({
     const at = expiryTime(ttl, options.absolute ? 0 : ctx.now)
     const value = readValue(ctx, args, expires ? at : -1)
     if (value === null) return
-    const { loose } = server.keyspace
+    const { detached } = server.keyspace
     if (expires && isPastAlready(ctx, at)) {
-      if (value === COLLECTION) loose.discard()
+      if (value === COLLECTION) detached.discard()
       if (exists) deleteKey(ctx, args, server.settings.lazyfreeLazyServerDel)
       return reply.ok()
     }
@@ -70,7 +70,7 @@ export const restore = command<NodeContext>({
       db.remove()
       db.write(args, 1)
     }
-    if (value === COLLECTION) db.adoptLoose(loose)
+    if (value === COLLECTION) db.adoptDetached(detached)
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
     const is = db.records.type(db.records.ref)
     ctx.changed(args, 1, 'g', 'restore')
@@ -124,7 +124,7 @@ function refuse(ctx: NodeContext, error: string): null {
   return null
 }
 
-/** The value is a collection, which is in the keyspace's loose record. */
+/** The value is a collection, which is in the keyspace's detached record. */
 const COLLECTION = 'collection'
 
 /** Reads the value from the payload; null after an error reply. */
@@ -152,7 +152,7 @@ function readValue(ctx: NodeContext, args: Args, expireAt: number): ByteSlice | 
     return COLLECTION
   } catch (error) {
     if (!(error instanceof RdbError)) throw error
-    for (const line of redisLines(error)) ctx.server.notice.verbose(line)
+    for (const line of redisLines(error)) ctx.server.logger.verbose(line)
     return refuse(ctx, 'ERR Bad data format')
   }
 }

@@ -164,7 +164,9 @@ function storeItems(
   ctx.dirty += count - 1
 }
 
-/** Builds the result as a list in a loose record; where GET found nothing, the element is an empty string. */
+/**
+ * Builds the result as a list in a detached record; where GET found nothing, the element is an empty string.
+ */
 function buildList(
   ctx: ServerContext,
   args: Args,
@@ -173,11 +175,11 @@ function buildList(
   gets: SortPattern[],
   store: number,
 ): void {
-  const { loose, others } = ctx.server.keyspace
+  const { detached, others } = ctx.server.keyspace
   const { lists } = others
   const { elements } = items
-  loose.begin(type.list, args.buf, args.off[store]!, args.len[store]!, -1, EMPTY_LIST)
-  lists.begin(loose)
+  detached.begin(type.list, args.buf, args.off[store]!, args.len[store]!, -1, EMPTY_LIST)
+  lists.begin(detached)
   for (let n = 0; n < order.length; n++) {
     const off = elements.off[order[n]!]!
     const len = elements.len[order[n]!]!

@@ -1,13 +1,14 @@
 /**
- * The last step of every STORE command: replaces the destination key with the collection in the loose record.
+ * The last step of every STORE command: replaces the destination key with the collection in the detached
+ * record.
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { EventClass } from '../../keyspace/key-events.ts'
 
 /**
- * Stores the collection in the loose record, which has `length` elements, under the key at argument `dest`,
- * or deletes that key if `length` is 0; replies with the length.
+ * Stores the collection in the detached record, which has `length` elements, under the key at argument
+ * `dest`, or deletes that key if `length` is 0; replies with the length.
  */
 export function storeResult(
   ctx: ServerContext,
@@ -18,21 +19,21 @@ export function storeResult(
   event: string,
 ): void {
   const { db } = ctx
-  const { loose, state } = ctx.server.keyspace
+  const { detached, state } = ctx.server.keyspace
   if (length === 0) {
-    loose.discard()
+    detached.discard()
     return storeNothing(ctx, args, dest)
   }
   const old = db.write(args, dest)
   const existed = old !== 0
   if (existed) {
-    const { records } = loose
+    const { records } = detached
     ctx.overwrites(db, args, dest, db.records.type(old), records.type(records.ref))
     records.setClock(records.ref, state.clockAfter(db.records.clock(old)))
     db.remove()
     db.write(args, dest)
   }
-  db.adoptLoose(loose, existed)
+  db.adoptDetached(detached, existed)
   // As in Redis, a value that overwrites another is not a new key, but a longer list wakes BLMOVEM.
   if (existed) db.grew()
   ctx.changed(args, dest, cls, event)

@@ -1,7 +1,7 @@
 /** Replies with a range of a very long list, in pieces. */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from '../../engine/replies/large-replies.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class LargeElements implements Producer {
@@ -14,8 +14,8 @@ export class LargeElements implements Producer {
     this.left = count
   }
 
-  step({ lists }: Values, home: Home, reply: ReplyWriter): boolean {
-    lists.open(home)
+  step({ lists }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
+    lists.open(owner)
     const { element } = lists
     for (let n = 0, bytes = 0; n < PIECE_ELEMENTS && bytes < PIECE_BYTES; n++) {
       this.position = lists.walk(this.position)

@@ -55,7 +55,7 @@ export function moveElements(ctx: ServerContext, args: Args, timeoutAt: number):
   else if (!moveBetween(ctx, args, block, move)) return
   replyBlock(ctx, block, move.toFirst)
   const whole = count === length && args.same(1, 2)
-  if (ctx.server.log.active) logMove(ctx, args, block, move, whole)
+  if (ctx.server.replicationLog.active) logMove(ctx, args, block, move, whole)
 }
 
 /** Parses the ends from argument 3 on, and the rest from argument `at` on; null after an error reply. */

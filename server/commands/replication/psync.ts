@@ -27,7 +27,7 @@ export const psync = command<NodeContext>({
     const wanted = args.integer(2)
     if (Number.isNaN(wanted)) {
       const { name } = ReplicaPeer.of(client)
-      ctx.server.notice.warning(`Replica ${name} asks for synchronization but with a wrong offset`)
+      ctx.server.logger.warning(`Replica ${name} asks for synchronization but with a wrong offset`)
       reply.error(errors.notInteger)
       return
     }
@@ -57,7 +57,7 @@ export const sync = command<NodeContext>({
 function takeOver(replication: Replication, ctx: NodeContext, args: Args): boolean {
   const { client, reply, server } = ctx
   if (!args.is(3, 'FAILOVER')) return true
-  server.notice.warning(`Failover request received for replid ${args.text(1)}.`)
+  server.logger.warning(`Failover request received for replid ${args.text(1)}.`)
   if (!replication.isReplica()) {
     reply.error("ERR PSYNC FAILOVER can't be sent to a master.")
     return false
@@ -72,7 +72,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     return false
   }
   replication.promote()
-  server.notice.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
+  server.logger.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
   return true
 }
 
@@ -86,6 +86,6 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     ctx.reply.error("NOMASTERLINK Can't SYNC while not connected with my master")
     return false
   }
-  ctx.server.notice.notice(`Replica ${ReplicaPeer.of(ctx.client).name} asks for synchronization`)
+  ctx.server.logger.notice(`Replica ${ReplicaPeer.of(ctx.client).name} asks for synchronization`)
   return true
 }

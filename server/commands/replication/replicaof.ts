@@ -35,7 +35,7 @@ export const slaveof = command<NodeContext>({
 
 function run(replication: Replication, ctx: NodeContext, args: Args): void {
   const { client, reply, server } = ctx
-  const { notice } = server
+  const { logger } = server
   if (replication.failover.running) {
     reply.error('ERR REPLICAOF not allowed while failing over.')
     return
@@ -45,7 +45,7 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
     if (refusal !== null) return reply.error(refusal)
     if (replication.isReplica()) {
       replication.promote()
-      notice.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)
+      logger.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)
     }
     reply.ok()
     return
@@ -62,7 +62,7 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
   const host = args.text(1)
   const { link } = replication
   if (replication.isReplica() && link.port === port && lowerCase(link.host) === lowerCase(host)) {
-    notice.notice(
+    logger.notice(
       'REPLICAOF would result into synchronization with the master we are already connected with. ' +
         'No operation performed.',
     )
@@ -71,7 +71,7 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
     return
   }
   replication.follow(host, port)
-  notice.notice(
+  logger.notice(
     `REPLICAOF ${host}:${port} enabled (user request from '${describeClient(client, ctx.now, 0)}')`,
   )
   reply.ok()

@@ -31,11 +31,11 @@ export const role = command<NodeContext>({
   },
 })
 
-function replyPrimary({ log, primary }: Replication, reply: ReplyWriter): void {
+function replyPrimary({ replicationLog, primary }: Replication, reply: ReplyWriter): void {
   const online = [...primary.peers].filter(peer => peer.state === 'online')
   reply.array(3)
   reply.bulkText('master')
-  reply.integer(log.end)
+  reply.integer(replicationLog.end)
   reply.array(online.length)
   for (const peer of online) {
     reply.array(3)
@@ -45,11 +45,11 @@ function replyPrimary({ log, primary }: Replication, reply: ReplyWriter): void {
   }
 }
 
-function replyReplica({ link, log }: Replication, reply: ReplyWriter): void {
+function replyReplica({ link, replicationLog }: Replication, reply: ReplyWriter): void {
   reply.array(5)
   reply.bulkText('slave')
   reply.bulkText(link.host)
   reply.integer(link.port)
   reply.bulkText(PHASES[link.phase])
-  reply.integer(link.phase === 'connected' ? log.end : -1)
+  reply.integer(link.phase === 'connected' ? replicationLog.end : -1)
 }

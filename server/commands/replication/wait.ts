@@ -30,8 +30,8 @@ export const wait = command<NodeContext>({
     }
     const timeout = readTimeoutMs(ctx, args, 2)
     if (timeout < 0) return
-    const { confirmation, log } = ctx.server
-    const count = confirmation.replicasWith(log.end, false)
+    const { confirmation, replicationLog } = ctx.server
+    const count = confirmation.replicasWith(replicationLog.end, false)
     if (count >= replicas || !ctx.mayWait()) return ctx.reply.integer(count)
     OffsetWait.begin(ctx, { local: false, replicas, synced: false }, timeout)
     replication.primary.requestAcks()
@@ -71,9 +71,9 @@ export const waitaof = command<NodeContext>({
     if (timeout < 0) return
     if (replication.isReplica()) return ctx.reply.error(`${refusal('WAITAOF')} ${LOCAL}`)
     if (local > 0 && !ctx.server.store.bool('appendonly')) return ctx.reply.error(NO_LOCAL_AOF)
-    const { confirmation, log } = ctx.server
-    const count = confirmation.replicasWith(log.end, true)
-    const own = confirmation.synced >= log.end ? 1 : 0
+    const { confirmation, replicationLog } = ctx.server
+    const count = confirmation.replicasWith(replicationLog.end, true)
+    const own = confirmation.synced >= replicationLog.end ? 1 : 0
     if ((count >= replicas && own >= local) || !ctx.mayWait()) {
       ctx.reply.array(2)
       ctx.reply.integer(own)

@@ -101,6 +101,6 @@ function countInto(
     }
   }
   const count = seen.length()
-  ctx.server.keyspace.loose.discard()
+  ctx.server.keyspace.detached.discard()
   return count
 }

@@ -1,7 +1,7 @@
 /** Replies with the members of a very large set, in pieces. */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from '../../engine/replies/large-replies.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class LargeMembers implements Producer {
@@ -11,8 +11,8 @@ export class LargeMembers implements Producer {
     this.position = 0
   }
 
-  step({ sets }: Values, home: Home, reply: ReplyWriter): boolean {
-    sets.open(home)
+  step({ sets }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
+    sets.open(owner)
     const { element } = sets
     let p = sets.walk(this.position)
     for (let n = 0, bytes = 0; p !== -1; p = sets.walk(p)) {

@@ -2,7 +2,7 @@
 import type { Random } from '../../../shared/ports/random.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { Draws } from '../../engine/replies/draws.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { replyMember } from './reply-members.ts'
 
@@ -11,8 +11,8 @@ export class MemberDraws extends Draws {
     super(count, count, random)
   }
 
-  protected open({ sets }: Values, home: Home): number {
-    sets.open(home)
+  protected open({ sets }: Values, owner: ValueOwner): number {
+    sets.open(owner)
     return sets.length()
   }
 

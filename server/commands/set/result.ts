@@ -1,4 +1,4 @@
-/** A set under construction in a loose record: sent and discarded, or stored. */
+/** A set under construction in a detached record: sent and discarded, or stored. */
 
 import { type KeySpec, manyKeys, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -13,9 +13,9 @@ import { replyMembers } from './reply-members.ts'
  * Creates an empty set of this encoding; `dest` is the argument of the key it will be stored under, if any.
  */
 export function beginResult(ctx: ServerContext, args: Args, dest: number, encoding: number): Sets {
-  const { loose, others } = ctx.server.keyspace
-  loose.begin(type.set, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
-  others.sets.begin(loose, encoding, 0)
+  const { detached, others } = ctx.server.keyspace
+  detached.begin(type.set, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
+  others.sets.begin(detached, encoding, 0)
   return others.sets
 }
 
@@ -23,7 +23,7 @@ export function beginResult(ctx: ServerContext, args: Args, dest: number, encodi
 export function replyResult(ctx: ServerContext, result: Sets): void {
   ctx.reply.set(result.length())
   replyMembers(ctx.reply, result)
-  ctx.server.keyspace.loose.discard()
+  ctx.server.keyspace.detached.discard()
 }
 
 /** Stores the result under the key at argument 1. */

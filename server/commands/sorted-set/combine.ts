@@ -1,7 +1,7 @@
 /**
- * ZUNION, ZINTER, ZDIFF, their STORE forms and ZINTERCARD. The result is built in a loose record, always as a
- * tree: a packed set would lose the sign of a score of -0, which Redis replies with. A small result is packed
- * when it is stored.
+ * ZUNION, ZINTER, ZDIFF, their STORE forms and ZINTERCARD. The result is built in a detached record, always
+ * as a tree: a packed set would lose the sign of a score of -0, which Redis replies with. A small result is
+ * packed when it is stored.
  */
 
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
@@ -40,7 +40,7 @@ export function combineCommand(ctx: ServerContext, args: Args, operation: number
   const result = begin(ctx, args, 0)
   combine(sources, options.aggregate, operation, result)
   replyRange(reply, result, 0, result.length(), false, options.withScores)
-  ctx.server.keyspace.loose.discard()
+  ctx.server.keyspace.detached.discard()
 }
 
 /** ZUNIONSTORE and its relatives: store the result under the key at argument 1. */
@@ -150,9 +150,9 @@ function refuse(ctx: ServerContext, error: string): null {
 
 /** Creates an empty result, a tree; `dest` is the argument of the key it will be stored under, if any. */
 function begin(ctx: ServerContext, args: Args, dest: number): SortedSets {
-  const { loose, others } = ctx.server.keyspace
-  loose.begin(type.zset, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
-  others.zsets.create(loose, 0, Infinity)
+  const { detached, others } = ctx.server.keyspace
+  detached.begin(type.zset, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
+  others.zsets.create(detached, 0, Infinity)
   longest = 0
   return others.zsets
 }

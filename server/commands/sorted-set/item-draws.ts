@@ -2,7 +2,7 @@
 import type { Random } from '../../../shared/ports/random.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { Draws } from '../../engine/replies/draws.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class ItemDraws extends Draws {
@@ -13,8 +13,8 @@ export class ItemDraws extends Draws {
     this.withScores = withScores
   }
 
-  protected open({ zsets }: Values, home: Home): number {
-    zsets.open(home)
+  protected open({ zsets }: Values, owner: ValueOwner): number {
+    zsets.open(owner)
     return zsets.length()
   }
 

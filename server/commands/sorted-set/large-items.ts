@@ -1,7 +1,7 @@
 /** Replies with a range of a very large sorted set, in pieces. */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from '../../engine/replies/large-replies.ts'
-import type { Home } from '../../values/home.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class LargeItems implements Producer {
@@ -18,8 +18,8 @@ export class LargeItems implements Producer {
     this.withScores = withScores
   }
 
-  step({ zsets }: Values, home: Home, reply: ReplyWriter): boolean {
-    zsets.open(home)
+  step({ zsets }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
+    zsets.open(owner)
     zsets.at(this.rank)
     for (let n = 0, bytes = 0; ; ) {
       zsets.replyItem(reply, this.withScores)

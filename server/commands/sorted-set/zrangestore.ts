@@ -28,7 +28,7 @@ export const zrangestore = command<ServerContext>({
     if (!selection.read(ctx, args, 3, AUTO, AUTO, true)) return
     const ref = ctx.read(args, 2, type.zset)
     if (ref === -1) return
-    const { loose, others } = ctx.server.keyspace
+    const { detached, others } = ctx.server.keyspace
     const { zsets } = ctx.values
     if (ref !== 0) {
       zsets.open(ctx.db)
@@ -36,8 +36,8 @@ export const zrangestore = command<ServerContext>({
     }
     const { from, count } = selection.ranks
     const members = selection.kind === RANK && ref !== 0 ? count : 0
-    loose.begin(type.zset, args.buf, args.off[1]!, args.len[1]!, -1, LP_EMPTY)
-    others.zsets.create(loose, members, 0)
+    detached.begin(type.zset, args.buf, args.off[1]!, args.len[1]!, -1, LP_EMPTY)
+    others.zsets.create(detached, members, 0)
     if (ref !== 0) copyRange(zsets, from, count, selection.direction === REVERSE, others.zsets)
     storeResult(ctx, args, 1, others.zsets.length(), 'z', 'zrangestore')
   },

@@ -1,8 +1,8 @@
 /** Replies with the entries of a range, in pieces. */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from '../../engine/replies/large-replies.ts'
-import type { Home } from '../../values/home.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 
 export class LargeEntries implements Producer {
@@ -21,8 +21,8 @@ export class LargeEntries implements Producer {
     this.left = count
   }
 
-  step({ streams }: Values, home: Home, reply: ReplyWriter): boolean {
-    streams.open(home)
+  step({ streams }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
+    streams.open(owner)
     const { cursor } = streams
     const { from, to, reverse } = this
     cursor.start(from, to, reverse)

@@ -96,7 +96,7 @@ export class Removal {
 
   /** Logs the results instead of the request, whose key is at argument 1. */
   log(ctx: ServerContext, args: Args): void {
-    if (!ctx.server.log.active) return
+    if (!ctx.server.replicationLog.active) return
     const log = ctx.omitRequest()
     for (const [group, ids] of this.acknowledged) {
       for (const some of pieces(ids)) log.command('XACK').arg(args, 1).text(group).words(some)

@@ -14,7 +14,7 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Server } from '../server.ts'
-import type { GateFacts } from './facts.ts'
+import type { AdmissionState } from './admission-state.ts'
 
 export class Checks {
   /**
@@ -23,12 +23,12 @@ export class Checks {
    */
   full: boolean
   private readonly server: Server
-  private readonly facts: GateFacts
+  private readonly admission: AdmissionState
 
-  constructor(server: Server, facts: GateFacts) {
+  constructor(server: Server, admission: AdmissionState) {
     this.full = false
     this.server = server
-    this.facts = facts
+    this.admission = admission
   }
 
   /** enable-debug-command or enable-module-command allows the command, or the command needs neither. */
@@ -63,10 +63,10 @@ export class Checks {
    * Redirects clients that support it (CLIENT CAPA) from a replica to its primary: for writes, and for reads
    * unless the client has said READONLY.
    */
-  elsewhere(client: Client, flags: number): string | null {
-    if (!client.has(clientState.redirects) || !this.facts.isReplica()) return null
+  redirect(client: Client, flags: number): string | null {
+    if (!client.has(clientState.redirects) || !this.admission.isReplica()) return null
     const here = client.has(clientState.readsReplica) ? 0 : flagBit.readonly
-    return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.facts.primary()}`
+    return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.admission.primary()}`
   }
 
   /**
@@ -80,7 +80,7 @@ export class Checks {
     if (server.busy !== null) return null
     this.full = false
     if (maxmemoryBytes === 0 || server.loading) return null
-    if (this.facts.makeRoom() || client.has(clientState.master)) return null
+    if (this.admission.makeRoom() || client.has(clientState.master)) return null
     this.full = true
     const uses = (flags & flagBit.denyoom) !== 0
     return uses || (client.has(clientState.multi) && !ENDS_MULTI.has(entry.name)) ? errors.oom : null
@@ -92,7 +92,7 @@ export class Checks {
    */
   disk(client: Client, entry: CommandEntry, flags: number): string | null {
     if (!writes(flags) && entry.name !== 'ping') return null
-    return client.has(clientState.master) ? null : this.facts.diskError()
+    return client.has(clientState.master) ? null : this.admission.diskError()
   }
 
   /** Enough replicas have a small lag (min-replicas-to-write), or the command writes nothing. */
@@ -102,10 +102,10 @@ export class Checks {
 
   /** The error for a write when too few replicas have a small lag, else null. */
   noReplicas(): string | null {
-    const { facts } = this
+    const { admission } = this
     const { minReplicasToWrite } = this.server.settings
-    if (minReplicasToWrite === 0 || facts.isReplica()) return null
-    return facts.goodReplicas() < minReplicasToWrite ? errors.noReplicas : null
+    if (minReplicasToWrite === 0 || admission.isReplica()) return null
+    return admission.goodReplicas() < minReplicasToWrite ? errors.noReplicas : null
   }
 
   /** We are a primary, or a writable replica, or the command writes nothing. */
@@ -115,7 +115,7 @@ export class Checks {
 
   /** The error for a client's write when our role forbids it, else null. */
   noWrites(): string | null {
-    return this.server.settings.replicaReadOnly && this.facts.isReplica() ? errors.readOnly : null
+    return this.server.settings.replicaReadOnly && this.admission.isReplica() ? errors.readOnly : null
   }
 
   /** A RESP2 connection with subscriptions may run only commands about subscriptions. */
@@ -133,9 +133,9 @@ export class Checks {
    * replica-serve-stale-data allows stale reads).
    */
   staleness(flags: number): string | null {
-    const { facts } = this
+    const { admission } = this
     if ((flags & flagBit.stale) !== 0 || this.server.settings.replicaServeStaleData) return null
-    return facts.isReplica() && !facts.linkUp() ? errors.masterDown : null
+    return admission.isReplica() && !admission.linkUp() ? errors.masterDown : null
   }
 
   /** The data set is loaded, or the command does not need it. */
@@ -168,9 +168,9 @@ export class Checks {
 
   /** Whether the request has to wait for keys that MIGRATE is moving to another server. */
   held(client: Client, entry: CommandEntry, args: Args): boolean {
-    const { holds } = this.server
-    if (holds.size === 0 || client.has(clientState.replica | clientState.master)) return false
-    return holds.concern(client, entry, args)
+    const { migratingKeys } = this.server
+    if (migratingKeys.size === 0 || client.has(clientState.replica | clientState.master)) return false
+    return migratingKeys.blocks(client, entry, args)
   }
 }
 

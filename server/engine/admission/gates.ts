@@ -10,9 +10,9 @@ import { errors } from '../../../shared/resp/errors.ts'
 import { evictionPolicy } from '../import-mode.ts'
 import type { Server } from '../server.ts'
 import { endTransaction } from '../transaction.ts'
+import type { AdmissionState } from './admission-state.ts'
 import { Checks } from './checks.ts'
 import { demandsOf, type OwnDemands } from './demands.ts'
-import type { GateFacts } from './facts.ts'
 import { ScriptChecks } from './script-checks.ts'
 
 /**
@@ -32,33 +32,33 @@ export class Gates {
   readonly scripts: ScriptChecks
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
   ownDemands: OwnDemands
-  readonly facts: GateFacts
+  readonly admission: AdmissionState
   private readonly server: Server
 
-  constructor(server: Server, facts: GateFacts) {
+  constructor(server: Server, admission: AdmissionState) {
     this.closed = flagBit.protected
     this.memoryMark = Number.POSITIVE_INFINITY
-    this.checks = new Checks(server, facts)
-    this.scripts = new ScriptChecks(server, facts, this.checks)
+    this.checks = new Checks(server, admission)
+    this.scripts = new ScriptChecks(server, admission, this.checks)
     this.ownDemands = entry => entry.flags
     this.server = server
-    this.facts = facts
+    this.admission = admission
     server.pauses.changed = () => this.refresh()
   }
 
   /** Recomputes `closed`; called after every change that a check depends on. */
   refresh(): void {
-    const { server, facts } = this
+    const { server, admission } = this
     const { settings } = server
     let closed: number = flagBit.protected
     if (settings.maxmemoryBytes === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
     if (server.keyspace.arena.used >= this.memoryMark) closed |= -1
-    if (facts.diskError() !== null) closed |= -1
+    if (admission.diskError() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
-    if (settings.minReplicasToWrite > 0 || server.holds.size > 0) closed |= writes
-    if (facts.isReplica() || server.pauses.deferring) closed |= -1
+    if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
+    if (admission.isReplica() || server.pauses.deferring) closed |= -1
     if (server.busy !== null) closed |= -1
     if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
     this.closed = closed
@@ -83,15 +83,15 @@ export class Gates {
     const { checks } = this
     const flags = demandsOf(client, entry, args, this.ownDemands)
     if (this.server.pauses.holds(client, entry, flags)) return 'postpone'
-    const elsewhere = checks.elsewhere(client, flags)
+    const redirect = checks.redirect(client, flags)
     // While a failover runs, the other server may send the client back.
-    const pauses = elsewhere === null ? checks.mustPause(client, flags) : this.server.pauses.has('failover')
+    const pauses = redirect === null ? checks.mustPause(client, flags) : this.server.pauses.has('failover')
     const error =
       checks.protection(client, entry, flags) ??
       checks.auth(client, flags) ??
       checks.transaction(client, flags) ??
       checks.permission(client, entry, args) ??
-      (pauses ? null : elsewhere) ??
+      (pauses ? null : redirect) ??
       checks.memory(client, entry, flags) ??
       checks.disk(client, entry, flags) ??
       checks.replicas(client, flags) ??
@@ -110,11 +110,11 @@ export class Gates {
 
   /** The error that a client's write would get now, or null. Nothing is evicted to find out. */
   writesRefused(): string | null {
-    const { server, facts, checks } = this
+    const { server, admission, checks } = this
     const { maxmemoryBytes } = server.settings
     const full =
       maxmemoryBytes > 0 && evictionPolicy(server) === 'noeviction' && server.countedMemory() > maxmemoryBytes
-    return full ? errors.oom : (facts.diskError() ?? checks.noReplicas() ?? checks.noWrites())
+    return full ? errors.oom : (admission.diskError() ?? checks.noReplicas() ?? checks.noWrites())
   }
 
   /** Ends a transaction without running it. */
@@ -124,18 +124,18 @@ export class Gates {
 
   /** Whether a replica must stop following, because its disk would not keep what it acknowledges. */
   diskStopsReplica(): boolean {
-    return this.facts.diskError() !== null && !this.server.store.bool('replica-ignore-disk-write-errors')
+    return this.admission.diskError() !== null && !this.server.store.bool('replica-ignore-disk-write-errors')
   }
 
   /** A replica's request has a reply. Its stream has no place for one, so the link is closed. */
   replicaAsked(client: Client, error: string | null): void {
-    const { notice } = this.server
+    const { logger } = this.server
     const name = client.lastCommand?.name ?? '<unknown>'
-    notice.warning(
+    logger.warning(
       `Replica generated a reply to command '${name}', disconnecting it: id=${client.id} addr=${client.addr}`,
     )
     if (error !== null) {
-      notice.warning(
+      logger.warning(
         `== CRITICAL == This master is sending an error to its replica: '${error}' after processing the ` +
           `command '${name}'`,
       )
@@ -148,7 +148,7 @@ export class Gates {
    * the configured time over the soft one.
    */
   checkOutput(client: Client, pending: number): void {
-    const { settings, stats, notice } = this.server
+    const { settings, stats, logger } = this.server
     const cls = client.class()
     if (cls === 'master') return
     const limit =
@@ -167,7 +167,7 @@ export class Gates {
     if (!hard && !soft) return
     stats.outputBufferDrops++
     this.server.parts.observe.outputBufferDrop(cls)
-    notice.warning(
+    logger.warning(
       `Client id=${client.id} addr=${client.addr} omem=${pending} scheduled to be closed ASAP for ` +
         'overcoming of output buffer limits.',
     )

@@ -7,8 +7,8 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Server } from '../server.ts'
+import type { AdmissionState } from './admission-state.ts'
 import type { Checks } from './checks.ts'
-import type { GateFacts } from './facts.ts'
 
 /** What a script may do. */
 export interface ScriptTerms {
@@ -31,18 +31,18 @@ export interface ScriptClaims {
 
 export class ScriptChecks {
   private readonly server: Server
-  private readonly facts: GateFacts
+  private readonly admission: AdmissionState
   private readonly checks: Checks
 
-  constructor(server: Server, facts: GateFacts, checks: Checks) {
+  constructor(server: Server, admission: AdmissionState, checks: Checks) {
     this.server = server
-    this.facts = facts
+    this.admission = admission
     this.checks = checks
   }
 
   /** The error that forbids a script to begin, or null. `readOnly`: the calling command allows no writes. */
   start(client: Client, claims: ScriptClaims | null, readOnly: boolean): string | null {
-    const { checks, facts } = this
+    const { checks, admission } = this
     const obeyed = client.has(clientState.master)
     if (!obeyed && this.stale() && claims?.allowsStale !== true) {
       const why = " and 'allow-stale' flag is not set on the script."
@@ -54,7 +54,7 @@ export class ScriptChecks {
       if (!obeyed && checks.noWrites() !== null) {
         return 'READONLY Can not run script with write flag on readonly replica'
       }
-      const disk = obeyed ? null : facts.diskError()
+      const disk = obeyed ? null : admission.diskError()
       if (disk !== null) return diskText(disk)
       const replicas = obeyed ? null : checks.noReplicas()
       if (replicas !== null) return replicas
@@ -84,7 +84,7 @@ export class ScriptChecks {
     if ((flags & flagBit.write) !== 0 && !terms.wrote) {
       const refusal = obeyed
         ? null
-        : (this.checks.noWrites() ?? this.facts.diskError() ?? this.checks.noReplicas())
+        : (this.checks.noWrites() ?? this.admission.diskError() ?? this.checks.noReplicas())
       if (refusal !== null) return `-${refusal}`
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0
@@ -94,8 +94,8 @@ export class ScriptChecks {
   }
 
   private stale(): boolean {
-    const { facts } = this
-    return !this.server.settings.replicaServeStaleData && facts.isReplica() && !facts.linkUp()
+    const { admission } = this
+    return !this.server.settings.replicaServeStaleData && admission.isReplica() && !admission.linkUp()
   }
 }
 

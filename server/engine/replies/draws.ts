@@ -7,7 +7,7 @@
  */
 import type { Random } from '../../../shared/ports/random.ts'
 import { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import { type Home, LARGE } from '../../values/home.ts'
+import { LARGE, type ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { PIECE_BYTES, PIECE_ELEMENTS, type Producer } from './large-replies.ts'
 
@@ -40,7 +40,7 @@ export abstract class Draws implements Producer {
   }
 
   /** Opens the value; returns the number of its elements. */
-  protected abstract open(values: Values, home: Home): number
+  protected abstract open(values: Values, owner: ValueOwner): number
   /** Moves to a random element of the open value. */
   protected abstract draw(values: Values, random: Random): void
   /** Moves to the element at a position, like `walk` of the value classes. */
@@ -57,14 +57,14 @@ export abstract class Draws implements Producer {
   }
 
   /** Makes all of the reply except its header. */
-  finish(values: Values, home: Home, reply: ReplyWriter): void {
-    while (this.step(values, home, reply));
+  finish(values: Values, owner: ValueOwner, reply: ReplyWriter): void {
+    while (this.step(values, owner, reply));
   }
 
-  step(values: Values, home: Home, reply: ReplyWriter): boolean {
+  step(values: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
     if (this.urn === null) {
-      const length = this.open(values, home)
-      const packed = (home.records.meta & LARGE) === 0
+      const length = this.open(values, owner)
+      const packed = (owner.records.meta & LARGE) === 0
       if (packed && this.left > length) this.fill(values, reply.resp3)
     }
     let misses = 0
@@ -87,17 +87,17 @@ export abstract class Draws implements Producer {
   }
 
   /** See `Producer`: a few remaining draws are made at once, which costs less than copying the value. */
-  detach(values: Values, home: Home, resp3: boolean): boolean {
+  detach(values: Values, owner: ValueOwner, resp3: boolean): boolean {
     if (this.urn === null) {
-      if (this.open(values, home) >= this.left) return false
+      if (this.open(values, owner) >= this.left) return false
       this.fill(values, resp3)
     }
     return true
   }
 
-  /** Copies what the reply needs from the packed value that `home` holds. */
-  take(values: Values, home: Home, resp3: boolean): void {
-    this.open(values, home)
+  /** Copies what the reply needs from the packed value that `owner` holds. */
+  take(values: Values, owner: ValueOwner, resp3: boolean): void {
+    this.open(values, owner)
     this.fill(values, resp3)
   }
 

@@ -9,10 +9,10 @@
  */
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { ReplyWriter, replyBuffer } from '../../../shared/resp/reply-writer.ts'
-import type { Home, View } from '../../values/home.ts'
-import { writeRoot } from '../../values/home.ts'
 import type { TypeNumber } from '../../values/type-numbers.ts'
 import { collectionType } from '../../values/types.ts'
+import type { ValueOwner, View } from '../../values/value-owner.ts'
+import { writeRoot } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
 import type { Server } from '../server.ts'
 import { SLICE_US } from '../slices.ts'
@@ -31,17 +31,17 @@ export const PIECE_ELEMENTS = 2048
  * between pieces.
  */
 export interface Producer {
-  /** Writes about one more piece of the value that `home` holds; false when the reply is complete. */
-  step(values: Values, home: Home, reply: ReplyWriter): boolean
+  /** Writes about one more piece of the value that `owner` holds; false when the reply is complete. */
+  step(values: Values, owner: ValueOwner, reply: ReplyWriter): boolean
   /**
    * Called before the value changes. A producer that can copies what the rest of the reply needs and returns
    * true: the value is not read again. Otherwise the rest is made now.
    */
-  detach?(values: Values, home: Home, resp3: boolean): boolean
+  detach?(values: Values, owner: ValueOwner, resp3: boolean): boolean
 }
 
 /** A large value that no record need hold any more; read-only. Root 0: no value. */
-class Root implements Home {
+class Root implements ValueOwner {
   readonly records: View
   readonly root: number
 

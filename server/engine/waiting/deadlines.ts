@@ -3,7 +3,7 @@
  * removed early. Of two equal deadlines, the member with the lower rank comes first.
  */
 
-export interface Ending {
+export interface HasDeadline {
   /** Wall-clock ms. */
   deadline: number
   readonly rank: number
@@ -11,7 +11,7 @@ export interface Ending {
   place: number
 }
 
-export class Deadlines<T extends Ending> {
+export class Deadlines<T extends HasDeadline> {
   private readonly heap: T[]
 
   constructor() {
@@ -74,6 +74,6 @@ export class Deadlines<T extends Ending> {
   }
 }
 
-function before(a: Ending, b: Ending): boolean {
+function before(a: HasDeadline, b: HasDeadline): boolean {
   return a.deadline < b.deadline || (a.deadline === b.deadline && a.rank < b.rank)
 }

@@ -17,7 +17,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { KeyWaiters, TypedEvent } from '../../keyspace/key-events.ts'
 import type { TypeNumber } from '../../values/type-numbers.ts'
 import type { Server } from '../server.ts'
-import { Deadlines, type Ending } from './deadlines.ts'
+import { Deadlines, type HasDeadline } from './deadlines.ts'
 import { type Runner, Wait } from './wait.ts'
 import type { Waiting } from './waiting.ts'
 
@@ -42,13 +42,13 @@ export interface KeyWish {
 }
 
 const EVENTS: Record<Wake, readonly TypedEvent[]> = {
-  comes: ['came'],
-  grows: ['came', 'grew'],
-  growsOrGoes: ['came', 'grew', 'lost'],
+  comes: ['created'],
+  grows: ['created', 'grew'],
+  growsOrGoes: ['created', 'grew', 'lost'],
 }
 
 /** A time at which a waiting client's command runs again even if its keys did not change. */
-class Look implements Ending {
+class Look implements HasDeadline {
   readonly wait: KeyWait
   readonly deadline: number
   readonly rank: number

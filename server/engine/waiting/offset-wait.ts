@@ -33,7 +33,7 @@ export class OffsetWait extends Wait implements OffsetWaiter {
     timeoutMs: number,
   ) {
     super(client, waiting.deadline(timeoutMs))
-    this.offset = server.log.end
+    this.offset = server.replicationLog.end
     this.local = demand.local
     this.replicas = demand.replicas
     this.synced = demand.synced

@@ -2,9 +2,9 @@
 import type { Client } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { Ending } from './deadlines.ts'
+import type { HasDeadline } from './deadlines.ts'
 
-export abstract class Wait implements Ending {
+export abstract class Wait implements HasDeadline {
   readonly client: Client
   /** Wall-clock ms; Infinity for none. */
   readonly deadline: number

@@ -1,7 +1,7 @@
 /** Opens the control plane on control-port, with one listener per address of control-bind. */
 import { accessBy } from '../../../shared/control/access.ts'
-import { doorTo } from '../../../shared/control/door.ts'
 import { EventLog } from '../../../shared/control/event-log.ts'
+import { internalClientOf } from '../../../shared/control/internal-client.ts'
 import { roomBy } from '../../../shared/control/room.ts'
 import { readBindAddress } from '../../../shared/io/bind-address.ts'
 import { systemReason } from '../../../shared/io/config-files.ts'
@@ -12,7 +12,7 @@ import { createServerControl } from '../../control/control.ts'
 import { LAG_SAMPLE_MS } from '../../control/lag-metrics.ts'
 import { createServerMetrics, type ServerMetrics } from '../../control/metrics.ts'
 import type { Engine } from '../../engine/engine.ts'
-import { Subject } from '../../facts/subject.ts'
+import { Subject } from '../../info/subject.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
 import { watchSentinels } from '../../replication/known-sentinels.ts'
 import type { Subsystems } from '../../subsystems.ts'
@@ -38,7 +38,7 @@ export async function openControlPlane(parts: Parts): Promise<string | null> {
     events,
     look: () => new Subject(engine.ctx),
     sentinels: watchSentinels(pubsub, Date.now),
-    door: doorTo(
+    internalClient: internalClientOf(
       clients,
       (client, bytes) => {
         turns.begin()

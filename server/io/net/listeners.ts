@@ -13,7 +13,7 @@ export class SystemListeners implements Listeners {
   private readonly sockets: ListeningSockets
 
   constructor(tls: Tls, sessions: Sessions, replication: Replication) {
-    const { store, notice: log } = replication.server
+    const { store, logger } = replication.server
     const { policy } = sessions
     const primaryPort = new PrimaryPort(
       replication,
@@ -23,8 +23,8 @@ export class SystemListeners implements Listeners {
     this.primaryPort = primaryPort
     this.sockets = new ListeningSockets({
       store,
-      log,
-      handshakes: new Handshakes(store, log, tls, policy.limit),
+      log: logger,
+      handshakes: new Handshakes(store, logger, tls, policy.limit),
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
       onListening: (server, port) => {
         if (port === primaryPort.port) primaryPort.intercept(server)

@@ -13,6 +13,6 @@ export function attachMemory({ server, cron }: Node): void {
   pool.letGo = workers.free
   pool.returnPages = returnPages
   pool.startOf = memory => Number(-(loadFfi()?.getRawPointer(memory) ?? 0n) & BigInt(UNIT_BYTES - 1))
-  server.log.letGo = discard
+  server.replicationLog.letGo = discard
   cron.listeners.push(() => workers.watch(pool))
 }

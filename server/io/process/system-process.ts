@@ -5,7 +5,7 @@ import type { Build } from '../../../shared/io/log/startup.ts'
 import { writePidFile } from '../../../shared/io/process-marks.ts'
 import type { Supervision } from '../../../shared/io/supervision.ts'
 import type { Log } from '../../../shared/ports/log.ts'
-import type { Process, ProcessFacts } from '../../../shared/ports/process.ts'
+import type { Process, ProcessInfo } from '../../../shared/ports/process.ts'
 
 const MICROS = 1e-6
 
@@ -13,7 +13,7 @@ export function systemProcess(
   store: ConfigStore,
   log: Log,
   supervision: Supervision,
-  info: () => ProcessFacts,
+  info: () => ProcessInfo,
 ): Process {
   return {
     pid: process.pid,
@@ -41,7 +41,7 @@ function sleep(ms: number): void {
 }
 
 /** `configFile` is an absolute path, or '' for none. */
-export function processInfo({ version, commit }: Build, configFile: string): ProcessFacts {
+export function processInfo({ version, commit }: Build, configFile: string): ProcessInfo {
   const memory = process.memoryUsage()
   const cpu = process.cpuUsage()
   const main = process.threadCpuUsage()

@@ -34,7 +34,7 @@ export type ToWorker =
   | ToJob
   | { kind: 'free'; memory: ArrayBuffer }
   /** Between jobs: the next snapshot will probably read the chunks at these addresses. */
-  | { kind: 'prepare'; addresses: BigInt64Array; rehearses: boolean }
+  | { kind: 'prepare'; addresses: BigInt64Array; warmsUp: boolean }
 
 /** Begins a job. A stream goes to the given sockets; without any, in pieces to the main thread. */
 export type JobOrder = { order: ImageOrder; counters: Int32Array } & (

@@ -5,30 +5,30 @@ import { getPriority, setPriority } from 'node:os'
 import { parentPort } from 'node:worker_threads'
 import { loadLibc } from '../../../shared/io/libc.ts'
 import type { WorkerImage } from '../../persistence/worker-image.ts'
-import { workerRehearsal } from '../../warm-up/worker-warm-up.ts'
+import { workerWarmUp } from '../../warm-up/worker-warm-up.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
 import { chunksAt } from './shared-memory.ts'
 import { SnapshotJob } from './snapshot-job.ts'
 
 /** Lower priority: if processors are scarce, the serving thread goes first. */
 const NICE = 10
-/** Between two steps of the rehearsal, so that V8 compiles one function at a time. */
+/** Between two steps of the warm-up, so that V8 compiles one function at a time. */
 const PAUSE_MS = 5
 
 // On Linux this changes only this thread's priority; elsewhere it would change the whole process's.
 if (process.platform === 'linux') setPriority(0, Math.max(NICE, getPriority()))
 
 const port = parentPort!
-const rehearsal = workerRehearsal()
+const warmUpSteps = workerWarmUp()
 /** Both stay after their end, because V8 discards optimized code when the last object of a class is gone. */
 let job: SnapshotJob
-let rehearsed: WorkerImage | null = null
+let warmedUp: WorkerImage | null = null
 
-function rehearse(): void {
-  const { value, done } = rehearsal.next()
+function warmUp(): void {
+  const { value, done } = warmUpSteps.next()
   if (done === true) return
-  rehearsed = value
-  setTimeout(rehearse, PAUSE_MS)
+  warmedUp = value
+  setTimeout(warmUp, PAUSE_MS)
 }
 
 port.on('message', (message: ToWorker) => {
@@ -39,11 +39,11 @@ port.on('message', (message: ToWorker) => {
     case 'prepare':
       loadLibc()
       chunksAt(message.addresses)
-      if (message.rehearses && rehearsed === null) rehearse()
+      if (message.warmsUp && warmedUp === null) warmUp()
       break
     case 'file':
     case 'stream':
-      rehearsal.return(undefined)
+      warmUpSteps.return(undefined)
       job = new SnapshotJob(port, message)
       break
     default:

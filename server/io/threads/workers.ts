@@ -38,7 +38,7 @@ class Workers {
   /** False when there are too few descriptors for a thread that has no snapshot to make. */
   keepsOne = true
   /** The directive `warm-up`. */
-  rehearses = true
+  warmsUp = true
   /** Reports a failed thread. */
   warn: (text: string) => void = () => {}
   /** Both by `performance.now`. */
@@ -80,7 +80,7 @@ class Workers {
     if (!this.areUseful) return
     loadLibc()
     const addresses = addressesOf(pool.inUse())
-    thread.postMessage({ kind: 'prepare', addresses, rehearses: this.rehearses } satisfies ToWorker)
+    thread.postMessage({ kind: 'prepare', addresses, warmsUp: this.warmsUp } satisfies ToWorker)
   }
 
   /**

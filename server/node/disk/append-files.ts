@@ -35,11 +35,11 @@ export class AppendFiles implements AppendDisk {
     this.warn = warn
   }
 
-  claim(folder: string, stem: string): string | null {
+  claim(directory: string, stem: string): string | null {
     const { files } = this
-    const path = files.resolve(`${folder}/.${stem}.lock`)
+    const path = files.resolve(`${directory}/.${stem}.lock`)
     const lock = attempt(() => {
-      const made = files.makeDirectoryNow(folder)
+      const made = files.makeDirectoryNow(directory)
       if (made !== null) files.syncDirectoryNow(directoryOf(made))
       return files.lockNow(path)
     })
@@ -61,18 +61,18 @@ export class AppendFiles implements AppendDisk {
   make(name: string, done: Opened): void {
     const { files } = this
     const path = files.resolve(name)
-    const folder = directoryOf(path)
+    const directory = directoryOf(path)
     const fail = (error: FileError): void => this.opened(error, done)
     const create = (): void => {
       files.open(path, 'create-append', (error, file) => {
         if (error !== null) return fail(error)
-        files.syncDirectory(folder, error => {
+        files.syncDirectory(directory, error => {
           if (error === null) this.opened(file, done)
           else file.close(() => fail(error))
         })
       })
     }
-    files.makeDirectory(folder, (error, made) => {
+    files.makeDirectory(directory, (error, made) => {
       if (error !== null) fail(error)
       else if (made === null) create()
       else files.syncDirectory(directoryOf(made), error => (error === null ? create() : fail(error)))
@@ -86,8 +86,8 @@ export class AppendFiles implements AppendDisk {
     })
   }
 
-  namesNow(folder: string): readonly string[] | Refused {
-    return orRefused(() => orMissing(() => this.files.listNow(folder), []))
+  namesNow(directory: string): readonly string[] | Refused {
+    return orRefused(() => orMissing(() => this.files.listNow(directory), []))
   }
 
   textNow(name: string): string | null | Refused {

@@ -47,7 +47,7 @@ export function handOver(
     }
     if (!failover || replication.isReplica() || onlineReplicas(replication).length === 0) return true
     const startedAt = turns.nowMs()
-    server.notice.notice('Handing over to a replica before shutting down.')
+    server.logger.notice('Handing over to a replica before shutting down.')
     const attempt = new Attempt(replication, turns, network, abandoned)
     const known = sentinels()
     yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
@@ -55,7 +55,7 @@ export function handOver(
     if (replication.isReplica()) {
       replication.handover.leave()
       const { host, port } = replication.link
-      server.notice.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
+      server.logger.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
       // A sentinel that does not know of the failover yet would send clients here, where they would get
       // READONLY errors.
       yield* waitFor(resume => listeners.closeAfterRelaying(resume))
@@ -64,7 +64,7 @@ export function handOver(
       turns.begin()
     } else {
       if (!replication.failover.running) replication.handover.end()
-      server.notice.warning('Nobody took over in time.')
+      server.logger.warning('Nobody took over in time.')
     }
     // The pause lasts until the process ends, unless the process goes on or has become a replica.
     if (abandoned() || replication.isReplica()) server.pauses.end('shutdown')
@@ -137,7 +137,7 @@ class Attempt {
 
   /** Returns null, or why the sentinel does not fail over. */
   private *with({ host, port, masterName }: KnownSentinel): Task<string | null> {
-    const { notice, store } = this.replication.server
+    const { logger, store } = this.replication.server
     const link = new SentinelLink(this.network, this.turns.timers, host, port)
     try {
       // A sentinel has the same password as its servers, or none.
@@ -149,7 +149,7 @@ class Attempt {
       return null
     } catch (error) {
       if (!(error instanceof SentinelError)) throw error
-      notice.warning(`Sentinel ${host}:${port} does not take us over: ${error.message}`)
+      logger.warning(`Sentinel ${host}:${port} does not take us over: ${error.message}`)
       return error.message
     } finally {
       link.close()
@@ -206,7 +206,7 @@ class Attempt {
    */
   private *caughtUp(): Task {
     const { replication } = this
-    const target = replication.server.log.end
+    const target = replication.server.replicationLog.end
     const isCurrent = (peer: ReplicaPeer): boolean => peer.ackOffset >= target
     const all = (): boolean => onlineReplicas(replication).every(isCurrent)
     replication.primary.requestAcks()

@@ -19,10 +19,10 @@ export function waitForReplicas(replication: Replication, turns: Turns): Shutdow
     const total = online().length
     if (replication.isReplica() || total === 0) return true
     const timeoutMs = now ? 0 : server.store.number('shutdown-timeout') * 1000
-    const target = server.log.committed
+    const target = server.replicationLog.committed
     const behind = (): ReplicaPeer[] => online().filter(peer => peer.ackOffset < target)
     if (timeoutMs > 0 && behind().length > 0) {
-      server.notice.notice('Waiting for replicas before shutting down.')
+      server.logger.notice('Waiting for replicas before shutting down.')
       turns.begin()
       server.waitsUntil = turns.clock.wallMs() + timeoutMs
       server.pauses.begin('shutdown', server.waitsUntil + PAUSE_MARGIN_MS, false)
@@ -34,12 +34,12 @@ export function waitForReplicas(replication: Replication, turns: Turns): Shutdow
     }
     const late = behind()
     for (const peer of late) {
-      server.notice.notice(
+      server.logger.notice(
         `Lagging replica ${peer.name} reported offset ${target - peer.ackOffset} behind master, ` +
           `lag=${peer.lagSeconds(turns.clock.wallMs())}, state=${peer.state}.`,
       )
     }
-    server.notice.notice(`${total - late.length} of ${total} replicas are in sync when shutting down.`)
+    server.logger.notice(`${total - late.length} of ${total} replicas are in sync when shutting down.`)
     return true
   }
 }

@@ -22,7 +22,7 @@ import {
   parseManifest,
   printManifest,
 } from '../../persistence/aof/manifest.ts'
-import type { AofFolder } from '../../persistence/aof/manifest-file.ts'
+import type { AofDirectory } from '../../persistence/aof/manifest-file.ts'
 import {
   type FoundPart,
   manifestOf,
@@ -36,13 +36,13 @@ import { Fatal } from './load-context.ts'
 export class FindAof {
   private readonly parts: AofFiles
   private readonly files: Files
-  private readonly folder: AofFolder
+  private readonly directory: AofDirectory
   private readonly server: Server
 
   constructor(parts: AofFiles, server: Server, files: Files) {
     this.parts = parts
     this.files = files
-    this.folder = parts.folder
+    this.directory = parts.directory
     this.server = server
   }
 
@@ -51,28 +51,28 @@ export class FindAof {
    * @throws Fatal
    */
   manifest(): Manifest {
-    const { folder } = this
+    const { directory } = this
     const refusal = this.parts.claim()
     if (refusal !== null) throw new Fatal(refusal)
     const names = this.names()
     this.tellOfTemporaries(names)
     if (this.parts.isOutdated) return EMPTY_MANIFEST
-    const found = partsAmong(names, folder.stem)
-    if (!names.includes(folder.manifestName)) return this.withoutManifest(names, found)
-    const manifest = this.read(folder.file(folder.manifestName))
+    const found = partsAmong(names, directory.stem)
+    if (!names.includes(directory.manifestName)) return this.withoutManifest(names, found)
+    const manifest = this.read(directory.file(directory.manifestName))
     this.parts.tellOf(unnamed(found, manifest))
     return manifest
   }
 
   private names(): string[] {
-    const { path } = this.folder
+    const { path } = this.directory
     const names = attempt(() => orMissing(() => this.files.listNow(path), []))
     if (!(names instanceof FileError)) return names
     throw new Fatal(`Can't open or create append-only dir ${path}: ${names.message}`)
   }
 
   private read(path: string): Manifest {
-    const { notice } = this.server
+    const { logger } = this.server
     try {
       if (!this.files.infoNow(path).isFile)
         throw new Fatal(`Can't read the AOF manifest ${path}: ${NOT_REGULAR}`)
@@ -80,10 +80,10 @@ export class FindAof {
     } catch (error) {
       if (error instanceof FileError) throw new Fatal(`Can't read the AOF manifest ${path}: ${error.message}`)
       if (!(error instanceof ManifestError)) throw error
-      notice.warning(`The manifest ${path} of the append only file cannot be read: line ${error.line}`)
-      notice.warning('*** FATAL AOF MANIFEST FILE ERROR ***')
-      if (error.text !== null) notice.warning(`Reading the manifest file, at line ${error.line}`)
-      if (error.text !== null) notice.warning(`>>> '${error.text}'`)
+      logger.warning(`The manifest ${path} of the append only file cannot be read: line ${error.line}`)
+      logger.warning('*** FATAL AOF MANIFEST FILE ERROR ***')
+      if (error.text !== null) logger.warning(`Reading the manifest file, at line ${error.line}`)
+      if (error.text !== null) logger.warning(`>>> '${error.text}'`)
       throw new Fatal(error.message)
     }
   }
@@ -91,7 +91,7 @@ export class FindAof {
   // Without a manifest --------------------------------------------------------------------------------------
 
   private withoutManifest(names: readonly string[], found: readonly FoundPart[]): Manifest {
-    const { folder } = this
+    const { directory } = this
     const begun = this.begunBefore(names, found)
     if (begun !== null) return begun
     // A process was killed before it wrote anything to an empty file.
@@ -99,8 +99,8 @@ export class FindAof {
     if (parts.length > 0) this.refuse(parts, found)
     const others = names.filter(name => name.endsWith('.manifest') && !name.startsWith('temp-'))
     if (others.length > 0) {
-      this.server.notice.warning(
-        `There is no append only file called ${folder.stem} in ${folder.path}, but there are others ` +
+      this.server.logger.warning(
+        `There is no append only file called ${directory.stem} in ${directory.path}, but there are others ` +
           `(appendfilename was another?), which are not loaded: ${others.join(', ')}`,
       )
     }
@@ -108,11 +108,11 @@ export class FindAof {
   }
 
   private refuse(parts: readonly FoundPart[], found: readonly FoundPart[]): never {
-    const { folder, server } = this
+    const { directory, server } = this
     const lines = trim(Buffer.from(printManifest(manifestOf(found))).latin1Slice()).split('\n')
-    server.notice.warning(
-      `The AOF manifest ${folder.file(folder.manifestName)} does not exist, but these files do in ` +
-        `${folder.path}: ${parts.map(({ name }) => name).join(', ')}`,
+    server.logger.warning(
+      `The AOF manifest ${directory.file(directory.manifestName)} does not exist, but these files do in ` +
+        `${directory.path}: ${parts.map(({ name }) => name).join(', ')}`,
     )
     throw new Fatal(
       'To start without them would lose what they hold. You can: 1) Put the manifest back; if these files ' +
@@ -126,8 +126,8 @@ export class FindAof {
    * and only the manifest was missing. Otherwise nothing in it counted yet, and its new file is removed.
    */
   private begunBefore(names: readonly string[], found: readonly FoundPart[]): Manifest | null {
-    const { folder, server } = this
-    if (!names.includes(folder.planName)) return null
+    const { directory, server } = this
+    if (!names.includes(directory.planName)) return null
     const plan = this.plan()
     if (plan === null) return null
     const planned = (part: FoundPart): boolean => {
@@ -139,15 +139,15 @@ export class FindAof {
     const others = found.filter(part => !planned(part) && !failed.has(part.name) && !this.isEmpty(part))
     if (others.length > 0) return null
     if (!ours.some(({ type }) => type === 'base')) {
-      for (const { name } of ours) this.files.removeNow(folder.file(name))
+      for (const { name } of ours) this.files.removeNow(directory.file(name))
       return null
     }
     const whole = ours.length === plan.incremental.length + 1
     if (!whole) return null
     const manifest = numberedAbove(manifestOf(ours), found)
     this.write(manifest)
-    server.notice.notice(
-      `The server ended before it could write the AOF manifest ${folder.manifestName}: written now`,
+    server.logger.notice(
+      `The server ended before it could write the AOF manifest ${directory.manifestName}: written now`,
     )
     return manifest
   }
@@ -155,37 +155,39 @@ export class FindAof {
   /** The manifest that was prepared; null when it cannot be read. */
   private plan(): Manifest | null {
     try {
-      return parseManifest(latin1(this.files.readNow(this.folder.file(this.folder.planName))))
+      return parseManifest(latin1(this.files.readNow(this.directory.file(this.directory.planName))))
     } catch {
       return null
     }
   }
 
   private write(manifest: Manifest): void {
-    const { folder } = this
-    const path = folder.file(folder.manifestName)
+    const { directory } = this
+    const path = directory.file(directory.manifestName)
     const failure = this.server.parts.world.writeFile(path, printManifest(manifest))
     if (failure !== null) throw new Fatal(`Can't write the AOF manifest ${path}: ${failure}`)
   }
 
   /** The append only file of an older Redis is a single file next to the directory: it becomes the base. */
   private moveOldFile(names: readonly string[]): Manifest {
-    const { folder } = this
-    const old = folder.stem
+    const { directory } = this
+    const old = directory.stem
     if (!this.infoOf(old)?.isFile) return EMPTY_MANIFEST
     if (names.includes(old)) {
-      throw new Fatal(`The append only file ${old} cannot be moved to ${folder.path}: such a file is there`)
+      throw new Fatal(
+        `The append only file ${old} cannot be moved to ${directory.path}: such a file is there`,
+      )
     }
     const manifest = fromOldFile(old)
-    this.files.makeDirectoryNow(folder.path)
+    this.files.makeDirectoryNow(directory.path)
     // If the process ends between these steps, the next start finds the old file, and the manifest that names
     // it.
     this.write(manifest)
-    this.files.renameNow(old, folder.file(old))
-    this.files.syncDirectoryNow(folder.path)
+    this.files.renameNow(old, directory.file(old))
+    this.files.syncDirectoryNow(directory.path)
     this.files.syncDirectoryNow('.')
-    this.server.notice.notice(
-      `Successfully migrated an old-style AOF file (${old}) into the AOF directory (${folder.path}).`,
+    this.server.logger.notice(
+      `Successfully migrated an old-style AOF file (${old}) into the AOF directory (${directory.path}).`,
     )
     return manifest
   }
@@ -197,10 +199,10 @@ export class FindAof {
    * @throws Fatal when it is not a regular file
    */
   sizeOf({ name }: AofPart): number {
-    const { folder } = this
-    const path = folder.file(name)
+    const { directory } = this
+    const path = directory.file(name)
     // An old file that was about to be moved here.
-    if (name === folder.stem && this.infoOf(path) === null && this.infoOf(name) !== null)
+    if (name === directory.stem && this.infoOf(path) === null && this.infoOf(name) !== null)
       this.files.renameNow(name, path)
     const stats = attempt(() => this.files.infoNow(path))
     if (stats instanceof FileError) {
@@ -212,7 +214,7 @@ export class FindAof {
       throw new Fatal(
         `The AOF file ${name} is empty, which no RDB image is: its data was lost. Put a copy of it back, ` +
           'or, to start with what was written after it, take its line out of ' +
-          folder.file(folder.manifestName),
+          directory.file(directory.manifestName),
       )
     }
     return stats.size
@@ -223,20 +225,20 @@ export class FindAof {
   }
 
   private isEmpty({ name }: AofPart): boolean {
-    const stats = orMissing(() => this.files.infoNow(this.folder.file(name)), null)
+    const stats = orMissing(() => this.files.infoNow(this.directory.file(name)), null)
     return stats === null || (stats.isFile && stats.size === 0)
   }
 
   /** Reports the unfinished files that killed processes, ours or redis-server's, left behind. */
   private tellOfTemporaries(names: readonly string[]): void {
-    const { folder, server } = this
-    const left = names.filter(name => name.startsWith('temp-') && name !== folder.planName)
+    const { directory, server } = this
+    const left = names.filter(name => name.startsWith('temp-') && name !== directory.planName)
     const saves = this.files
       .listNow('.')
       .filter(name => /^temp-(rewriteaof-)?(bg-)?\d+\.(rdb|aof)$/.test(name))
-    const all = [...left.map(name => `${folder.path}/${name}`), ...saves]
+    const all = [...left.map(name => `${directory.path}/${name}`), ...saves]
     if (all.length === 0) return
-    server.notice.notice(
+    server.logger.notice(
       'A process that was killed has left files that it had not finished; nobody needs them: ' +
         all.join(', '),
     )

@@ -59,7 +59,7 @@ export class AofLoad {
     // Must come before any write: the file continues with the log from this position.
     if (this.place !== null) replication.restore(this.place)
     else {
-      server.log.reset(this.offset)
+      server.replicationLog.reset(this.offset)
       if (this.origin !== null) replication.comesFrom(this.origin)
     }
     yield* this.open(manifest, total)
@@ -71,9 +71,9 @@ export class AofLoad {
    * RDB file, which becomes its base. Redis would start empty, and save that.
    */
   private *loadSaved(): Task {
-    const { store, notice } = this.context.server
+    const { store, logger } = this.context.server
     if (!this.context.files.existsNow(store.path('dbfilename'))) return
-    notice.notice(`There is no append only file yet: it begins with the data of ${store.path('dbfilename')}`)
+    logger.notice(`There is no append only file yet: it begins with the data of ${store.path('dbfilename')}`)
     this.place = yield* loadRdb(this.context)
   }
 
@@ -90,7 +90,7 @@ export class AofLoad {
   private *loadParts({ base, incremental }: Manifest): Task<number> {
     const parts = [...(base === null ? [] : [base]), ...incremental]
     if (parts.length === 0) return 0
-    const { notice } = this.context.server
+    const { logger } = this.context.server
     const startedAt = this.context.turns.clock.wallMs()
     const sizes = parts.map(part => this.finder.sizeOf(part))
     const load = { startedAt, totalBytes: sizes.reduce((a, b) => a + b), loadedBytes: 0 }
@@ -104,20 +104,20 @@ export class AofLoad {
       total += size
       if (part === incremental.at(-1)) this.last = size
       const kind = part === base ? 'base' : 'incr'
-      notice.notice(`DB loaded from ${kind} file ${part.name}: ${secondsSince(this.context, since)} seconds`)
+      logger.notice(`DB loaded from ${kind} file ${part.name}: ${secondsSince(this.context, since)} seconds`)
     }
-    const { folder } = this.aof.files
-    const files = parts.map(part => folder.file(part.name))
-    const unkept = this.hasSkipped ? this.context.persistence.keepSkipped(folder.stem, files) : null
+    const { directory } = this.aof.files
+    const files = parts.map(part => directory.file(part.name))
+    const unkept = this.hasSkipped ? this.context.persistence.keepSkipped(directory.stem, files) : null
     if (unkept !== null) throw new Fatal(unkept)
-    notice.notice(`DB loaded from append only file: ${secondsSince(this.context, startedAt)} seconds`)
+    logger.notice(`DB loaded from append only file: ${secondsSince(this.context, startedAt)} seconds`)
     return total
   }
 
   /** Loads one part; returns its size in bytes afterwards. */
   private *loadPart({ name }: AofPart, size: number, mayBeTorn: boolean, load: LoadProgress): Task<number> {
     if (size === 0) return 0
-    const file = yield* openToRead(this.context, this.aof.files.folder.file(name))
+    const file = yield* openToRead(this.context, this.aof.files.directory.file(name))
     if (file instanceof FileError) {
       throw new Fatal(`Can't open the append-only file ${name} for reading: ${file.message}`)
     }
@@ -136,20 +136,20 @@ export class AofLoad {
     } catch (error) {
       if (!(error instanceof AofError)) throw error
       loader.discard()
-      reportAof(this.context.server.notice, name, error)
+      reportAof(this.context.server.logger, name, error)
       throw new Fatal(null)
     }
   }
 
   private cutOff(name: string, { valid, openTransaction }: AofEnd, mayBeTorn: boolean): number {
-    const { notice, store } = this.context.server
-    if (openTransaction) notice.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
+    const { logger, store } = this.context.server
+    if (openTransaction) logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
     if (!mayBeTorn) {
-      notice.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
+      logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
       throw new Fatal('Fatal error: the truncated file is not the last file')
     }
     if (!store.bool('aof-load-truncated')) {
-      notice.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
+      logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
       throw new Fatal(
         `Unexpected end of file reading the append only file ${name}. You can: ` +
           '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
@@ -157,10 +157,10 @@ export class AofLoad {
           'the server.',
       )
     }
-    notice.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
-    notice.warning(`!!! Truncating the AOF ${name} at offset ${valid} !!!`)
-    this.context.files.truncateNow(this.aof.files.folder.file(name), valid)
-    notice.warning(`AOF ${name} loaded anyway because aof-load-truncated is enabled`)
+    logger.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
+    logger.warning(`!!! Truncating the AOF ${name} at offset ${valid} !!!`)
+    this.context.files.truncateNow(this.aof.files.directory.file(name), valid)
+    logger.warning(`AOF ${name} loaded anyway because aof-load-truncated is enabled`)
     return valid
   }
 }

@@ -34,14 +34,14 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     if (unkept !== null) throw fatal(unkept)
     persistence.loaded(loader)
     persistence.load = null
-    server.notice.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)
+    server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)
     const diverged = loader.auxiliary.get('repl-diverged')
     if (diverged !== undefined) server.divergence.restore(diverged)
     return loader.place()
   } catch (error) {
     if (error instanceof FileError) throw fatal(error.message)
     if (!(error instanceof RdbError)) throw error
-    reportRdb(server.notice, `The RDB file ${name}`, error)
+    reportRdb(server.logger, `The RDB file ${name}`, error)
     throw isInvalid(error) ? fatal('Invalid argument') : new Fatal(null)
   }
 }

@@ -31,7 +31,7 @@ interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
 
 export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Task {
   const { server, replication, sessions } = parts
-  const { store, notice } = server
+  const { store, logger } = server
   try {
     yield* listen(parts, ports)
     // With little data to load, the first clients need not get a LOADING error.
@@ -43,19 +43,19 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   } catch (error) {
     if (!(error instanceof Fatal || error instanceof FileError)) throw error
     const reason = error instanceof Fatal ? error.reason : error.message
-    if (reason !== null) notice.warning(reason)
+    if (reason !== null) logger.warning(reason)
     return ports.process.exit(1)
   }
   sessions.welcome()
   replication.start()
-  if (store.number('port') > 0) notice.notice('Ready to accept connections tcp')
-  if (store.number('tls-port') > 0) notice.notice('Ready to accept connections tls')
-  if (store.path('unixsocket') !== '') notice.notice('Ready to accept connections unix')
+  if (store.number('port') > 0) logger.notice('Ready to accept connections tcp')
+  if (store.number('tls-port') > 0) logger.notice('Ready to accept connections tls')
+  if (store.path('unixsocket') !== '') logger.notice('Ready to accept connections unix')
   hooks.ready?.()
 }
 
 function* listen({ server, gates, replication, listeners, shutdown }: Parts, ports: NodePorts): Task {
-  check(loadUsers(server.host, server.store, server.notice))
+  check(loadUsers(server.host, server.store, server.logger))
   // Clients must neither see nor change incomplete data.
   server.setLoading(true)
   replication.takeRole()
@@ -64,7 +64,7 @@ function* listen({ server, gates, replication, listeners, shutdown }: Parts, por
   // Not earlier: that could overwrite the file of a server that already has the port.
   shutdown.pidfile = ports.process.writePidFile()
   ports.process.onSignal(signal => shutdown.signalled(signal))
-  server.notice.notice('Server initialized')
+  server.logger.notice('Server initialized')
 }
 
 /** Loads the data set from the append only file if it is on, else from the RDB file. */

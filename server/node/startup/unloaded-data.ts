@@ -27,16 +27,16 @@ function newest(disk: Files, paths: readonly string[]): number {
  * Whether the server that saved `dbfilename` has noted that the append only file is older, and no other
  * server has written to it since.
  */
-function isOutdated({ folder }: AofFiles, disk: Files): boolean {
-  const copy = folder.file(folder.outdatedName)
+function isOutdated({ directory }: AofFiles, disk: Files): boolean {
+  const copy = directory.file(directory.outdatedName)
   try {
-    const manifest = latin1(disk.readNow(folder.file(folder.manifestName)))
+    const manifest = latin1(disk.readNow(directory.file(directory.manifestName)))
     if (manifest !== latin1(disk.readNow(copy))) return false
     const { incremental } = parseManifest(manifest)
     return (
       newest(
         disk,
-        incremental.map(({ name }) => folder.file(name)),
+        incremental.map(({ name }) => directory.file(name)),
       ) <= newest(disk, [copy])
     )
   } catch {
@@ -45,34 +45,34 @@ function isOutdated({ folder }: AofFiles, disk: Files): boolean {
 }
 
 /** Logs which files are newer than those about to be loaded; an append only file is not removed then. */
-export function tellOfUnloaded({ store, notice }: Server, files: AofFiles, disk: Files): void {
-  const folder = store.path('appenddirname')
+export function tellOfUnloaded({ store, logger }: Server, files: AofFiles, disk: Files): void {
+  const directory = store.path('appenddirname')
   const dump = store.path('dbfilename')
-  const parts = partsAmong(orNull(() => disk.listNow(folder)) ?? [], store.path('appendfilename'))
+  const parts = partsAmong(orNull(() => disk.listNow(directory)) ?? [], store.path('appendfilename'))
   const appended = newest(
     disk,
-    parts.map(({ name }) => `${folder}/${name}`),
+    parts.map(({ name }) => `${directory}/${name}`),
   )
   const saved = newest(disk, [dump])
   if (store.bool('appendonly')) {
     files.isOutdated = saved > 0 && isOutdated(files, disk)
     if (files.isOutdated) {
-      notice.warning(
-        `The append only file in ${folder} was switched off before ${dump} was saved, so it is older: the ` +
-          `server starts from ${dump}`,
+      logger.warning(
+        `The append only file in ${directory} was switched off before ${dump} was saved, so it is older: ` +
+          `the server starts from ${dump}`,
       )
       return
     }
     if (appended === 0 || saved <= appended) return
-    notice.notice(
-      `${dump} is newer than the append only file in ${folder}, and is not loaded, for appendonly is yes. ` +
-        `To start from ${dump}, move ${folder} away`,
+    logger.notice(
+      `${dump} is newer than the append only file in ${directory}, and is not loaded, for appendonly is ` +
+        `yes. To start from ${dump}, move ${directory} away`,
     )
   } else if (appended > saved) {
     files.leftOut()
-    notice.warning(
-      `The append only file in ${folder} is newer than what is loaded, and is ignored, for appendonly is ` +
-        'no. To start from it, set appendonly to yes in the configuration',
+    logger.warning(
+      `The append only file in ${directory} is newer than what is loaded, and is ignored, for appendonly ` +
+        'is no. To start from it, set appendonly to yes in the configuration',
     )
   }
 }

@@ -26,7 +26,7 @@ import {
   withBase,
   withIncremental,
 } from './manifest.ts'
-import { AofFolder, saveManifest } from './manifest-file.ts'
+import { AofDirectory, saveManifest } from './manifest-file.ts'
 import { type FoundPart, numberedAbove, partsAmong, unnamed } from './part-names.ts'
 
 /** An incremental file that is not in any manifest yet. */
@@ -36,7 +36,7 @@ interface FreshPart {
 }
 
 export class AofFiles {
-  readonly folder: AofFolder
+  readonly directory: AofDirectory
   manifest: Manifest
   /** At start: the existing append only file is older than what is loaded instead; see `outdate`. */
   isOutdated: boolean
@@ -55,14 +55,14 @@ export class AofFiles {
   /** Whether the next manifest moves it to another directory. */
   private moving: boolean
   /** The directory of its files if that is no longer the working directory, else null. */
-  private home: string | null
+  private owner: string | null
   /** Whether the directory contains newer data that was not loaded. */
   private isLeftOut: boolean
   /** Called when old parts have been removed. */
   private readonly cleaned: () => void
 
   constructor(server: Server, manifests: Disk, appendDisk: AppendDisk, cleaned: () => void) {
-    this.folder = new AofFolder(server.store)
+    this.directory = new AofDirectory(server.store)
     this.manifest = EMPTY_MANIFEST
     this.server = server
     this.manifests = manifests
@@ -73,16 +73,16 @@ export class AofFiles {
     this.planned = null
     this.prepared = null
     this.moving = false
-    this.home = null
+    this.owner = null
     this.isLeftOut = false
     this.isOutdated = false
     this.cleaned = cleaned
     server.store.onPut('dir', (path, previous) => {
-      const { folder } = this
-      folder.left ??= utf8(previous)
-      if (folder.left === utf8(path)) folder.left = null
-      this.home ??= utf8(previous)
-      if (this.home === utf8(path)) this.home = null
+      const { directory } = this
+      directory.left ??= utf8(previous)
+      if (directory.left === utf8(path)) directory.left = null
+      this.owner ??= utf8(previous)
+      if (this.owner === utf8(path)) this.owner = null
       return null
     })
   }
@@ -102,14 +102,14 @@ export class AofFiles {
 
   /** Whether the next rewrite creates it in another directory. */
   get moves(): boolean {
-    return this.moving || this.folder.left !== null
+    return this.moving || this.directory.left !== null
   }
 
   /** Moves to the current working directory. */
   move(): void {
     this.dropPrepared()
     this.moving = true
-    this.folder.left = null
+    this.directory.left = null
     this.forget()
   }
 
@@ -124,13 +124,13 @@ export class AofFiles {
    * that starts with `appendonly yes` then begins with the saved data. Redis loses it.
    */
   outdate(): () => void {
-    const { folder } = this
+    const { directory } = this
     const manifest = this.isLeftOut ? EMPTY_MANIFEST : this.onDisk()
     if (typeof manifest === 'string' || manifest === EMPTY_MANIFEST) return () => {}
     const text = printManifest(manifest)
     return () => {
-      const refusal = this.appendDisk.writeNow(folder.file(folder.outdatedName), text)
-      if (refusal !== null) this.server.notice.warning(`Can't write ${folder.outdatedName}: ${refusal}`)
+      const refusal = this.appendDisk.writeNow(directory.file(directory.outdatedName), text)
+      if (refusal !== null) this.server.logger.warning(`Can't write ${directory.outdatedName}: ${refusal}`)
     }
   }
 
@@ -150,20 +150,20 @@ export class AofFiles {
 
   /** Claims the files for this server. Returns null, or why that is impossible. */
   claim(): string | null {
-    const { path, stem } = this.folder
+    const { path, stem } = this.directory
     const refusal = this.appendDisk.claim(path, stem)
     return refusal === null ? null : `Can't open or create append-only dir ${path}: ${refusal}`
   }
 
   /** Determines the numbers of the next files. Returns null, or why that is impossible. */
   number(): string | null {
-    const { folder, appendDisk } = this
+    const { directory, appendDisk } = this
     const refusal = this.claim()
     if (refusal !== null) return refusal
-    const names = appendDisk.namesNow(folder.path)
+    const names = appendDisk.namesNow(directory.path)
     if (names instanceof Refused)
-      return `Can't open or create append-only dir ${folder.path}: ${names.reason}`
-    const found = partsAmong(names, folder.stem)
+      return `Can't open or create append-only dir ${directory.path}: ${names.reason}`
+    const found = partsAmong(names, directory.stem)
     if (!this.known) {
       const refusal = this.read()
       if (refusal !== null) return refusal
@@ -179,14 +179,14 @@ export class AofFiles {
     if (typeof manifest === 'string') return manifest
     const baseSeq = Math.max(manifest.baseSeq, this.manifest.baseSeq)
     const incrementalSeq = Math.max(manifest.incrementalSeq, this.manifest.incrementalSeq)
-    const isStrange = manifest !== EMPTY_MANIFEST && (this.isLeftOut || this.home !== null)
+    const isStrange = manifest !== EMPTY_MANIFEST && (this.isLeftOut || this.owner !== null)
     this.manifest = { ...(isStrange ? EMPTY_MANIFEST : manifest), baseSeq, incrementalSeq }
     return isStrange ? this.putAside(manifest) : null
   }
 
   /** The manifest on disk, `EMPTY_MANIFEST` when there is none, or why it cannot be read. */
   onDisk(): Manifest | string {
-    const name = this.folder.file(this.folder.manifestName)
+    const name = this.directory.file(this.directory.manifestName)
     const text = this.appendDisk.textNow(name)
     if (text instanceof Refused) return `Can't read the AOF manifest ${name}: ${text.reason}`
     try {
@@ -202,11 +202,11 @@ export class AofFiles {
    * impossible.
    */
   private putAside(manifest: Manifest): string | null {
-    const { path, manifestName } = this.folder
+    const { path, manifestName } = this.directory
     const name = `${manifestName}.${manifest.baseSeq}-${manifest.incrementalSeq}`
-    const refusal = this.appendDisk.writeNow(this.folder.file(name), printManifest(manifest))
+    const refusal = this.appendDisk.writeNow(this.directory.file(name), printManifest(manifest))
     if (refusal !== null) return `Can't write the AOF manifest ${name}: ${refusal}`
-    this.server.notice.warning(
+    this.server.logger.warning(
       `The append only file in ${path} was never loaded: its files stay. To start from it, set appendonly ` +
         `to yes in the configuration and put ${name} in the place of ${manifestName}`,
     )
@@ -216,8 +216,8 @@ export class AofFiles {
   /** Logs the parts that are left alone because no manifest names them. */
   tellOf(left: readonly FoundPart[]): void {
     if (left.length === 0) return
-    this.server.notice.warning(
-      `No AOF manifest names these files in ${this.folder.path}, they are neither loaded nor changed: ` +
+    this.server.logger.warning(
+      `No AOF manifest names these files in ${this.directory.path}, they are neither loaded nor changed: ` +
         `${left.map(({ name }) => name).join(', ')}`,
     )
   }
@@ -229,9 +229,9 @@ export class AofFiles {
   prepare(): string | null {
     const refusal = this.number()
     if (refusal !== null) return refusal
-    const { folder } = this
-    const part = withIncremental(this.manifest, folder.stem).incremental.at(-1)!
-    const file = this.appendDisk.makeNow(folder.file(part.name))
+    const { directory } = this
+    const part = withIncremental(this.manifest, directory.stem).incremental.at(-1)!
+    const file = this.appendDisk.makeNow(directory.file(part.name))
     if (file instanceof Refused) return `Can't open the append-only file ${part.name}: ${file.reason}`
     this.used(part)
     this.prepared = { part, file }
@@ -250,7 +250,7 @@ export class AofFiles {
     const prepared = this.takePrepared()
     if (prepared === null) return
     prepared.file.close()
-    this.appendDisk.remove(this.folder.file(prepared.part.name), () => {})
+    this.appendDisk.remove(this.directory.file(prepared.part.name), () => {})
   }
 
   /** Marks a number as used, whatever becomes of its file. */
@@ -263,35 +263,36 @@ export class AofFiles {
    * null, or why that is impossible.
    */
   plan(incremental: AofPart | null): string | null {
-    const { folder, manifest } = this
+    const { directory, manifest } = this
     if (manifest.base !== null || manifest.incremental.length > 0) return null
-    const { base } = withBase(manifest, folder.stem, 'rdb', false)
+    const { base } = withBase(manifest, directory.stem, 'rdb', false)
     // What a failed attempt left behind does not belong to it.
     const { planned } = this
     const failed = planned === null ? [] : [planned.base!, ...planned.incremental, ...planned.history]
     const parts = incremental === null ? [] : [incremental]
     const plan = { ...manifest, base, incremental: parts, history: failed }
     this.planned = plan
-    return this.appendDisk.writeNow(folder.file(folder.planName), printManifest(plan))
+    return this.appendDisk.writeNow(directory.file(directory.planName), printManifest(plan))
   }
 
   private removePlan(): void {
     this.planned = null
-    this.appendDisk.remove(this.folder.file(this.folder.planName), () => {})
+    this.appendDisk.remove(this.directory.file(this.directory.planName), () => {})
   }
 
   /** Replaces the manifest on disk; one call at a time. */
   save(manifest: Manifest, done: (error: string | null) => void): void {
     this.saving = true
-    saveManifest(this.manifests, this.folder, manifest, error => {
+    saveManifest(this.manifests, this.directory, manifest, error => {
       this.saving = false
       if (error === null) {
         const incrementalSeq = Math.max(manifest.incrementalSeq, this.manifest.incrementalSeq)
         this.manifest = { ...manifest, incrementalSeq }
         this.moving = false
-        if (this.folder.left === null) this.home = null
+        if (this.directory.left === null) this.owner = null
         this.isLeftOut = false
-        if (this.isOutdated) this.appendDisk.remove(this.folder.file(this.folder.outdatedName), () => {})
+        if (this.isOutdated)
+          this.appendDisk.remove(this.directory.file(this.directory.outdatedName), () => {})
         this.isOutdated = false
         if (this.planned !== null) this.removePlan()
       }
@@ -302,15 +303,15 @@ export class AofFiles {
   /** Removes the files that are no longer needed. */
   clean(): void {
     const { base, incremental } = this.manifest
-    const { store, notice } = this.server
+    const { store, logger } = this.server
     const live = new Set([base, ...incremental].map(part => part?.name))
     const history = this.manifest.history.filter(({ name }) => !live.has(name))
     if (history.length === 0 || store.bool('aof-disable-auto-gc')) return
     this.cleaning = true
     let left = history.length
     for (const { name } of history) {
-      notice.notice(`Removing the history file ${name} in the background`)
-      this.appendDisk.remove(this.folder.file(name), () => {
+      logger.notice(`Removing the history file ${name} in the background`)
+      this.appendDisk.remove(this.directory.file(name), () => {
         left--
         if (left === 0) this.forgetHistory()
       })
@@ -320,7 +321,7 @@ export class AofFiles {
   private forgetHistory(): void {
     this.save({ ...this.manifest, history: [] }, error => {
       this.cleaning = false
-      if (error !== null) this.server.notice.warning(`Error trying to write the AOF manifest: ${error}`)
+      if (error !== null) this.server.logger.warning(`Error trying to write the AOF manifest: ${error}`)
       this.cleaned()
     })
   }

@@ -195,7 +195,7 @@ export class AofLoader {
     const bytes = Buffer.from(head, 'latin1')
     if (MAGICS.includes(head)) {
       const { server } = this.engine
-      server.notice.notice('Reading RDB base file on AOF loading...')
+      server.logger.notice('Reading RDB base file on AOF loading...')
       // The commands that follow may give a key more time, or read it.
       this.image = new RdbLoader(server, server.keyspace.databases, { dropExpired: false })
       this.load(this.image, bytes, 0, bytes.length)
@@ -302,8 +302,8 @@ export class AofLoader {
 
   /** A command has failed; the load goes on unless propagation-error-behavior forbids it. */
   private complain(entry: CommandEntry, args: Args, error: string): void {
-    const { divergence, notice } = this.engine.server
-    notice.warning(`The command at byte offset ${this.at} of the append only file gave an error`)
+    const { divergence, logger } = this.engine.server
+    logger.warning(`The command at byte offset ${this.at} of the append only file gave an error`)
     divergence.failed('file', entry, args, error)
     if (!divergence.panics('file')) return
     this.refuse(

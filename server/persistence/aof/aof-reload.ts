@@ -36,14 +36,14 @@ export function positionOf(files: AofFiles, writer: AofWriter | null, logEnd: nu
   if (all.length === 0) return 'there is none'
   const parts = all.map((part, i) => {
     const size = i === all.length - 1 ? writer?.size : undefined
-    return { name: files.folder.file(part.name), size: size ?? Number.POSITIVE_INFINITY }
+    return { name: files.directory.file(part.name), size: size ?? Number.POSITIVE_INFINITY }
   })
   return { parts, written: writer?.written ?? logEnd }
 }
 
 /** Returns null, or why it failed, which has been logged. */
 export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPosition): string | null {
-  const { clients, keyspace, log, notice } = engine.server
+  const { clients, keyspace, replicationLog, logger } = engine.server
   const { current } = clients
   engine.server.setLoading(true)
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
@@ -59,8 +59,8 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
       if (part !== parts.at(-1)) finish(loader)
     }
     loader ??= new AofLoader(engine)
-    for (let at = written; at < log.end; ) {
-      const bytes = log.read(at, log.end - at)
+    for (let at = written; at < replicationLog.end; ) {
+      const bytes = replicationLog.read(at, replicationLog.end - at)
       loader.push(bytes, 0, bytes.length)
       at += bytes.length
     }
@@ -69,7 +69,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   } catch (error) {
     if (!(error instanceof AofError)) throw error
     loader?.discard()
-    reportAof(notice, name, error)
+    reportAof(logger, name, error)
     return error.message
   } finally {
     clients.current = current

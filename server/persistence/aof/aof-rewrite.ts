@@ -95,11 +95,11 @@ export class AofRewrite {
 
   private open(): void {
     const { appendDisk, files } = this.parts
-    const part = withIncremental(this.manifest, files.folder.stem).incremental.at(-1)!
+    const part = withIncremental(this.manifest, files.directory.stem).incremental.at(-1)!
     // The number counts as used, whatever becomes of the file: the file may still be about to be removed when
     // the next one is created.
     files.used(part)
-    appendDisk.make(files.folder.file(part.name), (file, error) => {
+    appendDisk.make(files.directory.file(part.name), (file, error) => {
       if (file === null) this.fail(`Can't open the append-only file ${part.name}: ${error}`)
       else this.take(part, file)
     })
@@ -112,7 +112,7 @@ export class AofRewrite {
     this.manifest = { ...this.manifest, incremental, incrementalSeq: part.seq }
     if (this.over) return this.leaveFile()
     const when = this.kind === 'start' ? 'server start' : 'background rewrite'
-    this.parts.server.notice.notice(`Creating AOF incr file ${part.name} on ${when}`)
+    this.parts.server.logger.notice(`Creating AOF incr file ${part.name} on ${when}`)
     this.prepared()
   }
 
@@ -155,17 +155,22 @@ export class AofRewrite {
   /** From now on what is logged goes into the new file, and the current data into the base. */
   private begin(): ImageFile {
     const { disk, files, origin, server, streamDb, wake } = this.parts
-    const { folder } = files
-    const { log, notice } = server
-    this.manifest = withBase(this.manifest, folder.stem, this.preamble ? 'rdb' : 'aof', this.kind !== 'alone')
+    const { directory } = files
+    const { replicationLog, logger } = server
+    this.manifest = withBase(
+      this.manifest,
+      directory.stem,
+      this.preamble ? 'rdb' : 'aof',
+      this.kind !== 'alone',
+    )
     if (this.file !== null) {
-      const header = headerOf(log, streamDb())
-      const size = writeFirstLines(this.file, log, origin())
-      this.events.began({ file: this.file, at: log.end, header, size, enter: this.enter })
+      const header = headerOf(replicationLog, streamDb())
+      const size = writeFirstLines(this.file, replicationLog, origin())
+      this.events.began({ file: this.file, at: replicationLog.end, header, size, enter: this.enter })
     }
-    if (this.kind !== 'start') notice.notice('Background append only file rewriting started')
-    const name = folder.file(this.manifest.base!.name)
-    const temporary = folder.file(`temp-${folder.stem}.base`)
+    if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
+    const name = directory.file(this.manifest.base!.name)
+    const temporary = directory.file(`temp-${directory.stem}.base`)
     const ended = (error: string | null): void => this.complete(error)
     const events = { wake, ended, served: this.kind !== 'start' }
     return this.preamble
@@ -177,7 +182,7 @@ export class AofRewrite {
   private complete(error: string | null): void {
     if (error !== null) return this.fail(`Write error writing append only file on disk: ${error}`)
     const when = this.kind === 'start' ? ' on server start' : ''
-    this.parts.server.notice.notice(`Created AOF base file ${this.manifest.base!.name}${when}`)
+    this.parts.server.logger.notice(`Created AOF base file ${this.manifest.base!.name}${when}`)
     this.based = true
     this.nameBase()
   }
@@ -195,7 +200,7 @@ export class AofRewrite {
 
   private fail(reason: string): void {
     if (this.over) return
-    this.parts.server.notice.warning(reason)
+    this.parts.server.logger.warning(reason)
     this.stop()
     this.events.ended(0, reason)
   }
@@ -214,7 +219,7 @@ export class AofRewrite {
     if (!began) this.file.close()
     if (began && (this.kind === 'usual' || this.kind === 'moved')) return
     this.parts.appendDisk.remove(
-      this.parts.files.folder.file(this.manifest.incremental.at(-1)!.name),
+      this.parts.files.directory.file(this.manifest.incremental.at(-1)!.name),
       () => {},
     )
   }

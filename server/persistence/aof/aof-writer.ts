@@ -64,7 +64,7 @@ export class AofWriter implements LogReader {
   size: number
   sizeBefore: number
   private readonly server: Server
-  private readonly log: CommandLog
+  private readonly replicationLog: CommandLog
   private readonly events: WriterEvents
   private segment: Segment
   private next: Segment | null
@@ -93,7 +93,7 @@ export class AofWriter implements LogReader {
   private gone: boolean
 
   constructor(server: Server, events: WriterEvents, segment: Segment) {
-    const { log } = server
+    const { replicationLog } = server
     this.offset = segment.at
     this.written = segment.at
     this.durable = segment.at
@@ -104,7 +104,7 @@ export class AofWriter implements LogReader {
     this.size = segment.size
     this.sizeBefore = 0
     this.server = server
-    this.log = log
+    this.replicationLog = replicationLog
     this.events = events
     this.segment = segment
     this.next = null
@@ -122,7 +122,7 @@ export class AofWriter implements LogReader {
     this.target = segment.at
     this.flushing = null
     this.gone = false
-    log.addReader(this)
+    replicationLog.addReader(this)
   }
 
   /** Why writes currently fail, or null. */
@@ -132,7 +132,7 @@ export class AofWriter implements LogReader {
 
   /** Number of unwritten bytes. */
   get waiting(): number {
-    return this.log.committed - this.written
+    return this.replicationLog.committed - this.written
   }
 
   /** Whether it is about to switch to another file. */
@@ -162,14 +162,14 @@ export class AofWriter implements LogReader {
 
   /** Writes everything logged so far and makes it durable; calls `done` then, or after a failure. */
   flush(done: (error: string | null) => void): void {
-    this.flushing = { at: this.log.committed, ends: false, done }
+    this.flushing = { at: this.replicationLog.committed, ends: false, done }
     this.retryAt = 0
     this.work()
   }
 
   /** `flush`, then ends the writer, successful or not. */
   finish(done: () => void): void {
-    this.flushing = { at: this.log.end, ends: true, done }
+    this.flushing = { at: this.replicationLog.end, ends: true, done }
     this.retryAt = 0
     this.work()
   }
@@ -178,7 +178,7 @@ export class AofWriter implements LogReader {
   abandon(): void {
     if (this.gone) return
     this.gone = true
-    this.log.removeReader(this)
+    this.replicationLog.removeReader(this)
     this.segment.file.close()
     this.next?.file.close()
   }
@@ -213,7 +213,8 @@ export class AofWriter implements LogReader {
     if (this.lead.length > 0 && limit > this.written) this.writeLead()
     else if (this.flushing !== null && this.written >= this.flushing.at) this.settle()
     else if (this.always) this.workInGroups(limit)
-    else if (this.written < limit) this.write(this.log.read(this.written, limit - this.written), true)
+    else if (this.written < limit)
+      this.write(this.replicationLog.read(this.written, limit - this.written), true)
     else this.settle()
   }
 
@@ -246,7 +247,9 @@ export class AofWriter implements LogReader {
     let left = AT_ONCE_MAX
     for (let limit = this.limit(); this.written < limit && left > 0; limit = this.limit()) {
       const counts = this.lead.length === 0
-      const bytes = counts ? this.log.read(this.written, Math.min(limit - this.written, left)) : this.lead
+      const bytes = counts
+        ? this.replicationLog.read(this.written, Math.min(limit - this.written, left))
+        : this.lead
       const before = clock.monotonicUs()
       const result = file.writeNow(bytes)
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
@@ -262,7 +265,7 @@ export class AofWriter implements LogReader {
 
   /** How far the current file may be written, as a log offset. */
   private limit(): number {
-    const end = this.flushing?.ends ? this.flushing.at : this.log.committed
+    const end = this.flushing?.ends ? this.flushing.at : this.replicationLog.committed
     const limit = Math.min(end, this.next?.at ?? end)
     return limit > this.written ? this.takeAnnotation(limit) : limit
   }
@@ -270,11 +273,11 @@ export class AofWriter implements LogReader {
   /** Notes that everything logged since the last call was logged now. */
   private annotate(now: number): void {
     const { annotations, seen } = this
-    const end = this.log.committed
+    const end = this.replicationLog.committed
     if (end === seen) return
     if (this.server.settings.aofTimestampEnabled) annotations.add(seen, now)
     annotations.comesFrom(seen, this.events.origin())
-    if (this.log.replicated) annotations.replicated(seen)
+    if (this.replicationLog.replicated) annotations.replicated(seen)
     this.seen = end
   }
 
@@ -300,7 +303,7 @@ export class AofWriter implements LogReader {
     if (this.syncing) return
     if (this.durable === this.written || this.events.syncsPaused()) this.target = limit
     const upTo = Math.min(this.target, limit)
-    if (this.written < upTo) this.write(this.log.read(this.written, upTo - this.written), true)
+    if (this.written < upTo) this.write(this.replicationLog.read(this.written, upTo - this.written), true)
     else if (this.durable < this.written && !this.events.syncsPaused()) this.sync()
     else this.settle()
   }
@@ -391,7 +394,7 @@ export class AofWriter implements LogReader {
     const { now } = this.server.keyspace.state
     if (isNew || now - this.complainedAt >= COMPLAIN_MS) {
       this.complainedAt = now
-      this.server.notice.warning(complaint)
+      this.server.logger.warning(complaint)
     }
     this.retryAt = now + RETRY_MS
     this.events.progress()
@@ -417,7 +420,7 @@ export class AofWriter implements LogReader {
       this.writing = false
       if (this.gone) return
       if (refusal !== null) {
-        this.server.notice.warning(`Could not remove a short write from the append only file: ${refusal}`)
+        this.server.logger.warning(`Could not remove a short write from the append only file: ${refusal}`)
         // So the part remains, and the rest will follow it.
         this.accept(written, counts)
       }

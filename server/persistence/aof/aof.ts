@@ -87,7 +87,7 @@ export class Aof implements LogFile {
     this.refused = false
     this.onStarted = null
     server.confirmation.file = this
-    server.log.onReset = () => this.replaced()
+    server.replicationLog.onReset = () => this.replaced()
     server.store.onPrepare(['appendonly'], () => this.prepareSwitch(), { last: true })
     server.store.onChange('aof-disable-auto-gc', () => {
       if (this.state === 'on' && this.isSettled) this.files.clean()
@@ -164,7 +164,7 @@ export class Aof implements LogFile {
 
   /** The current extent of the files, which must be stable; or why they cannot be loaded. */
   position(): AofPosition | string {
-    return positionOf(this.files, this.state === 'on' ? this.writer : null, this.server.log.end)
+    return positionOf(this.files, this.state === 'on' ? this.writer : null, this.server.replicationLog.end)
   }
 
   // On and off ----------------------------------------------------------------------------------------------
@@ -175,7 +175,7 @@ export class Aof implements LogFile {
    */
   open(manifest: Manifest, sizes: AofSizes, done: (error: string | null) => void): void {
     const { files } = this
-    const { log, notice } = this.server
+    const { replicationLog, logger } = this.server
     files.found(manifest)
     if (manifest.base === null && manifest.incremental.length === 0) {
       this.onStarted = done
@@ -186,11 +186,11 @@ export class Aof implements LogFile {
     const refusal = files.number()
     if (refusal !== null) return done(refusal)
     const known = manifest.incremental.length > 0
-    const next = known ? files.manifest : withIncremental(files.manifest, files.folder.stem)
+    const next = known ? files.manifest : withIncremental(files.manifest, files.directory.stem)
     const { name } = next.incremental.at(-1)!
     const opened: Opened = (file, error) => {
       if (file === null) return done(`Can't open the append-only file ${name}: ${error}`)
-      notice.notice(`${known ? 'Opening' : 'Creating'} AOF incr file ${name} on server start`)
+      logger.notice(`${known ? 'Opening' : 'Creating'} AOF incr file ${name} on server start`)
       const named = (error: string | null): void => {
         if (error !== null) return done(`Error trying to write the AOF manifest: ${error}`)
         this.state = 'on'
@@ -198,15 +198,15 @@ export class Aof implements LogFile {
         this.sizeAtRewrite = sizes.total
         // After our own writes the stream selects its database again; a primary's stream continues in the one
         // it was in.
-        log.selected = -1
-        this.startWriter(continuing(file, sizes.last, log, this.parts.streamDb()))
+        replicationLog.selected = -1
+        this.startWriter(continuing(file, sizes.last, replicationLog, this.parts.streamDb()))
         files.clean()
         done(null)
       }
       if (known) named(null)
       else files.save(next, named)
     }
-    const path = files.folder.file(name)
+    const path = files.directory.file(name)
     if (known) this.parts.appendDisk.open(path, opened)
     else this.parts.appendDisk.make(path, opened)
   }
@@ -219,8 +219,8 @@ export class Aof implements LogFile {
     this.files.move()
     const refusal = this.files.prepare()
     if (refusal === null) return { commit: () => this.switchOn() }
-    this.server.notice.warning(refusal)
-    this.server.notice.warning(CANNOT_BEGIN)
+    this.server.logger.warning(refusal)
+    this.server.logger.warning(CANNOT_BEGIN)
     return { reason: 'Unable to turn on AOF. Check server logs.' }
   }
 
@@ -255,7 +255,7 @@ export class Aof implements LogFile {
     this.delayedBefore += writer?.delayed ?? 0
     this.settled = this.size
     this.writer = null
-    this.server.log.mode({ recorded: false })
+    this.server.replicationLog.mode({ recorded: false })
   }
 
   /** The data set was replaced: the files no longer contain its history. */
@@ -278,7 +278,7 @@ export class Aof implements LogFile {
     const { origin } = this.parts
     const events = { progress: () => this.tell(), syncsPaused: () => this.syncsPaused(), origin }
     this.writer = new AofWriter(this.server, events, segment)
-    this.server.log.mode({ recorded: true })
+    this.server.replicationLog.mode({ recorded: true })
   }
 
   syncsPaused(): boolean {
@@ -288,13 +288,13 @@ export class Aof implements LogFile {
 
   /** After progress or a failure of the writer: informs everything that depends on it. */
   private tell(): void {
-    const { confirmation, notice } = this.server
+    const { confirmation, logger } = this.server
     if (confirmation.fileChanged()) this.parts.progressed()
     const { misconf, writer } = this
     if ((misconf !== null) === this.refused) return
     this.refused = misconf !== null
     // The writer logs its own errors.
-    if (writer?.error === null) notice.warning(misconf?.replace('MISCONF ', '') ?? SOLVED)
+    if (writer?.error === null) logger.warning(misconf?.replace('MISCONF ', '') ?? SOLVED)
     this.parts.changed()
   }
 
@@ -333,8 +333,8 @@ export class Aof implements LogFile {
     this.server.confirmation.tick(this.server.keyspace.state.now)
     if (writer?.suspect && writer.error === null) this.scheduled = true
     if (!this.scheduled && this.state === 'on' && writer?.file.isRemoved() && this.mayBegin()) {
-      this.server.notice.warning(
-        `The append only file in ${this.files.folder.path} was removed while it was written to: ` +
+      this.server.logger.warning(
+        `The append only file in ${this.files.directory.path} was removed while it was written to: ` +
           'it is made anew',
       )
       this.scheduled = true
@@ -344,23 +344,23 @@ export class Aof implements LogFile {
   }
 
   private hasGrown(): boolean {
-    const { store, notice } = this.server
+    const { store, logger } = this.server
     const percentage = store.number('auto-aof-rewrite-percentage')
     if (this.state !== 'on' || percentage === 0 || !this.mayBegin()) return false
     if (this.size <= store.number('auto-aof-rewrite-min-size')) return false
     const base = Math.max(1, this.sizeAtRewrite)
     const growth = Math.floor((this.size * 100) / base) - 100
     if (growth < percentage) return false
-    notice.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)
+    logger.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)
     return true
   }
 
   private mayBegin(): boolean {
-    const { keyspace, notice } = this.server
+    const { keyspace, logger } = this.server
     // Only one manifest may be written at a time.
     const naming = this.files.busy || this.writer?.turning || this.retiring.size > 0
     if (this.rewrite !== null || naming || !this.mayWalk()) return false
-    return this.history.limit(keyspace.state.now, notice)
+    return this.history.limit(keyspace.state.now, logger)
   }
 
   /** At start the data is complete, although clients still get LOADING errors. */
@@ -394,12 +394,12 @@ export class Aof implements LogFile {
     if (this.writer !== null) this.writer.suspect = false
     const kind = this.kind()
     if (kind === 'alone') files.forget()
-    if (files.folder.left !== null) files.move()
+    if (files.directory.left !== null) files.move()
     const mayWalk = (): boolean => this.mayWalk()
     if (kind !== 'start') this.history.began()
     const refusal = asked && kind === 'usual' ? files.prepare() : files.number()
     if (refusal !== null) {
-      server.notice.warning(refusal)
+      server.logger.warning(refusal)
       this.ended(kind, server.keyspace.state.now, 0, refusal)
       return false
     }
@@ -409,7 +409,7 @@ export class Aof implements LogFile {
         began: segment => {
           if (this.writer === null) {
             // Nothing was logged before, or not for this file: the first write must select its database.
-            if (segment.header.length === 0) server.log.selected = -1
+            if (segment.header.length === 0) server.replicationLog.selected = -1
             this.startWriter(segment)
           } else this.writer.switchTo(segment)
         },
@@ -430,19 +430,19 @@ export class Aof implements LogFile {
   /** Cancels the running rewrite. */
   abortRewrite(): void {
     if (this.rewrite === null) return
-    this.server.notice.notice('Background AOF rewrite cancelled')
+    this.server.logger.notice('Background AOF rewrite cancelled')
     this.rewrite.stop()
     this.rewrite = null
   }
 
   private ended(kind: RewriteKind, startedAt: number, bytes: number, error: string | null): void {
-    const { notice, keyspace } = this.server
+    const { logger, keyspace } = this.server
     const ok = error === null
     this.rewrite = null
     if (kind !== 'start') {
       this.history.ended(startedAt, keyspace.state.now, ok)
-      if (ok) notice.notice('Background AOF rewrite terminated with success')
-      else notice.warning('Background AOF rewrite terminated with error')
+      if (ok) logger.notice('Background AOF rewrite terminated with success')
+      else logger.warning('Background AOF rewrite terminated with error')
     }
     if (ok) this.succeeded(bytes)
     else if (kind === 'initial') this.tryAgain()

@@ -50,7 +50,7 @@ export interface AppendDisk {
    * Claims all files in a directory whose names begin with `stem` for this process, until it claims others or
    * ends; creates the directory if necessary. Returns null, or why not: another server has them.
    */
-  claim(folder: string, stem: string): string | null
+  claim(directory: string, stem: string): string | null
   /** Releases the claimed files. */
   disclaim(): void
   /** Opens an existing file. */
@@ -63,7 +63,7 @@ export interface AppendDisk {
    */
   makeNow(name: string): AppendFile | Refused
   /** The names in a directory; empty if it does not exist. */
-  namesNow(folder: string): readonly string[] | Refused
+  namesNow(directory: string): readonly string[] | Refused
   /** The content of a file as latin1; null when it does not exist. */
   textNow(name: string): string | null | Refused
   /** Replaces a small file completely and durably; returns null, or why that failed. */

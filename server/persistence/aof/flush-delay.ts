@@ -16,7 +16,7 @@ export class FlushDelay {
 
   /** Blocks before `waiting` bytes are written. */
   before(waiting: number): void {
-    const { end } = this.server.log
+    const { end } = this.server.replicationLog
     if (this.us === 0 || waiting === 0 || this.stoppedAt === end) return
     this.stoppedAt = end
     this.server.parts.world.sleep(this.us / 1000)

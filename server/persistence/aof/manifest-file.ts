@@ -4,7 +4,7 @@ import type { Disk } from '../disk.ts'
 import { type Manifest, printManifest } from './manifest.ts'
 
 /** File names below the working directory, or below the previous one if that has changed since. */
-export class AofFolder {
+export class AofDirectory {
   /** The previous directory, or null. */
   left: string | null
   private readonly store: ConfigStore
@@ -50,12 +50,12 @@ export class AofFolder {
 /** Replaces the manifest on disk; calls `done` with the reason why that failed, or null. */
 export function saveManifest(
   disk: Disk,
-  folder: AofFolder,
+  directory: AofDirectory,
   manifest: Manifest,
   done: (error: string | null) => void,
 ): void {
-  const name = folder.file(folder.manifestName)
-  const file = disk.create(folder.file(`temp-${folder.manifestName}`), name, () => {})
+  const name = directory.file(directory.manifestName)
+  const file = disk.create(directory.file(`temp-${directory.manifestName}`), name, () => {})
   const bytes = printManifest(manifest)
   file.write(bytes, bytes.length)
   file.commit(done)

@@ -43,13 +43,13 @@ export class RewriteHistory {
   }
 
   /** Whether an automatic rewrite may begin; safe to call at any time. */
-  limit(now: number, notice: Log): boolean {
+  limit(now: number, logger: Log): boolean {
     if (this.consecutiveFailures < FREE_FAILURES) return true
     // A time further away than that shows that the clock was set back.
     if (this.until > 0) return now >= this.until || this.until - now > MOST_MINUTES * MINUTE_MS
     this.minutes = Math.min(MOST_MINUTES, Math.max(1, this.minutes * 2))
     this.until = now + this.minutes * MINUTE_MS
-    notice.warning(
+    logger.warning(
       'Background AOF rewrite has repeatedly failed and triggered the limit, will retry in ' +
         `${this.minutes} minutes`,
     )

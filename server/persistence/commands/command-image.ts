@@ -15,11 +15,11 @@ import {
 } from '../../rdb/image.ts'
 import { writeStreamParts } from '../../rdb/stream-parts.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
-import { type Home, VARIANT } from '../../values/home.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
+import { VARIANT, type ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import type { CommandWriter } from './command-writer.ts'
 import { ElementCommands } from './element-commands.ts'
@@ -93,37 +93,37 @@ class CommandImage implements Image {
     this.selecting = -1
   }
 
-  write(home: Home): void {
-    let more = this.begin(home)
-    while (more) more = this.step(home)
+  write(owner: ValueOwner): void {
+    let more = this.begin(owner)
+    while (more) more = this.step(owner)
   }
 
-  begin(home: Home): boolean {
+  begin(owner: ValueOwner): boolean {
     const head = this.current!
-    if (this.beginValue(home, head)) return true
+    if (this.beginValue(owner, head)) return true
     this.expiry(head)
     return false
   }
 
   /** Writes the value's commands; for a long string only what precedes its bytes, and then returns true. */
-  private beginValue(home: Home, head: EntryHead): boolean {
+  private beginValue(owner: ValueOwner, head: EntryHead): boolean {
     switch (typeOf(head.meta)) {
       case type.list:
-        return this.list(home, head)
+        return this.list(owner, head)
       case type.set:
-        return this.set(home, head)
+        return this.set(owner, head)
       case type.zset:
-        return this.sortedSet(home, head)
+        return this.sortedSet(owner, head)
       case type.hash:
-        return this.hash(home, head)
+        return this.hash(owner, head)
       case type.stream:
-        return this.stream(home, head)
+        return this.stream(owner, head)
       case type.string:
-        return this.string(home, head)
+        return this.string(owner, head)
     }
   }
 
-  private string({ records }: Home, head: EntryHead): boolean {
+  private string({ records }: ValueOwner, head: EntryHead): boolean {
     const { writer } = this
     const { valueBytes, valueAt, valueLength } = records
     writer.request(3, 'SET')
@@ -136,7 +136,7 @@ class CommandImage implements Image {
     return false
   }
 
-  step({ records }: Home): boolean {
+  step({ records }: ValueOwner): boolean {
     const { current, position, writer } = this
     const size = Math.min(records.valueLength - position, PIECE_BYTES)
     writer.raw(records.valueBytes, records.valueAt + position, size)
@@ -147,9 +147,9 @@ class CommandImage implements Image {
     return false
   }
 
-  private list(home: Home, head: EntryHead): boolean {
+  private list(owner: ValueOwner, head: EntryHead): boolean {
     const { lists } = this.values
-    lists.open(home)
+    lists.open(owner)
     this.elements.begin(head, lists.length())
     lists.seekEnd(true)
     do {
@@ -159,34 +159,34 @@ class CommandImage implements Image {
     return false
   }
 
-  private set(home: Home, head: EntryHead): boolean {
+  private set(owner: ValueOwner, head: EntryHead): boolean {
     const { sets } = this.values
-    sets.open(home)
+    sets.open(owner)
     this.elements.begin(head, sets.length())
     for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) this.elements.member(sets.element)
     return false
   }
 
-  private sortedSet(home: Home, head: EntryHead): boolean {
+  private sortedSet(owner: ValueOwner, head: EntryHead): boolean {
     const { zsets } = this.values
-    zsets.open(home)
+    zsets.open(owner)
     this.elements.begin(head, zsets.length())
     for (let p = zsets.walk(0); p >= 0; p = zsets.walk(p)) this.elements.item(zsets)
     return false
   }
 
-  private hash(home: Home, head: EntryHead): boolean {
+  private hash(owner: ValueOwner, head: EntryHead): boolean {
     const { hashes } = this.values
-    hashes.open(home)
+    hashes.open(owner)
     if ((head.meta & VARIANT) === 0) this.elements.begin(head, hashes.length())
     else this.elements.alone(head)
     for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) this.elements.field(hashes)
     return false
   }
 
-  private stream(home: Home, head: EntryHead): boolean {
+  private stream(owner: ValueOwner, head: EntryHead): boolean {
     const { streams } = this.values
-    streams.open(home)
+    streams.open(owner)
     this.streams.head = head
     writeStreamParts(streams, this.streams)
     return false

@@ -8,10 +8,10 @@ import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Mover } from '../../memory/mover.ts'
 import { hasPassed } from '../has-passed.ts'
-import { readRoot, writeRoot } from '../home.ts'
 import { expiryAt } from '../table/member-entry.ts'
 import { ROOT_BYTES } from '../table/member-segments.ts'
 import type { MemberTable } from '../table/member-table.ts'
+import { readRoot, writeRoot } from '../value-owner.ts'
 
 /** Bytes that the heap needs after the root. */
 export const HEAP_BYTES = 12

@@ -8,10 +8,10 @@ import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { hasPassed } from '../has-passed.ts'
-import { type Home, LARGE, readRoot, VARIANT, writeRoot } from '../home.ts'
 import type { Slice } from '../slice.ts'
 import { EXPIRING, lengthBytes, writeLength } from '../table/member-entry.ts'
 import { HASH_KIND, MemberTable } from '../table/member-table.ts'
+import { LARGE, readRoot, VARIANT, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { FieldHeap, HEAP_BYTES } from './field-heap.ts'
 
 export class LargeHash {
@@ -33,8 +33,8 @@ export class LargeHash {
     this.found = 0
   }
 
-  open(home: Home): void {
-    const { valueBytes, valueAt, meta } = home.records
+  open(owner: ValueOwner): void {
+    const { valueBytes, valueAt, meta } = owner.records
     this.table.open(readRoot(valueBytes, valueAt))
     this.timed = (meta & VARIANT) !== 0
     if (this.timed) this.heap.open()
@@ -196,12 +196,12 @@ export class LargeHash {
   }
 
   /** Makes the hash VARIANT. */
-  makeTimed(home: Home): void {
+  makeTimed(owner: ValueOwner): void {
     const { root } = this.table
-    home.resizeValue(8)
-    writeRoot(home.records.valueBytes, home.records.valueAt, root)
-    writeRoot(home.records.valueBytes, home.records.valueAt + 4, 0)
-    home.setEncoding(LARGE | VARIANT)
+    owner.resizeValue(8)
+    writeRoot(owner.records.valueBytes, owner.records.valueAt, root)
+    writeRoot(owner.records.valueBytes, owner.records.valueAt + 4, 0)
+    owner.setEncoding(LARGE | VARIANT)
     this.timed = true
     this.heap.open()
   }

@@ -11,9 +11,7 @@ import { withView } from '../../../shared/bytes/view.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { hasPassed } from '../has-passed.ts'
-import type { Home } from '../home.ts'
-import { VARIANT, writeRoot } from '../home.ts'
-import { NO_HOME } from '../no-home.ts'
+import { NO_OWNER } from '../no-owner.ts'
 import {
   INT64_TEXT_MAX,
   LP_EMPTY,
@@ -34,6 +32,8 @@ import {
   lpTotal,
 } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
+import type { ValueOwner } from '../value-owner.ts'
+import { VARIANT, writeRoot } from '../value-owner.ts'
 
 /** Bytes before the listpack of a VARIANT value. */
 const SLOT_BYTES = 4
@@ -43,7 +43,7 @@ const NO_TIME_BYTES = 2
 export class PackedHash {
   /** Expiry of the pair that `find` or `load` found, 0 for never. */
   expiry: number
-  private home: Home
+  private owner: ValueOwner
   /** Where the listpack begins in the value, and the number of entries per field. */
   private base: number
   private stride: number
@@ -58,7 +58,7 @@ export class PackedHash {
 
   constructor() {
     this.expiry = 0
-    this.home = NO_HOME
+    this.owner = NO_OWNER
     this.base = 0
     this.stride = 2
     this.found = -1
@@ -68,9 +68,9 @@ export class PackedHash {
     this.name = new Slice()
   }
 
-  open(home: Home): void {
-    this.home = home
-    const timed = (home.records.meta & VARIANT) !== 0
+  open(owner: ValueOwner): void {
+    this.owner = owner
+    const timed = (owner.records.meta & VARIANT) !== 0
     this.base = timed ? SLOT_BYTES : 0
     this.stride = timed ? 3 : 2
     this.found = -1
@@ -78,11 +78,11 @@ export class PackedHash {
 
   /** Size of the listpack in bytes. */
   bytes(): number {
-    return this.home.records.valueLength - this.base
+    return this.owner.records.valueLength - this.base
   }
 
   length(): number {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     return lpCount(valueBytes, valueAt + this.base) / this.stride
   }
 
@@ -91,7 +91,7 @@ export class PackedHash {
 
   /** Finds a field; its value is then in `value`. */
   find(buf: Uint8Array, off: number, len: number, value: Slice): boolean {
-    const { valueBytes, valueAt, valueLength } = this.home.records
+    const { valueBytes, valueAt, valueLength } = this.owner.records
     this.found = -1
     this.fieldBytes = 0
     // Only an integer's entry may be shorter than its text: any other text longer than the value is not in
@@ -108,7 +108,7 @@ export class PackedHash {
   }
 
   private readValue(at: number, value: Slice): void {
-    const bytes = this.home.records.valueBytes
+    const bytes = this.owner.records.valueBytes
     lpRead(bytes, at, value)
     this.expiry = this.stride === 2 ? 0 : lpInteger(bytes, lpNext(bytes, at))
   }
@@ -118,7 +118,7 @@ export class PackedHash {
    * position, -1 when there was no pair.
    */
   walk(position: number, field: Slice, value: Slice): number {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const at = valueAt + (position === 0 ? this.base + LP_HEADER : position)
     if (valueBytes[at] === LP_END) return -1
     this.found = at - valueAt
@@ -131,7 +131,7 @@ export class PackedHash {
 
   /** The position of a random pair; the hash must not be empty. */
   sample(random: Random): number {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const index = this.stride * random.below(this.length())
     return lpSeek(valueBytes, valueAt + this.base, index) - valueAt
   }
@@ -139,7 +139,7 @@ export class PackedHash {
   /** When the next field expires, 0 for never. */
   nextExpiry(): number {
     if (this.stride === 2) return 0
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const at = valueAt + this.base + LP_HEADER
     return valueBytes[at] === LP_END ? 0 : this.timeOf(at)
   }
@@ -151,8 +151,8 @@ export class PackedHash {
 
   /** How many of the first `limit` fields have expired; adds their names to `names`. */
   private duePrefix(now: number, limit: number, names: Uint8Array[] | null): number {
-    const bytes = this.home.records.valueBytes
-    let at = this.home.records.valueAt + this.base + LP_HEADER
+    const bytes = this.owner.records.valueBytes
+    let at = this.owner.records.valueAt + this.base + LP_HEADER
     let due = 0
     while (due < limit && bytes[at] !== LP_END) {
       const time = this.timeOf(at)
@@ -170,12 +170,12 @@ export class PackedHash {
 
   /** The expiry of the triple at absolute position `at`. */
   private timeOf(at: number): number {
-    const bytes = this.home.records.valueBytes
+    const bytes = this.owner.records.valueBytes
     return lpInteger(bytes, lpNext(bytes, lpNext(bytes, at)))
   }
 
   private tripleEnd(at: number): number {
-    const bytes = this.home.records.valueBytes
+    const bytes = this.owner.records.valueBytes
     return lpNext(bytes, lpNext(bytes, lpNext(bytes, at)))
   }
 
@@ -203,14 +203,14 @@ export class PackedHash {
   update(value: Uint8Array, off: number, len: number): void {
     this.reserve(len + LP_OVERHEAD)
     const size = lpEncode(this.scratch, 0, value, off, len)
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const at = lpNext(valueBytes, valueAt + this.found)
     this.write(at - valueAt - this.base, lpEntrySize(valueBytes, at), 1, size, 1)
   }
 
   /** Changes the expiry of the found field (0: none), which may move it. The hash must be VARIANT. */
   setExpiry(time: number): void {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const at = valueAt + this.found
     const third = lpNext(valueBytes, lpNext(valueBytes, at))
     const end = lpNext(valueBytes, third)
@@ -218,7 +218,7 @@ export class PackedHash {
     copyBytes(valueBytes, at, this.scratch, 0, third - at)
     const size = third - at + lpEncodeInteger(this.scratch, third - at, time)
     this.fieldBytes = 0
-    lpSplice(this.home, this.found - this.base, end - at, 3, 0, 0, this.base)
+    lpSplice(this.owner, this.found - this.base, end - at, 3, 0, 0, this.base)
     const place = this.placeOf(time)
     this.write(place - this.base, 0, 0, size, 3)
     this.found = place
@@ -227,7 +227,7 @@ export class PackedHash {
 
   /** The position for a triple with this time: before all later ones; without an expiry, at the end. */
   private placeOf(time: number): number {
-    const { valueBytes, valueAt, valueLength } = this.home.records
+    const { valueBytes, valueAt, valueLength } = this.owner.records
     if (time === 0) return valueLength - 1
     let at = valueAt + this.base + LP_HEADER
     while (valueBytes[at] !== LP_END) {
@@ -240,11 +240,11 @@ export class PackedHash {
 
   /** Removes the found pair. */
   remove(): void {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const at = valueAt + this.found
     let end = at
     for (let i = 0; i < this.stride; i++) end = lpNext(valueBytes, end)
-    lpSplice(this.home, this.found - this.base, end - at, this.stride, 0, 0, this.base)
+    lpSplice(this.owner, this.found - this.base, end - at, this.stride, 0, 0, this.base)
     this.found = -1
   }
 
@@ -252,14 +252,14 @@ export class PackedHash {
   takeDue(now: number, limit: number, names: Uint8Array[]): void {
     if (this.stride === 2) return
     const due = this.duePrefix(now, limit, names)
-    const bytes = this.dueEnd - this.home.records.valueAt - this.base - LP_HEADER
-    if (due > 0) lpSplice(this.home, LP_HEADER, bytes, 3 * due, 0, 0, this.base)
+    const bytes = this.dueEnd - this.owner.records.valueAt - this.base - LP_HEADER
+    if (due > 0) lpSplice(this.owner, LP_HEADER, bytes, 3 * due, 0, 0, this.base)
     this.found = -1
   }
 
   /** Makes the hash VARIANT: adds a time to every field. */
   makeTimed(): void {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     const count = this.length()
     const size = lpTotal(valueBytes, valueAt) + count * NO_TIME_BYTES
     this.reserve(SLOT_BYTES + size)
@@ -275,11 +275,11 @@ export class PackedHash {
     }
     out[to] = LP_END
     lpSetHeader(out, SLOT_BYTES, size, 3 * count)
-    const { home } = this
-    home.resizeValue(SLOT_BYTES + size)
-    home.records.valueBytes.set(out.subarray(0, SLOT_BYTES + size), home.records.valueAt)
-    home.setEncoding(VARIANT)
-    this.open(home)
+    const { owner } = this
+    owner.resizeValue(SLOT_BYTES + size)
+    owner.records.valueBytes.set(out.subarray(0, SLOT_BYTES + size), owner.records.valueAt)
+    owner.setEncoding(VARIANT)
+    this.open(owner)
   }
 
   /**
@@ -303,17 +303,17 @@ export class PackedHash {
     return to
   }
 
-  /** Stores the built listpack in the home's record, whose value must have the right size, and opens it. */
-  takeGathered(home: Home): void {
-    const { valueBytes, valueAt, valueLength } = home.records
+  /** Stores the built listpack in the owner's record, whose value must have the right size, and opens it. */
+  takeGathered(owner: ValueOwner): void {
+    const { valueBytes, valueAt, valueLength } = owner.records
     copyBytes(this.scratch, 0, valueBytes, valueAt, valueLength)
-    this.open(home)
+    this.open(owner)
   }
 
   /** Replaces `removeBytes` bytes at `pos` by `size` bytes of scratch. */
   private write(pos: number, removeBytes: number, removeCount: number, size: number, count: number): void {
-    const at = lpSplice(this.home, pos, removeBytes, removeCount, size, count, this.base)
-    copyBytes(this.scratch, 0, this.home.records.valueBytes, at, size)
+    const at = lpSplice(this.owner, pos, removeBytes, removeCount, size, count, this.base)
+    copyBytes(this.scratch, 0, this.owner.records.valueBytes, at, size)
   }
 
   /** Makes scratch at least `size` bytes long; keeps its contents. */

@@ -1,10 +1,10 @@
 /** The value type for hashes. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { LARGE, VARIANT } from '../home.ts'
 import { copyEntry, copyMembers } from '../table/copy-members.ts'
 import { HASH_KIND } from '../table/member-table.ts'
 import { type } from '../type-numbers.ts'
 import { DIGEST_BYTES, mixSlice, xor } from '../value-digest.ts'
+import { LARGE, VARIANT } from '../value-owner.ts'
 import { HINT_MAX, type ValueType } from '../value-type.ts'
 import { HashCompactor } from './compact-hash.ts'
 
@@ -20,9 +20,9 @@ export const hashType: ValueType = {
     if ((meta & LARGE) !== 0) return 'hashtable'
     return (meta & VARIANT) !== 0 ? 'listpackex' : 'listpack'
   },
-  digest(digest, { hashes }, home) {
+  digest(digest, { hashes }, owner) {
     const { element, value } = hashes
-    hashes.open(home)
+    hashes.open(owner)
     for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) {
       pair.fill(0)
       mixSlice(pair, element)
@@ -33,20 +33,20 @@ export const hashType: ValueType = {
   },
   collection: {
     hasMembers: true,
-    open: ({ hashes }, home) => hashes.open(home),
+    open: ({ hashes }, owner) => hashes.open(owner),
     length: ({ hashes }) => hashes.length(),
-    begin({ hashes }, home, limits, count) {
-      hashes.open(home)
+    begin({ hashes }, owner, limits, count) {
+      hashes.open(owner)
       hashes.prepare(Math.min(count, Math.max(HINT_MAX, limits.hashMaxListpackEntries + 1)), 0, 0)
     },
-    copyLarge({ hashes }, loose, others, home) {
+    copyLarge({ hashes }, detached, others, owner) {
       const from = others.hashes
       const { element, value } = from
-      from.open(home)
-      hashes.init(loose)
+      from.open(owner)
+      hashes.init(detached)
       // Announces a value longer than any limit, which makes it a table.
       hashes.prepare(0, Number.POSITIVE_INFINITY, 0)
-      if ((home.records.meta & VARIANT) !== 0) hashes.makeTimed()
+      if ((owner.records.meta & VARIANT) !== 0) hashes.makeTimed()
       for (let p = from.walk(0); p >= 0; p = from.walk(p)) {
         hashes.add(element.bytes, element.off, element.len, value.bytes, value.off, value.len, from.expiry)
       }

@@ -10,11 +10,11 @@
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { type Home, LARGE, VARIANT, writeRoot } from '../home.ts'
 import type { Limits } from '../limits.ts'
-import { NO_HOME } from '../no-home.ts'
+import { NO_OWNER } from '../no-owner.ts'
 import { lpInit } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
+import { LARGE, VARIANT, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { LargeHash } from './hash-large.ts'
 import { PackedHash } from './hash-packed.ts'
 
@@ -30,7 +30,7 @@ export class Hashes {
   /** Ms since 1970, 0 for never. */
   expiry: number
   isLarge: boolean
-  private home: Home
+  private owner: ValueOwner
   private readonly packed: PackedHash
   private readonly large: LargeHash
 
@@ -41,33 +41,33 @@ export class Hashes {
     this.value = new Slice()
     this.expiry = 0
     this.isLarge = false
-    this.home = NO_HOME
+    this.owner = NO_OWNER
     this.packed = new PackedHash()
     this.large = new LargeHash(arena)
   }
 
-  /** Opens the value of the home's record. */
-  open(home: Home): void {
-    this.home = home
-    this.isLarge = (home.records.meta & LARGE) !== 0
-    if (this.isLarge) this.large.open(home)
-    else this.packed.open(home)
+  /** Opens the value of the owner's record. */
+  open(owner: ValueOwner): void {
+    this.owner = owner
+    this.isLarge = (owner.records.meta & LARGE) !== 0
+    if (this.isLarge) this.large.open(owner)
+    else this.packed.open(owner)
   }
 
   /** Opens an empty hash that is not stored, because the one that was open no longer exists. */
   openNone(): void {
-    this.open(NO_HOME)
+    this.open(NO_OWNER)
   }
 
   /** Whether the open hash is not stored in any record. */
   get isNone(): boolean {
-    return this.home === NO_HOME
+    return this.owner === NO_OWNER
   }
 
   /** Turns the record's value, of LP_EMPTY bytes, into an empty hash and opens it. */
-  init(home: Home): void {
-    lpInit(home.records.valueBytes, home.records.valueAt)
-    this.open(home)
+  init(owner: ValueOwner): void {
+    lpInit(owner.records.valueBytes, owner.records.valueAt)
+    this.open(owner)
   }
 
   /** Number of fields, including expired ones. */
@@ -161,10 +161,10 @@ export class Hashes {
   }
 
   /** Stores the built hash in the record and opens it. */
-  takeGathered(home: Home): void {
-    this.home = home
+  takeGathered(owner: ValueOwner): void {
+    this.owner = owner
     this.isLarge = false
-    this.packed.takeGathered(home)
+    this.packed.takeGathered(owner)
   }
 
   /**
@@ -250,13 +250,13 @@ export class Hashes {
 
   /** Whether the hash can store expiries. */
   get timed(): boolean {
-    return (this.home.records.meta & VARIANT) !== 0
+    return (this.owner.records.meta & VARIANT) !== 0
   }
 
   /** Enables the hash to store expiries, permanently. */
   makeTimed(): void {
     if (this.timed) return
-    if (this.isLarge) this.large.makeTimed(this.home)
+    if (this.isLarge) this.large.makeTimed(this.owner)
     else this.packed.makeTimed()
   }
 
@@ -268,7 +268,7 @@ export class Hashes {
 
   /** Converts the hash to a table with room for `expected` fields, if that is more than it has. */
   private convert(expected: number): void {
-    const { home, packed, large, element, value, timed } = this
+    const { owner, packed, large, element, value, timed } = this
     const root = large.create(Math.max(expected, packed.length()), timed)
     let next = packed.walk(0, element, value)
     for (; next >= 0; next = packed.walk(next, element, value)) {
@@ -278,12 +278,12 @@ export class Hashes {
     }
     // Removes the hash from the index of hashes with expiring fields and adds it again, because the position
     // of its slot changes.
-    home.setEncoding(0)
-    home.resizeValue(timed ? 8 : 4)
-    writeRoot(home.records.valueBytes, home.records.valueAt, root)
-    if (timed) writeRoot(home.records.valueBytes, home.records.valueAt + 4, 0)
-    home.setEncoding(timed ? LARGE | VARIANT : LARGE)
-    this.open(home)
+    owner.setEncoding(0)
+    owner.resizeValue(timed ? 8 : 4)
+    writeRoot(owner.records.valueBytes, owner.records.valueAt, root)
+    if (timed) writeRoot(owner.records.valueBytes, owner.records.valueAt + 4, 0)
+    owner.setEncoding(timed ? LARGE | VARIANT : LARGE)
+    this.open(owner)
   }
 
   // Of roots and records that no command works on

@@ -6,7 +6,6 @@
 import { withView } from '../../../shared/bytes/view.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { type Home, LARGE, readRoot, type View } from '../home.ts'
 import type { Limits } from '../limits.ts'
 import {
   LP_HEADER,
@@ -22,6 +21,7 @@ import {
 } from '../packed/listpack.ts'
 import { replyEntry } from '../packed/listpack-reply.ts'
 import { Slice } from '../slice.ts'
+import { LARGE, readRoot, type ValueOwner, type View } from '../value-owner.ts'
 import { Quicklist } from './quicklist.ts'
 import { NODE_MAX } from './quicklist-node.ts'
 
@@ -38,7 +38,7 @@ export class ListCursor {
   readonly quicklist: Quicklist
   /** The element that was read last. */
   readonly element: Slice
-  protected home!: Home
+  protected owner!: ValueOwner
   protected view!: View
   protected large: boolean
   /** Bytes and bounds of the current listpack or node, and the cursor's position in it. */
@@ -66,9 +66,9 @@ export class ListCursor {
   }
 
   /** Opens the value of the loaded record. */
-  open(home: Home): void {
-    const view = home.records
-    this.home = home
+  open(owner: ValueOwner): void {
+    const view = owner.records
+    this.owner = owner
     this.view = view
     this.large = (view.meta & LARGE) !== 0
     if (this.large) this.quicklist.open(readRoot(view.valueBytes, view.valueAt))

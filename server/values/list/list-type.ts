@@ -1,7 +1,8 @@
 /** The value type for lists. */
-import { LARGE } from '../home.ts'
+
 import { type } from '../type-numbers.ts'
 import { mixSlice } from '../value-digest.ts'
+import { LARGE } from '../value-owner.ts'
 import type { ValueType } from '../value-type.ts'
 import { ListCompactor } from './compact-list.ts'
 import { copyNode, copyNodes } from './copy-nodes.ts'
@@ -10,8 +11,8 @@ export const listType: ValueType = {
   number: type.list,
   name: 'list',
   encoding: ({ meta }) => ((meta & LARGE) !== 0 ? 'quicklist' : 'listpack'),
-  digest(digest, { lists }, home) {
-    lists.open(home)
+  digest(digest, { lists }, owner) {
+    lists.open(owner)
     lists.seekEnd(true)
     do {
       lists.read()
@@ -20,15 +21,15 @@ export const listType: ValueType = {
   },
   collection: {
     hasMembers: false,
-    open: ({ lists }, home) => lists.open(home),
+    open: ({ lists }, owner) => lists.open(owner),
     length: ({ lists }) => lists.length(),
-    begin: ({ lists }, home) => lists.open(home),
+    begin: ({ lists }, owner) => lists.open(owner),
     /** Copies node by node, with the original fill and compress depth. */
-    copyLarge({ lists }, loose, others, home) {
+    copyLarge({ lists }, detached, others, owner) {
       const { quicklist } = others.lists
       const { node } = quicklist
-      others.lists.open(home)
-      lists.begin(loose)
+      others.lists.open(owner)
+      lists.begin(detached)
       lists.toQuicklist(quicklist.fill, quicklist.depth)
       let packed = new Uint8Array(0)
       let ref = quicklist.head

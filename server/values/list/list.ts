@@ -8,7 +8,6 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import { type Home, LARGE, writeRoot } from '../home.ts'
 import {
   LP_EMPTY,
   LP_END,
@@ -25,15 +24,16 @@ import {
   lpSplice,
 } from '../packed/listpack.ts'
 import { replyBackward, replyForward } from '../packed/listpack-reply.ts'
+import { LARGE, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { ListCursor } from './list-cursor.ts'
 import { exceeds, fitsListpack } from './list-limits.ts'
 import { NODE_MAX } from './quicklist-node.ts'
 
 export class Lists extends ListCursor {
   /** Turns the value of a new record, of LP_EMPTY bytes, into an empty list and opens it. */
-  begin(home: Home): void {
-    lpInit(home.records.valueBytes, home.records.valueAt)
-    this.open(home)
+  begin(owner: ValueOwner): void {
+    lpInit(owner.records.valueBytes, owner.records.valueAt)
+    this.open(owner)
   }
 
   /**
@@ -54,16 +54,16 @@ export class Lists extends ListCursor {
   /**
    * Fills the value of a new record, of `sizeOf` bytes, with the arguments from `from` on, pushed at one end.
    */
-  beginWith(home: Home, args: Args, from: number, first: boolean): void {
-    const { valueBytes, valueAt, valueLength } = home.records
+  beginWith(owner: ValueOwner, args: Args, from: number, first: boolean): void {
+    const { valueBytes, valueAt, valueLength } = owner.records
     if (valueLength === LP_EMPTY) {
-      this.begin(home)
+      this.begin(owner)
       this.pushAll(args, from, first)
       return
     }
     lpSetHeader(valueBytes, valueAt, valueLength, args.argc - from)
     valueBytes[valueAt + valueLength - 1] = LP_END
-    this.open(home)
+    this.open(owner)
     this.encodeAll(args, from, first, valueAt + LP_HEADER)
   }
 
@@ -97,9 +97,9 @@ export class Lists extends ListCursor {
     const first = view.valueAt + LP_HEADER
     const end = view.valueAt + view.valueLength - 1
     quicklist.appendEntries(view.valueBytes, first, end, this.length())
-    this.home.resizeValue(4)
+    this.owner.resizeValue(4)
     writeRoot(view.valueBytes, view.valueAt, root)
-    this.home.setEncoding(LARGE)
+    this.owner.setEncoding(LARGE)
     this.large = true
   }
 
@@ -108,15 +108,15 @@ export class Lists extends ListCursor {
    * listpack.
    */
   compact(shrank: boolean): void {
-    const { quicklist, home, view } = this
+    const { quicklist, owner, view } = this
     if (!this.large) return
     quicklist.arrangeTouched()
     if (quicklist.nodes !== 1) return
     const { node, root } = quicklist
     node.load(quicklist.head)
     if (!fitsListpack(this.limits.listMaxListpackSize, node.size, node.count, shrank)) return
-    home.setEncoding(0)
-    home.resizeValue(node.size)
+    owner.setEncoding(0)
+    owner.resizeValue(node.size)
     node.writeListpack(view.valueBytes, view.valueAt)
     quicklist.arena.walks.finish(root)
     quicklist.dismantle(root, Number.POSITIVE_INFINITY)
@@ -141,7 +141,7 @@ export class Lists extends ListCursor {
     let size = 0
     for (let i = from; i < argc; i++) size += lpEncodedSize(buf, off[i]!, len[i]!)
     const pos = first ? LP_HEADER : this.view.valueLength - 1
-    this.encodeAll(args, from, first, lpSplice(this.home, pos, 0, 0, size, argc - from))
+    this.encodeAll(args, from, first, lpSplice(this.owner, pos, 0, 0, size, argc - from))
   }
 
   /** Writes the arguments from `from` on as entries at `at`, in order or (`first`) in reverse order. */
@@ -195,7 +195,7 @@ export class Lists extends ListCursor {
       return
     }
     this.seekEnd(first)
-    lpSplice(this.home, this.p - this.view.valueAt, lpEntrySize(this.bytes, this.p), 1, 0, 0)
+    lpSplice(this.owner, this.p - this.view.valueAt, lpEntrySize(this.bytes, this.p), 1, 0, 0)
   }
 
   /** Replaces the current element. */
@@ -206,7 +206,7 @@ export class Lists extends ListCursor {
     }
     const pos = this.p - this.view.valueAt
     const add = lpEncodedSize(buf, off, len)
-    const at = lpSplice(this.home, pos, lpEntrySize(this.bytes, this.p), 1, add, 1)
+    const at = lpSplice(this.owner, pos, lpEntrySize(this.bytes, this.p), 1, add, 1)
     lpEncode(this.view.valueBytes, at, buf, off, len)
   }
 
@@ -224,7 +224,7 @@ export class Lists extends ListCursor {
   }
 
   private insertPacked(pos: number, buf: Uint8Array, off: number, len: number): void {
-    const at = lpSplice(this.home, pos, 0, 0, lpEncodedSize(buf, off, len), 1)
+    const at = lpSplice(this.owner, pos, 0, 0, lpEncodedSize(buf, off, len), 1)
     lpEncode(this.view.valueBytes, at, buf, off, len)
   }
 
@@ -235,7 +235,7 @@ export class Lists extends ListCursor {
   remove(backward: boolean): boolean {
     const offset = this.p - this.low
     if (!this.large) {
-      lpSplice(this.home, this.p - this.view.valueAt, lpEntrySize(this.bytes, this.p), 1, 0, 0)
+      lpSplice(this.owner, this.p - this.view.valueAt, lpEntrySize(this.bytes, this.p), 1, 0, 0)
       this.enterPacked()
     } else {
       const { quicklist } = this
@@ -260,7 +260,7 @@ export class Lists extends ListCursor {
       const from = lpSeek(valueBytes, valueAt, index)
       let to = from
       for (let i = 0; i < count; i++) to = lpNext(valueBytes, to)
-      lpSplice(this.home, from - valueAt, to - from, count, 0, 0)
+      lpSplice(this.owner, from - valueAt, to - from, count, 0, 0)
     }
   }
 

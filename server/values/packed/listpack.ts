@@ -11,7 +11,7 @@
  * entry instead; the results differ only for entries that Redis itself never writes.)
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import type { Home } from '../home.ts'
+import type { ValueOwner } from '../value-owner.ts'
 import { backlenSize, bodySize, longSize, word } from './listpack-entry.ts'
 
 export {
@@ -167,11 +167,11 @@ export function lpFind(
 /**
  * Removes `removeCount` entries of `removeBytes` bytes at `pos` (relative to the listpack's start) and makes
  * room for `addCount` entries of `addBytes` bytes there; resizes the value and updates the header. Returns
- * the absolute offset, in `home.records.valueBytes`, where the caller must write the new entries. The
+ * the absolute offset, in `owner.records.valueBytes`, where the caller must write the new entries. The
  * listpack is the part of the value from `base` on.
  */
 export function lpSplice(
-  home: Home,
+  owner: ValueOwner,
   pos: number,
   removeBytes: number,
   removeCount: number,
@@ -179,15 +179,15 @@ export function lpSplice(
   addCount: number,
   base = 0,
 ): number {
-  const records = home.records
+  const records = owner.records
   const total = records.valueLength - base
   const delta = addBytes - removeBytes
   const tail = total - pos - removeBytes
-  if (delta > 0) home.resizeValue(base + total + delta)
+  if (delta > 0) owner.resizeValue(base + total + delta)
   if (delta !== 0) {
     const from = records.valueAt + base + pos + removeBytes
     moveBytes(records.valueBytes, from, from + delta, tail)
-    if (delta < 0) home.resizeValue(base + total + delta)
+    if (delta < 0) owner.resizeValue(base + total + delta)
   }
   const bytes = records.valueBytes
   const at = records.valueAt + base

@@ -9,9 +9,9 @@
  * as the two words of an `Int64`.
  */
 import { isInt64Text, parseInt64, parseSafeInteger, writeInteger } from '../../../shared/bytes/integer.ts'
-import type { Home } from '../home.ts'
 import { writeInt64 } from '../packed/listpack.ts'
 import type { Slice } from '../slice.ts'
+import type { ValueOwner } from '../value-owner.ts'
 
 /** Size of the header, and of an empty intset, in bytes. */
 export const INTSET_HEADER = 8
@@ -133,17 +133,17 @@ export function intsetFind(bytes: Uint8Array, at: number, value: Int64): number 
 // ---------------------------------------------------------------------------------------------------------
 
 /** Adds a member; false when it already exists. */
-export function intsetAdd(home: Home, value: Int64): boolean {
-  const { records } = home
+export function intsetAdd(owner: ValueOwner, value: Int64): boolean {
+  const { records } = owner
   const width = records.valueBytes[records.valueAt]!
   if (value.width() > width) {
-    addWider(home, value)
+    addWider(owner, value)
     return true
   }
   const found = intsetFind(records.valueBytes, records.valueAt, value)
   if (found >= 0) return false
   const length = intsetLength(records.valueBytes, records.valueAt)
-  home.resizeValue(INTSET_HEADER + (length + 1) * width)
+  owner.resizeValue(INTSET_HEADER + (length + 1) * width)
   const bytes = records.valueBytes
   const from = records.valueAt + INTSET_HEADER
   const p = from + ~found * width
@@ -154,12 +154,12 @@ export function intsetAdd(home: Home, value: Int64): boolean {
 }
 
 /** Adds a member that is wider than all others, and therefore belongs before or after all of them. */
-function addWider(home: Home, value: Int64): void {
-  const { records } = home
+function addWider(owner: ValueOwner, value: Int64): void {
+  const { records } = owner
   const length = intsetLength(records.valueBytes, records.valueAt)
   const old = records.valueBytes[records.valueAt]!
   const width = value.width()
-  home.resizeValue(INTSET_HEADER + (length + 1) * width)
+  owner.resizeValue(INTSET_HEADER + (length + 1) * width)
   const bytes = records.valueBytes
   const from = records.valueAt + INTSET_HEADER
   const shift = value.high < 0 ? 1 : 0
@@ -175,19 +175,19 @@ function addWider(home: Home, value: Int64): void {
 const moved = new Int64()
 
 /** Removes the member with this index. */
-export function intsetRemoveAt(home: Home, index: number): void {
-  const { records } = home
+export function intsetRemoveAt(owner: ValueOwner, index: number): void {
+  const { records } = owner
   const bytes = records.valueBytes
   const width = bytes[records.valueAt]!
   const length = intsetLength(bytes, records.valueAt)
   const p = records.valueAt + INTSET_HEADER + index * width
   bytes.copyWithin(p, p + width, records.valueAt + INTSET_HEADER + length * width)
   setWord(bytes, records.valueAt + 4, length - 1)
-  home.resizeValue(INTSET_HEADER + (length - 1) * width)
+  owner.resizeValue(INTSET_HEADER + (length - 1) * width)
 }
 
 /** Replaces the value by an intset of these members: low and high words in turn, ascending. */
-export function intsetFill(home: Home, words: Int32Array): void {
+export function intsetFill(owner: ValueOwner, words: Int32Array): void {
   const length = words.length >>> 1
   let width = 2
   for (let i = 0; i < length; i++) {
@@ -195,9 +195,9 @@ export function intsetFill(home: Home, words: Int32Array): void {
     moved.high = words[i * 2 + 1]!
     width = Math.max(width, moved.width())
   }
-  home.resizeValue(INTSET_HEADER + length * width)
-  const bytes = home.records.valueBytes
-  const at = home.records.valueAt
+  owner.resizeValue(INTSET_HEADER + length * width)
+  const bytes = owner.records.valueBytes
+  const at = owner.records.valueAt
   setHeader(bytes, at, width, length)
   for (let i = 0; i < length; i++) {
     moved.low = words[i * 2]!

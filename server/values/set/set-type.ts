@@ -1,10 +1,11 @@
 /** The value type for sets. */
-import { LARGE, VARIANT } from '../home.ts'
+
 import { MemberCompactor } from '../table/compact-members.ts'
 import { copyEntry, copyMembers } from '../table/copy-members.ts'
 import { SET_KIND } from '../table/member-table.ts'
 import { type } from '../type-numbers.ts'
 import { xor } from '../value-digest.ts'
+import { LARGE, VARIANT } from '../value-owner.ts'
 import { HINT_MAX, type ValueType } from '../value-type.ts'
 import { SET_INTSET, SET_TABLE } from './set.ts'
 
@@ -15,26 +16,26 @@ export const setType: ValueType = {
     if ((meta & VARIANT) !== 0) return 'intset'
     return (meta & LARGE) !== 0 ? 'hashtable' : 'listpack'
   },
-  digest(digest, { sets }, home) {
+  digest(digest, { sets }, owner) {
     const { element } = sets
-    sets.open(home)
+    sets.open(owner)
     for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) {
       xor(digest, element.bytes, element.off, element.off + element.len)
     }
   },
   collection: {
     hasMembers: true,
-    open: ({ sets }, home) => sets.open(home),
+    open: ({ sets }, owner) => sets.open(owner),
     length: ({ sets }) => sets.length(),
-    begin({ sets }, home, limits, count) {
+    begin({ sets }, owner, limits, count) {
       // An intset becomes a listpack with the first text.
       const table = count > limits.setMaxIntsetEntries
-      sets.begin(home, table ? SET_TABLE : SET_INTSET, Math.min(count, HINT_MAX))
+      sets.begin(owner, table ? SET_TABLE : SET_INTSET, Math.min(count, HINT_MAX))
     },
-    copyLarge({ sets }, loose, others, home) {
+    copyLarge({ sets }, detached, others, owner) {
       const from = others.sets
-      from.open(home)
-      sets.begin(loose, SET_TABLE, from.length())
+      from.open(owner)
+      sets.begin(detached, SET_TABLE, from.length())
       const { element } = from
       for (let p = from.walk(0); p >= 0; p = from.walk(p)) sets.add(element.bytes, element.off, element.len)
     },

@@ -11,9 +11,8 @@ import { isInt64Text } from '../../../shared/bytes/integer.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { ENCODING, type Home, LARGE, readRoot, VARIANT, writeRoot } from '../home.ts'
 import type { Limits } from '../limits.ts'
-import { NO_HOME } from '../no-home.ts'
+import { NO_OWNER } from '../no-owner.ts'
 import {
   INT64_TEXT_MAX,
   LP_EMPTY,
@@ -36,6 +35,7 @@ import {
 } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
 import { MemberTable, SET_KIND } from '../table/member-table.ts'
+import { ENCODING, LARGE, readRoot, VARIANT, type ValueOwner, writeRoot } from '../value-owner.ts'
 import {
   INTSET_HEADER,
   INTSET_MAX,
@@ -71,7 +71,7 @@ export class Sets {
   private readonly table: MemberTable
   /** For tables that are not open: to free and measure them. */
   private idle: MemberTable | null
-  private home: Home
+  private owner: ValueOwner
   private bytes: Uint8Array
   private at: number
   private readonly integer: Int64
@@ -86,8 +86,8 @@ export class Sets {
     this.encoding = SET_LISTPACK
     this.table = new MemberTable(arena, SET_KIND)
     this.idle = null
-    this.home = NO_HOME
-    this.bytes = NO_HOME.records.valueBytes
+    this.owner = NO_OWNER
+    this.bytes = NO_OWNER.records.valueBytes
     this.at = 0
     this.integer = new Int64()
     this.encoded = withView(Buffer.alloc(128))
@@ -99,14 +99,14 @@ export class Sets {
   }
 
   /** Opens the set in the loaded record. */
-  open(home: Home): void {
-    this.home = home
+  open(owner: ValueOwner): void {
+    this.owner = owner
     this.reload()
     if (this.encoding === SET_TABLE) this.table.open(readRoot(this.bytes, this.at))
   }
 
   private reload(): void {
-    const { records } = this.home
+    const { records } = this.owner
     this.bytes = records.valueBytes
     this.at = records.valueAt
     this.encoding = records.meta & ENCODING
@@ -120,24 +120,24 @@ export class Sets {
   }
 
   /** Turns the value of a newly created record into an empty set, and opens it. */
-  begin(home: Home, encoding: number, hint: number): void {
-    this.home = home
+  begin(owner: ValueOwner, encoding: number, hint: number): void {
+    this.owner = owner
     if (encoding === SET_TABLE) this.store(this.table.create(0, hint))
     else {
-      const { records } = home
-      home.resizeValue(encoding === SET_INTSET ? INTSET_HEADER : LP_EMPTY)
+      const { records } = owner
+      owner.resizeValue(encoding === SET_INTSET ? INTSET_HEADER : LP_EMPTY)
       if (encoding === SET_INTSET) intsetInit(records.valueBytes, records.valueAt)
       else lpInit(records.valueBytes, records.valueAt)
-      home.setEncoding(encoding)
+      owner.setEncoding(encoding)
       this.reload()
     }
   }
 
   /** Makes the table with this root the value. */
   private store(root: number): void {
-    const { home } = this
-    home.resizeValue(4)
-    home.setEncoding(LARGE)
+    const { owner } = this
+    owner.resizeValue(4)
+    owner.setEncoding(LARGE)
     this.reload()
     writeRoot(this.bytes, this.at, root)
   }
@@ -193,7 +193,7 @@ export class Sets {
       this.addText(buf, off, len)
       return true
     }
-    if (!intsetAdd(this.home, this.integer)) return false
+    if (!intsetAdd(this.owner, this.integer)) return false
     this.reload()
     if (intsetLength(this.bytes, this.at) > this.intsetMax()) this.toTable(0)
     return true
@@ -215,7 +215,7 @@ export class Sets {
 
   private append(buf: Uint8Array, off: number, len: number): void {
     const size = this.encode(buf, off, len)
-    const p = lpSplice(this.home, lpTotal(this.bytes, this.at) - 1, 0, 0, size, 1)
+    const p = lpSplice(this.owner, lpTotal(this.bytes, this.at) - 1, 0, 0, size, 1)
     this.reload()
     const { bytes, encoded } = this
     for (let i = 0; i < size; i++) bytes[p + i] = encoded[i]!
@@ -271,8 +271,8 @@ export class Sets {
       return
     }
     if (this.encoding === SET_LISTPACK) {
-      lpSplice(this.home, place, lpEntrySize(this.bytes, this.at + place), 1, 0, 0)
-    } else intsetRemoveAt(this.home, place)
+      lpSplice(this.owner, place, lpEntrySize(this.bytes, this.at + place), 1, 0, 0)
+    } else intsetRemoveAt(this.owner, place)
     this.reload()
   }
 
@@ -350,7 +350,7 @@ export class Sets {
 
   /** Converts an intset or a table to a listpack. */
   private toListpack(): void {
-    const { home, element } = this
+    const { owner, element } = this
     let bytes = LP_EMPTY
     let count = 0
     for (let p = this.walk(0); p !== -1; p = this.walk(p)) {
@@ -365,9 +365,9 @@ export class Sets {
     }
     packed[at] = LP_END
     if (this.encoding === SET_TABLE) this.freeTable()
-    home.resizeValue(bytes)
-    home.records.valueBytes.set(packed, home.records.valueAt)
-    home.setEncoding(SET_LISTPACK)
+    owner.resizeValue(bytes)
+    owner.records.valueBytes.set(packed, owner.records.valueAt)
+    owner.setEncoding(SET_LISTPACK)
     this.reload()
   }
 
@@ -385,8 +385,8 @@ export class Sets {
     }
     new BigInt64Array(words.buffer).sort()
     if (this.encoding === SET_TABLE) this.freeTable()
-    intsetFill(this.home, words)
-    this.home.setEncoding(SET_INTSET)
+    intsetFill(this.owner, words)
+    this.owner.setEncoding(SET_INTSET)
     this.reload()
   }
 

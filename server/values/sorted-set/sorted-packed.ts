@@ -6,7 +6,6 @@
 import { parseDouble, writeDouble } from '../../../shared/bytes/double.ts'
 import { compareBytes } from '../../../shared/bytes/text.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
-import type { Home } from '../home.ts'
 import {
   INT64_TEXT_MAX,
   LP_END,
@@ -26,13 +25,14 @@ import {
   lpTotal,
 } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
+import type { ValueOwner } from '../value-owner.ts'
 
 /** The largest entry of a score, in bytes. */
 const SCORE_ROOM = 48
 const NO_BYTES: Uint8Array = Buffer.alloc(0)
 
 export class PackedSortedSets {
-  private home!: Home
+  private owner!: ValueOwner
   /** Position of the value, valid for reading while other keys are looked up. */
   private bytes: Uint8Array
   private at: number
@@ -60,13 +60,13 @@ export class PackedSortedSets {
     this.digits = withView(Buffer.alloc(SCORE_ROOM))
   }
 
-  open(home: Home): void {
-    this.home = home
+  open(owner: ValueOwner): void {
+    this.owner = owner
     this.reload()
   }
 
   private reload(): void {
-    const { records } = this.home
+    const { records } = this.owner
     this.bytes = records.valueBytes
     this.at = records.valueAt
   }
@@ -150,7 +150,7 @@ export class PackedSortedSets {
 
   /** Inserts the `size` encoded bytes of an item at a position. */
   private insertAt(place: number, size: number): void {
-    const p = lpSplice(this.home, place, 0, 0, size, 2)
+    const p = lpSplice(this.owner, place, 0, 0, size, 2)
     this.reload()
     const { bytes, encoded } = this
     for (let i = 0; i < size; i++) bytes[p + i] = encoded[i]!
@@ -188,7 +188,7 @@ export class PackedSortedSets {
     const scoreAt = lpNext(bytes, p)
     if (this.staysInPlace(bytes, p, score)) {
       const size = this.encodeScore(score, 0)
-      const target = lpSplice(this.home, scoreAt - at, lpEntrySize(bytes, scoreAt), 1, size, 1)
+      const target = lpSplice(this.owner, scoreAt - at, lpEntrySize(bytes, scoreAt), 1, size, 1)
       this.reload()
       for (let i = 0; i < size; i++) this.bytes[target + i] = this.encoded[i]!
       return
@@ -203,7 +203,7 @@ export class PackedSortedSets {
     const oldSize = lpNext(bytes, scoreAt) - p
     // The member does not count itself: the position after its old item is right once that is removed.
     const place = this.placeFor(score, element.bytes, element.off, element.len)
-    lpSplice(this.home, wasAt, oldSize, 2, 0, 0)
+    lpSplice(this.owner, wasAt, oldSize, 2, 0, 0)
     this.insertAt(place > wasAt ? place - oldSize : place, size)
   }
 
@@ -222,7 +222,7 @@ export class PackedSortedSets {
     const { bytes, at } = this
     let p = at + this.place
     for (let i = 2 * n; i > 0; i--) p = lpNext(bytes, p)
-    lpSplice(this.home, this.place, p - at - this.place, 2 * n, 0, 0)
+    lpSplice(this.owner, this.place, p - at - this.place, 2 * n, 0, 0)
     this.reload()
   }
 

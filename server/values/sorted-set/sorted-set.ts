@@ -9,13 +9,13 @@
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
-import { type Home, LARGE, readRoot, writeRoot } from '../home.ts'
 import type { Limits } from '../limits.ts'
 import { LP_EMPTY, lpInit } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 import { ROOT_BYTES } from '../table/member-segments.ts'
 import { MemberTable, ZSET_KIND } from '../table/member-table.ts'
+import { LARGE, readRoot, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { PackedSortedSets } from './sorted-packed.ts'
 import { TREE_ROOT_BYTES } from './sorted-shape.ts'
 import { SortedTree } from './sorted-tree.ts'
@@ -32,7 +32,7 @@ export class SortedSets {
   /** The item that `at`, `forward`, `backward` or `walk` moved to; `find` sets only the score. */
   readonly element: Slice
   score: number
-  private home!: Home
+  private owner!: ValueOwner
   private large: boolean
   private readonly packed: PackedSortedSets
   private readonly table: MemberTable
@@ -64,12 +64,12 @@ export class SortedSets {
    * Opens the value of the loaded record. It stays valid for reading while other keys are looked up, as long
    * as the sorted set itself does not change.
    */
-  open(home: Home): void {
-    const { records } = home
-    this.home = home
+  open(owner: ValueOwner): void {
+    const { records } = owner
+    this.owner = owner
     this.large = (records.meta & LARGE) !== 0
     if (this.large) this.openRoot(readRoot(records.valueBytes, records.valueAt))
-    else this.packed.open(home)
+    else this.packed.open(owner)
   }
 
   private openRoot(root: number): void {
@@ -81,10 +81,10 @@ export class SortedSets {
    * Turns the value of a new record, of LP_EMPTY bytes, into an empty sorted set and opens it. `members` and
    * `length`, the expected number of members and the length of one, decide whether it begins packed.
    */
-  create(home: Home, members: number, length: number): void {
-    lpInit(home.records.valueBytes, home.records.valueAt)
-    home.setEncoding(0)
-    this.open(home)
+  create(owner: ValueOwner, members: number, length: number): void {
+    lpInit(owner.records.valueBytes, owner.records.valueAt)
+    owner.setEncoding(0)
+    this.open(owner)
     if (members > this.limits.zsetMaxListpackEntries || length > this.limits.zsetMaxListpackValue) {
       this.convert(members)
     }
@@ -373,8 +373,8 @@ export class SortedSets {
 
   /** Converts a packed set to a LARGE one. */
   private convert(members: number): void {
-    const { home, packed, table, tree, arena } = this
-    const { records } = home
+    const { owner, packed, table, tree, arena } = this
+    const { records } = owner
     const root = table.create(TREE_ROOT_BYTES, Math.max(members, packed.length() + 1))
     tree.open(table.rootWords, table.rootAt + TREE_WORD)
     if (packed.first()) {
@@ -388,9 +388,9 @@ export class SortedSets {
       } while (packed.next())
     }
     this.account()
-    home.resizeValue(4)
+    owner.resizeValue(4)
     writeRoot(records.valueBytes, records.valueAt, root)
-    home.setEncoding(LARGE)
+    owner.setEncoding(LARGE)
     this.large = true
   }
 
@@ -399,20 +399,20 @@ export class SortedSets {
    * stored results.
    */
   pack(longest: number): void {
-    const { limits, home, table, packed } = this
+    const { limits, owner, table, packed } = this
     if (!this.large || table.count > limits.zsetMaxListpackEntries) return
     if (longest > limits.zsetMaxListpackValue) return
     const { root } = table
-    home.resizeValue(LP_EMPTY)
-    lpInit(home.records.valueBytes, home.records.valueAt)
-    packed.open(home)
+    owner.resizeValue(LP_EMPTY)
+    lpInit(owner.records.valueBytes, owner.records.valueAt)
+    packed.open(owner)
     for (let p = this.walk(0); p >= 0; p = this.walk(p)) {
       const { bytes, off, len } = this.element
       packed.append(this.score, bytes, off, len)
     }
-    home.setEncoding(0)
+    owner.setEncoding(0)
     while (!this.dismantle(root, 1 << 20));
-    this.open(home)
+    this.open(owner)
   }
 
   /**

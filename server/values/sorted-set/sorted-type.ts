@@ -1,11 +1,11 @@
 /** The value type for sorted sets. */
 import { formatDouble17g } from '../../../shared/bytes/double.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { LARGE } from '../home.ts'
 import { copyEntry } from '../table/copy-members.ts'
 import { ZSET_KIND } from '../table/member-table.ts'
 import { type } from '../type-numbers.ts'
 import { DIGEST_BYTES, mix, mixSlice, xor } from '../value-digest.ts'
+import { LARGE } from '../value-owner.ts'
 import { HINT_MAX, type ValueType } from '../value-type.ts'
 import { SortedCompactor } from './compact-sorted.ts'
 import { copyItems } from './copy-items.ts'
@@ -18,8 +18,8 @@ export const sortedType: ValueType = {
   name: 'zset',
   encoding: ({ meta }) => ((meta & LARGE) !== 0 ? 'skiplist' : 'listpack'),
   /** Scores have 17 digits here, as in Redis 7.0; Redis 7.2 formats them with fpconv. */
-  digest(digest, { zsets }, home) {
-    zsets.open(home)
+  digest(digest, { zsets }, owner) {
+    zsets.open(owner)
     zsets.at(0)
     do {
       item.fill(0)
@@ -30,14 +30,14 @@ export const sortedType: ValueType = {
   },
   collection: {
     hasMembers: true,
-    open: ({ zsets }, home) => zsets.open(home),
+    open: ({ zsets }, owner) => zsets.open(owner),
     length: ({ zsets }) => zsets.length(),
-    begin: ({ zsets }, home, _limits, count) => zsets.create(home, Math.min(count, HINT_MAX), 0),
-    copyLarge({ zsets }, loose, others, home) {
+    begin: ({ zsets }, owner, _limits, count) => zsets.create(owner, Math.min(count, HINT_MAX), 0),
+    copyLarge({ zsets }, detached, others, owner) {
       const from = others.zsets
-      from.open(home)
+      from.open(owner)
       // Announces a member longer than any limit, which makes it a tree.
-      zsets.create(loose, from.length(), Number.POSITIVE_INFINITY)
+      zsets.create(detached, from.length(), Number.POSITIVE_INFINITY)
       from.at(0)
       do {
         const { bytes, off, len } = from.element

@@ -9,8 +9,8 @@
  *   | 27 the ledger of idempotent producers (`producers.ts`), or 0
  */
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
-import { type Home, LARGE, readRoot, writeRoot } from '../home.ts'
 import type { Limits } from '../limits.ts'
+import { LARGE, readRoot, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { IdIndex, NameIndex } from './indexes.ts'
 import type { StreamId } from './stream-id.ts'
 import { type StreamRegistry, streamRegistry } from './stream-registry.ts'
@@ -60,9 +60,9 @@ export class StreamRoot {
     this.w = 0
   }
 
-  /** Opens the stream in the home's record. */
-  open(home: Home): void {
-    this.openRoot(readRoot(home.records.valueBytes, home.records.valueAt))
+  /** Opens the stream in the owner's record. */
+  open(owner: ValueOwner): void {
+    this.openRoot(readRoot(owner.records.valueBytes, owner.records.valueAt))
   }
 
   openRoot(root: number): void {
@@ -76,11 +76,11 @@ export class StreamRoot {
   }
 
   /** Replaces the value of a record by an empty stream and opens it. */
-  create(home: Home): void {
+  create(owner: ValueOwner): void {
     const root = this.createRoot()
-    home.resizeValue(4)
-    writeRoot(home.records.valueBytes, home.records.valueAt, root)
-    home.setEncoding(LARGE)
+    owner.resizeValue(4)
+    writeRoot(owner.records.valueBytes, owner.records.valueAt, root)
+    owner.setEncoding(LARGE)
   }
 
   /** Creates and opens an empty stream without a record. */

@@ -13,8 +13,8 @@ export const streamType: ValueType = {
   number: type.stream,
   name: 'stream',
   encoding: () => 'stream',
-  digest(digest, { streams }, home) {
-    streams.open(home)
+  digest(digest, { streams }, owner) {
+    streams.open(owner)
     const { cursor } = streams
     cursor.start(null, null, false)
     while (cursor.next()) {
@@ -28,12 +28,12 @@ export const streamType: ValueType = {
   },
   collection: {
     hasMembers: false,
-    open: ({ streams }, home) => streams.open(home),
+    open: ({ streams }, owner) => streams.open(owner),
     length: ({ streams }) => streams.length,
-    begin: ({ streams }, home) => streams.create(home),
-    copyLarge({ streams }, loose, others, home) {
-      others.streams.open(home)
-      streams.copy(loose, others.streams)
+    begin: ({ streams }, owner) => streams.create(owner),
+    copyLarge({ streams }, detached, others, owner) {
+      others.streams.open(owner)
+      streams.copy(detached, others.streams)
     },
     // Nodes, groups and consumers are connected in too many ways: only the thread that changes them can walk
     // over them.

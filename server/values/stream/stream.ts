@@ -3,18 +3,19 @@
  * `stream-root.ts`, `stream-entries.ts`, `stream-groups.ts`, `stream-pending.ts`, `stream-removal.ts`. This
  * file has what concerns the whole stream.
  */
-import type { Home } from '../home.ts'
+
 import { Slice } from '../slice.ts'
+import type { ValueOwner } from '../value-owner.ts'
 import { UNKNOWN_READ } from './stream-groups.ts'
 import { StreamId } from './stream-id.ts'
 import { StreamRemoval } from './stream-removal.ts'
 
 export class Streams extends StreamRemoval {
-  /** Makes the value of `home`, a new record, a copy of the stream that `from` has open. */
-  copy(home: Home, from: Streams): void {
+  /** Makes the value of `owner`, a new record, a copy of the stream that `from` has open. */
+  copy(owner: ValueOwner, from: Streams): void {
     const id = new StreamId()
     const { node } = from
-    this.create(home)
+    this.create(owner)
     for (let ref = from.nodes.first(); ref !== 0; ref = from.nodes.next()) {
       node.load(ref)
       id.load(node.words, node.w)

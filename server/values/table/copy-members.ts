@@ -32,8 +32,8 @@ function copySegment(copies: BlockCopies, segment: number, bits: number, kind: n
   const end = from + (BUCKET_WORDS << bits)
   if (words === undefined || end > words.length) return false
   for (let w = from; w < end; w += BUCKET_WORDS) {
-    for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-      const ref = words[w + slot]!
+    for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+      const ref = words[w + entry]!
       if (ref !== 0 && !copyEntry(copies, ref, kind)) return false
     }
   }

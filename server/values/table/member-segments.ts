@@ -15,12 +15,12 @@ import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import {
   BUCKET_BYTES,
+  BUCKET_ENTRIES,
   BUCKET_WORDS,
-  emptySlot,
+  emptyEntry,
   MAX_BITS,
   occupy,
   REFS,
-  SLOTS,
   vacate,
 } from '../../memory/buckets.ts'
 import { contentAt, readLength } from './member-entry.ts'
@@ -51,13 +51,13 @@ export class MemberSegments {
   private dirWords: Int32Array
   private dirAt: number
   /**
-   * Where the last entry was found or inserted: bucket (index of its first word in `foundWords`) and slot;
+   * Where the last entry was found or inserted: bucket (index of its first word in `foundWords`) and index;
    * and the hash of its key.
    */
   protected hash: number
   protected foundWords: Int32Array
   protected foundBucket: number
-  protected foundSlot: number
+  protected foundEntry: number
 
   constructor(arena: Arena, prefix: number) {
     this.arena = arena
@@ -73,7 +73,7 @@ export class MemberSegments {
     this.hash = 0
     this.foundWords = NO_WORDS
     this.foundBucket = 0
-    this.foundSlot = 0
+    this.foundEntry = 0
   }
 
   /**
@@ -197,7 +197,7 @@ export class MemberSegments {
   protected unlink(): void {
     const words = this.foundWords
     const w = this.foundBucket
-    vacate(words, w, this.foundSlot)
+    vacate(words, w, this.foundEntry)
     const base = (this.segmentOf(this.hash) & SEGMENT_MASK) << 1
     const mask = (1 << this.bits) - 1
     let bucket = (this.hash & 0xff) >>> (MAX_BITS - this.bits)
@@ -240,12 +240,12 @@ export class MemberSegments {
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
-      const slot = emptySlot(words, w)
-      if (slot >= 0) {
-        occupy(words, w, slot, hash, ref)
+      const entry = emptyEntry(words, w)
+      if (entry >= 0) {
+        occupy(words, w, entry, hash, ref)
         this.foundWords = words
         this.foundBucket = w
-        this.foundSlot = slot
+        this.foundEntry = entry
         return
       }
       words[w + 3]!++
@@ -384,8 +384,8 @@ export class MemberSegments {
     const base = (old & SEGMENT_MASK) << 1
     let moved = 0
     for (let w = base, end = base + (BUCKET_WORDS << oldBits); w < end; w += BUCKET_WORDS) {
-      for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-        const ref = words[w + slot]!
+      for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+        const ref = words[w + entry]!
         if (ref === 0) continue
         const hash = this.hashOf(ref)
         if (low !== high && ((hash >>> bit) & 1) === 1) {
@@ -400,10 +400,10 @@ export class MemberSegments {
 }
 
 /**
- * The number of entries at which a segment grows or splits: 87% of its slots; tiny segments are filled
+ * The number of entries at which a segment grows or splits: 87% of its capacity; tiny segments are filled
  * completely.
  */
 function limitOf(bits: number): number {
-  const slots = SLOTS << bits
-  return bits < 3 ? slots - 2 : slots - (slots >>> 3)
+  const entries = BUCKET_ENTRIES << bits
+  return bits < 3 ? entries - 2 : entries - (entries >>> 3)
 }

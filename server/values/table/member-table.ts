@@ -17,7 +17,15 @@ import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
-import { BUCKET_WORDS, lowestSlot, MAX_BITS, matchTags, REFS, SLOTS, tagsOf } from '../../memory/buckets.ts'
+import {
+  BUCKET_ENTRIES,
+  BUCKET_WORDS,
+  lowestEntry,
+  MAX_BITS,
+  matchTags,
+  REFS,
+  tagsOf,
+} from '../../memory/buckets.ts'
 import type { Walks } from '../../memory/walks.ts'
 import { contentAt, EXPIRY_BYTES, entryBytes, lengthBytes, readLength, writeLength } from './member-entry.ts'
 import { DIRECTORY, MemberSegments, PROGRESS, ROOT_BYTES } from './member-segments.ts'
@@ -74,12 +82,12 @@ export class MemberTable extends MemberSegments {
       for (let i = 0; i < 3; i++) {
         let match = matchTags(words[w + i]!, tags)
         while (match !== 0) {
-          const slot = (i << 2) + lowestSlot(match)
-          const ref = words[w + REFS + slot]!
+          const entry = (i << 2) + lowestEntry(match)
+          const ref = words[w + REFS + entry]!
           if (this.hasKey(ref, buf, off, len)) {
             this.foundWords = words
             this.foundBucket = w
-            this.foundSlot = slot
+            this.foundEntry = entry
             return ref
           }
           match &= match - 1
@@ -108,11 +116,11 @@ export class MemberTable extends MemberSegments {
     let bucket = (this.hash & 0xff) >>> (MAX_BITS - this.bits)
     for (let probes = 0; probes <= mask; probes++) {
       const w = base + (bucket << 4)
-      for (let slot = 0; slot < SLOTS; slot++) {
-        if (words[w + REFS + slot] !== ref) continue
+      for (let entry = 0; entry < BUCKET_ENTRIES; entry++) {
+        if (words[w + REFS + entry] !== ref) continue
         this.foundWords = words
         this.foundBucket = w
-        this.foundSlot = slot
+        this.foundEntry = entry
         return
       }
       bucket = (bucket + 1) & mask
@@ -179,7 +187,7 @@ export class MemberTable extends MemberSegments {
 
   /** Replaces the found entry by a complete one with the same key; the caller frees the old one. */
   replace(ref: number): void {
-    const at = this.foundBucket + REFS + this.foundSlot
+    const at = this.foundBucket + REFS + this.foundEntry
     const old = this.foundWords[at]!
     if (this.walks.size !== 0) {
       this.walks.changing(this.root, old)
@@ -201,7 +209,7 @@ export class MemberTable extends MemberSegments {
 
   /** Removes the found entry and frees it. */
   remove(): void {
-    const ref = this.foundWords[this.foundBucket + REFS + this.foundSlot]!
+    const ref = this.foundWords[this.foundBucket + REFS + this.foundEntry]!
     if (this.walks.size !== 0) this.walks.changing(this.root, ref)
     const size = this.entrySize(ref)
     this.addBytes(-this.arena.goodSize(size))
@@ -214,7 +222,7 @@ export class MemberTable extends MemberSegments {
 
   /** A random entry; the table must not be empty. */
   sample(random: Random): number {
-    const slots = SLOTS << this.bits
+    const entries = BUCKET_ENTRIES << this.bits
     let state = random.below(HASHES)
     for (let draws = 0; draws < DRAWS_MAX; draws++) {
       state = (state + 0x9e3779b9) | 0
@@ -222,20 +230,20 @@ export class MemberTable extends MemberSegments {
       const i = this.depth === 0 ? 0 : draw >>> (32 - this.depth)
       // A segment with several prefixes counts only for the first, or it would be chosen more often.
       if (this.first(i) !== i) continue
-      const ref = this.at(i, (mix(draw) >>> 0) % slots)
+      const ref = this.at(i, (mix(draw) >>> 0) % entries)
       if (ref !== 0) return ref
     }
-    this.walk(random.below(slots << this.depth))
+    this.walk(random.below(entries << this.depth))
     if (this.walked === 0) this.walk(0)
     return this.walked
   }
 
-  private at(i: number, slot: number): number {
+  private at(i: number, entry: number): number {
     const segment = this.segmentAt(i)
     if (segment === 0) return 0
-    const bucket = (slot / SLOTS) | 0
+    const bucket = (entry / BUCKET_ENTRIES) | 0
     const w = ((segment & SEGMENT_MASK) << 1) + (bucket << 4)
-    return this.arena.words[segment >>> SEGMENT_SHIFT]![w + REFS + slot - bucket * SLOTS]!
+    return this.arena.words[segment >>> SEGMENT_SHIFT]![w + REFS + entry - bucket * BUCKET_ENTRIES]!
   }
 
   /**
@@ -243,29 +251,29 @@ export class MemberTable extends MemberSegments {
    * it. A walk begins at 0 and is valid while the table does not change.
    */
   walk(position: number): number {
-    const slots = SLOTS << this.bits
+    const entries = BUCKET_ENTRIES << this.bits
     const length = 1 << this.depth
-    let i = Math.floor(position / slots)
-    let slot = position - i * slots
+    let i = Math.floor(position / entries)
+    let entry = position - i * entries
     while (i < length) {
       const segment = this.segmentAt(i)
       if (segment !== 0) {
         const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
         const base = (segment & SEGMENT_MASK) << 1
-        for (; slot < slots; slot++) {
-          const bucket = (slot / SLOTS) | 0
-          const ref = words[base + (bucket << 4) + REFS + slot - bucket * SLOTS]!
+        for (; entry < entries; entry++) {
+          const bucket = (entry / BUCKET_ENTRIES) | 0
+          const ref = words[base + (bucket << 4) + REFS + entry - bucket * BUCKET_ENTRIES]!
           if (ref === 0) continue
           this.walked = ref
-          // After the last slot comes the next segment, not the next prefix: several may lead to this one.
-          return slot + 1 < slots ? i * slots + slot + 1 : this.rangeEnd(i) * slots
+          // After the last entry comes the next segment, not the next prefix: several may lead to this one.
+          return entry + 1 < entries ? i * entries + entry + 1 : this.rangeEnd(i) * entries
         }
       }
       i = this.rangeEnd(i)
-      slot = 0
+      entry = 0
     }
     this.walked = 0
-    return length * slots
+    return length * entries
   }
 
   /**
@@ -281,8 +289,8 @@ export class MemberTable extends MemberSegments {
     const whole = this.hashAt(this.first(i)) === from
     let count = 0
     for (let w = base, end = base + (BUCKET_WORDS << this.bits); w < end; w += BUCKET_WORDS) {
-      for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-        const ref = words[w + slot]!
+      for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+        const ref = words[w + entry]!
         if (ref !== 0 && (whole || this.hashOf(ref) >>> 0 >= from)) refs[count++] = ref
       }
     }
@@ -323,8 +331,8 @@ export class MemberTable extends MemberSegments {
     let bucket = home
     for (let probes = 0; probes <= mask; probes++) {
       const w = base + (bucket << 4)
-      for (let slot = REFS; slot < BUCKET_WORDS; slot++) {
-        const ref = words[w + slot]!
+      for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+        const ref = words[w + entry]!
         if (ref !== 0 && (this.hashOf(ref) & 0xff) >>> (MAX_BITS - this.bits) === home) emit(ref)
       }
       if (words[w + 3] === 0) return
@@ -339,18 +347,18 @@ export class MemberTable extends MemberSegments {
   dismantle(root: number, budget: number, extra: number): boolean {
     this.open(root)
     const { rootWords, rootAt, depth } = this
-    const slots = SLOTS << this.bits
+    const entries = BUCKET_ENTRIES << this.bits
     let left = budget
-    let i = Math.floor(rootWords[rootAt + PROGRESS]! / slots)
-    let slot = rootWords[rootAt + PROGRESS]! - i * slots
-    for (; i < 1 << depth; i = this.rangeEnd(i), slot = 0) {
+    let i = Math.floor(rootWords[rootAt + PROGRESS]! / entries)
+    let entry = rootWords[rootAt + PROGRESS]! - i * entries
+    for (; i < 1 << depth; i = this.rangeEnd(i), entry = 0) {
       const segment = this.segmentAt(i)
       if (segment === 0) continue
-      for (; slot < slots; slot++) {
-        const ref = this.at(i, slot)
+      for (; entry < entries; entry++) {
+        const ref = this.at(i, entry)
         if (ref === 0) continue
         if (left-- === 0) {
-          rootWords[rootAt + PROGRESS] = i * slots + slot
+          rootWords[rootAt + PROGRESS] = i * entries + entry
           return false
         }
         this.freeEntry(ref)

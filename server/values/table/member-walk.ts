@@ -2,11 +2,11 @@
  * The walk over a set or a hash, one segment after the other in order of hash. Splits and merges of segments
  * do not disturb it: everything with a hash from `ahead` on is still ahead, wherever it is.
  */
-import { MAX_BITS, SLOTS } from '../../memory/buckets.ts'
+import { BUCKET_ENTRIES, MAX_BITS } from '../../memory/buckets.ts'
 import { EntryWalk } from './entry-walk.ts'
 import { HASHES, type MemberTable } from './member-table.ts'
 
-const SEGMENT_SLOTS = SLOTS << MAX_BITS
+const SEGMENT_ENTRIES = BUCKET_ENTRIES << MAX_BITS
 
 export class MemberWalk extends EntryWalk {
   /** A table object of its own, which other code may open elsewhere in between. */
@@ -25,7 +25,7 @@ export class MemberWalk extends EntryWalk {
   fill(): boolean {
     const { table, ahead, done } = this
     if (ahead === HASHES) return false
-    if (this.taken.length === 0) this.taken = new Int32Array(SEGMENT_SLOTS)
+    if (this.taken.length === 0) this.taken = new Int32Array(SEGMENT_ENTRIES)
     const { taken } = this
     table.open(this.root)
     const count = table.collect(ahead, taken)

@@ -57,7 +57,7 @@ export const hello = command<CommandContext>({
     if (name !== 0) client.name = args.text(name)
     client.resp3 = protocol === 3
     reply.resp3 = client.resp3
-    replyFacts(ctx)
+    replyServerInfo(ctx)
   },
 })
 
@@ -91,7 +91,7 @@ function readOptions(args: Args, reply: ReplyWriter): { auth: number; name: numb
   return { auth, name }
 }
 
-function replyFacts({ client, reply, host }: CommandContext): void {
+function replyServerInfo({ client, reply, host }: CommandContext): void {
   const role = host.role()
   reply.map(role === '' ? 6 : 7)
   reply.bulkText('server')

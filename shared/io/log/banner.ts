@@ -4,7 +4,7 @@
  */
 import { trimEnd } from '../../bytes/ascii.ts'
 
-export interface BannerFacts {
+export interface BannerInfo {
   /** Holdfast's own version. */
   version: string
   /** The Redis version that is emulated, as in INFO. */
@@ -38,8 +38,8 @@ const PICTURE = [
 ]
 
 /** Several lines between empty ones; none has the format of a log line. */
-export function banner(facts: BannerFacts): string {
-  const { version, redisVersion, commit, modified, mode, port, pid } = facts
+export function banner(info: BannerInfo): string {
+  const { version, redisVersion, commit, modified, mode, port, pid } = info
   const beside = new Map([
     [3, `Holdfast ${version}, Redis ${redisVersion} (${commit}/${modified}) 64 bit`],
     [5, `Running in ${mode} mode`],

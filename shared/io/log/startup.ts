@@ -5,37 +5,37 @@
  * "Ready to accept connections" from the boot file.
  */
 import type { Log } from '../../ports/log.ts'
-import { type BannerFacts, banner } from './banner.ts'
+import { type BannerInfo, banner } from './banner.ts'
 import type { ProcessLog } from './log.ts'
 
 /** The running build. */
-export type Build = Omit<BannerFacts, 'mode' | 'port'>
+export type Build = Omit<BannerInfo, 'mode' | 'port'>
 
-interface StartFacts extends Build {
+interface StartInfo extends Build {
   /** Whether a configuration file or directive was given; without one, Redis logs a warning. */
   configured: boolean
   /** The program's name, for that warning. */
   program: string
 }
 
-export function announceStart(log: Log, facts: StartFacts): void {
-  const { redisVersion, commit, modified, pid } = facts
+export function announceStart(log: Log, info: StartInfo): void {
+  const { redisVersion, commit, modified, pid } = info
   log.notice('oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo')
   log.notice(
     `Redis version=${redisVersion}, bits=64, commit=${commit}, modified=${modified}, ` +
       `pid=${pid}, just started`,
-    { holdfast_version: facts.version, redis_version: redisVersion, commit },
+    { holdfast_version: info.version, redis_version: redisVersion, commit },
   )
-  if (facts.configured) log.notice('Configuration loaded')
+  if (info.configured) log.notice('Configuration loaded')
   else {
     log.warning(
       'Warning: no config file specified, using the default config. ' +
-        `In order to specify a config file use ${facts.program} /path/to/redis.conf`,
+        `In order to specify a config file use ${info.program} /path/to/redis.conf`,
     )
   }
 }
 
-interface ModeFacts extends BannerFacts {
+interface ModeInfo extends BannerInfo {
   alwaysShowLogo: boolean
   syslogEnabled: boolean
 }
@@ -44,9 +44,9 @@ interface ModeFacts extends BannerFacts {
  * The banner, or the line that replaces it. As in Redis it is shown if configured, or if lines go to a
  * terminal and not to syslog; never in the json format.
  */
-export function announceMode(log: ProcessLog, facts: ModeFacts): void {
+export function announceMode(log: ProcessLog, info: ModeInfo): void {
   log.notice('monotonic clock: POSIX clock_gettime')
-  const wanted = facts.alwaysShowLogo || (log.toTerminal && !facts.syslogEnabled)
-  if (wanted && log.plain) log.raw(banner(facts))
-  else log.notice(`Running mode=${facts.mode}, port=${facts.port}.`, { mode: facts.mode, port: facts.port })
+  const wanted = info.alwaysShowLogo || (log.toTerminal && !info.syslogEnabled)
+  if (wanted && log.plain) log.raw(banner(info))
+  else log.notice(`Running mode=${info.mode}, port=${info.port}.`, { mode: info.mode, port: info.port })
 }

@@ -166,7 +166,7 @@ export function users(subject: Subject): void {
       +OK
     `,
     )
-    const config = readFileSync(join(rewritten.folder, 'redis.conf'), 'latin1')
+    const config = readFileSync(join(rewritten.directory, 'redis.conf'), 'latin1')
     expect(config).toMatch(/^user default on nopass .*\+@all$/m)
     await rewritten.kill9()
     await rewritten.start()
@@ -189,8 +189,8 @@ export function users(subject: Subject): void {
   })
 
   test('a file of users is loaded, changed and written', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'users-'))
-    const file = join(folder, 'users.acl')
+    const directory = mkdtempSync(join(tmpdir(), 'users-'))
+    const file = join(directory, 'users.acl')
     writeFileSync(file, 'user default on >admin ~* &* +@all\nuser u on nopass ~* +@all\n')
     const server = await subject.start({ args: ['--aclfile', file] })
     await converse(
@@ -234,6 +234,6 @@ export function users(subject: Subject): void {
       $default
     `,
     )
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 }

@@ -56,7 +56,7 @@ describe.skipIf(!hasOracles)('Redis 8.8 and Valkey 9.1', () => {
     const said = show((await talk(peer, [['CONFIG', 'SET', name, value, other, 'wrong']]))[0])
     if (!/can't set/.test(said)) return said.includes(`'${other}'`) ? '' : said
     const run = spawnSync(oracleProgram(peer.maker), [`--${name}`, value, '--wrong', 'x'], {
-      cwd: peer.folder,
+      cwd: peer.directory,
     })
     return String(run.stderr)
   }

@@ -141,7 +141,7 @@ test('a change of the user reaches its open transaction and its blocked client',
 })
 
 test('a file with alldbs is written back so that Redis 7.0 reads it', async () => {
-  const path = join(server.folder, 'users.acl')
+  const path = join(server.directory, 'users.acl')
   writeFileSync(path, 'user default on nopass ~* &* alldbs +@all\nuser u on alldbs +get (~a alldbs +set)\n')
   const ours = await startHoldfast({ args: ['--aclfile', path] })
   expect((await talk(ours, ['ACL SAVE'])).map(show)).toEqual(['+OK'])

@@ -1,4 +1,5 @@
-// The files of Redis 8.8 and Valkey 9.1 start as they are, and start there again after we have rewritten them.
+// The files of Redis 8.8 and Valkey 9.1 start as they are, and start there again after we have rewritten
+// them.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +17,7 @@ const read = path => readFileSync(path, 'latin1')
 const stock = name => read(join(dirname(oracleProgram('redis-8.8')), '../etc', name))
 const linesOf = text => readConfig({ file: null, stdin: text, options: null }, { read, glob: () => [] })
 
-/** These keep a stock file from reaching outside the test's folder; they follow it on the command line. */
+/** These keep a stock file from reaching outside the test's directory; they follow it on the command line. */
 const CONFINED = ['--pidfile', '', '--daemonize', 'no', '--logfile', '']
 /** At its default, so that it is not written to the file. */
 const OURS = [...CONFINED, '--warm-up', 'yes']
@@ -59,9 +60,9 @@ describe.skipIf(!hasOracles).each(oracles)('%s', oracle => {
   )
 
   test('its ACL file, there and back', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-acl-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    const path = join(folder, 'users.acl')
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-acl-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const path = join(directory, 'users.acl')
     writeFileSync(path, '')
     const peer = await startServer(oracle, { args: ['--aclfile', path] })
     await talk(peer, [...setUsers, 'ACL SAVE'])
@@ -131,7 +132,7 @@ describe.skipIf(!hasOracles)("Redis 8.8's stock files", () => {
       // Redis stops at the last line, if not earlier.
       const run = spawnSync(oracleProgram('redis-8.8'), ['-'], {
         input: `${line}\nhz wrong\n`,
-        cwd: redis.folder,
+        cwd: redis.directory,
       })
       return String(run.stderr).includes(">>> 'hz wrong'")
     }

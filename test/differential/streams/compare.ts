@@ -91,13 +91,13 @@ const samePop: Same = (argv, theirs, ours) =>
 
 /** The same fields with the same values, except for the version and the connection's number. */
 const sameHello: Same = (_, theirs, ours) => {
-  const facts = (reply: Reply) => {
+  const fields = (reply: Reply) => {
     if (!('items' in reply)) return show(reply)
     const shown = reply.items.map(show)
     const own = (name: string | undefined) => name === '$version' || name === '$id'
     return [reply.kind, ...shown.map((text, at) => (own(shown[at - 1]) ? '' : text))].join()
   }
-  return facts(theirs) === facts(ours)
+  return fields(theirs) === fields(ours)
 }
 
 const byName: Record<string, Same> = {

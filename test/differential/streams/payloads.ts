@@ -49,7 +49,7 @@ export function badPayload(random: Random): string {
 export function tampered(
   good: Buffer,
   random: Random,
-  mend: (value: Buffer, type: number) => Buffer = value => value,
+  repair: (value: Buffer, type: number) => Buffer = value => value,
 ): Buffer {
   const version = good.length - checksumBytes - 2
   let value = Buffer.from(good.subarray(1, version))
@@ -62,7 +62,7 @@ export function tampered(
     else value = Buffer.concat([before, byte, after])
     if (value.length === 0) break
   }
-  value = Buffer.from(mend(value, good[0]!))
+  value = Buffer.from(repair(value, good[0]!))
   return sealed(Buffer.concat([good.subarray(0, 1), value, good.subarray(version, version + 2)]))
 }
 

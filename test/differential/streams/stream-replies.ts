@@ -8,7 +8,7 @@ import type { Reply } from '../../support/reply.ts'
 const times = new Set(['idle', 'seen-time'])
 const since72 = new Set(['inactive', 'active-time'])
 const internal = new Set(['radix-tree-nodes'])
-const mended = new Set(['entries-read', 'lag'])
+const repaired = new Set(['entries-read', 'lag'])
 
 /** Later than the numbers in requests, so it must be a time of day in milliseconds. */
 const earliestMs = 1_500_000_000_000
@@ -64,7 +64,7 @@ function unseen(consumer: Reply): Reply {
 function sameField(name: string, theirs: Reply, [ourName, ours]: [string, Reply]): boolean {
   if (name !== ourName) return false
   if (internal.has(name)) return theirs.kind === 'integer' && ours.kind === 'integer'
-  if (mended.has(name)) return true
+  if (repaired.has(name)) return true
   return times.has(name) ? near(theirs, ours) : sameInfo(theirs, ours)
 }
 

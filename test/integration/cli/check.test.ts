@@ -48,10 +48,10 @@ test.skipIf(!hasOracles)(
     const commands = like(/blocker command .* ARSET, \w+ 2 times/, /blocker command .* VADD, \w+ 1 time/)
     const [live, rdb, aof, text, counted] = await Promise.all([
       check(`redis://${at(redis)}`),
-      check(join(redis.folder, 'dump.rdb')),
-      check(redis.folder),
+      check(join(redis.directory, 'dump.rdb')),
+      check(redis.directory),
       holdfast('check', at(redis)),
-      holdfast('check-rdb', join(redis.folder, 'dump.rdb')),
+      holdfast('check-rdb', join(redis.directory, 'dump.rdb')),
     ])
     expect(live.lines).toEqual(
       expect.arrayContaining([...types, ...commands, ...like(/note .* locale-collate has no/)]),
@@ -63,11 +63,11 @@ test.skipIf(!hasOracles)(
     expect(counted.out).toMatch(/cannot load 2 keys of type array.* is valid/s)
     expect([await ask(redis, 'DEBUG DIGEST'), await ask(redis, 'CONFIG GET *')]).toEqual([digest, changes])
 
-    const repair = await launch(['check-aof', '--fix', redis.folder], { input: 'y\n' }).ended
+    const repair = await launch(['check-aof', '--fix', redis.directory], { input: 'y\n' }).ended
     expect(repair).toMatchObject({ code: 1, out: expect.stringContaining('nothing is cut off') })
 
     const ours = await startServer('holdfast')
-    const restore = ['restore', join(redis.folder, 'dump.rdb'), at(ours), '-q']
+    const restore = ['restore', join(redis.directory, 'dump.rdb'), at(ours), '-q']
     expect(await mistake(...restore)).toContain('--skip-unsupported')
     expect((await holdfast(...restore, '--skip-unsupported')).err).toContain('Leaving out')
     expect(await ask(ours, 'DBSIZE')).toBe(2)

@@ -112,7 +112,7 @@ describe('Holdfast', () => {
     for (const replica of [first, second]) await ask(replica, 'ACL SETUSER default -slaveof')
     await ask(first, 'REPLICAOF NO ONE')
     await ask(second, 'CONFIG SET replica-priority 0', 'REPLICAOF 127.0.0.1 1')
-    const blocked = join(primary.folder, 'dump.rdb')
+    const blocked = join(primary.directory, 'dump.rdb')
     rmSync(blocked, { force: true })
     mkdirSync(blocked)
     await ask(primary, 'BGSAVE')

@@ -193,14 +193,14 @@ test.skipIf(!hasOracles).each(oracles)('from %s to Holdfast, and back', async or
 test('check-aof takes a directory, repairs, and prints no control characters of the file', async () => {
   await ask(ours, 'WAITAOF 1 0 0')
   await ours.kill9()
-  const parts = join(ours.folder, 'appendonlydir')
+  const parts = join(ours.directory, 'appendonlydir')
   const last = join(
     parts,
     readdirSync(parts).findLast(name => name.endsWith('.incr.aof')),
   )
   const { size } = statSync(last)
   appendFileSync(last, '*1\r\n$4\r\n\x1b[2J\r\n')
-  const checked = await holdfast('check-aof', ours.folder)
+  const checked = await holdfast('check-aof', ours.directory)
   expect(checked).toMatchObject({ code: 1, out: expect.stringContaining("unknown command '\\x1b[2J'") })
   expect((await launch(['check-aof', '--fix', parts], { input: 'y\n' }).ended).code).toBe(0)
   expect(statSync(last).size).toBe(size)

@@ -20,7 +20,7 @@ import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { built, copies } from '../../../helm/build.ts'
 import {
-  chartFolder,
+  chartDirectory,
   find,
   helm,
   type KubernetesObject,
@@ -184,7 +184,7 @@ function references(manifest: Manifest): string[] {
 
 describe('helm', () => {
   test('lints without a word, strictly', () => {
-    const { code, text } = helm('lint', '--strict', chartFolder)
+    const { code, text } = helm('lint', '--strict', chartDirectory)
     expect(text).not.toMatch(/WARNING|ERROR/)
     expect(code).toBe(0)
   })
@@ -207,8 +207,8 @@ describe('helm', () => {
     expect(open).toEqual([])
   })
 
-  test.each(readdirSync(join(chartFolder, 'sizes')))('the size %s renders', size => {
-    const manifest = render(knownSecrets, '-f', join(chartFolder, 'sizes', size))
+  test.each(readdirSync(join(chartDirectory, 'sizes')))('the size %s renders', size => {
+    const manifest = render(knownSecrets, '-f', join(chartDirectory, 'sizes', size))
     for (const object of manifest) validate(object)
   })
 
@@ -274,7 +274,7 @@ describe('a wrong value is named by its path', () => {
   ]
 
   test.each(wrong)('%s: %j', (name, value, path) => {
-    const { code, text } = helm('lint', '--strict', chartFolder, ...valueArgs({ [name]: value }))
+    const { code, text } = helm('lint', '--strict', chartDirectory, ...valueArgs({ [name]: value }))
     expect(code).not.toBe(0)
     expect(text).toContain(path)
   })
@@ -292,10 +292,10 @@ test.each<[Values, string]>([
   [{ 'server.primaryPort': 6379 }, 'server.primaryPort: 6379 is another port'],
   [{ 'sentinel.controlPort': 26379 }, 'sentinel.controlPort: 26379 is'],
 ])('values that do not go together are refused: %j', (values, reason) => {
-  const { code, text } = helm('template', 'holdfast', chartFolder, ...valueArgs(values))
+  const { code, text } = helm('template', 'holdfast', chartDirectory, ...valueArgs(values))
   expect(code).not.toBe(0)
   expect(text).toContain(reason)
-  const lint = helm('lint', '--strict', chartFolder, ...valueArgs(values))
+  const lint = helm('lint', '--strict', chartDirectory, ...valueArgs(values))
   expect(lint.code).not.toBe(0)
   expect(lint.text).toContain(reason)
 })
@@ -307,7 +307,7 @@ test.each([
   const { text } = helm(
     'template',
     release,
-    chartFolder,
+    chartDirectory,
     '-n',
     '2024',
     ...valueArgs(knownSecrets),
@@ -327,7 +327,7 @@ test.each([
 
 test('README, dashboards and rules of the chart are fresh (npm run chart)', () => {
   const files = built()
-  for (const [path, text] of files) expect(readFileSync(join(chartFolder, path), 'utf8'), path).toBe(text)
+  for (const [path, text] of files) expect(readFileSync(join(chartDirectory, path), 'utf8'), path).toBe(text)
   expect(copies().filter(path => !files.has(path))).toEqual([])
 })
 
@@ -345,25 +345,25 @@ test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () =
 })
 
 test('the chart can be a part of another, on a condition', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
   const about = { apiVersion: 'v2', name: 'shop', version: '1.0.0' }
   const dependencies = [{ name: 'holdfast', version: '0.1.0', condition: 'holdfast.enabled' }]
-  writeFileSync(join(folder, 'Chart.yaml'), stringify({ ...about, dependencies }))
+  writeFileSync(join(directory, 'Chart.yaml'), stringify({ ...about, dependencies }))
   const values = { global: { region: 'north' }, holdfast: { enabled: true, server: { replicas: 2 } } }
-  writeFileSync(join(folder, 'values.yaml'), stringify(values))
-  cpSync(chartFolder, join(folder, 'charts/holdfast'), { recursive: true })
-  const { code, text } = helm('template', 'shop', folder)
-  rmSync(folder, { recursive: true })
+  writeFileSync(join(directory, 'values.yaml'), stringify(values))
+  cpSync(chartDirectory, join(directory, 'charts/holdfast'), { recursive: true })
+  const { code, text } = helm('template', 'shop', directory)
+  rmSync(directory, { recursive: true })
   expect([code, code === 0 ? '' : text]).toEqual([0, ''])
   expect(find(parseManifest(text), 'StatefulSet', 'shop-holdfast').spec).toMatchObject({ replicas: 2 })
 })
 
 test('the chart packs', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
-  writeFileSync(join(folder, 'values.yaml'), stringify({ server: { replicas: 1 } }))
-  const { code } = helm('package', chartFolder, '-d', folder)
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
+  writeFileSync(join(directory, 'values.yaml'), stringify({ server: { replicas: 1 } }))
+  const { code } = helm('package', chartDirectory, '-d', directory)
   expect(code).toBe(0)
-  const archive = readdirSync(folder).find(name => name.endsWith('.tgz'))!
-  expect(helm('template', 'x', join(folder, archive), '-f', join(folder, 'values.yaml')).code).toBe(0)
-  rmSync(folder, { recursive: true })
+  const archive = readdirSync(directory).find(name => name.endsWith('.tgz'))!
+  expect(helm('template', 'x', join(directory, archive), '-f', join(directory, 'values.yaml')).code).toBe(0)
+  rmSync(directory, { recursive: true })
 })

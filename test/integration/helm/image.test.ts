@@ -1,6 +1,6 @@
 /*
  * The Dockerfile, without Docker: its form is checked by the rules of hadolint that apply, and its steps run
- * in an empty folder, from which a server and a sentinel then start as in the image.
+ * in an empty directory, from which a server and a sentinel then start as in the image.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -99,84 +99,84 @@ const alone = isRoot && spawnSync('unshare', ['--mount', 'true']).status === 0
 const enter = `for each in proc dev; do mkdir -p "$0/$each" && mount --rbind "/$each" "$0/$each"; done
   exec chroot "$@"`
 
-/** Runs the steps of every stage, each in its own folder; returns the folder of the last stage. */
+/** Runs the steps of every stage, each in its own directory; returns the directory of the last stage. */
 function build(): string {
-  const folders = new Map<string, string>()
-  let folder = ''
+  const directories = new Map<string, string>()
+  let directory = ''
   for (const stage of stages()) {
     const name = / AS (\w+)$/.exec(stage[0]!.rest)?.[1] ?? 'image'
-    folder = join(image, name)
-    folders.set(name, folder)
-    let cwd = folder
+    directory = join(image, name)
+    directories.set(name, directory)
+    let cwd = directory
     for (const { word, rest } of stage) {
-      if (word === 'WORKDIR') mkdirSync((cwd = join(folder, rest)), { recursive: true })
-      if (word === 'COPY') copy(rest, cwd, folders)
+      if (word === 'WORKDIR') mkdirSync((cwd = join(directory, rest)), { recursive: true })
+      if (word === 'COPY') copy(rest, cwd, directories)
       if (word !== 'RUN') continue
-      // Only root can set the owner of the volume's folder.
+      // Only root can set the owner of the volume's directory.
       const own = isRoot ? rest : rest.replace(/-[og] \d+ /g, '')
-      const command = own.replace(/ \/(?=\w)/g, ` ${folder}/`)
+      const command = own.replace(/ \/(?=\w)/g, ` ${directory}/`)
       // npm uses the packages that it has already downloaded.
       const env = { ...process.env, PATH, npm_config_prefer_offline: 'true' }
       execFileSync('/bin/sh', ['-c', command], { cwd, stdio: 'pipe', env })
     }
   }
-  return folder
+  return directory
 }
 
 /** The commands of the image's Node are those of the local one. */
 const PATH = `${dirname(node)}:${process.env.PATH}`
 
-/** COPY [--from=stage] source... destination; for a folder, its content is copied. */
-function copy(rest: string, cwd: string, folders: ReadonlyMap<string, string>): void {
+/** COPY [--from=stage] source... destination; for a directory, its content is copied. */
+function copy(rest: string, cwd: string, directories: ReadonlyMap<string, string>): void {
   const words = rest.split(' ')
   const stage = /^--from=(\w+)$/.exec(words[0]!)?.[1]
   if (stage !== undefined) words.shift()
   const destination = join(cwd, words.pop()!)
   for (const word of words) {
-    const source = join(stage === undefined ? root : folders.get(stage)!, word)
+    const source = join(stage === undefined ? root : directories.get(stage)!, word)
     const target = statSync(source).isDirectory() ? destination : join(destination, basename(word))
     mkdirSync(dirname(target), { recursive: true })
     cpSync(source, target, { recursive: true })
   }
 }
 
-/** Copies Node and the libraries that it needs into the folder, and nothing else. */
-function addNode(folder: string): void {
+/** Copies Node and the libraries that it needs into the directory, and nothing else. */
+function addNode(directory: string): void {
   const binary = realpathSync(node)
   const libraries = execFileSync('ldd', [binary], { encoding: 'utf8' }).matchAll(/(\/\S+) \(0x/g)
   for (const path of [...libraries].map(found => found[1]!)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true })
-    copyFileSync(path, join(folder, path))
+    mkdirSync(dirname(join(directory, path)), { recursive: true })
+    copyFileSync(path, join(directory, path))
   }
-  mkdirSync(join(folder, 'bin'))
-  copyFileSync(binary, join(folder, 'bin/node'))
+  mkdirSync(join(directory, 'bin'))
+  copyFileSync(binary, join(directory, 'bin/node'))
 }
 
 test(
   'its steps make a server and a sentinel that run where nothing else is, on a root they cannot write to',
   async () => {
-    const folder = build()
-    const holdfast = execFileSync(join(folder, 'app/bin/holdfast'), ['--version'], { env: { PATH } })
+    const directory = build()
+    const holdfast = execFileSync(join(directory, 'app/bin/holdfast'), ['--version'], { env: { PATH } })
     expect(String(holdfast)).toMatch(/^holdfast \d/)
-    if (alone) addNode(folder)
-    execFileSync('chmod', ['-R', 'a-w', join(folder, 'app')])
+    if (alone) addNode(directory)
+    execFileSync('chmod', ['-R', 'a-w', join(directory, 'app')])
     const last = stages().at(-1)!
     const words = (name: string) =>
       JSON.parse(last.find(step => step.word === name)!.rest.replace(/^.*CMD /, ''))
     const user = last.find(step => step.word === 'USER')!.rest
-    const inside = (path: string) => (alone ? path : path.replace(/^\/(?=app|data)/, `${folder}/`))
+    const inside = (path: string) => (alone ? path : path.replace(/^\/(?=app|data)/, `${directory}/`))
     /** A program with the image's user, root directory, working directory and environment. */
     const run = (args: string[], env: Record<string, string> = {}) => {
-      const here = ['/bin/sh', '-c', `cd ${join(folder, 'app')} && exec "$@"`, 'sh', node]
+      const here = ['/bin/sh', '-c', `cd ${join(directory, 'app')} && exec "$@"`, 'sh', node]
       const there = [
         'unshare',
         '--mount',
         '/bin/sh',
         '-c',
         enter,
-        folder,
+        directory,
         `--userspec=${user}`,
-        folder,
+        directory,
         '/bin/node',
       ]
       const [program, ...first] = alone ? there : here

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
   binding,
-  chartFolder,
+  chartDirectory,
   find,
   helm,
   type KubernetesObject,
@@ -59,12 +59,12 @@ test('on OpenShift, pods leave the choice of their IDs to it, unless theirs were
 })
 
 test('another version of the chart alone restarts no pod', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
-  cpSync(chartFolder, folder, { recursive: true })
-  const chart = readFileSync(join(folder, 'Chart.yaml'), 'utf8')
-  writeFileSync(join(folder, 'Chart.yaml'), chart.replace(/^version: .*$/m, 'version: 9.9.9'))
-  const { text } = helm('template', 'holdfast', folder, ...valueArgs(knownSecrets))
-  rmSync(folder, { recursive: true })
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
+  cpSync(chartDirectory, directory, { recursive: true })
+  const chart = readFileSync(join(directory, 'Chart.yaml'), 'utf8')
+  writeFileSync(join(directory, 'Chart.yaml'), chart.replace(/^version: .*$/m, 'version: 9.9.9'))
+  const { text } = helm('template', 'holdfast', directory, ...valueArgs(knownSecrets))
+  rmSync(directory, { recursive: true })
   const templates = (manifest: Manifest) =>
     manifest
       .filter(({ kind }) => kind === 'StatefulSet')
@@ -99,7 +99,7 @@ test('no Secret has stringData, whose removed keys would stay in the cluster', (
 
 test('the notes warn of a maxmemory whose resident memory may exceed the limit', () => {
   const notes = (values: Values) =>
-    helm('install', 'holdfast', chartFolder, '--dry-run=client', ...valueArgs(values)).text
+    helm('install', 'holdfast', chartDirectory, '--dry-run=client', ...valueArgs(values)).text
   expect(notes({ 'server.maxmemory': '800mb' })).toContain('which is 1048Mi. With a memory limit of 1Gi')
   expect(notes({ 'server.maxmemory': '779MB' })).toMatch(/NOTES:(?!.*WARNING)/s)
 })
@@ -224,7 +224,7 @@ test('the notes name what there is', () => {
   const { code, text } = helm(
     'install',
     'holdfast',
-    chartFolder,
+    chartDirectory,
     '--dry-run=client',
     ...valueArgs(knownSecrets),
   )

@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import {
   binding,
-  chartFolder,
+  chartDirectory,
   find,
   type KubernetesObject,
   type Manifest,
@@ -95,7 +95,7 @@ afterEach(() => cluster.close())
 /** Renders like `helm install` and `helm upgrade`; rejects with helm's error. */
 async function renderInCluster(values: Values = {}): Promise<Manifest> {
   const { port } = cluster.address() as { port: number }
-  const args = ['template', 'holdfast', chartFolder, '--dry-run=server', '--disable-openapi-validation']
+  const args = ['template', 'holdfast', chartDirectory, '--dry-run=server', '--disable-openapi-validation']
   const where = ['--kube-apiserver', `http://127.0.0.1:${port}`, '--namespace', 'default']
   const options = { env: { ...process.env, KUBECONFIG: '/dev/null' }, maxBuffer: 1 << 26 }
   const ran = await promisify(execFile)(tool('helm'), [...args, ...where, ...valueArgs(values)], options)

@@ -41,10 +41,10 @@ async function install(name, ...args) {
 
 /** A repository with one commit: the files of this checkout as they are now. */
 async function repository() {
-  const folder = join(top, 'holdfast.git')
+  const directory = join(top, 'holdfast.git')
   const git = (...args) =>
-    outputOf('git', [`--git-dir=${folder}`, `--work-tree=${root}`, ...args], { cwd: root })
-  await outputOf('git', ['init', '--quiet', '--bare', folder])
+    outputOf('git', [`--git-dir=${directory}`, `--work-tree=${root}`, ...args], { cwd: root })
+  await outputOf('git', ['init', '--quiet', '--bare', directory])
   await git('add', '--all')
   await git(
     '-c',
@@ -56,7 +56,7 @@ async function repository() {
     '-qm',
     'All',
   )
-  return folder
+  return directory
 }
 
 test.concurrent(

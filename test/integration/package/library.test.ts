@@ -18,7 +18,7 @@ const env = { ...process.env }
 afterEach(() => expect.poll(() => readdirSync(temporary)).toEqual([]))
 afterAll(() => {
   vi.unstubAllEnvs()
-  for (const folder of [temporary, mine]) rmSync(folder, { recursive: true })
+  for (const directory of [temporary, mine]) rmSync(directory, { recursive: true })
 })
 
 test('a server has its directives and password, whatever their characters, and survives a crash', async () => {

@@ -18,7 +18,7 @@ export const usersEnv = {
     ),
   ),
   PATH: process.env.PATH.split(delimiter)
-    .filter(folder => !folder.includes('node_modules'))
+    .filter(directory => !directory.includes('node_modules'))
     .join(delimiter),
 }
 

@@ -33,7 +33,8 @@ function link(target, path) {
 }
 
 /**
- * Starts a node on a free port in a folder of its own, with the pid file `pid` and an empty file `own.conf`.
+ * Starts a node on a free port in a directory of its own, with the pid file `pid` and an empty file
+ * `own.conf`.
  */
 async function started([program, ...args], more = [], options = {}) {
   const [cwd, port] = [mkdtempSync(join(top, 'node')), await freePort()]
@@ -133,15 +134,15 @@ test.each([
   expect(said).toMatchObject({ code: 1, stdout: '', stderr: `${sentence}\n` })
 })
 
-/** A copy of the package at `path` below a new folder, and its Node's package at `nodePath`. */
+/** A copy of the package at `path` below a new directory, and its Node's package at `nodePath`. */
 function installed(path, nodePath) {
-  const folder = mkdtempSync(join(top, 'layout'))
+  const directory = mkdtempSync(join(top, 'layout'))
   const filter = source => !/\.map$|node_modules$/.test(source)
-  cpSync(join(root, 'dist'), join(folder, path, 'dist'), { recursive: true, filter })
-  if (nodePath) link(nodePackage, join(folder, nodePath, nodePackage.split('/').at(-1)))
+  cpSync(join(root, 'dist'), join(directory, path, 'dist'), { recursive: true, filter })
+  if (nodePath) link(nodePackage, join(directory, nodePath, nodePackage.split('/').at(-1)))
   // As in /usr/local/bin: a link to a relative link.
-  link(join('..', path, 'dist/cli/main.js'), join(folder, 'bin/holdfast'))
-  return link(join(folder, 'bin/holdfast'), join(folder, 'elsewhere/holdfast'))
+  link(join('..', path, 'dist/cli/main.js'), join(directory, 'bin/holdfast'))
+  return link(join(directory, 'bin/holdfast'), join(directory, 'elsewhere/holdfast'))
 }
 
 const nothing = { env: { PATH: join(top, 'nothing') } }

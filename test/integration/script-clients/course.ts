@@ -36,7 +36,7 @@ export function connector(sentinels: { host: string; port: number }[], name: str
 /**
  * A port that leads to the primary, for clients that do not support sentinels, like a Service in Kubernetes.
  */
-export async function openDoor(primaryPort: () => number): Promise<{ port: number; server: Server }> {
+export async function openProxy(primaryPort: () => number): Promise<{ port: number; server: Server }> {
   const server = createServer(client => {
     const primary = connect(primaryPort(), '127.0.0.1')
     for (const [from, to] of [

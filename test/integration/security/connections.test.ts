@@ -10,8 +10,8 @@ import { encodeRequest, RawClient } from '../../support/raw-client.ts'
 import { plain, show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
-const folder = join(import.meta.dirname, '../../support/kubernetes')
-const [cert, key] = [join(folder, 'api-cert.pem'), join(folder, 'api-key.pem')]
+const directory = join(import.meta.dirname, '../../support/kubernetes')
+const [cert, key] = [join(directory, 'api-cert.pem'), join(directory, 'api-key.pem')]
 const MIB = 1024 * 1024
 
 let server: ServerProcess

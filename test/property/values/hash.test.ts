@@ -5,10 +5,10 @@ import { assert, type Command, commands, constantFrom, integer, property, tuple 
 import { describe, expect, it } from 'vitest'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { isTimedHash } from '../../../server/keyspace/records.ts'
-import { LARGE } from '../../../server/values/home.ts'
 import { defaultLimits } from '../../../server/values/limits.ts'
 import { LP_EMPTY, lpCount, lpValidate } from '../../../server/values/packed/listpack.ts'
 import { type as types } from '../../../server/values/type-numbers.ts'
+import { LARGE } from '../../../server/values/value-owner.ts'
 import { Dice } from '../keyspace/world.ts'
 
 type Field = { value: string; expiry: number }

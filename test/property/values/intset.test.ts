@@ -42,14 +42,14 @@ const key = Buffer.from('key')
 const keyspace = new Keyspace(1, new Dice(1))
 
 class World {
-  readonly home = keyspace.newLoose()
+  readonly owner = keyspace.newDetached()
   readonly value = new Int64()
   readonly slice = new Slice()
   width = 2
 
   constructor() {
-    this.home.begin(type.set, key, 0, 3, -1, INTSET_HEADER)
-    intsetInit(this.home.records.valueBytes, this.home.records.valueAt)
+    this.owner.begin(type.set, key, 0, 3, -1, INTSET_HEADER)
+    intsetInit(this.owner.records.valueBytes, this.owner.records.valueAt)
   }
 
   parse(n: bigint): Int64 {
@@ -59,12 +59,12 @@ class World {
   }
 
   find(n: bigint): number {
-    const { valueBytes, valueAt } = this.home.records
+    const { valueBytes, valueAt } = this.owner.records
     return intsetFind(valueBytes, valueAt, this.parse(n))
   }
 
   verify(model: readonly bigint[]): void {
-    const { valueBytes, valueAt, valueLength } = this.home.records
+    const { valueBytes, valueAt, valueLength } = this.owner.records
     for (const n of model) this.width = Math.max(this.width, widthOf(n))
     const bytes = encode(model, this.width)
     expect(bytes.equals(valueBytes.subarray(valueAt, valueAt + valueLength))).toBe(true)
@@ -111,19 +111,19 @@ describe('intset', () => {
         for (const { n, add } of steps) {
           const at = model.indexOf(n)
           if (add) {
-            expect(intsetAdd(world.home, world.parse(n))).toBe(at < 0)
+            expect(intsetAdd(world.owner, world.parse(n))).toBe(at < 0)
             if (at < 0) model.push(n)
             model.sort(ascending)
           } else {
             const found = world.find(n)
             if (at >= 0) expect(found).toBe(at)
             else expect(~found).toBe(model.filter(m => m < n).length)
-            if (found >= 0) intsetRemoveAt(world.home, found)
+            if (found >= 0) intsetRemoveAt(world.owner, found)
             if (at >= 0) model.splice(at, 1)
           }
           world.verify(model)
         }
-        world.home.discard()
+        world.owner.discard()
         expect(keyspace.arena.used).toBe(0)
       }),
       { numRuns: 100 },
@@ -140,9 +140,9 @@ describe('intset', () => {
           words[i * 2 + 1] = Number(n >> 32n)
         })
         const world = new World()
-        intsetFill(world.home, words)
+        intsetFill(world.owner, words)
         world.verify(members)
-        world.home.discard()
+        world.owner.discard()
       }),
     )
   })

@@ -3,8 +3,8 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import type { LooseRecord } from '../../../server/keyspace/loose-record.ts'
 import { defaultLimits, type Limits } from '../../../server/values/limits.ts'
 import { EMPTY_LIST, type Lists } from '../../../server/values/list/list.ts'
 import { NODE_MAX, type QuicklistNode } from '../../../server/values/list/quicklist-node.ts'
@@ -19,7 +19,7 @@ const key = Buffer.from('a key')
 class World {
   readonly keyspace: Keyspace
   readonly lists: Lists
-  readonly home: LooseRecord
+  readonly owner: DetachedRecord
   readonly model: string[] = []
   /** Encodings that occurred. */
   readonly met = new Set<boolean>()
@@ -34,9 +34,9 @@ class World {
     this.depth = depth
     this.keyspace = new Keyspace(1, new Dice(1), limits)
     this.lists = this.keyspace.values.lists
-    this.home = this.keyspace.newLoose()
-    this.home.begin(type.list, key, 0, key.length, -1, EMPTY_LIST)
-    this.lists.begin(this.home)
+    this.owner = this.keyspace.newDetached()
+    this.owner.begin(type.list, key, 0, key.length, -1, EMPTY_LIST)
+    this.lists.begin(this.owner)
     this.reply = new ReplyWriter({
       piece: () => {},
       flush: (buf, start, end) => {
@@ -47,7 +47,7 @@ class World {
   }
 
   open(): Lists {
-    this.lists.open(this.home)
+    this.lists.open(this.owner)
     this.met.add(this.lists.isLarge)
     return this.lists
   }
@@ -165,7 +165,7 @@ class World {
    */
   verifyNodes(): void {
     const { arena } = this.keyspace
-    const { ref } = this.home.records
+    const { ref } = this.owner.records
     const { isLarge, quicklist } = this.open()
     if (isLarge) {
       const { node, nodes } = quicklist
@@ -183,7 +183,7 @@ class World {
       }
       expect(at).toBe(0)
     }
-    expect(this.home.records.footprint(ref, this.keyspace.values)).toBe(arena.used)
+    expect(this.owner.records.footprint(ref, this.keyspace.values)).toBe(arena.used)
   }
 
   /** Moves the cursor forwards and backwards from one element. */
@@ -204,15 +204,15 @@ class World {
 
   /** Nothing is left, and the count of bytes was right all the time. */
   end(): void {
-    const { keyspace, home, lists } = this
+    const { keyspace, owner, lists } = this
     const { arena } = keyspace
     if (this.open().isLarge) {
-      const { ref } = home.records
+      const { ref } = owner.records
       const { root } = lists.quicklist
-      const rest = home.records.footprint(ref, keyspace.values) - lists.footprint(root)
+      const rest = owner.records.footprint(ref, keyspace.values) - lists.footprint(root)
       expect(arena.used).toBe(rest + lists.footprint(root))
     }
-    home.discard()
+    owner.discard()
     while (keyspace.reclaim());
     expect(arena.used).toBe(0)
   }

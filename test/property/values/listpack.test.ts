@@ -3,8 +3,8 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import type { LooseRecord } from '../../../server/keyspace/loose-record.ts'
 import {
   LP_EMPTY,
   LP_END,
@@ -54,7 +54,7 @@ function read(bytes: Uint8Array, p: number): string {
 }
 
 /** The entries of a record's listpack, read forwards; reading backwards must return the same. */
-function entries({ records }: LooseRecord): string[] {
+function entries({ records }: DetachedRecord): string[] {
   const { valueBytes: bytes, valueAt: at, valueLength: length } = records
   expect(lpValidate(bytes.subarray(at, at + length), 0, length, true)).toBe(true)
   const texts: string[] = []
@@ -80,20 +80,21 @@ describe('listpack', () => {
     })
     fc.assert(
       fc.property(fc.array(splice, { maxLength: 30 }), splices => {
-        const loose = keyspace.newLoose()
-        loose.begin(type.list, key, 0, key.length, -1, LP_EMPTY)
-        lpInit(loose.records.valueBytes, loose.records.valueAt)
+        const detached = keyspace.newDetached()
+        detached.begin(type.list, key, 0, key.length, -1, LP_EMPTY)
+        lpInit(detached.records.valueBytes, detached.records.valueAt)
         const model: string[] = []
-        for (const { at, remove, add } of splices) apply(loose, model, at % (model.length + 1), remove, add)
-        expect(entries(loose)).toEqual(model)
-        const { valueBytes, valueAt } = loose.records
+        for (const { at, remove, add } of splices)
+          apply(detached, model, at % (model.length + 1), remove, add)
+        expect(entries(detached)).toEqual(model)
+        const { valueBytes, valueAt } = detached.records
         for (const wanted of [...model.slice(0, 5), 'not there']) {
           const entry = encoded(wanted)
           const p = lpFind(valueBytes, valueAt, entry, 0, entry.length, 0)
           const index = model.indexOf(wanted)
           expect(p).toBe(index < 0 ? -1 : lpSeek(valueBytes, valueAt, index))
         }
-        loose.discard()
+        detached.discard()
         expect(keyspace.arena.used).toBe(0)
       }),
       { numRuns: 150 },
@@ -113,15 +114,21 @@ describe('listpack', () => {
   })
 })
 
-function apply(loose: LooseRecord, model: string[], index: number, remove: number, add: string[]): void {
-  const { records } = loose
+function apply(
+  detached: DetachedRecord,
+  model: string[],
+  index: number,
+  remove: number,
+  add: string[],
+): void {
+  const { records } = detached
   const from = index === model.length ? -1 : lpSeek(records.valueBytes, records.valueAt, index)
   const pos = from < 0 ? records.valueLength - 1 : from - records.valueAt
   const gone = Math.min(remove, model.length - index)
   let bytes = 0
   for (let i = 0; i < gone; i++) bytes += lpEntrySize(records.valueBytes, records.valueAt + pos + bytes)
   const entry = Buffer.concat(add.map(encoded))
-  const at = lpSplice(loose, pos, bytes, gone, entry.length, add.length)
+  const at = lpSplice(detached, pos, bytes, gone, entry.length, add.length)
   records.valueBytes.set(entry, at)
   model.splice(index, gone, ...add)
 }

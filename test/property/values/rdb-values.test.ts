@@ -108,7 +108,7 @@ describe('values as RDB', () => {
         const { db, keyspace } = room
         const codecs = valueCodecs(keyspace.payloads.builder, ({ key }) => {
           db.writeKey(key, 0, key.length)
-          db.adoptLoose(keyspace.loose)
+          db.adoptDetached(keyspace.detached)
         })
         const reader = new RdbReader(new Recorder(), { codecs })
         const stream = Buffer.concat([

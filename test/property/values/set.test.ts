@@ -4,8 +4,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chosen } from '../../../server/commands/set/selection.ts'
+import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import type { LooseRecord } from '../../../server/keyspace/loose-record.ts'
 import { defaultLimits, type Limits } from '../../../server/values/limits.ts'
 import { LP_EMPTY } from '../../../server/values/packed/listpack.ts'
 import { SET_INTSET, SET_LISTPACK, SET_TABLE, type Sets } from '../../../server/values/set/set.ts'
@@ -28,7 +28,7 @@ class World {
   readonly dice = new Dice(7)
   readonly keyspace: Keyspace
   readonly sets: Sets
-  readonly home: LooseRecord
+  readonly owner: DetachedRecord
   readonly model = new Set<string>()
   /** The encoding that Redis's rules require. */
   encoding: number
@@ -36,14 +36,14 @@ class World {
   constructor(limits: Limits, first: string, hint: number) {
     this.keyspace = limits === LIMITS ? small : new Keyspace(1, this.dice, limits)
     this.sets = this.keyspace.values.sets
-    this.home = this.keyspace.newLoose()
-    this.home.begin(type.set, key, 0, key.length, -1, LP_EMPTY)
+    this.owner = this.keyspace.newDetached()
+    this.owner.begin(type.set, key, 0, key.length, -1, LP_EMPTY)
     const bytes = Buffer.from(first, 'latin1')
     const encoding = this.sets.encodingFor(bytes, 0, bytes.length, hint)
     if (hint <= limits.setMaxIntsetEntries && CANONICAL.test(first)) this.encoding = SET_INTSET
     else this.encoding = hint <= limits.setMaxListpackEntries ? SET_LISTPACK : SET_TABLE
     expect(encoding).toBe(this.encoding)
-    this.sets.begin(this.home, encoding, hint)
+    this.sets.begin(this.owner, encoding, hint)
   }
 
   add(text: string): void {
@@ -51,7 +51,7 @@ class World {
     if (isNew) this.encoding = this.encodingWith(text)
     this.model.add(text)
     const bytes = Buffer.from(text, 'latin1')
-    this.sets.open(this.home)
+    this.sets.open(this.owner)
     expect(this.sets.add(bytes, 0, bytes.length)).toBe(isNew)
   }
 
@@ -68,13 +68,13 @@ class World {
 
   remove(text: string): void {
     const bytes = Buffer.from(text, 'latin1')
-    this.sets.open(this.home)
+    this.sets.open(this.owner)
     expect(this.sets.remove(bytes, 0, bytes.length)).toBe(this.model.delete(text))
   }
 
   removeDrawn(): void {
     if (this.model.size === 0) return
-    this.sets.open(this.home)
+    this.sets.open(this.owner)
     this.sets.sample(this.dice)
     expect(this.model.delete(this.shown())).toBe(true)
     this.sets.removeAt(this.sets.place)
@@ -87,7 +87,7 @@ class World {
 
   verify(asked: string): void {
     const { sets, model } = this
-    sets.open(this.home)
+    sets.open(this.owner)
     expect(sets.encoding).toBe(this.encoding)
     expect(sets.length()).toBe(model.size)
     const bytes = Buffer.from(asked, 'latin1')
@@ -102,7 +102,7 @@ class World {
   }
 
   end(): void {
-    this.home.discard()
+    this.owner.discard()
     while (this.keyspace.reclaim());
     expect(this.keyspace.arena.used).toBe(0)
   }
@@ -178,12 +178,12 @@ describe('sets', () => {
   it('are read two at a time, while a third is built', () => {
     const world = new World(LIMITS, 'a', 1)
     for (const one of ['a', 'b', 'c', '1']) world.add(one)
-    const other = world.keyspace.newLoose()
+    const other = world.keyspace.newDetached()
     other.begin(type.set, key, 0, key.length, -1, LP_EMPTY)
     const second = world.sets.another()
     second.begin(other, SET_TABLE, 0)
     for (const one of ['b', 'c', 'd']) second.add(Buffer.from(one), 0, 1)
-    world.sets.open(world.home)
+    world.sets.open(world.owner)
     const common: string[] = []
     for (let p = world.sets.walk(0); p !== -1; p = world.sets.walk(p)) {
       const { bytes, off, len } = world.sets.element

@@ -3,8 +3,8 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import type { LooseRecord } from '../../../server/keyspace/loose-record.ts'
 import { defaultLimits, type Limits } from '../../../server/values/limits.ts'
 import { LP_EMPTY, lpValidate } from '../../../server/values/packed/listpack.ts'
 import type { SortedSets } from '../../../server/values/sorted-set/sorted-set.ts'
@@ -40,14 +40,14 @@ const keyspace = new Keyspace(1, new Dice(1), LIMITS)
 
 class World {
   readonly zsets: SortedSets = keyspace.values.zsets
-  readonly home: LooseRecord = keyspace.newLoose()
+  readonly owner: DetachedRecord = keyspace.newDetached()
   readonly model = new Map<string, number>()
   private readonly start = keyspace.arena.used
   large: boolean
 
   constructor(hint: number, length: number) {
-    this.home.begin(type.zset, key, 0, key.length, -1, LP_EMPTY)
-    this.zsets.create(this.home, hint, length)
+    this.owner.begin(type.zset, key, 0, key.length, -1, LP_EMPTY)
+    this.zsets.create(this.owner, hint, length)
     this.large = hint > LIMITS.zsetMaxListpackEntries || length > LIMITS.zsetMaxListpackValue
   }
 
@@ -59,7 +59,7 @@ class World {
   put(member: string, score: number): void {
     const { zsets, model } = this
     const bytes = Buffer.from(member, 'latin1')
-    zsets.open(this.home)
+    zsets.open(this.owner)
     const found = zsets.find(bytes, 0, bytes.length)
     expect(found).toBe(model.has(member))
     // When packed, -0 is 0.
@@ -78,7 +78,7 @@ class World {
   remove(member: string): void {
     const { zsets } = this
     const bytes = Buffer.from(member, 'latin1')
-    zsets.open(this.home)
+    zsets.open(this.owner)
     const found = zsets.find(bytes, 0, bytes.length)
     expect(found).toBe(this.model.delete(member))
     if (found) zsets.remove()
@@ -86,18 +86,18 @@ class World {
 
   removeRange(from: number, n: number): void {
     const doomed = this.sorted().slice(from, from + n)
-    this.zsets.open(this.home)
+    this.zsets.open(this.owner)
     if (doomed.length > 0) this.zsets.removeRange(from, doomed.length)
     for (const [member] of doomed) this.model.delete(member)
   }
 
   compare(): void {
-    const { zsets, home } = this
+    const { zsets, owner } = this
     const pairs = this.sorted()
-    zsets.open(home)
+    zsets.open(owner)
     expect(zsets.isLarge()).toBe(this.large)
     expect(zsets.length()).toBe(pairs.length)
-    const { valueBytes, valueAt, valueLength } = home.records
+    const { valueBytes, valueAt, valueLength } = owner.records
     if (!this.large) expect(lpValidate(valueBytes, valueAt, valueLength, true)).toBe(true)
     const walked: Pair[] = []
     for (let p = zsets.walk(0); p >= 0; p = zsets.walk(p)) walked.push(this.here())
@@ -122,8 +122,8 @@ class World {
     if (pairs.length === 0) return
     const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`
     const text = (score: number): string => sent(reply => reply.double(score))
-    const { zsets, home } = this
-    zsets.open(home)
+    const { zsets, owner } = this
+    zsets.open(owner)
     for (const reverse of [false, true]) {
       const expected = reverse ? [...pairs].reverse() : pairs
       const replied = (scores: boolean, resp3: boolean): string =>
@@ -136,7 +136,7 @@ class World {
   }
 
   end(): void {
-    this.home.discard()
+    this.owner.discard()
     while (keyspace.reclaim());
     expect(keyspace.arena.used).toBe(this.start)
   }
@@ -227,7 +227,7 @@ describe('sorted sets', () => {
       ['c', 1e300],
     ] as const)
       world.put(text, value)
-    const { valueBytes, valueAt, valueLength } = world.home.records
+    const { valueBytes, valueAt, valueLength } = world.owner.records
     const hex = Buffer.from(valueBytes.subarray(valueAt, valueAt + valueLength)).toString('hex')
     expect(hex).toBe(
       '2400000008008161020001816202' + '83312e3504' + '0101c12c02' + '816302' + '8631652b33303007' + 'ff',

@@ -42,8 +42,8 @@ export class JobQueue {
   readonly name: keyof typeof PROGRAMS
   /** The end of what its processes printed. */
   output = ''
-  private readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-jobs-'))
-  private readonly journal = join(this.folder, 'journal')
+  private readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-jobs-'))
+  private readonly journal = join(this.directory, 'journal')
   private readonly env: NodeJS.ProcessEnv
   private readonly worker: ChildProcess
   private producer: ChildProcess | undefined
@@ -88,7 +88,7 @@ export class JobQueue {
     for (const child of [this.worker, this.producer]) {
       if (child?.pid !== undefined && isRunning(child)) process.kill(-child.pid, 'SIGKILL')
     }
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 
   private start([program, ...args]: string[]): ChildProcess {

@@ -40,7 +40,7 @@ export class Cluster {
   /** A log of events, with times in ms since the start, for a test that failed. */
   readonly events: string[]
   manifest: Manifest
-  private readonly folder: string
+  private readonly directory: string
   private readonly startedAt: number
   /** The first three octets of all addresses; other runs on this machine use others. */
   private readonly net: string
@@ -53,8 +53,8 @@ export class Cluster {
 
   constructor(manifest: Manifest) {
     this.pods = new Map()
-    this.folder = mkdtempSync(join(tmpdir(), 'holdfast-cluster-'))
-    this.hostsPath = join(this.folder, 'hosts.json')
+    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-cluster-'))
+    this.hostsPath = join(this.directory, 'hosts.json')
     this.events = []
     this.manifest = manifest
     this.startedAt = performance.now()
@@ -107,8 +107,14 @@ export class Cluster {
   create(object: KubernetesObject, ordinal: number): PodProcess {
     const { serviceName, template } = object.spec as StatefulSet
     const name = `${object.metadata.name}-${ordinal}`
-    const folders = { own: join(this.folder, 'pods', name), data: this.volume(name) }
-    const pod = new PodProcess(name, `${this.net}.${this.nextAddress++}`, template, folders, this.around())
+    const directories = { own: join(this.directory, 'pods', name), data: this.volume(name) }
+    const pod = new PodProcess(
+      name,
+      `${this.net}.${this.nextAddress++}`,
+      template,
+      directories,
+      this.around(),
+    )
     this.pods.set(name, pod)
     this.api.labels.set(name, {})
     this.addresses.set(`${name}.${serviceName}.${namespace}.svc.cluster.local`, pod.ip)
@@ -118,7 +124,7 @@ export class Cluster {
   }
 
   volume(pod: string): string {
-    return join(this.folder, 'volumes', `data-${pod}`)
+    return join(this.directory, 'volumes', `data-${pod}`)
   }
 
   private around(): Surroundings {
@@ -132,7 +138,9 @@ export class Cluster {
     }
   }
 
-  /** Until the returned function is called, names keep their addresses, as in the cache of a cluster's DNS. */
+  /**
+   * Until the returned function is called, names keep their addresses, as in the cache of a cluster's DNS.
+   */
   cacheNames(): () => void {
     this.namesCached = true
     return () => {
@@ -143,7 +151,7 @@ export class Cluster {
 
   private writeHosts(): void {
     if (this.namesCached) return
-    mkdirSync(this.folder, { recursive: true })
+    mkdirSync(this.directory, { recursive: true })
     writeFileSync(`${this.hostsPath}.new`, JSON.stringify(Object.fromEntries(this.addresses)))
     renameSync(`${this.hostsPath}.new`, this.hostsPath)
   }
@@ -285,8 +293,14 @@ export class Cluster {
   async runOnce(object: KubernetesObject): Promise<{ code: number | null; output: string }> {
     const template = { spec: object.spec as PodSpec, metadata: { labels: object.metadata.labels ?? {} } }
     const { name } = object.metadata
-    const folders = { own: join(this.folder, 'pods', name), data: join(this.folder, 'none') }
-    const pod = new PodProcess(name, `${this.net}.${this.nextAddress++}`, template, folders, this.around())
+    const directories = { own: join(this.directory, 'pods', name), data: join(this.directory, 'none') }
+    const pod = new PodProcess(
+      name,
+      `${this.net}.${this.nextAddress++}`,
+      template,
+      directories,
+      this.around(),
+    )
     pod.start()
     const code = await pod.ended()
     return { code, output: pod.output }
@@ -297,7 +311,7 @@ export class Cluster {
     await Promise.all([...this.pods.values()].map(pod => pod.remove(0)))
     for (const proxy of this.proxies) proxy.close()
     await this.api.stop()
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 
   /** Called when this process ends and nothing can be awaited any more. */
@@ -306,7 +320,7 @@ export class Cluster {
       pod.thaw()
       void pod.remove(0)
     }
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 }
 

@@ -85,19 +85,19 @@ export class PodProcess {
   /** Null until it has ended for good. */
   exitCode: number | null
   private readonly around: Surroundings
-  private readonly folder: string
-  private readonly dataFolder: string
+  private readonly directory: string
+  private readonly dataDirectory: string
   private child: ChildProcess | null
   private over: boolean
   private back: Promise<void>
   private timer: NodeJS.Timeout | undefined
 
-  /** @param dataFolder the volume, which is kept when the pod is deleted */
+  /** @param dataDirectory the volume, which is kept when the pod is deleted */
   constructor(
     name: string,
     ip: string,
     template: { spec: PodSpec; metadata: { labels: Record<string, string> } },
-    folders: { own: string; data: string },
+    directories: { own: string; data: string },
     around: Surroundings,
   ) {
     this.name = name
@@ -110,8 +110,8 @@ export class PodProcess {
     this.output = ''
     this.exitCode = null
     this.around = around
-    this.folder = folders.own
-    this.dataFolder = folders.data
+    this.directory = directories.own
+    this.dataDirectory = directories.data
     this.child = null
     this.over = false
     this.back = Promise.resolve()
@@ -128,9 +128,9 @@ export class PodProcess {
   }
 
   start(): void {
-    rmSync(this.folder, { recursive: true, force: true })
-    mkdirSync(this.folder, { recursive: true })
-    mkdirSync(this.dataFolder, { recursive: true })
+    rmSync(this.directory, { recursive: true, force: true })
+    mkdirSync(this.directory, { recursive: true })
+    mkdirSync(this.dataDirectory, { recursive: true })
     this.mount()
     this.run()
   }
@@ -176,7 +176,7 @@ export class PodProcess {
     this.ready = false
     const handover = /Handed over to .*|Nobody took over.*/.exec(this.output)
     if (handover !== null) this.around.log(`${this.name}: ${handover[0]}`)
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.directory, { recursive: true, force: true })
   }
 
   /** Resolves with the exit code of a pod that ends by itself. */
@@ -187,19 +187,19 @@ export class PodProcess {
 
   // Mounts --------------------------------------------------------------------------------------------------
 
-  private mountFolder(volume: string): string {
+  private mountDirectory(volume: string): string {
     return volume === 'data' && !this.spec.volumes?.some(({ name }) => name === 'data')
-      ? this.dataFolder
-      : join(this.folder, volume)
+      ? this.dataDirectory
+      : join(this.directory, volume)
   }
 
   private mount(): void {
     for (const volume of this.spec.volumes ?? []) {
-      const folder = join(this.folder, volume.name)
-      mkdirSync(folder)
-      for (const [name, content] of this.filesOf(volume)) writeFileSync(join(folder, name), content)
+      const directory = join(this.directory, volume.name)
+      mkdirSync(directory)
+      for (const [name, content] of this.filesOf(volume)) writeFileSync(join(directory, name), content)
       const { readOnly } = this.container.volumeMounts?.find(({ name }) => name === volume.name) ?? {}
-      if (readOnly) chmodSync(folder, 0o555)
+      if (readOnly) chmodSync(directory, 0o555)
     }
   }
 
@@ -225,7 +225,7 @@ export class PodProcess {
   private translate(text: string): string {
     for (const { name, mountPath } of this.container.volumeMounts ?? []) {
       if (text === mountPath || text.startsWith(`${mountPath}/`)) {
-        return this.mountFolder(name) + text.slice(mountPath.length)
+        return this.mountDirectory(name) + text.slice(mountPath.length)
       }
     }
     return text

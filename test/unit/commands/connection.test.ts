@@ -53,16 +53,16 @@ describe('AUTH', () => {
 })
 
 describe('HELLO', () => {
-  const facts = (proto: number) =>
+  const fields = (proto: number) =>
     `$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$5\r\n7.2.4\r\n$5\r\nproto\r\n:${proto}\r\n` +
     '$2\r\nid\r\n:1\r\n$4\r\nmode\r\n$10\r\nstandalone\r\n$4\r\nrole\r\n$6\r\nmaster\r\n' +
     '$7\r\nmodules\r\n*0\r\n'
 
   it('tells facts in the protocol it switches to', () => {
-    expect(say('HELLO')).toBe(`*14\r\n${facts(2)}`)
-    expect(say('HELLO 3')).toBe(`%7\r\n${facts(3)}`)
-    expect(say('HELLO')).toBe(`%7\r\n${facts(3)}`)
-    expect(say('HELLO 2')).toBe(`*14\r\n${facts(2)}`)
+    expect(say('HELLO')).toBe(`*14\r\n${fields(2)}`)
+    expect(say('HELLO 3')).toBe(`%7\r\n${fields(3)}`)
+    expect(say('HELLO')).toBe(`%7\r\n${fields(3)}`)
+    expect(say('HELLO 2')).toBe(`*14\r\n${fields(2)}`)
   })
 
   it('has no role in a sentinel', () => {

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { commandlog } from '../../../server/commands/server/commandlog/commandlog.ts'
 import { hotkeys } from '../../../server/commands/server/hotkeys/hotkeys.ts'
 import { slowlog } from '../../../server/commands/server/slowlog/slowlog.ts'
-import { SpaceSaving } from '../../../server/engine/hot-keys/space-saving.ts'
+import { SpaceSaving } from '../../../server/observability/space-saving.ts'
 import { ServerRoom } from './server-room.ts'
 
 let room: ServerRoom

@@ -49,7 +49,7 @@ const SYSTEM = offlineParts()
 export class ServerRoom {
   now = 1_700_000_000_000
   isReplica = false
-  /** The options of `makeRoom`; see GateFacts. */
+  /** The options of `makeRoom`; see AdmissionState. */
   makeRoom: () => boolean = () => true
   /** Why writes are refused, or null. */
   diskError: () => string | null = () => null
@@ -101,14 +101,14 @@ export class ServerRoom {
     this.server = this.node.server
     this.engine = this.node.engine
     this.gates = this.node.gates
-    Object.assign(this.gates.facts, {
+    Object.assign(this.gates.admission, {
       isReplica: () => this.isReplica,
       primary: () => 'primary:6379',
       linkUp: () => true,
       makeRoom: () => this.makeRoom(),
       diskError: () => this.diskError(),
     })
-    this.server.log.mode({ backlog: true })
+    this.server.replicationLog.mode({ backlog: true })
     this.first = this.connect()
     this.pass(0)
   }
@@ -180,10 +180,10 @@ export class ServerRoom {
 
   /** The commands logged since the last call, one per line, without SELECTs. */
   logged(): string[] {
-    const { log } = this.server
+    const { replicationLog } = this.server
     let text = ''
-    while (this.readAt < log.end) {
-      const piece = log.read(this.readAt, 65536)
+    while (this.readAt < replicationLog.end) {
+      const piece = replicationLog.read(this.readAt, 65536)
       this.readAt += piece.length
       text += Buffer.from(piece).latin1Slice()
     }

@@ -34,7 +34,7 @@ async function post(control: Control, path: string, payload?: object | string) {
 test('topology: each process as it sees the others', async () => {
   expect((await get(onPrimary, '/topology')).json).toMatchObject({
     role: 'master',
-    offset: primary.server.log.end,
+    offset: primary.server.replicationLog.end,
     master: null,
     replicas: [{ ip: 'node', state: 'online', lag_bytes: 0 }],
   })
@@ -53,7 +53,7 @@ test('replication and persistence: the fields of INFO, numbers as numbers', asyn
   expect((await get(onPrimary, '/replication')).json).toMatchObject({
     role: 'master',
     connected_slaves: 1,
-    master_repl_offset: primary.server.log.end,
+    master_repl_offset: primary.server.replicationLog.end,
   })
   expect((await get(onPrimary, '/persistence')).json).toMatchObject({ loading: 0, aof_enabled: 0 })
 })
@@ -140,7 +140,7 @@ test('a server that sentinels watch leaves the failover to them', async () => {
 })
 
 test('nonsense is refused with the place of the fault, and nothing else happens', async () => {
-  const dirty = primary.server.log.end
+  const dirty = primary.server.replicationLog.end
   for (const [path, payload, status, detail] of [
     ['failover', '{"host":', 400, /JSON/],
     ['failover', { to: { host: 'a' } }, 400, /body\/to must have required property 'port'/],
@@ -153,7 +153,7 @@ test('nonsense is refused with the place of the fault, and nothing else happens'
     expect([path, got, json.detail]).toEqual([path, status, expect.stringMatching(detail)])
   }
   expect((await get(onPrimary, '/clients?limit=0')).json.detail).toMatch(/limit must be >= 1/)
-  expect(primary.server.log.end).toBe(dirty)
+  expect(primary.server.replicationLog.end).toBe(dirty)
 })
 
 test('without a control-token nothing can be changed', async () => {

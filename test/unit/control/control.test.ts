@@ -1,7 +1,7 @@
 /** The control plane's routes: probes by role, the token, one error shape, opening and closing the port. */
 import { connect } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
-import { type Condition, serverReadiness } from '../../../server/facts/readiness.ts'
+import { type Condition, serverReadiness } from '../../../server/info/readiness.ts'
 import { type Control, createControl } from '../../../shared/control/control.ts'
 import {
   accessOf,

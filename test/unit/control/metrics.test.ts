@@ -1,7 +1,7 @@
 /** The metrics that /metrics exports: valid text, the names that dashboards use, totals that never fall. */
 import { afterAll, expect, test } from 'vitest'
-import { LATENCIES } from '../../../server/facts/calls.ts'
-import { Subject } from '../../../server/facts/subject.ts'
+import { LATENCIES } from '../../../server/info/calls.ts'
+import { Subject } from '../../../server/info/subject.ts'
 import type { Control } from '../../../shared/control/control.ts'
 import { type Exposition, parseExposition } from './exposition.ts'
 import { ask, replicatedPair, sentinelControl, serverControl, watchingCore } from './scenes.ts'
@@ -78,8 +78,8 @@ test('a primary exports what happened to it', async () => {
     'redis_db_keys{db="db1"}': 0,
     'redis_db_keys_expiring{db="db0"}': 1,
     redis_connected_slaves: 1,
-    redis_master_repl_offset: primary.server.log.end,
-    [`redis_connected_slave_offset_bytes{${peer},slave_state="online"}`]: primary.server.log.end,
+    redis_master_repl_offset: primary.server.replicationLog.end,
+    [`redis_connected_slave_offset_bytes{${peer},slave_state="online"}`]: primary.server.replicationLog.end,
     [`holdfast_replication_lag_bytes{${peer}}`]: 0,
     redis_replica_resyncs_full: 1,
     holdfast_ready: 1,
@@ -103,7 +103,7 @@ test('a replica exports its view of the primary', async () => {
   expect(samples.get(`redis_master_link_up${of}`)).toBe(1)
   expect(samples.get(`redis_master_last_io_seconds_ago${of}`)).toBeLessThan(10)
   expect(samples.get(`redis_master_sync_in_progress${of}`)).toBe(0)
-  expect(samples.get(`redis_slave_repl_offset${of}`)).toBe(replica.server.log.end)
+  expect(samples.get(`redis_slave_repl_offset${of}`)).toBe(replica.server.replicationLog.end)
   expect(samples.get('redis_slave_info{master_host="node",master_port="0",read_only="1"}')).toBe(1)
 })
 
@@ -132,8 +132,8 @@ test('the lag of a replica is a histogram, until the replica leaves', async () =
   const pair = replicatedPair()
   const control = serverControl(pair.primary)
   const sample = () => control.metrics.sampleLag(new Subject(pair.primary.engine.ctx))
-  const { log } = pair.primary.server
-  const acknowledged = log.end
+  const { replicationLog } = pair.primary.server
+  const acknowledged = replicationLog.end
   sample()
   pair.primary.ask('SET late 1')
   sample()
@@ -141,7 +141,7 @@ test('the lag of a replica is a histogram, until the replica leaves', async () =
   const peer = 'slave_ip="node",slave_port="6379"'
   const { samples } = await scrape(control)
   expect(samples.get(`${name}_bytes_bucket{le="0",${peer}}`)).toBe(1)
-  expect(samples.get(`${name}_bytes_sum{${peer}}`)).toBe(log.end - acknowledged)
+  expect(samples.get(`${name}_bytes_sum{${peer}}`)).toBe(replicationLog.end - acknowledged)
   expect(samples.get(`${name}_seconds_count{${peer}}`)).toBe(2)
   pair.replica.ask('REPLICAOF NO ONE')
   pair.network.run(1000)

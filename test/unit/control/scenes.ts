@@ -5,12 +5,12 @@ import { createSentinelMetrics } from '../../../sentinel/control/metrics.ts'
 import { Sampler } from '../../../sentinel/control/sampler.ts'
 import { createServerControl } from '../../../server/control/control.ts'
 import { createServerMetrics } from '../../../server/control/metrics.ts'
-import { Subject } from '../../../server/facts/subject.ts'
+import { Subject } from '../../../server/info/subject.ts'
 import { watchSentinels } from '../../../server/replication/known-sentinels.ts'
 import { Connections } from '../../../shared/control/connections.ts'
 import type { Control } from '../../../shared/control/control.ts'
-import type { Door } from '../../../shared/control/door.ts'
 import { EventLog } from '../../../shared/control/event-log.ts'
+import type { InternalClient } from '../../../shared/control/internal-client.ts'
 import { Network, type SimNode } from '../replication/network.ts'
 import { TestPort } from '../sentinel/commands/fixture.ts'
 import { Core } from '../sentinel/core/harness.ts'
@@ -71,7 +71,7 @@ export function serverControl(node: SimNode, options: Options = {}) {
   const { engine, server } = node
   const metrics = createServerMetrics(() => server.settings.maxmemoryPolicy)
   const log = memoryLog()
-  const door: Door = transport => {
+  const internalClient: InternalClient = transport => {
     const client = server.clients.add(transport, 'control-plane:0', 'control-plane:0', false, Date.now())
     return {
       receive: bytes => node.turn(() => engine.receive(client, bytes, bytes.length)),
@@ -81,7 +81,7 @@ export function serverControl(node: SimNode, options: Options = {}) {
   const control = createServerControl({
     log,
     metrics,
-    door,
+    internalClient,
     events: new EventLog(log),
     look: () => new Subject(engine.ctx),
     sentinels: watchSentinels(server.pubsub, () => server.parts.clock.wallMs()),
@@ -103,7 +103,7 @@ export function sentinelControl(core: Core, options: Options = {}) {
       if (action.type === 'answer') engine.answer(action.client, action.reply)
     }
   }
-  const door: Door = transport => {
+  const internalClient: InternalClient = transport => {
     const client = sentinel.clients.add(transport, 'control-plane:0', 'control-plane:0', false, Date.now())
     return {
       receive: bytes => engine.receive(client, bytes, bytes.length),
@@ -113,7 +113,7 @@ export function sentinelControl(core: Core, options: Options = {}) {
   const control = createSentinelControl({
     log,
     metrics,
-    door,
+    internalClient,
     events: new EventLog(log),
     sampler: new Sampler(sentinel, () => null),
     look: () => lookAt(core),

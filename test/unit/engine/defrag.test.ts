@@ -24,7 +24,7 @@ class Cache {
   constructor(options: Record<string, string> = {}) {
     this.room = new ServerRoom(options, [memory])
     const { server } = this.room
-    server.log.mode({ backlog: false })
+    server.replicationLog.mode({ backlog: false })
     const { eviction } = new Upkeep(server)
     this.room.makeRoom = () => eviction.makeRoom()
     this.room.usPerLook = 50
@@ -168,9 +168,9 @@ describe('the directives', () => {
 
   it('activedefrag no ends a pass, and says once what that means for maxmemory', () => {
     const cache = new Cache()
-    const { store, notice } = cache.room.server
+    const { store, logger } = cache.room.server
     const warnings: string[] = []
-    Object.assign(cache.room.server, { notice: { ...notice, warning: text => warnings.push(text) } })
+    Object.assign(cache.room.server, { logger: { ...logger, warning: text => warnings.push(text) } })
     cache.thinOut()
     cache.rest(0.1)
     expect(cache.keyspace.compaction.running).toBe(true)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { LatencyMonitor } from '../../../server/engine/latency.ts'
 import { Rate, Rates } from '../../../server/engine/rates.ts'
 import { Stats } from '../../../server/engine/stats.ts'
+import { LatencyMonitor } from '../../../server/observability/latency.ts'
 import { LatencyHistogram } from '../../../shared/command/latency-histogram.ts'
 
 test('a rate is the mean of its latest samples, and survives a reset of its total', () => {

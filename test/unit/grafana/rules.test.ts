@@ -8,17 +8,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, alertRule } from '../../../grafana/source/build.ts'
-import { grafanaFolder, ruleFiles } from '../../support/board-files.ts'
+import { grafanaDirectory, ruleFiles } from '../../support/dashboard-files.ts'
 import { type AlertCase, alertCases, flat } from './alert-cases.ts'
 
 const alerts = alertGroups.flatMap(group => group.rules)
-let folder: string
+let directory: string
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-rules-'))
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-rules-'))
 })
 
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 /** The output of a Prometheus tool; when the tool fails, throws an error with its output. */
 function run(tool: string, ...args: string[]): string {
@@ -66,7 +66,7 @@ test('every alert has its case', () => {
 })
 
 test('alerts fire, and are silent, as their cases say', () => {
-  const file = join(folder, 'tests.json')
+  const file = join(directory, 'tests.json')
   const { HoldfastAbsent: absent, ...others } = alertCases
   const cases = Object.entries(others)
   const absence = (fires: boolean, series: Texts) => ({
@@ -86,12 +86,12 @@ test('alerts fire, and are silent, as their cases say', () => {
 
 test('promtool finds nothing wrong with the rules, nor with the example configuration', () => {
   expect(run('promtool', 'check', 'rules', ...ruleFiles)).not.toContain('FAILED')
-  const example = join(grafanaFolder, 'prometheus.example.yaml')
+  const example = join(grafanaDirectory, 'prometheus.example.yaml')
   expect(run('promtool', 'check', 'config', example)).toContain(`${ruleFiles.length} rule files found`)
 })
 
 test('the example for Alertmanager is one, and routes by severity', () => {
-  const example = join(grafanaFolder, 'alertmanager.example.yaml')
+  const example = join(grafanaDirectory, 'alertmanager.example.yaml')
   expect(run('amtool', 'check-config', example)).toContain('SUCCESS')
   const receiver = (...given: string[]) =>
     run('amtool', 'config', 'routes', 'test', `--config.file=${example}`, ...given).trim()

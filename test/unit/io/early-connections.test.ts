@@ -23,11 +23,11 @@ test('they are served when it is ready, but for those that have gone', async () 
   const { server, sessions } = unstarted()
   const known = server.clients.byId.size
   let came = 0
-  const door = await listen({ host: '127.0.0.1', port: 0 }, 10, socket => {
+  const internalClient = await listen({ host: '127.0.0.1', port: 0 }, 10, socket => {
     came++
     sessions.accept(new Connection(socket), null)
   })
-  const { port } = door.address() as AddressInfo
+  const { port } = internalClient.address() as AddressInfo
   const [patient, other] = [connect(port, '127.0.0.1'), connect(port, '127.0.0.1')]
   patient.write('PING\r\n')
   while (came < 2) await nextRound()
@@ -37,22 +37,22 @@ test('they are served when it is ready, but for those that have gone', async () 
   const [reply] = await once(patient, 'data')
   expect(String(reply)).toBe('+PONG\r\n')
   patient.destroy()
-  door.close()
+  internalClient.close()
 })
 
 test('they count against maxclients, and keep their places', async () => {
   const { server, sessions } = unstarted()
   server.store.set([['maxclients', String(server.clients.byId.size + 1)]])
-  const door = await listen({ host: '127.0.0.1', port: 0 }, 10, socket =>
+  const internalClient = await listen({ host: '127.0.0.1', port: 0 }, 10, socket =>
     sessions.accept(new Connection(socket), null),
   )
-  const { port } = door.address() as AddressInfo
+  const { port } = internalClient.address() as AddressInfo
   const first = connect(port, '127.0.0.1')
   first.write('PING\r\n')
-  await once(door, 'connection')
+  await once(internalClient, 'connection')
   expect(await text(connect(port, '127.0.0.1'))).toBe('-ERR max number of clients reached\r\n')
   sessions.welcome()
   expect(String(await once(first, 'data'))).toBe('+PONG\r\n')
   first.destroy()
-  door.close()
+  internalClient.close()
 })

@@ -13,12 +13,12 @@ import { SystemFiles } from '../../../shared/io/files.ts'
 import type { OpenFile } from '../../../shared/ports/files.ts'
 
 const content = randomFillSync(Buffer.alloc(33 * 1024 * 1024 + 12_345))
-let folder: string
+let directory: string
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'pieces-'))
-  writeFileSync(join(folder, 'file'), content)
+  directory = mkdtempSync(join(tmpdir(), 'pieces-'))
+  writeFileSync(join(directory, 'file'), content)
 })
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 function piecesOf(file: OpenFile, size: number): FilePieces {
   return systemThreads.readAhead(file, size) ?? new PlainPieces(file, size)
@@ -55,14 +55,14 @@ test.each([
   ['a large file is summed by a thread', content.length, () => {}, Math.ceil(content.length / STEP)],
   ['a small one is not', 1000, () => {}, 0],
 ])('%s', async (_, size, between, steps) => {
-  const file = new SystemFiles().openNow(join(folder, 'file'), 'read')
+  const file = new SystemFiles().openNow(join(directory, 'file'), 'read')
   const [bytes, summed] = await taken(piecesOf(file, size), between)
   expect(bytes.equals(content)).toBe(true)
   expect(summed).toBe(steps)
 })
 
 test('where the thread ends the rest is read without it', async () => {
-  const file = new SystemFiles().openNow(join(folder, 'file'), 'read')
+  const file = new SystemFiles().openNow(join(directory, 'file'), 'read')
   const pieces = piecesOf(file, content.length)
   const { thread } = pieces as unknown as { thread: Worker }
   const [bytes, summed] = await taken(pieces, count => (count === 5 ? thread.terminate() : null))

@@ -8,9 +8,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import { listen } from '../../../shared/io/listener.ts'
 
 test('a unix socket has its mode before anybody can connect', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-listener-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const path = join(folder, 'socket')
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-listener-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const path = join(directory, 'socket')
   const opening = listen({ path, mode: 0o600 }, 10, socket => socket.end('hello'))
   expect(statSync(path).mode & 0o777).toBe(0o600)
   const server = await opening

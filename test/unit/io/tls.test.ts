@@ -7,10 +7,10 @@ import { createServerConfig } from '../../../server/config/server-config.ts'
 import { Tls } from '../../../shared/io/tls.ts'
 
 const made = join(import.meta.dirname, '../../support/kubernetes')
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-tls-'))
-const [cert, key] = [join(folder, 'tls.crt'), join(folder, 'tls.key')]
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-tls-'))
+const [cert, key] = [join(directory, 'tls.crt'), join(directory, 'tls.key')]
 
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 

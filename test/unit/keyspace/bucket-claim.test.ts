@@ -1,10 +1,11 @@
 /*
- * Two threads at one bucket: the worker copies and claims its open slots; the main thread claims, copies and changes one.
- * First a model of both runs through every interleaving. Then the real code runs: one of the threads runs
- * completely at each point where the other one reads memory. docs/internals/snapshots.md has the proof.
+ * Two threads at one bucket: the worker copies and claims its open entries; the main thread claims, copies
+ * and changes one. First a model of both runs through every interleaving. Then the real code runs: one of the
+ * threads runs completely at each point where the other one reads memory. docs/internals/snapshots.md has the
+ * proof.
  */
 import { describe, expect, test } from 'vitest'
-import { claim, openSlots, VERSION_MASK } from '../../../server/keyspace/bucket-claim.ts'
+import { claim, unclaimed, VERSION_MASK } from '../../../server/keyspace/bucket-claim.ts'
 import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/bucket-reader.ts'
 import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
@@ -21,7 +22,7 @@ import { borrowsNothing, interrupt } from './interrupt.ts'
 /** A bucket of two records, each of two words that must be read together; word 3 is its state. */
 interface Memory {
   words: Int32Array
-  slots: number[]
+  entries: number[]
   records: [number, number][]
 }
 
@@ -30,14 +31,14 @@ type Thread = (memory: Memory, out: string[]) => Generator<void, void, void>
 const VERSION = 200
 
 /** Each `yield` ends an access to memory that nothing can interrupt. */
-const worker: Thread = function* ({ words, slots, records }, out) {
+const worker: Thread = function* ({ words, entries, records }, out) {
   const seen = words[3]!
-  const open = openSlots(seen, VERSION)
+  const open = unclaimed(seen, VERSION)
   yield
   const copies: string[] = []
-  for (let slot = 0; slot < slots.length; slot++) {
-    const record = slots[slot]!
-    if (record < 0 || (open & (1 << slot)) === 0) continue
+  for (let entry = 0; entry < entries.length; entry++) {
+    const record = entries[entry]!
+    if (record < 0 || (open & (1 << entry)) === 0) continue
     yield
     const first = records[record]![0]
     yield
@@ -47,13 +48,17 @@ const worker: Thread = function* ({ words, slots, records }, out) {
   if (claim(words, 0, seen, VERSION, open)) out.push(...copies)
 }
 
-function* visit({ words, slots, records }: Memory, slot: number, out: string[]): Generator<void, void, void> {
+function* visit(
+  { words, entries, records }: Memory,
+  entry: number,
+  out: string[],
+): Generator<void, void, void> {
   const seen = words[3]!
-  const open = openSlots(seen, VERSION) & (1 << slot)
+  const open = unclaimed(seen, VERSION) & (1 << entry)
   yield
   if (open === 0 || !claim(words, 0, seen, VERSION, open)) return
   // Only this thread writes records, so their copy needs no steps.
-  if (slots[slot]! >= 0) out.push(records[slots[slot]!]!.join(' '))
+  if (entries[entry]! >= 0) out.push(records[entries[entry]!]!.join(' '))
   yield
 }
 
@@ -66,7 +71,7 @@ const changes: Record<string, Thread> = {
   },
   *'removed, its memory used again'(memory, out) {
     yield* visit(memory, 1, out)
-    memory.slots[1] = -1
+    memory.entries[1] = -1
     yield
     memory.records[1]![0] = 8
     yield
@@ -76,14 +81,14 @@ const changes: Record<string, Thread> = {
     yield* visit(memory, 0, out)
     memory.records[2] = [5, 5]
     yield
-    memory.slots[0] = 2
+    memory.entries[0] = 2
     yield
     memory.records[0]![1] = 9
   },
   *'a new key'(memory, out) {
     yield* visit(memory, 2, out)
     memory.records[3] = [6, 6]
-    memory.slots[2] = 3
+    memory.entries[2] = 3
   },
   // Deletes a key that belongs to this bucket but is stored in the next one; this does not claim this bucket.
   *'an overflow less'({ words }) {
@@ -99,7 +104,7 @@ function explore(threads: Thread[], check: (memory: Memory, out: string[]) => vo
   for (let prefix = open.pop(); prefix !== undefined; prefix = open.pop()) {
     const memory: Memory = {
       words: Int32Array.of(0, 0, 0, 2),
-      slots: [0, 1, -1],
+      entries: [0, 1, -1],
       records: [
         [1, 1],
         [2, 2],
@@ -118,7 +123,7 @@ function explore(threads: Thread[], check: (memory: Memory, out: string[]) => vo
     }
     runs++
     // The main thread's walk writes what the worker has left.
-    for (const slot of memory.slots.keys()) for (const _ of visit(memory, slot, out));
+    for (const entry of memory.entries.keys()) for (const _ of visit(memory, entry, out));
     check(memory, out)
   }
   return runs

@@ -7,7 +7,7 @@ function start(policy: string, options: Record<string, string> = {}): { room: Se
   const room = new ServerRoom({ 'maxmemory-policy': policy, ...options })
   const upkeep = new Upkeep(room.server)
   room.makeRoom = () => upkeep.eviction.makeRoom()
-  room.server.log.active = false
+  room.server.replicationLog.active = false
   return { room, upkeep }
 }
 
@@ -47,7 +47,7 @@ describe('eviction', () => {
 
   it('tells replicas, listeners and watchers', () => {
     const { room } = start('allkeys-random')
-    room.server.log.active = true
+    room.server.replicationLog.active = true
     room.say(`SET a ${big}`)
     room.logged()
     const events = room.listen('KEe')

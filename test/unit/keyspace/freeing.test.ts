@@ -82,7 +82,7 @@ describe('freeing', () => {
     const room = new ServerRoom()
     const { server } = room
     const upkeep = new Upkeep(server)
-    server.log.active = false
+    server.replicationLog.active = false
     for (let i = 0; i < 20; i++) fill(room, `big${i}`)
     for (let i = 0; i < 100; i++) room.say(`SET k${i} v`)
     for (let i = 0; i < 19; i++) room.say(`DEL big${i}`)
@@ -108,7 +108,7 @@ describe('freeing', () => {
     const room = new ServerRoom()
     const { server } = room
     const { arena } = server.keyspace
-    server.log.active = false
+    server.replicationLog.active = false
     for (let i = 0; i < 20; i++) room.say(`SET k${i} v`)
     const before = arena.used
     fill(room, 'big')
@@ -164,7 +164,7 @@ describe('freeing', () => {
     const { server } = room
     const { keyspace } = server
     const upkeep = new Upkeep(server)
-    server.log.active = false
+    server.replicationLog.active = false
     fill(room, 'big')
     for (let i = 0; i < 100; i++) room.say(`SET k${i} v`)
     const full = keyspace.arena.used

@@ -62,7 +62,7 @@ test.each(Object.entries(WAYS))('%s', (_, lines) => {
   tick()
   expect(keys()).toBe(0)
   tick()
-  expect(room.server.keyspace.ownDated()).toBe(0)
+  expect(room.server.keyspace.replicaKeysWithExpire()).toBe(0)
 })
 
 test('keys of the stream are hidden, and stay until the primary deletes them', () => {
@@ -90,7 +90,7 @@ test('an own key is kept as long as its time says, or for good when that is take
   room.say('PERSIST persisted')
   tick()
   tick()
-  expect([keys(), room.server.keyspace.ownDated()]).toEqual([2, 1])
+  expect([keys(), room.server.keyspace.replicaKeysWithExpire()]).toEqual([2, 1])
 })
 
 test('of very many keys those that are due go within a second', () => {
@@ -103,7 +103,7 @@ test('promoted, everything expires alike, and nothing is kept of it', () => {
   applied('SET theirs v PX 50')
   room.say('SET mine v PX 50')
   room.setReplica(false)
-  room.server.keyspace.forgetOwnDated()
+  room.server.keyspace.forgetReplicaKeysWithExpire()
   tick()
   tick()
   expect(keys()).toBe(0)

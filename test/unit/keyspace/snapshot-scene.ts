@@ -17,10 +17,10 @@ import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
 import { streamState } from '../../../server/rdb/stream-sink.ts'
 import { SyncLoader } from '../../../server/replication/sync-loader.ts'
-import type { Home } from '../../../server/values/home.ts'
 import { Slice } from '../../../server/values/slice.ts'
 import { StreamId } from '../../../server/values/stream/stream-id.ts'
 import { type } from '../../../server/values/type-numbers.ts'
+import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { SeededRandom } from '../replication/network.ts'
@@ -377,7 +377,7 @@ export function contents(keyspace: Keyspace): string {
  * commands, and so are delivery times, because a server whose clock is behind does not accept a later time
  * from commands.
  */
-function besideEntries({ others: { streams } }: Keyspace, db: Home): string {
+function besideEntries({ others: { streams } }: Keyspace, db: ValueOwner): string {
   streams.open(db)
   const { producers } = streams
   const state = {

@@ -7,14 +7,14 @@ import { samePeer } from '../../../cli/kubernetes/find-primary.ts'
 import { readPod } from '../../../cli/kubernetes/pod.ts'
 import { renderSentinel, renderServer } from '../../../cli/kubernetes/render.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-pod-'))
-const configPath = join(folder, 'mounted.conf')
-const passwordPath = join(folder, 'password')
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-pod-'))
+const configPath = join(directory, 'mounted.conf')
+const passwordPath = join(directory, 'password')
 writeFileSync(configPath, 'port 6379\nmaxmemory 1gb\n')
 writeFileSync(passwordPath, 'a "pass\\word" é\n')
-const tokenPath = join(folder, 'token')
+const tokenPath = join(directory, 'token')
 writeFileSync(tokenPath, 'a-token')
-const usersPath = join(folder, 'server.acl')
+const usersPath = join(directory, 'server.acl')
 writeFileSync(usersPath, '# of the shop\nuser shop on >sécret ~shop:* +@all\n')
 
 const env = {
@@ -24,7 +24,7 @@ const env = {
   HOLDFAST_PORT: '6379',
   HOLDFAST_BIND: '* -::*',
   HOLDFAST_CONFIG: configPath,
-  HOLDFAST_DATA: folder,
+  HOLDFAST_DATA: directory,
   HOLDFAST_PASSWORD_FILE: passwordPath,
   HOLDFAST_CONTROL_TOKEN_FILE: tokenPath,
   HOLDFAST_USERS_FILE: usersPath,
@@ -32,7 +32,7 @@ const env = {
   HOLDFAST_SENTINELS: 's-0.x:26379,s-1.x:26379',
 }
 
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 test('the environment is read', () => {
   expect(readPod(env)).toMatchObject({
@@ -58,14 +58,14 @@ test.each([
 })
 
 test('an empty Secret is refused', () => {
-  const path = join(folder, 'empty')
+  const path = join(directory, 'empty')
   writeFileSync(path, '\n')
   expect(() => readPod({ ...env, HOLDFAST_PASSWORD_FILE: path })).toThrow(`${path} is empty`)
 })
 
 test('a Secret for TLS that lacks a key is refused with the keys that it needs', () => {
-  const path = join(folder, 'ca.crt')
-  expect(() => readPod({ ...env, HOLDFAST_TLS_FOLDER: folder })).toThrow(
+  const path = join(directory, 'ca.crt')
+  expect(() => readPod({ ...env, HOLDFAST_TLS_FOLDER: directory })).toThrow(
     `${path} is missing: the Secret needs the keys ca.crt, tls.crt, tls.key`,
   )
 })
@@ -77,11 +77,11 @@ test('users who are none are refused, with file and line', () => {
   }
   expect(() => read('\nusr shop on')).toThrow(`${usersPath}, line 2: it does not begin with 'user <name>'`)
   expect(() => read('user default on nopass')).toThrow('line 1: the user default is')
-  const elsewhere = join(folder, 'none', 'server.acl')
+  const elsewhere = join(directory, 'none', 'server.acl')
   expect(() => readPod({ ...env, HOLDFAST_USERS_FILE: elsewhere })).toThrow(
     'neither server.acl nor sentinel.acl',
   )
-  const sentinels = join(folder, 'sentinel.acl')
+  const sentinels = join(directory, 'sentinel.acl')
   expect(readPod({ ...env, HOLDFAST_USERS_FILE: sentinels }).users).toEqual([])
   read('# of the shop\nuser shop on >sécret ~shop:* +@all\n')
 })

@@ -8,16 +8,16 @@ import { forgetRemovedSentinels, writeFirstState } from '../../../cli/kubernetes
 import { formatSaved, mergeSaved, parseSaved } from '../../../sentinel/config/saved-state.ts'
 import { findSaved } from '../../../sentinel/io/config-file.ts'
 
-const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-state-'))
-const configPath = join(dataFolder, 'sentinel.conf')
+const dataDirectory = mkdtempSync(join(tmpdir(), 'holdfast-state-'))
+const configPath = join(dataDirectory, 'sentinel.conf')
 const sentinels: Pod['sentinels'] = [{ host: 's-1', port: 26379 }]
-const pod = { dataFolder, configPath, primaryName: 'm', sentinels } as Pod
+const pod = { dataDirectory, configPath, primaryName: 'm', sentinels } as Pod
 
-afterAll(() => rmSync(dataFolder, { recursive: true }))
+afterAll(() => rmSync(dataDirectory, { recursive: true }))
 
 function merged(): string[] {
   const { lines } = parseSaved(configPath, readFileSync(configPath, 'latin1'))
-  return mergeSaved(lines, findSaved(configPath, dataFolder)!).map(({ argv }) => argv.join(' '))
+  return mergeSaved(lines, findSaved(configPath, dataDirectory)!).map(({ argv }) => argv.join(' '))
 }
 
 test('with fewer sentinels, the removed ones are forgotten, and the new quorum keeps the primary', () => {

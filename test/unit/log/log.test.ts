@@ -33,7 +33,7 @@ const opened: ProcessLog[] = []
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'holdfast-log-'))
-  path = join(dir, 'server.log')
+  path = join(dir, 'server.replicationLog')
 })
 
 afterEach(() => {
@@ -266,7 +266,7 @@ test('start without a configuration warns', () => {
 })
 
 test('the banner comes with always-show-logo, carrying version, mode, port and pid; never in json', () => {
-  const facts = {
+  const info = {
     ...BUILD,
     mode: 'sentinel',
     port: 26379,
@@ -274,7 +274,7 @@ test('the banner comes with always-show-logo, carrying version, mode, port and p
     syslogEnabled: false,
   } as const
   const log = open()
-  announceMode(log, facts)
+  announceMode(log, info)
   const text = readFileSync(path, 'utf8')
   for (const part of ['Holdfast 0.1.0', 'Redis 7.2.4 (00000000/0) 64 bit', 'Running in sentinel mode']) {
     expect(text).toContain(part)
@@ -283,7 +283,7 @@ test('the banner comes with always-show-logo, carrying version, mode, port and p
   expect(text).toMatch(/ PID: 42$/m)
   expect(text).not.toContain('Running mode=')
   const json = join(dir, 'json.log')
-  announceMode(open({ format: 'json', logfile: json }), facts)
+  announceMode(open({ format: 'json', logfile: json }), info)
   expect(lines(json).map(line => JSON.parse(line).msg)).toContain('Running mode=sentinel, port=26379.')
 })
 

@@ -6,14 +6,14 @@ import { bgsave } from '../../../server/commands/server/bgsave.ts'
 import { debug } from '../../../server/commands/server/debug/debug.ts'
 import { lastsave } from '../../../server/commands/server/lastsave.ts'
 import { save } from '../../../server/commands/server/save.ts'
-import { PERSISTENCE } from '../../../server/facts/persistence.ts'
-import { Subject } from '../../../server/facts/subject.ts'
+import { PERSISTENCE } from '../../../server/info/persistence.ts'
+import { Subject } from '../../../server/info/subject.ts'
 import type { Disk, NewFile } from '../../../server/persistence/disk.ts'
 import type { Persistence } from '../../../server/persistence/persistence.ts'
 import { RdbLoader, type RdbLoaderOptions } from '../../../server/persistence/rdb-loader.ts'
 import { beginSnapshot, openRdb, type StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
-import { infoLines } from '../../../shared/facts/info.ts'
+import { infoLines } from '../../../shared/info/info.ts'
 import { standIn } from '../../support/stand-in.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
@@ -126,7 +126,7 @@ export class SavingScene {
     const room = options instanceof ServerRoom ? options : roomThatSaves(options)
     const { server } = room
     const note = (text: string): number => this.said.push(text)
-    Object.assign(server, { notice: { debug: note, verbose: note, notice: note, warning: note } })
+    Object.assign(server, { logger: { debug: note, verbose: note, notice: note, warning: note } })
     this.room = room
     this.persistence = room.node.persistence
     standIn(room.node.disks.saves, this.disk)

@@ -62,7 +62,7 @@ export class ValueRoom {
     keyspace.payloads.read(type, payload, 0, payload.length, KEY, -1)
     this.remove()
     db.writeKey(KEY, 0, 1)
-    db.adoptLoose(keyspace.loose)
+    db.adoptDetached(keyspace.detached)
   }
 
   /** Looks up k in order to change it. */

@@ -70,7 +70,7 @@ function course(seed: number): { partial: number; full: number } {
   nodes[0]!.ask('SELECT 1', 'SET last word')
   network.run(3_000)
   const [primary, ...replicas] = nodes
-  const offset = (node: SimNode) => node.server.log.end
+  const offset = (node: SimNode) => node.server.replicationLog.end
   // A PING may be on its way.
   for (let i = 0; i < 200 && replicas.some(replica => offset(replica) !== offset(primary!)); i++)
     network.run(3)

@@ -156,7 +156,9 @@ test('a job leaves for its consumer, then for the replicas, and only then is con
   const [peer] = primary.replication.primary.peers
   const sent: string[] = []
   const noting = (who: string) =>
-    connect(primary, () => sent.push(`${who}${peer!.offset < primary.server.log.end ? '' : ', replicated'}`))
+    connect(primary, () =>
+      sent.push(`${who}${peer!.offset < primary.server.replicationLog.end ? '' : ', replicated'}`),
+    )
   noting('consumer').say('BRPOP jobs 0')
   noting('producer').say('LPUSH jobs a')
   noting('producer').say('LPUSH jobs b')

@@ -1,10 +1,15 @@
 // The handshake of a replication link, line by line.
 import { describe, expect, test } from 'vitest'
-import { Handshake, type HandshakeFacts, shown, type Verdict } from '../../../server/replication/handshake.ts'
+import {
+  Handshake,
+  type HandshakeOptions,
+  shown,
+  type Verdict,
+} from '../../../server/replication/handshake.ts'
 
 const ID = 'a'.repeat(40)
 
-const facts: HandshakeFacts = {
+const options: HandshakeOptions = {
   user: '',
   password: '',
   announceIp: '',
@@ -16,11 +21,11 @@ const facts: HandshakeFacts = {
 }
 
 /** Plays the primary's lines; `> ` is our request as words, `= ` the result, `# ` a log line. */
-function talk(changes: Partial<HandshakeFacts>, ...said: string[]): string[] {
+function talk(changes: Partial<HandshakeOptions>, ...said: string[]): string[] {
   const heard: string[] = []
   const note = (text: string) => heard.push(`# ${text}`)
   const handshake = new Handshake(
-    { ...facts, ...changes },
+    { ...options, ...changes },
     { debug: note, verbose: note, notice: note, warning: note },
   )
   const sent = (bytes: Uint8Array) => {
@@ -121,7 +126,7 @@ describe('a primary that is asked what it is', () => {
 
   /** INFO in pieces of that size, then our next request. */
   function told(accepts: boolean, piece: number): Verdict {
-    const handshake = new Handshake({ ...facts, accepts: () => accepts }, silent)
+    const handshake = new Handshake({ ...options, accepts: () => accepts }, silent)
     for (const line of AGREED) handshake.line(line)
     handshake.line(`$${info.length}`)
     const bytes = Buffer.from(`${info}\r\n`)
@@ -145,7 +150,7 @@ describe('a primary that is asked what it is', () => {
   test.each(['-NOPERM this user has no permissions', '-ERR unknown command', '+what'])(
     'may refuse: %s',
     answer => {
-      const handshake = new Handshake({ ...facts, accepts: () => false }, silent)
+      const handshake = new Handshake({ ...options, accepts: () => false }, silent)
       for (const line of AGREED) handshake.line(line)
       expect(handshake.line(answer)).toMatchObject({ is: 'more', send: expect.anything() })
       expect(handshake.described).toBeNull()
@@ -153,7 +158,10 @@ describe('a primary that is asked what it is', () => {
   )
 
   test('LOADING is told apart', () => {
-    expect(new Handshake(facts, silent).line('-LOADING data')).toMatchObject({ is: 'failed', loading: true })
-    expect(new Handshake(facts, silent).line('-ERR no')).not.toHaveProperty('loading')
+    expect(new Handshake(options, silent).line('-LOADING data')).toMatchObject({
+      is: 'failed',
+      loading: true,
+    })
+    expect(new Handshake(options, silent).line('-ERR no')).not.toHaveProperty('loading')
   })
 })

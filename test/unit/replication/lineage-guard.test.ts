@@ -142,7 +142,7 @@ describe('a primary that restarted without data', () => {
 
   test('and a replica that restarted with it, from a file that names it', () => {
     const { id } = node(1).replication.history
-    const { end } = node(1).server.log
+    const { end } = node(1).server.replicationLog
     restart(0)
     restart(1, VALUES)
     node(1).server.store.put('replicaof', ['node', '0'])
@@ -178,7 +178,7 @@ describe('a primary that restarted without data', () => {
 describe('a primary that restarted from a file', () => {
   test('that has all: goes on, without a guard', () => {
     const { id } = node(0).replication.history
-    const { end } = node(0).server.log
+    const { end } = node(0).server.replicationLog
     restart(0, VALUES)
     restored(0, id, end)
     network.run(3000)
@@ -189,9 +189,9 @@ describe('a primary that restarted from a file', () => {
 
   test('that lacks only keepalives is followed at once', () => {
     const { id } = node(0).replication.history
-    const { end } = node(0).server.log
+    const { end } = node(0).server.replicationLog
     network.run(10_000)
-    expect(node(1).server.log.end).toBeGreaterThan(end)
+    expect(node(1).server.replicationLog.end).toBeGreaterThan(end)
     restart(0, ['SET k v'])
     restored(0, id, end)
     network.run(3000)
@@ -201,7 +201,7 @@ describe('a primary that restarted from a file', () => {
 
   test('that lacks a write is not', () => {
     const { id } = node(0).replication.history
-    const { end } = node(0).server.log
+    const { end } = node(0).server.replicationLog
     node(0).ask('SET after save')
     network.run(10_000)
     restart(

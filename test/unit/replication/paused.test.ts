@@ -16,18 +16,18 @@ test.each([
   ['PING', 3000],
 ])('the stream is read but neither applied nor acknowledged until %s and %d ms', (request, ms) => {
   const { network, primary, replica } = pausedPair()
-  const before = replica.server.log.end
+  const before = replica.server.replicationLog.end
   primary.ask(`SET k ${'v'.repeat(5000)}`, 'MULTI', 'INCR a', 'INCR b', 'EXEC', 'WAIT 1 1200')
   network.run(1500)
   expect(primary.heard()).toMatch(/:0\r\n$/)
   expect(replica.dump()).toEqual([])
   expect(replica.ask('INFO replication')).toContain(
-    `slave_read_repl_offset:${primary.server.log.end}\r\nslave_repl_offset:${before}\r\n`,
+    `slave_read_repl_offset:${primary.server.replicationLog.end}\r\nslave_repl_offset:${before}\r\n`,
   )
   replica.ask(request)
   network.run(ms)
   expect(replica.dump()).toEqual(primary.dump())
-  expect(replica.server.log.end).toBe(primary.server.log.end)
+  expect(replica.server.replicationLog.end).toBe(primary.server.replicationLog.end)
 })
 
 test('what waits is limited, and comes again', () => {

@@ -94,7 +94,7 @@ test('a replica receives the writes before it at once, and its own at its end', 
   wait()
   expect(replica.ask('EXISTS k a')).toBe(':1\r\n')
   const [peer] = primary.replication.primary.peers
-  expect(peer!.offset).toBeLessThan(primary.server.log.end)
+  expect(peer!.offset).toBeLessThan(primary.server.replicationLog.end)
   expect(peer!.offset).toBe(primary.replication.place()!.offset)
   script.finish()
   wait()

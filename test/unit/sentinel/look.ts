@@ -1,7 +1,7 @@
-/* The facts of a sentinel whose core the test controls. */
-import { SENTINEL } from '../../../sentinel/facts/sentinel.ts'
-import { Subject } from '../../../sentinel/facts/subject.ts'
-import { infoLines } from '../../../shared/facts/info.ts'
+/* The INFO fields of a sentinel whose core the test controls. */
+import { SENTINEL } from '../../../sentinel/info/sentinel.ts'
+import { Subject } from '../../../sentinel/info/subject.ts'
+import { infoLines } from '../../../shared/info/info.ts'
 import { TestPort } from './commands/fixture.ts'
 import type { Core } from './core/harness.ts'
 

@@ -27,11 +27,11 @@ function place(): [longitude: number, latitude: number] {
 }
 
 function filled(members: number): { zsets: SortedSets; scores: number[] } {
-  const { loose, values } = new Keyspace(1, dice)
+  const { detached, values } = new Keyspace(1, dice)
   const { zsets } = values
   const key = Buffer.from('places')
-  loose.begin(type.zset, key, 0, key.length, -1, LP_EMPTY)
-  zsets.create(loose, members, 0)
+  detached.begin(type.zset, key, 0, key.length, -1, LP_EMPTY)
+  zsets.create(detached, members, 0)
   const scores: number[] = []
   for (let n = 0; n < members; n++) {
     const member = Buffer.from(String(n))

@@ -1,6 +1,5 @@
 // The listpack codec against bytes that redis-server 7.0.15 wrote (DUMP of small hashes).
 import { describe, expect, it } from 'vitest'
-import type { Home } from '../../../server/values/home.ts'
 import {
   LP_EMPTY,
   lpCount,
@@ -21,6 +20,7 @@ import {
   lpValidate,
 } from '../../../server/values/packed/listpack.ts'
 import { Slice } from '../../../server/values/slice.ts'
+import type { ValueOwner } from '../../../server/values/value-owner.ts'
 
 /** Entries as Redis writes them, including the backlen. */
 const SHORT: [text: string, entry: string][] = [
@@ -82,7 +82,7 @@ function encode(text: string): Buffer {
 }
 
 /** A value without a key, a few bytes into its memory. */
-function home(content: Buffer): Home {
+function owner(content: Buffer): ValueOwner {
   const records = { valueBytes: Buffer.alloc(512), valueAt: 5, valueLength: content.length, meta: 0 }
   records.valueBytes.set(content, 5)
   return {
@@ -94,7 +94,7 @@ function home(content: Buffer): Home {
   }
 }
 
-function whole({ records }: Home): Buffer {
+function whole({ records }: ValueOwner): Buffer {
   return Buffer.from(records.valueBytes.subarray(records.valueAt, records.valueAt + records.valueLength))
 }
 
@@ -159,7 +159,7 @@ describe('listpacks', () => {
 
   it('are spliced in place, a prefix left alone', () => {
     const prefix = Buffer.from('abcd')
-    const value = home(Buffer.concat([prefix, bytes]))
+    const value = owner(Buffer.concat([prefix, bytes]))
     const { records } = value
     const first = 4 + records.valueAt
     const pos = lpSeek(records.valueBytes, first, 3) - first

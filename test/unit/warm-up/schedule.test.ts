@@ -1,4 +1,4 @@
-// The rehearsal waits while there is a load, and is cancelled when the load does not end.
+// The warm-up waits while there is a load, and is cancelled when the load does not end.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Background, Work } from '../../../server/node/scheduler/background.ts'
 import { scheduleWarmUp } from '../../../server/warm-up/schedule.ts'
@@ -7,8 +7,8 @@ import { SystemTimers } from '../../../shared/io/timers.ts'
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-/** The slices of a rehearsal that has three, by whether the server was idle when each was due. */
-function rehearsed(...quiet: boolean[]): number {
+/** The slices of a warm-up that has three, by whether the server was idle when each was due. */
+function slicesRun(...quiet: boolean[]): number {
   let at = 0
   const isQuiet = () => quiet[Math.min(at++, quiet.length - 1)]!
   const background = {
@@ -27,13 +27,13 @@ function rehearsed(...quiet: boolean[]): number {
 }
 
 test('all of it runs while nobody asks', () => {
-  expect(rehearsed(true)).toBe(3)
+  expect(slicesRun(true)).toBe(3)
 })
 
 test('it goes on after a load', () => {
-  expect(rehearsed(true, false, false, true)).toBe(3)
+  expect(slicesRun(true, false, false, true)).toBe(3)
 })
 
 test('a load that stays ends it', () => {
-  expect(rehearsed(false)).toBe(0)
+  expect(slicesRun(false)).toBe(0)
 })

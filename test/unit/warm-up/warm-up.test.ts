@@ -1,8 +1,8 @@
-// The rehearsal of a server without requests: all of its requests are served, a few at a time.
+// The warm-up of a server without requests: all of its requests are served, a few at a time.
 import { expect, test } from 'vitest'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { WarmUp } from '../../../server/warm-up/warm-up.ts'
-import { workerRehearsal } from '../../../server/warm-up/worker-warm-up.ts'
+import { workerWarmUp } from '../../../server/warm-up/worker-warm-up.ts'
 
 test('every request is served without an error but for the wrong ones, and nothing is left', () => {
   const warmUp = new WarmUp(offlineParts())
@@ -18,7 +18,7 @@ test('every request is served without an error but for the wrong ones, and nothi
 })
 
 test("each snapshot of the worker's rehearsal finds all of its keys", () => {
-  const images = [...new Set(workerRehearsal())]
+  const images = [...new Set(workerWarmUp())]
   expect(images.length).toBeGreaterThan(1)
   expect(new Set(images.map(image => image.found))).toEqual(new Set([3000]))
 })

@@ -1,7 +1,7 @@
 /** Parses the name of one of COMMANDLOG's three logs. */
 import type { Args } from '../../../../shared/resp/args.ts'
-import type { CallLog } from '../../../engine/call-log.ts'
 import type { ServerContext } from '../../../engine/context.ts'
+import type { CallLog } from '../../../observability/call-log.ts'
 
 export const LOG_TYPES = 'type=("slow"|"large-request"|"large-reply")'
 

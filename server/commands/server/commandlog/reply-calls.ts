@@ -1,6 +1,6 @@
 /** The reply of SLOWLOG GET and COMMANDLOG GET. */
 import type { ReplyWriter } from '../../../../shared/resp/reply-writer.ts'
-import type { CallLog } from '../../../engine/call-log.ts'
+import type { CallLog } from '../../../observability/call-log.ts'
 
 /** Replies with the newest `count` calls of a log, -1 for all. */
 export function replyCalls(reply: ReplyWriter, { entries }: CallLog, count: number): void {

@@ -19,11 +19,11 @@ export const configRewrite = command<ServerContext>({
     }
     const failure = server.rewriteConfig(false)
     if (failure === null) {
-      server.notice.notice('CONFIG REWRITE executed with success.')
+      server.logger.notice('CONFIG REWRITE executed with success.')
       reply.ok()
       return
     }
-    server.notice.warning(`CONFIG REWRITE failed: ${failure}`)
+    server.logger.warning(`CONFIG REWRITE failed: ${failure}`)
     reply.error(`ERR Rewriting config file: ${failure}`)
   },
 })

@@ -39,9 +39,9 @@ export const crashes: DebugSubcommand[] = [
     most: ANY,
     help: ['SEGFAULT', '    Crash the server with sigsegv.'],
     run({ server }) {
-      server.notice.warning('=== REDIS BUG REPORT START: Cut & paste starting from here ===')
-      server.notice.warning('Redis crashed by signal: 11, si_code: 0')
-      server.notice.warning('=== REDIS BUG REPORT END. ===')
+      server.logger.warning('=== REDIS BUG REPORT START: Cut & paste starting from here ===')
+      server.logger.warning('Redis crashed by signal: 11, si_code: 0')
+      server.logger.warning('=== REDIS BUG REPORT END. ===')
       server.parts.world.fault()
     },
   },

@@ -8,7 +8,7 @@ import { formatHundredths } from '../../../../shared/bytes/double.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import { SLOTS } from '../../../memory/buckets.ts'
+import { BUCKET_ENTRIES } from '../../../memory/buckets.ts'
 import { collectionType } from '../../../values/types.ts'
 import { encodingOf } from '../../keys/encoding.ts'
 import type { DebugSubcommand } from './subcommand.ts'
@@ -38,7 +38,7 @@ function isFull(args: Args): boolean {
 /** `fill[n]`: how many buckets hold n entries. */
 function fillOf(fill: Int32Array, count: number, full: boolean): string {
   const buckets = fill.reduce((sum, n) => sum + n, 0)
-  const size = ` table size: ${buckets * SLOTS}\n number of elements: ${count}\n`
+  const size = ` table size: ${buckets * BUCKET_ENTRIES}\n number of elements: ${count}\n`
   if (!full) return size
   const used = buckets - fill[0]!
   const longest = fill.findLastIndex(n => n > 0)

@@ -36,7 +36,7 @@ function reload(persistence: Persistence): string | null {
   const failure = persistence.reloadAof()
   if (failure !== null) return `ERR Error loading the append only file: ${failure}, check server logs`
   server.dirty = 0
-  server.notice.warning('Append Only File loaded by DEBUG LOADAOF')
+  server.logger.warning('Append Only File loaded by DEBUG LOADAOF')
   return null
 }
 

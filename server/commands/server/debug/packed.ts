@@ -24,7 +24,7 @@ function debugListpack({ db, reply, server }: ServerContext, args: Args): void {
     const text = latin1(slice.bytes, slice.off, Math.min(slice.len, SHOWN))
     lines.push(`{offset ${p - at}, entry bytes ${lpNext(bytes, p) - p}, [${slice.len}] "${text}"}`)
   }
-  for (const line of lines) server.notice.warning(line)
+  for (const line of lines) server.logger.warning(line)
   reply.status('Listpack structure printed on stdout')
 }
 
@@ -36,11 +36,11 @@ function debugQuicklist({ db, reply, server }: ServerContext, args: Args): void 
   lists.open(db)
   const { quicklist } = lists
   const { node, nodes, length, fill, depth } = quicklist
-  server.notice.warning(`{count ${length}} {nodes ${nodes}} {fill ${fill}} {compress ${depth}}`)
+  server.logger.warning(`{count ${length}} {nodes ${nodes}} {fill ${fill}} {compress ${depth}}`)
   let i = 0
   for (let ref = quicklist.head; args.argc > 3 && isOn(args, 3) && ref !== 0; ref = node.next) {
     node.skim(ref)
-    server.notice.warning(`{quicklist node(${i++})} {count ${node.count}, bytes ${node.size}}`)
+    server.logger.warning(`{quicklist node(${i++})} {count ${node.count}, bytes ${node.size}}`)
   }
   reply.status('Quicklist structure printed on stdout')
 }

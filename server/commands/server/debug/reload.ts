@@ -21,7 +21,7 @@ function run({ reply, server, node }: NodeContext, args: Args): void {
   if (!persistence.loadNow(flush)) {
     return reply.error('ERR Error trying to load the RDB dump, check server logs')
   }
-  server.notice.warning('DB reloaded by DEBUG RELOAD')
+  server.logger.warning('DB reloaded by DEBUG RELOAD')
   reply.ok()
 }
 

@@ -17,7 +17,7 @@ function restart(ctx: NodeContext, args: Args, orderly: boolean): void {
   if (orderly && configFile !== '') {
     const failure = server.rewriteConfig(false)
     if (failure !== null) {
-      server.notice.warning(`Can't restart: configuration rewrite process failed: ${failure}`)
+      server.logger.warning(`Can't restart: configuration rewrite process failed: ${failure}`)
       return reply.error(FAILED)
     }
   }

@@ -13,7 +13,7 @@ export const smallSubcommands: DebugSubcommand[] = [
       '    Dangerous: should be used only for testing the replication subsystem.',
     ],
     run({ reply, server, node }) {
-      server.notice.notice('Changing replication IDs after receiving change-repl-id')
+      server.logger.notice('Changing replication IDs after receiving change-repl-id')
       node.replication.history.renew()
       reply.ok()
     },
@@ -36,7 +36,7 @@ export const smallSubcommands: DebugSubcommand[] = [
     most: 3,
     help: ['LOG <message>', '    Write <message> to the server log.'],
     run({ reply, server }, args) {
-      server.notice.warning(`DEBUG LOG: ${latin1(args.view(2))}`)
+      server.logger.warning(`DEBUG LOG: ${latin1(args.view(2))}`)
       reply.ok()
     },
   },

@@ -23,7 +23,7 @@ export const withoutEffect: DebugSubcommand[] = [
       if (!(parseMemorySize(args.text(2)) < ELEMENT_MAX)) {
         return reply.error('ERR argument must be a memory value bigger than 1 and smaller than 4gb')
       }
-      server.notice.notice('DEBUG QUICKLIST-PACKED-THRESHOLD has no effect: the nodes of lists have one form')
+      server.logger.notice('DEBUG QUICKLIST-PACKED-THRESHOLD has no effect: the nodes of lists have one form')
       reply.ok()
     },
   },
@@ -44,7 +44,7 @@ export const withoutEffect: DebugSubcommand[] = [
         const named = args.is(3, 'NEVER') || args.is(3, 'RESET')
         if (!named && args.int64(3) === null) return reply.error(errors.notInteger)
       } else if (!args.is(2, 'RESIZING')) return reply.error(subcommandSyntax(args, 'DEBUG'))
-      server.notice.notice('DEBUG REPLYBUFFER has no effect: all connections share one reply buffer')
+      server.logger.notice('DEBUG REPLYBUFFER has no effect: all connections share one reply buffer')
       reply.ok()
     },
   },

@@ -2,7 +2,7 @@
 import { command } from '../../../../shared/command/command.ts'
 import type { ReplyWriter } from '../../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import type { Counter } from '../../../engine/hot-keys/space-saving.ts'
+import type { Counter } from '../../../observability/space-saving.ts'
 
 const LAST_SLOT = 16383
 

@@ -3,7 +3,7 @@ import { command } from '../../../../shared/command/command.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import { type HotKeysOptions, HotKeysSession } from '../../../engine/hot-keys/hot-keys.ts'
+import { type HotKeysOptions, HotKeysSession } from '../../../observability/hot-keys.ts'
 
 const METRICS = 2
 const SAMPLE_MAX = 2 ** 31 - 1

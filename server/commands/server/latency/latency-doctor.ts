@@ -2,7 +2,7 @@
 import { formatHundredths } from '../../../../shared/bytes/double.ts'
 import { command } from '../../../../shared/command/command.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import type { LatencySeries } from '../../../engine/latency.ts'
+import type { LatencySeries } from '../../../observability/latency.ts'
 
 export const latencyDoctor = command<ServerContext>({
   name: 'DOCTOR',

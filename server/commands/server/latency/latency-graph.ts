@@ -1,7 +1,7 @@
 /** LATENCY GRAPH: the samples of one event as a bar chart of characters. */
 import { command } from '../../../../shared/command/command.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import type { LatencySample } from '../../../engine/latency.ts'
+import type { LatencySample } from '../../../observability/latency.ts'
 
 export const latencyGraph = command<ServerContext>({
   name: 'GRAPH',

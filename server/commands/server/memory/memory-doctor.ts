@@ -1,6 +1,6 @@
 /** MEMORY DOCTOR: reports problems with memory use, in words. */
 import { command } from '../../../../shared/command/command.ts'
-import { measureMemory } from '../../../facts/memory-use.ts'
+import { measureMemory } from '../../../info/memory-use.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 
 export const memoryDoctor = command<NodeContext>({

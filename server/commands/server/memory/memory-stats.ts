@@ -1,7 +1,7 @@
 /** MEMORY STATS: the figures of INFO memory for programs. */
 import { command } from '../../../../shared/command/command.ts'
 import type { ReplyWriter } from '../../../../shared/resp/reply-writer.ts'
-import { type MemoryUse, measureMemory, percentage, ratioOf } from '../../../facts/memory-use.ts'
+import { type MemoryUse, measureMemory, percentage, ratioOf } from '../../../info/memory-use.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 
 export const memoryStats = command<NodeContext>({
@@ -17,7 +17,7 @@ export const memoryStats = command<NodeContext>({
     const m = measureMemory(server, node.persistence)
     const scripts = node.scripting.usage()
     const keys = server.keyspace.keys()
-    const facts: [name: string, value: number, isDouble?: true][] = [
+    const fields: [name: string, value: number, isDouble?: true][] = [
       ['peak.allocated', m.peak],
       ['total.allocated', m.used],
       ['startup.allocated', m.startup],
@@ -29,7 +29,7 @@ export const memoryStats = command<NodeContext>({
       ['lua.caches', scripts.scriptBytes],
       ['functions.caches', scripts.functionBytes],
     ]
-    const rest: typeof facts = [
+    const rest: typeof fields = [
       ['overhead.db.hashtable.lut', m.tables],
       ['overhead.db.hashtable.rehashing', 0],
       // Omits Redis 7.4's db.dict.rehashing.count: redis-py up to 5.0 takes it for a database.
@@ -52,13 +52,13 @@ export const memoryStats = command<NodeContext>({
       ['fragmentation', ratioOf(m.active, m.used), true],
       ['fragmentation.bytes', m.active - m.used],
     ]
-    const tell = ([name, value, isDouble]: (typeof facts)[number]): void => {
+    const tell = ([name, value, isDouble]: (typeof fields)[number]): void => {
       reply.bulkText(name)
       if (isDouble) reply.double(value)
       else reply.integer(value)
     }
-    reply.map(facts.length + m.databases.length + rest.length)
-    facts.forEach(tell)
+    reply.map(fields.length + m.databases.length + rest.length)
+    fields.forEach(tell)
     for (const db of m.databases) tellDatabase(reply, db)
     rest.forEach(tell)
   },

@@ -1,4 +1,4 @@
-/** MEMORY USAGE: the bytes of a key and its value: blocks in the arena and a slot in the table. */
+/** MEMORY USAGE: the bytes of a key and its value: blocks in the arena and an entry in the table. */
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
@@ -27,9 +27,9 @@ export const memoryUsage = command<ServerContext>({
     }
     const ref = db.peek(args, 2)
     if (ref === 0) reply.null()
-    else reply.integer(db.records.footprint(ref, values) + SLOT)
+    else reply.integer(db.records.footprint(ref, values) + ENTRY)
   },
 })
 
-/** Bytes of a table slot, including its share of tags and free slots. */
-const SLOT = 8
+/** Bytes of a table entry, including its share of tags and free entries. */
+const ENTRY = 8

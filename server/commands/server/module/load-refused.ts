@@ -4,6 +4,6 @@ import type { ServerContext } from '../../../engine/context.ts'
 
 export function refuseModule(ctx: ServerContext, args: Args): void {
   const path = args.text(2)
-  ctx.server.notice.warning(`Module ${path} failed to load: this server cannot run modules made for Redis`)
+  ctx.server.logger.warning(`Module ${path} failed to load: this server cannot run modules made for Redis`)
   ctx.reply.error('ERR Error loading the extension. Please check the server logs.')
 }

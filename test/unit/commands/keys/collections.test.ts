@@ -173,8 +173,8 @@ describe('values of every type and encoding', () => {
 
   test('the log says what is wrong with a payload, in the words of Redis', () => {
     const lines: string[] = []
-    const { notice } = room.server
-    const verbose = vi.spyOn(notice, 'verbose').mockImplementation(line => lines.push(line))
+    const { logger } = room.server
+    const verbose = vi.spyOn(logger, 'verbose').mockImplementation(line => lines.push(line))
     const restore = (version: number, ...object: (number | string)[]): string => {
       const made = dumpPayload(
         writer => {

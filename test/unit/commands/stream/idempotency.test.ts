@@ -136,7 +136,7 @@ test.each(['expire', 'are dropped', 'are replaced'])(
   change => {
     const room = new ServerRoom({ 'stream-idmp-maxsize': '60' })
     const { keyspace } = room.server
-    room.server.log.mode({ backlog: false })
+    room.server.replicationLog.mode({ backlog: false })
     produce(room, 50, 60)
     const then = contents(keyspace)
     for (let steps = 2; steps < 6; steps += 3) {

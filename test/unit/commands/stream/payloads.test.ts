@@ -1,4 +1,5 @@
-// The state of streams that came after Redis 7.0, in every type of RDB: nothing is lost, and damage is refused.
+// The state of streams that came after Redis 7.0, in every type of RDB: nothing is lost, and damage is
+// refused.
 import { describe, expect, test } from 'vitest'
 import { Snapshot } from '../../../../server/keyspace/snapshot.ts'
 import { dialectOf } from '../../../../server/rdb/dialect.ts'
@@ -38,7 +39,7 @@ function dump(room: ServerRoom): Buffer {
 /** Restores a type byte and a value. */
 function restore(room: ServerRoom, body: Buffer): boolean {
   // To log a RESTORE takes replication, which a room lacks.
-  room.server.log.mode({ backlog: false })
+  room.server.replicationLog.mode({ backlog: false })
   const payload = dumpOf(body[0]!, body.subarray(1), 14).toString('latin1')
   return room.raw(['RESTORE', 's', '0', payload, 'REPLACE']) === '+OK\r\n'
 }

@@ -21,12 +21,12 @@ describe('crashes', () => {
     const random = new SeededRandom(seed)
     const disk = new ModelDisk(random)
     const it = AofRoom.started(disk, { appendfsync: fsync, ...more })
-    const { log } = it.room.server
+    const { replicationLog } = it.room.server
     /**
      * The data at each offset of the log; the offset up to which it was acknowledged; the cost of one
      * acknowledgement.
      */
-    const states = new Map([[log.end, it.digest]])
+    const states = new Map([[replicationLog.end, it.digest]])
     const sent: number[] = []
     let acknowledged = 0
     const look = (): void => {
@@ -34,8 +34,8 @@ describe('crashes', () => {
     }
     const write = (...words: (string | number)[]): void => {
       it.say(...words)
-      states.set(log.end, it.digest)
-      sent.push(log.end)
+      states.set(replicationLog.end, it.digest)
+      sent.push(replicationLog.end)
     }
     const acts: (() => void)[] = [
       () => write('SET', `k${random.below(5)}`, 'v'.repeat(random.below(40))),
@@ -110,7 +110,7 @@ describe('crashes', () => {
         () => {
           if (random.below(10) > 0) return
           it.room.server.keyspace.flushAll()
-          it.room.server.log.reset(random.below(5000))
+          it.room.server.replicationLog.reset(random.below(5000))
         },
       ]
       for (let i = 30 + random.below(150); i > 0; i--) {

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import { SeededRandom } from '../../replication/network.ts'
-import { AofRoom, FOLDER, loaded } from './aof-room.ts'
+import { AofRoom, DIRECTORY, loaded } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
 describe('rewriting', () => {
@@ -27,12 +27,12 @@ describe('rewriting', () => {
       'appendonly.aof.2.incr.aof',
       'appendonly.aof.manifest',
     ])
-    expect(it.disk.bytes(`${FOLDER}/appendonly.aof.2.incr.aof`).latin1Slice()).toMatch(
+    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.2.incr.aof`).latin1Slice()).toMatch(
       /^\*2\r\n\$6\r\nSELECT\r\n\$1\r\n3\r\n/,
     )
     expect(loaded(it.disk)).toBe(it.digest)
     const files = ['2.base.rdb', '2.incr.aof'].map(
-      name => it.disk.bytes(`${FOLDER}/appendonly.aof.${name}`).length,
+      name => it.disk.bytes(`${DIRECTORY}/appendonly.aof.${name}`).length,
     )
     expect(it.aof.size).toBe(files[0]! + files[1]!)
   })
@@ -79,9 +79,9 @@ describe('rewriting', () => {
 describe('on and off', () => {
   test('switched on it holds all there is; switched off it stays as it is', () => {
     const it = new AofRoom()
-    const { store, log } = it.room.server
+    const { store, replicationLog } = it.room.server
     it.say('SET', 'a', 1)
-    expect(log.active).toBe(false)
+    expect(replicationLog.active).toBe(false)
     store.set([['appendonly', 'yes']])
     expect(it.aof.state).toBe('starting')
     while (it.aof.state === 'starting') {
@@ -93,7 +93,7 @@ describe('on and off', () => {
     it.say('INCR', 'n')
     const { digest } = it
     store.set([['appendonly', 'no']])
-    expect([it.aof.state, log.active]).toEqual(['off', false])
+    expect([it.aof.state, replicationLog.active]).toEqual(['off', false])
     it.say('INCR', 'n')
     it.settle()
     expect(loaded(it.disk)).toBe(digest)
@@ -103,7 +103,7 @@ describe('on and off', () => {
     it.pass(1100)
     it.settle()
     expect(loaded(it.disk)).toBe(it.digest)
-    expect(it.aof.size).toBe(it.disk.bytes(`${FOLDER}/appendonly.aof.2.base.rdb`).length)
+    expect(it.aof.size).toBe(it.disk.bytes(`${DIRECTORY}/appendonly.aof.2.base.rdb`).length)
   })
 
   test('while it is off a rewrite makes a base alone', () => {
@@ -154,8 +154,8 @@ describe('on and off', () => {
       it.say('SET', 'new', 2)
       for (let i = 0; !copy.idle && i < 100; i++) {
         const manifestIsOld = copy
-          .bytes(`${FOLDER}/appendonly.aof.manifest`)
-          .equals(files.get(`${FOLDER}/appendonly.aof.manifest`)!)
+          .bytes(`${DIRECTORY}/appendonly.aof.manifest`)
+          .equals(files.get(`${DIRECTORY}/appendonly.aof.manifest`)!)
         if (manifestIsOld) expect(loaded(copy)).toBe(old)
         for (const name of [...files.keys()].filter(name => !name.includes('manifest'))) {
           if (copy.files.has(name)) expect(copy.bytes(name)).toEqual(files.get(name))
@@ -164,8 +164,8 @@ describe('on and off', () => {
       }
       it.settle()
       expect([asked, loaded(copy)]).toEqual([asked, it.digest])
-      expect(copy.files.has(`${FOLDER}/appendonly.aof.2.base.rdb`)).toBe(true)
-      expect(copy.files.has(`${FOLDER}/appendonly.aof.1.base.rdb`)).toBe(asked.includes('without'))
+      expect(copy.files.has(`${DIRECTORY}/appendonly.aof.2.base.rdb`)).toBe(true)
+      expect(copy.files.has(`${DIRECTORY}/appendonly.aof.1.base.rdb`)).toBe(asked.includes('without'))
     }
   })
 
@@ -175,15 +175,15 @@ describe('on and off', () => {
     store.set([['appendonly', 'no']])
     it.settle()
     const theirs = 'file appendonly.aof.7.base.rdb seq 7 type b\n'
-    it.disk.put(`${FOLDER}/appendonly.aof.manifest`, Buffer.from(theirs))
-    it.disk.put(`${FOLDER}/appendonly.aof.7.base.rdb`, Buffer.from('theirs'))
-    it.disk.put(`${FOLDER}/appendonly.aof.9.base.rdb`, Buffer.from('of nobody'))
+    it.disk.put(`${DIRECTORY}/appendonly.aof.manifest`, Buffer.from(theirs))
+    it.disk.put(`${DIRECTORY}/appendonly.aof.7.base.rdb`, Buffer.from('theirs'))
+    it.disk.put(`${DIRECTORY}/appendonly.aof.9.base.rdb`, Buffer.from('of nobody'))
     store.set([['appendonly', 'yes']])
-    expect(it.disk.bytes(`${FOLDER}/appendonly.aof.7.base.rdb`).latin1Slice()).toBe('theirs')
+    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.7.base.rdb`).latin1Slice()).toBe('theirs')
     it.pass(100)
     it.settle()
     expect(it.manifest.base?.seq).toBe(10)
-    expect(it.disk.bytes(`${FOLDER}/appendonly.aof.9.base.rdb`).latin1Slice()).toBe('of nobody')
+    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.9.base.rdb`).latin1Slice()).toBe('of nobody')
     expect(loaded(it.disk)).toBe(it.digest)
   })
 
@@ -195,7 +195,7 @@ describe('on and off', () => {
     const { digest } = it
     const { server } = it.room
     server.keyspace.flushAll()
-    server.log.reset(5000)
+    server.replicationLog.reset(5000)
     it.say('SET', 'new', 1)
     expect([it.aof.state, loaded(it.disk)]).toEqual(['starting', digest])
     it.pass(100)

@@ -135,7 +135,7 @@ test('an open transaction is told apart', () => {
 test('nothing of a load is counted, logged or answered', () => {
   const { room } = load(commands('SET a 1', 'PING', 'REPLCONF GETACK *', 'SET b 1'))
   const { server } = room
-  expect([server.stats.commands, server.log.end, server.dirty]).toEqual([0, 0, 2])
+  expect([server.stats.commands, server.replicationLog.end, server.dirty]).toEqual([0, 0, 2])
 })
 
 test('the place in history holds at the very end, and nowhere else', () => {

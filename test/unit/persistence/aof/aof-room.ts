@@ -14,8 +14,8 @@ import { ServerRoom } from '../../commands/server-room.ts'
 import { SeededRandom } from '../../replication/network.ts'
 import { ModelDisk } from './model-disk.ts'
 
-export const FOLDER = 'appendonlydir'
-const MANIFEST = `${FOLDER}/appendonly.aof.manifest`
+export const DIRECTORY = 'appendonlydir'
+const MANIFEST = `${DIRECTORY}/appendonly.aof.manifest`
 
 /** A connection that keeps its replies as long as it must. */
 class KeepingWire implements Transport, Keeper {
@@ -63,7 +63,7 @@ export class AofRoom {
     this.disk = disk
     this.room = new ServerRoom(options, scriptingCommands)
     const { engine, server, node } = this.room
-    server.log.mode({ backlog: false })
+    server.replicationLog.mode({ backlog: false })
     this.aof = node.persistence.aof
     for (const real of Object.values(node.disks)) standIn(real, disk)
     // biome-ignore lint/complexity/useLiteralKeys: a private field.
@@ -151,7 +151,7 @@ export class AofRoom {
 
   /** The names of the files, sorted. */
   get parts(): string[] {
-    return [...this.disk.files.keys()].map(name => name.replace(`${FOLDER}/`, '')).sort()
+    return [...this.disk.files.keys()].map(name => name.replace(`${DIRECTORY}/`, '')).sort()
   }
 
   get manifest(): Manifest {
@@ -195,7 +195,7 @@ function load(room: ServerRoom, disk: ModelDisk): Loaded {
   let origin: string | null = null
   room.server.setLoading(true)
   for (const { name } of [...(base === null ? [] : [base]), ...incremental]) {
-    const file = disk.files.get(`${FOLDER}/${name}`)
+    const file = disk.files.get(`${DIRECTORY}/${name}`)
     if (file === undefined) throw new Error(`${name} is missing`)
     if (torn && file.content.length > 0) throw new Error(`what stands before ${name} is torn`)
     const loader = new AofLoader(room.engine)

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import { SeededRandom } from '../../replication/network.ts'
-import { AofRoom, FOLDER, loaded, originOn } from './aof-room.ts'
+import { AofRoom, DIRECTORY, loaded, originOn } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
 const OK = '+OK\r\n'
@@ -24,7 +24,7 @@ describe('when it is safe', () => {
     it.settle()
     it.pass(1000)
     it.settle()
-    expect(it.room.server.confirmation.synced).toBe(it.room.server.log.end)
+    expect(it.room.server.confirmation.synced).toBe(it.room.server.replicationLog.end)
     it.pass(1000)
     expect(it.disk.idle).toBe(true)
   })
@@ -113,7 +113,7 @@ describe('when it is safe', () => {
     it.room.server.keyspace.snapshotRunning = false
     it.pass(100)
     it.settle()
-    expect(it.room.server.confirmation.synced).toBe(it.room.server.log.end)
+    expect(it.room.server.confirmation.synced).toBe(it.room.server.replicationLog.end)
   })
 
   test('another policy lets go of what waits', () => {
@@ -305,7 +305,7 @@ describe('times', () => {
     let told = ''
     let lines = 0
     for (const { name } of [base!, ...incremental]) {
-      const text = disk.bytes(`${FOLDER}/${name}`).latin1Slice()
+      const text = disk.bytes(`${DIRECTORY}/${name}`).latin1Slice()
       for (const [, stamp, value] of text.matchAll(/#TS:(\d+)\r\n|SET\r\n\$1\r\nk\r\n\$10\r\n(\d+)/g)) {
         if (stamp === undefined) {
           // The timestamp of a rewrite's own second may be in a file that was deleted.
@@ -355,7 +355,7 @@ describe('times', () => {
       lines += check(it)
       expect(loaded(disk)).toBe(it.digest)
       const { base, incremental } = it.manifest
-      const named = [base!, ...incremental].map(({ name }) => disk.bytes(`${FOLDER}/${name}`).length)
+      const named = [base!, ...incremental].map(({ name }) => disk.bytes(`${DIRECTORY}/${name}`).length)
       expect([seed, it.aof.size]).toEqual([seed, named.reduce((sum, size) => sum + size, 0)])
     }
     expect(lines).toBeGreaterThan(100)
@@ -363,7 +363,7 @@ describe('times', () => {
 
   test('there is one line a second, before the SELECT of a new file, and none when that is switched off', () => {
     const it = AofRoom.started(undefined, { 'aof-timestamp-enabled': 'yes', 'aof-use-rdb-preamble': 'no' })
-    const text = (name: string): string => it.disk.bytes(`${FOLDER}/appendonly.aof.${name}`).latin1Slice()
+    const text = (name: string): string => it.disk.bytes(`${DIRECTORY}/appendonly.aof.${name}`).latin1Slice()
     it.say('SET', 'a', 1)
     it.say('SET', 'b', 1)
     it.settle()

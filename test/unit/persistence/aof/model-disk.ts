@@ -139,9 +139,9 @@ export class ModelDisk implements Disk, AppendDisk {
     return new ModelFile(this, file)
   }
 
-  namesNow(folder: string): string[] | Refused {
-    const names = [...this.files.keys()].filter(name => name.startsWith(`${folder}/`))
-    return names.map(name => name.slice(folder.length + 1))
+  namesNow(directory: string): string[] | Refused {
+    const names = [...this.files.keys()].filter(name => name.startsWith(`${directory}/`))
+    return names.map(name => name.slice(directory.length + 1))
   }
 
   textNow(name: string): string | null {

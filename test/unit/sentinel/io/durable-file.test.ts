@@ -12,19 +12,19 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { mendTorn, overwriteFile } from '../../../../sentinel/io/durable-file.ts'
+import { overwriteFile, repairTorn } from '../../../../sentinel/io/durable-file.ts'
 
-let folder: string
+let directory: string
 let path: string
 let copy: string
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-durable-'))
-  path = join(folder, 'file')
-  copy = join(folder, 'file.copy')
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-durable-'))
+  path = join(directory, 'file')
+  copy = join(directory, 'file.copy')
 })
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
 test('a file that is overwritten stays the same file, and no copy is left', async () => {
   writeFileSync(path, 'a longer old text')
@@ -32,7 +32,7 @@ test('a file that is overwritten stays the same file, and no copy is left', asyn
   await overwriteFile(path, 'short \xe9', [copy])
   expect(readFileSync(path, 'latin1')).toBe('short \xe9')
   expect(statSync(path).ino).toBe(ino)
-  expect(readdirSync(folder)).toEqual(['file'])
+  expect(readdirSync(directory)).toEqual(['file'])
 })
 
 test('without a place for the copy it is overwritten all the same', async () => {
@@ -44,7 +44,7 @@ test('without a place for the copy it is overwritten all the same', async () => 
 
 test('a file that is not there is not made', async () => {
   await expect(overwriteFile(path, 'new', [copy])).rejects.toThrow('ENOENT')
-  expect(readdirSync(folder)).toEqual([])
+  expect(readdirSync(directory)).toEqual([])
 })
 
 describe('after a crash', () => {
@@ -67,7 +67,7 @@ describe('after a crash', () => {
   ])('%s: the new text is put in place', (_what, torn) => {
     writeFileSync(path, torn)
     keepCopy()
-    expect(mendTorn(path, [copy])).toBe(true)
+    expect(repairTorn(path, [copy])).toBe(true)
     expect(readFileSync(path, 'latin1')).toBe(text)
     expect(existsSync(copy)).toBe(false)
   })
@@ -75,7 +75,7 @@ describe('after a crash', () => {
   test('a shorter text that was not cut off yet is', () => {
     writeFileSync(copy, `# Copy of a file that is being written in place: ${text.length} 3\n${text}abc`)
     writeFileSync(path, `abc${text.slice(3)}`)
-    expect(mendTorn(path, [copy])).toBe(true)
+    expect(repairTorn(path, [copy])).toBe(true)
     expect(readFileSync(path, 'latin1')).toBe('abc')
   })
 
@@ -86,7 +86,7 @@ describe('after a crash', () => {
   ])('%s is left alone, and the copy goes', (_what, found) => {
     writeFileSync(path, found)
     keepCopy()
-    expect(mendTorn(path, [join(folder, 'none'), copy])).toBe(false)
+    expect(repairTorn(path, [join(directory, 'none'), copy])).toBe(false)
     expect(readFileSync(path, 'latin1')).toBe(found)
     expect(existsSync(copy)).toBe(false)
   })
@@ -94,6 +94,6 @@ describe('after a crash', () => {
   test('a copy that is not whole says nothing', () => {
     writeFileSync(path, text.slice(0, 512) + old.slice(512))
     writeFileSync(copy, '# Copy of a file that is being written in place: 1203 1600\nold old')
-    expect(mendTorn(path, [copy])).toBe(false)
+    expect(repairTorn(path, [copy])).toBe(false)
   })
 })

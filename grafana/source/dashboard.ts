@@ -1,0 +1,120 @@
+/* A dashboard: rows of panels, variables that select a deployment, and links to the other dashboards. */
+import type { Builder } from '@grafana/grafana-foundation-sdk/cog'
+import {
+  AnnotationQueryBuilder,
+  type Dashboard,
+  DashboardBuilder,
+  DashboardCursorSync,
+  DashboardLinkBuilder,
+  DashboardLinkType,
+  DatasourceVariableBuilder,
+  type Panel,
+  QueryVariableBuilder,
+  RowBuilder,
+  VariableRefresh,
+  VariableSort,
+} from '@grafana/grafana-foundation-sdk/dashboard'
+import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus'
+import { datasource } from './panels.ts'
+import { seen } from './selectors.ts'
+
+export interface DashboardSpec {
+  /** Also the name of its file, and its uid after `holdfast-`. */
+  name: string
+  title: string
+  description: string
+  rows: { title: string; panels: Builder<Panel>[] }[]
+}
+
+const tag = 'holdfast'
+
+/**
+ * The labels come from holdfast_build_info, which only our processes export. `All` is `.*`, so that it also
+ * matches series without the label, such as `namespace` outside Kubernetes.
+ */
+function variable(name: string, label: string, query: string, description: string): QueryVariableBuilder {
+  return new QueryVariableBuilder(name)
+    .label(label)
+    .description(description)
+    .datasource(datasource)
+    .query({ query, refId: name })
+    .definition(query)
+    .refresh(VariableRefresh.OnTimeRangeChanged)
+    .sort(VariableSort.AlphabeticalAsc)
+    .multi(true)
+    .includeAll(true)
+    .allValue('.*')
+    .current({ text: 'All', value: '$__all', selected: true })
+}
+
+const inNamespace = 'namespace=~"$namespace"'
+
+const variables = [
+  new DatasourceVariableBuilder('datasource').label('Prometheus').type('prometheus'),
+  variable(
+    'namespace',
+    'Namespace',
+    'label_values(holdfast_build_info, namespace)',
+    'Kubernetes namespace; All where there are none.',
+  ),
+  variable(
+    'job',
+    'Deployment',
+    `label_values(holdfast_build_info{${inNamespace}}, job)`,
+    'Scrape job: the servers of one deployment.',
+  ),
+  variable(
+    'instance',
+    'Instance',
+    `label_values(holdfast_build_info{${inNamespace},job=~"$job"}, instance)`,
+    'Address that is scraped.',
+  ),
+  variable(
+    'master',
+    'Master name',
+    `label_values(redis_sentinel_master_config_epoch{${inNamespace}}, master_name)`,
+    'The name by which sentinels know a primary.',
+  ),
+]
+
+/** Marks the times when a primary was replaced: the value of the series is the time of the mark. */
+const switched = `1000 * max by (master_name) (${seen('holdfast_sentinel_last_switch_timestamp_seconds')})`
+
+const failovers = new AnnotationQueryBuilder()
+  .name('Change of primary')
+  .enable(true)
+  .iconColor('orange')
+  .datasource(datasource)
+  .target(new DataqueryBuilder().refId('Switched').datasource(datasource).expr(switched).range())
+  .expr(switched)
+  .useValueForTime(true)
+  .titleFormat('{{master_name}} has another primary')
+
+export function buildDashboard({ name, title, description, rows }: DashboardSpec): Dashboard {
+  const dashboard = new DashboardBuilder(title)
+    .uid(`holdfast-${name}`)
+    .description(description)
+    .tags([tag])
+    .timezone('browser')
+    .time({ from: 'now-1h', to: 'now' })
+    .refresh('30s')
+    .tooltip(DashboardCursorSync.Crosshair)
+    .variables(variables)
+    .annotation(failovers)
+    .link(
+      new DashboardLinkBuilder('Holdfast')
+        .type(DashboardLinkType.Dashboards)
+        .tags([tag])
+        .includeVars(true)
+        .keepTime(true),
+    )
+  for (const { title: row, panels } of rows) {
+    dashboard.withRow(new RowBuilder(row))
+    for (const panel of panels) dashboard.withPanel(panel)
+  }
+  const built = dashboard.build()
+  built.panels?.forEach((panel, at) => {
+    panel.id = at + 1
+  })
+  return built
+}

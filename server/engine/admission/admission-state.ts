@@ -1,0 +1,15 @@
+/** What the checks ask of replication, eviction and persistence. */
+export interface AdmissionState {
+  /** We follow a primary. */
+  isReplica(): boolean
+  /** The primary's address, as `host:port`. */
+  primary(): string
+  /** The link to it is up and the data complete. */
+  linkUp(): boolean
+  /** How many replicas have answered within min-replicas-max-lag. */
+  goodReplicas(): number
+  /** Evicts keys by the configured policy; true when memory is below the limit afterwards. */
+  makeRoom(): boolean
+  /** The error that refuses writes while saves or appends fail, or null. */
+  diskError(): string | null
+}

@@ -1,0 +1,61 @@
+/** INFO clients. */
+import { field, gauge, type InfoField } from '../../shared/info/field.ts'
+import type { Subject } from './subject.ts'
+
+export const CLIENTS: readonly InfoField<Subject>[] = [
+  field(
+    'connected_clients',
+    s => s.clients.connected,
+    gauge('redis_connected_clients', 'Client connections, replicas not counted.'),
+  ),
+  field('cluster_connections', () => 0),
+  field(
+    'maxclients',
+    s => s.server.settings.maxclients,
+    gauge('redis_config_maxclients', 'The maxclients directive.'),
+  ),
+  field(
+    'client_recent_max_input_buffer',
+    s => s.clients.inputMax,
+    gauge('redis_client_recent_max_input_buffer_bytes', 'The largest input buffer of a connection, bytes.'),
+  ),
+  field(
+    'client_recent_max_output_buffer',
+    s => s.clients.outputMax,
+    gauge('redis_client_recent_max_output_buffer_bytes', 'The largest output buffer of a connection, bytes.'),
+  ),
+  field(
+    'blocked_clients',
+    s => s.clients.blocked,
+    gauge('redis_blocked_clients', 'Clients waiting in a blocking command.'),
+  ),
+  field(
+    'tracking_clients',
+    s => s.server.tracking.size,
+    gauge('redis_tracking_clients', 'Clients told of changes to keys they read (CLIENT TRACKING).'),
+  ),
+  field('pubsub_clients', s => s.clients.subscribed),
+  field('watching_clients', s => s.server.watches.clients()),
+  field(
+    'clients_in_timeout_table',
+    s => s.context.engine.waiting.timed,
+    gauge('redis_clients_in_timeout_table', 'Blocked clients with a time limit.'),
+  ),
+  field('total_watched_keys', s => s.server.watches.size),
+  field('total_blocking_keys', s => s.context.engine.keyWaits.keys),
+  field('total_blocking_keys_on_nokey', s => s.context.engine.keyWaits.mindedKeys),
+  field('paused_reason', pauseReason),
+  field('paused_actions', ({ server: { pauses } }) =>
+    pauses.until === 0 ? 'none' : pauses.all ? 'all' : 'write',
+  ),
+  field('paused_timeout_milliseconds', ({ server: { pauses, keyspace } }) => {
+    return Math.max(0, Math.min(Math.ceil(pauses.until - keyspace.state.now), Number.MAX_SAFE_INTEGER))
+  }),
+]
+
+/** In Valkey's words. Of several pauses, the one that CLIENT UNPAUSE would not end. */
+function pauseReason({ server: { pauses } }: Subject): string {
+  if (pauses.until === 0) return 'none'
+  if (pauses.has('shutdown')) return 'shutdown_in_progress'
+  return pauses.has('failover') ? 'failover_in_progress' : 'client_pause'
+}

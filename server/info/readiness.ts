@@ -1,0 +1,106 @@
+/**
+ * Two questions about a server, each answered with a reason: whether it can do all the work of its role
+ * (/readyz), and whether it should get clients (/servingz).
+ */
+import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
+import type { Readiness } from '../../shared/info/readiness.ts'
+import { errors } from '../../shared/resp/errors.ts'
+import type { PrimaryInfo } from './replication-view.ts'
+import type { Subject } from './subject.ts'
+
+/** What readiness depends on. */
+export interface Condition {
+  role: 'master' | 'slave'
+  loading: boolean
+  shuttingDown: boolean
+  /** The error that a client's write would get now; null when it would succeed. */
+  writesRefused: string | null
+  /** What CLIENT PAUSE or FAILOVER currently delays. */
+  paused: 'nothing' | 'writes' | 'all'
+  /** replica-serve-stale-data. */
+  servesStale: boolean
+  /** Null on a primary. */
+  primary: PrimaryInfo | null
+}
+
+export function conditionOf({ context, server, replication, primary }: Subject): Condition {
+  const { loading, shuttingDown, pauses, settings } = server
+  return {
+    role: replication?.isReplica() ? 'slave' : 'master',
+    loading,
+    shuttingDown,
+    writesRefused: context.engine.writesRefused(),
+    paused: pauses.until === 0 ? 'nothing' : pauses.all ? 'all' : 'writes',
+    servesStale: settings.replicaServeStaleData,
+    primary,
+  }
+}
+
+/**
+ * A primary is ready when it accepts writes; a replica when it can serve its primary's data: when its link is
+ * up, which requires a complete initial sync.
+ */
+export function serverReadiness(condition: Condition): Readiness {
+  const { role, primary, paused, writesRefused } = condition
+  const no = (reason: string): Readiness => ({ ready: false, role, reason })
+  if (condition.shuttingDown) return no('shutting down')
+  if (condition.loading) return no('loading the dataset in memory')
+  if (paused === 'all') return no('all commands are paused')
+  if (primary === null) {
+    if (paused === 'writes') return no('writes are paused')
+    return writesRefused === null ? { ready: true, role, reason: 'loaded' } : no(writesRefused)
+  }
+  if (primary.divergedAt !== null) return no(`could not apply the command '${primary.divergedAt}' of MASTER`)
+  if (primary.waitsForDisk) return no('not following MASTER while the disk refuses writes')
+  if (primary.syncInProgress) return no('MASTER <-> REPLICA sync in progress')
+  if (!primary.linkUp) return no(condition.servesStale ? 'link with MASTER is down' : errors.masterDown)
+  return { ready: true, role, reason: 'link with MASTER is up' }
+}
+
+/**
+ * A primary gets clients whatever it refuses or delays: no other server can take them, and they need it to
+ * read, and to delete what fills it. A replica gets them while it answers reads with its primary's data.
+ */
+export function serverServing(subject: Subject): Readiness {
+  const condition = conditionOf(subject)
+  const { role, primary, paused } = condition
+  const yes = (reason: string): Readiness => ({ ready: true, role, reason })
+  const readiness = serverReadiness(condition)
+  if (condition.shuttingDown || condition.loading) return readiness
+  if (primary === null) return yes(writeError(subject) ?? readiness.reason)
+  if (readiness.ready || paused === 'all' || primary.syncInProgress) return readiness
+  // All replicas lose their link when the primary dies; replica-serve-stale-data says whether reads go on.
+  return condition.servesStale && wasInSync(subject) ? yes(readiness.reason) : readiness
+}
+
+/** Whether a replica without a link had one since it became a replica, and still has that data. */
+function wasInSync({ replication }: Subject): boolean {
+  return replication !== null && replication.link.downSince !== 0 && replication.history.known
+}
+
+/** The error that a client's write would get now, also if the eviction policy finds no key to evict. */
+function writeError({ context, server }: Subject): string | null {
+  const { maxmemoryBytes, maxmemoryPolicy } = server.settings
+  const volatile = maxmemoryPolicy.startsWith('volatile-')
+  const stuck =
+    maxmemoryBytes > 0 &&
+    !server.keyspace.state.isReplica &&
+    server.countedMemory() > maxmemoryBytes &&
+    server.keyspace.databases.every(db => (volatile ? db.expires.count : db.table.count) === 0)
+  return stuck ? errors.oom : context.engine.writesRefused()
+}
+
+export const READINESS: readonly InfoField<Subject>[] = [
+  metricOnly(
+    s => serverReadiness(conditionOf(s)).ready,
+    gauge('holdfast_ready', '1 while the process can do the work of its role, as /readyz says.'),
+  ),
+  metricOnly(
+    s => writeError(s) !== null,
+    gauge('holdfast_writes_refused', '1 while a client that writes is answered with an error.'),
+  ),
+  metricOnly(
+    s => s.server.pauses.until > 0,
+    gauge('holdfast_writes_paused', '1 while CLIENT PAUSE or a failover makes writes wait.'),
+  ),
+]

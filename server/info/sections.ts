@@ -1,0 +1,35 @@
+/** All INFO fields of the server, in the sections and the order of INFO. */
+import { field, type InfoField } from '../../shared/info/field.ts'
+import type { Section } from '../../shared/info/info.ts'
+import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
+import { CERTIFICATES } from './certificates.ts'
+import { CLIENTS } from './clients.ts'
+import { MEMORY } from './memory.ts'
+import { PERSISTENCE } from './persistence.ts'
+import { CPU, SERVER } from './process.ts'
+import { READINESS } from './readiness.ts'
+import { REPLICATION } from './replication.ts'
+import { DEBUG, STATS } from './stats.ts'
+import type { Subject } from './subject.ts'
+
+const CLUSTER: readonly InfoField<Subject>[] = [
+  field('cluster_enabled', s => s.server.store.bool('cluster-enabled')),
+]
+
+export const SECTIONS: readonly Section<Subject>[] = [
+  { title: 'Server', usual: true, fields: [...SERVER, ...READINESS] },
+  { title: 'TLS', usual: false, fields: CERTIFICATES },
+  { title: 'Clients', usual: true, fields: CLIENTS },
+  { title: 'Memory', usual: true, fields: MEMORY },
+  { title: 'Persistence', usual: true, fields: PERSISTENCE },
+  { title: 'Stats', usual: true, fields: STATS },
+  { title: 'Replication', usual: true, fields: REPLICATION },
+  { title: 'CPU', usual: true, fields: CPU },
+  { title: 'Modules', usual: true, fields: [] },
+  { title: 'Commandstats', usual: false, fields: COMMANDS },
+  { title: 'Errorstats', usual: true, fields: ERRORS },
+  { title: 'Latencystats', usual: false, fields: LATENCIES },
+  { title: 'Cluster', usual: true, fields: CLUSTER },
+  { title: 'Keyspace', usual: true, fields: KEYSPACE },
+  { title: 'Debug', usual: 'byName', fields: DEBUG },
+]

@@ -1,0 +1,95 @@
+/** The source of all INFO fields: one look at the server, which makes expensive measurements only once. */
+import { clientState, WAITING } from '../../shared/client/client.ts'
+import type { CommandEntry } from '../../shared/command/entry.ts'
+import type { ProcessInfo } from '../../shared/ports/process.ts'
+import type { Server } from '../engine/server.ts'
+import type { Persistence } from '../persistence/persistence.ts'
+import type { Replication } from '../replication/replication.ts'
+import type { ScriptingUsage } from '../scripting/scripting.ts'
+import type { NodeContext } from '../subsystems.ts'
+import { type MemoryUse, measureMemory } from './memory-use.ts'
+import { type PrimaryInfo, primaryInfo, type ReplicaInfo, replicaInfo } from './replication-view.ts'
+
+/** Connections by their state, and the largest buffers among them. */
+interface ClientCounts {
+  /** Without replicas. */
+  connected: number
+  blocked: number
+  subscribed: number
+  /** Bytes. */
+  inputMax: number
+  outputMax: number
+}
+
+export class Subject {
+  readonly context: NodeContext
+  readonly server: Server
+  /** Null in a server without persistence, such as the one that the warm-up uses. */
+  readonly persistence: Persistence | null
+  readonly replication: Replication | null
+  /** Wall-clock ms. */
+  readonly wallMs: number
+  private measured: MemoryUse | null
+  private looked: ProcessInfo | null
+  private counted: ClientCounts | null
+  private scripted: ScriptingUsage | null
+  private called: CommandEntry[] | null
+
+  constructor(context: NodeContext) {
+    const { server } = context
+    this.context = context
+    this.server = server
+    this.persistence = context.node.persistence
+    this.replication = context.node.replication
+    this.wallMs = server.parts.clock.wallMs()
+    this.measured = null
+    this.looked = null
+    this.counted = null
+    this.scripted = null
+    this.called = null
+  }
+
+  get memory(): MemoryUse {
+    return (this.measured ??= measureMemory(this.server, this.context.node.persistence))
+  }
+
+  get process(): ProcessInfo {
+    return (this.looked ??= this.server.parts.world.process())
+  }
+
+  get clients(): ClientCounts {
+    return (this.counted ??= countClients(this.server))
+  }
+
+  get scripts(): ScriptingUsage {
+    return (this.scripted ??= this.context.node.scripting.usage())
+  }
+
+  /** Commands that were called, or refused, at least once. */
+  get commands(): CommandEntry[] {
+    return (this.called ??= [...this.context.commands.entries()].filter(({ calls, rejected, failed }) => {
+      return calls + rejected + failed > 0
+    }))
+  }
+
+  get replicas(): ReplicaInfo[] {
+    return this.replication === null ? [] : replicaInfo(this.replication)
+  }
+
+  /** Null on a primary. */
+  get primary(): PrimaryInfo | null {
+    return this.replication && primaryInfo(this.replication)
+  }
+}
+
+function countClients({ clients }: Server): ClientCounts {
+  const counts = { connected: 0, blocked: 0, subscribed: 0, inputMax: 0, outputMax: 0 }
+  for (const client of clients.byId.values()) {
+    if (client.class() !== 'replica') counts.connected++
+    if (client.has(WAITING)) counts.blocked++
+    if (client.has(clientState.subscribed)) counts.subscribed++
+    counts.inputMax = Math.max(counts.inputMax, client.parser.heldBytes())
+    counts.outputMax = Math.max(counts.outputMax, client.outputBytes())
+  }
+  return counts
+}

@@ -1,0 +1,29 @@
+/** The interface through which the control plane sends commands to its own process. */
+import type { Client } from '../client/client.ts'
+import type { Clients } from '../client/clients.ts'
+import type { Transport } from '../ports/transport.ts'
+
+/** Accepts a connection; returns functions to send bytes on it and to close it. */
+export type InternalClient = (transport: Transport) => { receive(bytes: Uint8Array): void; close(): void }
+
+/** The transport of a client without a socket. */
+export const NO_TRANSPORT: Transport = {
+  send: () => true,
+  pending: () => 0,
+  drained: () => {},
+  end: () => {},
+  destroy: () => {},
+  pause: () => {},
+}
+
+/** Creates a separate client for the commands of the control plane. */
+export function internalClientOf(
+  clients: Clients,
+  receive: (client: Client, bytes: Uint8Array) => void,
+  disconnected: (client: Client) => void,
+): InternalClient {
+  return transport => {
+    const client = clients.add(transport, 'control-plane:0', 'control-plane:0', false, Date.now())
+    return { receive: bytes => receive(client, bytes), close: () => disconnected(client) }
+  }
+}
