@@ -2,7 +2,13 @@
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { directoriesOfEachTest, fillAll, info, saved, shutDown } from '../integration/saving-fixture.ts'
+import {
+  directoriesOfEachTest,
+  fillAll,
+  info,
+  saved,
+  shutDown,
+} from '../integration/persistence/saving-fixture.ts'
 import { hasOracles, oracles } from '../support/oracles.ts'
 import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
 import { BEFORE_WRITES, held, send, writes } from './peer-data.ts'

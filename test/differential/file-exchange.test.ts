@@ -12,8 +12,8 @@ import {
   info,
   saved,
   shutDown,
-} from '../integration/saving-fixture.ts'
-import { until } from '../integration/sentinel-fixture.ts'
+} from '../integration/persistence/saving-fixture.ts'
+import { until } from '../integration/sentinel/sentinel-fixture.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 import { small } from './streams/thresholds.ts'
 

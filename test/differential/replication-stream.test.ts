@@ -5,8 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest'
-import { Servers, Wire } from '../integration/replication-fixture.ts'
-import type { Node } from '../integration/sentinel-fixture.ts'
+import { Servers, Wire } from '../integration/replication/replication-fixture.ts'
+import type { Node } from '../integration/sentinel/sentinel-fixture.ts'
 import {
   collectionConversations,
   scriptConversations,

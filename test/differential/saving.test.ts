@@ -2,7 +2,13 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { ask, digest, directoriesOfEachTest, fillAll, saved } from '../integration/saving-fixture.ts'
+import {
+  ask,
+  digest,
+  directoriesOfEachTest,
+  fillAll,
+  saved,
+} from '../integration/persistence/saving-fixture.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 

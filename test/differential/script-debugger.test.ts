@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import { foldersOfEachTest } from '../integration/saving-fixture.ts'
+import { foldersOfEachTest } from '../integration/persistence/saving-fixture.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 

@@ -16,7 +16,7 @@ import {
   primaryPort,
   settled,
   until,
-} from '../integration/sentinel-fixture.ts'
+} from '../integration/sentinel/sentinel-fixture.ts'
 import { freePort } from '../support/free-port.ts'
 
 class World {

@@ -3,7 +3,7 @@ import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { askServer, showingNote } from '../../cli/kubernetes/last-primary.ts'
-import { directoriesOfEachTest } from '../integration/saving-fixture.ts'
+import { directoriesOfEachTest } from '../integration/persistence/saving-fixture.ts'
 import { freePorts } from '../support/free-port.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'
 import { dataOf, memoryOf, settingsOf, usersOf } from './contents.ts'

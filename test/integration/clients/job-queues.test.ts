@@ -1,0 +1,87 @@
+/*
+ * An appliance carries a Celery and a Sidekiq worker through planned failovers, in which no job is lost, and
+ * then through a kill, which can cost only jobs that were on their way to a worker (docs/applications.md).
+ * HOLDFAST_HANDOVERS sets the number of planned ones.
+ */
+import { expect, onTestFailed, onTestFinished, test } from 'vitest'
+import {
+  agreedPrimary,
+  expectEqual,
+  handOver,
+  sentinelAddresses,
+  startAppliance,
+  until,
+  untilSettled,
+} from '../../support/appliance.ts'
+import { JobQueue } from '../../support/job-queues/job-queue.ts'
+import '../../support/servers.ts'
+
+const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 20)
+const timeout = 120_000 + handovers * 30_000
+/** So many jobs run between two failovers, at least. */
+const between = 30
+
+/** Waits until the worker has run `between` jobs that are submitted from now on; returns the first one. */
+async function worksOn(queue: JobQueue): Promise<number> {
+  const from = (queue.account().accepted.at(-1) ?? 0) + 2
+  const ran = () => {
+    const { accepted, missing } = queue.account()
+    return accepted.filter(number => number >= from).length - missing.filter(number => number >= from).length
+  }
+  await until(`${queue.name} runs jobs`, ran, count => count >= between)
+  return from
+}
+
+/** Stops the producer, and waits until all jobs from number `from` on have run. */
+async function catchesUp(queue: JobQueue, from: number): Promise<number[]> {
+  await queue.stopProducing()
+  const missing = () => queue.account().missing.filter(number => number >= from)
+  return until(`${queue.name} has run all jobs`, missing, numbers => numbers.length === 0)
+}
+
+function report(queue: JobQueue, when: string): void {
+  const { accepted, refused, missing, repeated } = queue.account()
+  console.log(
+    `${queue.name}, ${when}: ${accepted.length} jobs accepted, ${refused} refused, ` +
+      `${missing.length} not run, ${repeated} run again`,
+  )
+}
+
+test('Celery and Sidekiq go through planned failovers and a kill', { timeout }, async () => {
+  // As `make up` configures its servers.
+  const appliance = await startAppliance('appendonly yes')
+  const sentinels = sentinelAddresses(appliance)
+  const queues = [new JobQueue('Celery', sentinels), new JobQueue('Sidekiq', sentinels)]
+  onTestFailed(() => console.log(queues.map(({ output }) => output).join('\n')))
+  onTestFinished(() => {
+    for (const queue of queues) queue.close()
+  })
+  for (const queue of queues) queue.produce()
+  await Promise.all(queues.map(worksOn))
+
+  for (let round = 0; round < handovers; round++) {
+    await handOver(appliance, appliance.sentinels[round % 3])
+    await untilSettled(appliance)
+    await Promise.all(queues.map(worksOn))
+  }
+  for (const queue of queues) {
+    await catchesUp(queue, 0)
+    report(queue, `after ${handovers} handovers`)
+    expect(queue.account().refused).toBe(0)
+  }
+
+  for (const queue of queues) queue.produce()
+  await Promise.all(queues.map(worksOn))
+  const killed = await agreedPrimary(appliance)
+  await killed.kill9()
+  const promoted = await agreedPrimary(appliance, killed)
+  const recovered = await Promise.all(queues.map(worksOn))
+  await killed.start()
+  for (const [at, queue] of queues.entries()) {
+    await catchesUp(queue, recovered[at]!)
+    const unfinished = () => queue.account().unfinished
+    await until(`${queue.name} has finished what it began`, unfinished, numbers => numbers.length === 0)
+    report(queue, 'after the kill')
+  }
+  await expectEqual(appliance, promoted)
+})

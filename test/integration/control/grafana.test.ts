@@ -1,0 +1,163 @@
+/*
+ * The dashboards and rules with a live appliance: a real Prometheus scrapes a primary, a replica and three
+ * sentinels during many evictions and a failover, and evaluates every expression of every panel and rule.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { alertGroups, recordings } from '../../../grafana/source/build.ts'
+import { until } from '../../support/appliance.ts'
+import { interpolated, readDashboards, ruleFiles } from '../../support/dashboard-files.ts'
+import { freePort } from '../../support/free-port.ts'
+import { Prometheus, type Series } from '../../support/prometheus.ts'
+import type { RawClient } from '../../support/raw-client.ts'
+import { plain } from '../../support/reply.ts'
+import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
+
+let prometheus: Prometheus
+const began = Date.now() / 1000
+
+async function send(client: RawClient, ...requests: string[]): Promise<void> {
+  for (const request of requests) await client.send(...request.split(' '))
+}
+
+/** Causes everything that dashboards show: hits, misses, errors, expiries, a blocked client, a save. */
+async function use(server: ServerProcess): Promise<void> {
+  const client = await server.connect()
+  await send(client, 'CONFIG SET slowlog-log-slower-than 0', 'SET kept 1 EX 100', 'SET gone 1 PX 1')
+  await send(
+    client,
+    'HSET hash f 1 g 2',
+    'HPEXPIRE hash 1 FIELDS 1 f',
+    'GET kept',
+    'GET missing',
+    'LPUSH kept 1',
+  )
+  await send(client, 'CONFIG SET slowlog-log-slower-than 10000', 'BGSAVE')
+  client.close()
+}
+
+/** Writes several times as much as maxmemory allows. */
+async function storm(server: ServerProcess): Promise<void> {
+  const client = await server.connect()
+  await send(client, 'CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 8mb')
+  const value = 'x'.repeat(4000)
+  for (let at = 0; at < 6000; at++) await client.send('SET', `key:${at}`, value)
+  client.close()
+}
+
+/** Waits until INFO of all servers has such a line. */
+async function untilInfo(servers: ServerProcess[], section: string, line: RegExp): Promise<void> {
+  const info = async (server: ServerProcess) => {
+    const client = await server.connect()
+    try {
+      return String(plain(await client.send('INFO', section)))
+    } catch {
+      // A sentinel that changes the role of a server closes its clients.
+      return ''
+    } finally {
+      client.close()
+    }
+  }
+  const all = () => Promise.all(servers.map(info))
+  await until(`INFO ${section} says ${line}`, all, texts => texts.every(text => line.test(text)))
+}
+
+/** A primary, its replica and three sentinels, and a Prometheus that scrapes them while they start. */
+async function startAll() {
+  const ports = await Promise.all([0, 1, 2, 3, 4].map(freePort))
+  const at = ports.map(port => `127.0.0.1:${port}`)
+  const jobs = { holdfast: at.slice(0, 2), 'holdfast-sentinel': at.slice(2) }
+  const looking = Prometheus.start(jobs, ruleFiles)
+  looking.catch(() => {})
+  const base = (index: number) => `appendonly yes\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
+  const first = await startHoldfast({ config: base(0) })
+  const follow = { config: `${base(1)}replicaof 127.0.0.1 ${first.port}\n` }
+  const watch = [
+    `sentinel monitor mymaster 127.0.0.1 ${first.port} 2`,
+    'sentinel down-after-milliseconds mymaster 500',
+    'sentinel failover-timeout mymaster 6000',
+  ]
+  const sentinel = (port: number) => startSentinel({ config: [...watch, `control-port ${port}`].join('\n') })
+  const [second, ...sentinels] = await Promise.all([startHoldfast(follow), ...ports.slice(2).map(sentinel)])
+  prometheus = await looking
+  return { first, second: second!, sentinels }
+}
+
+beforeAll(async () => {
+  const { first, second, sentinels } = await startAll()
+  await untilInfo(sentinels, 'sentinel', /status=ok,.*slaves=1,sentinels=3/)
+  await use(first)
+  await storm(first)
+  // The failover must not come before the sentinels were scraped, or it would not be seen as a change. Nor
+  // may it come before the rules were evaluated, because only the killed server has a maxmemory, which it
+  // loses.
+  const seen = [
+    'redis_evicted_keys_total > 0',
+    'count(holdfast_sentinel_switches_total) == 3',
+    'instance:holdfast_memory_used:ratio',
+  ]
+  expect(await empty(seen)).toEqual([])
+  await untilInfo([second], 'replication', /master_link_status:up/)
+  await first.kill9()
+  await untilInfo([second], 'replication', /role:master/)
+  await first.start()
+  await untilInfo([first], 'replication', /master_link_status:up/)
+  await use(second)
+})
+
+afterAll(async () => {
+  await prometheus?.stop()
+})
+
+/** A value that is a number; the result of 0/0 counts as no value. */
+function hasNumber(series: Series[]): boolean {
+  return series.some(({ values }) => values.some(([, value]) => Number.isFinite(Number(value))))
+}
+
+/** The expressions that have no value; they are queried again, because the next scrapes may add one. */
+async function empty(expressions: Iterable<string>): Promise<string[]> {
+  let left = [...new Set(expressions)]
+  const ask = async () => {
+    const found = await Promise.all(left.map(expr => prometheus.range(interpolated(expr), began)))
+    left = left.filter((_, at) => !hasNumber(found[at]!))
+    return left
+  }
+  const patience = performance.now() + 15_000
+  await until('all have values', ask, now => now.length === 0 || performance.now() > patience)
+  return left
+}
+
+test('every expression of every panel has values', async () => {
+  const dashboards = readDashboards()
+  const panels = dashboards.flatMap(dashboard => dashboard.panels.flatMap(panel => panel.targets ?? []))
+  const marks = dashboards.flatMap(dashboard => dashboard.annotations.list.map(({ target }) => target))
+  expect(await empty([...panels, ...marks].map(({ expr }) => expr))).toEqual([])
+})
+
+test('every recording rule has values', async () => {
+  const rules = recordings.flatMap(group => group.rules)
+  expect(await empty(rules.flatMap(({ record, expr }) => [record, expr]))).toEqual([])
+})
+
+/** `> 0.9` in an alert, or in one of its other conditions, returns no series while everything is well. */
+const withoutLimit = (expr: string) => expr.replace(/ (==|!=|[<>]=?) [\d.]+$/, '')
+
+test('what every alert looks at, compares with and demands besides has values', async () => {
+  const alerts = alertGroups.flatMap(group => group.rules)
+  const parts = alerts.flatMap(({ of, when, and = [] }) => {
+    const compared = /^[<>] (?:[\d.]+ \* )?([a-z].*)$/.exec(when)?.[1]
+    const besides = and.map(expr => withoutLimit(expr.replace(/^on \([^)]*\) /, '')))
+    return [of, ...(compared === undefined ? [] : [compared]), ...besides]
+  })
+  expect(await empty(parts)).toEqual([])
+})
+
+test('Prometheus evaluates every rule without an error, and the failover is an alert', async () => {
+  const rules = await until(
+    'all rules are evaluated',
+    () => prometheus.rules(),
+    all => all.every(({ health }) => health !== 'unknown'),
+  )
+  expect(rules.filter(({ health }) => health !== 'ok')).toEqual([])
+  const firing = 'ALERTS{alertname="HoldfastFailover",alertstate="firing",severity="info"}'
+  expect(await empty([firing])).toEqual([])
+})

@@ -1,0 +1,96 @@
+/*
+ * The topology page in a real browser, with a live appliance: what an operator sees and does during a planned
+ * failover and a real one. Screenshots are stored in screenshots/.
+ */
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { type Browser, openBrowser } from '../../support/browser.ts'
+import { freePort } from '../../support/free-port.ts'
+import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
+
+const token = 's3cret'
+let browser: Browser
+let page: Page
+let servers: ServerProcess[]
+
+const addressOf = (server: ServerProcess) => `127.0.0.1:${server.port}`
+const shown = (selector: string) => page.locator(selector).innerText()
+const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png`, fullPage: true })
+
+/** Waits until the page shows it; after a timeout, fails with the text of the page. */
+const untilShown = (selector: string, text: string) =>
+  expect.poll(() => shown(selector), { timeout: 60_000 }).toContain(text)
+
+beforeAll(async () => {
+  const first = await startHoldfast({ config: 'repl-diskless-sync-delay 0\n' })
+  const follow = { config: `repl-diskless-sync-delay 0\nreplicaof 127.0.0.1 ${first.port}\n` }
+  servers = [first, await startHoldfast(follow)]
+  const port = await freePort()
+  const config = [
+    `sentinel monitor mymaster 127.0.0.1 ${first.port} 2`,
+    'sentinel down-after-milliseconds mymaster 1000',
+    'sentinel failover-timeout mymaster 6000',
+  ].join('\n')
+  const control = `\ncontrol-port ${port}\ncontrol-token ${token}\ncontrol-anonymous-reads yes\n`
+  await Promise.all([config + control, config, config].map(each => startSentinel({ config: each })))
+  browser = await openBrowser()
+  page = await browser.context.newPage()
+  page.setDefaultTimeout(60_000)
+  await page.goto(`http://127.0.0.1:${port}/`)
+})
+
+afterAll(() => browser?.close())
+
+test('says in one sentence that all is well, and who is who', async () => {
+  expect(page.url()).toMatch(/\/ui\/$/)
+  await untilShown('h1', 'All is well')
+  await untilShown('.summary', '1 replica in step, 3 sentinels on watch')
+  expect(await shown('.primary h3')).toBe(addressOf(servers[0]!))
+  expect(await shown('.replicas h3')).toBe(addressOf(servers[1]!))
+  await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d/)
+  expect(await page.locator('.plot canvas').count()).toBe(2)
+  expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(/^Throughput, now: /)
+})
+
+test('fits a phone, and follows the system into the dark', async () => {
+  const ground = () => page.evaluate('getComputedStyle(document.body).backgroundColor')
+  const light = await ground()
+  await shoot('light')
+  await page.emulateMedia({ colorScheme: 'dark' })
+  expect(await ground()).not.toBe(light)
+  await page.setViewportSize({ width: 360, height: 740 })
+  // The plot does not change until it is drawn again.
+  await page.evaluate("document.querySelector('.uplot').style.width = '565px'")
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
+  await shoot('phone')
+  await page.setViewportSize({ width: 1280, height: 900 })
+})
+
+test('a planned failover, by keyboard: the dialog asks, a wrong token changes nothing', async () => {
+  await page.getByRole('button', { name: 'Fail over …' }).focus()
+  await page.keyboard.press('Enter')
+  await untilShown('dialog', `${addressOf(servers[1]!)} takes over`)
+  await page.keyboard.type('wrong')
+  await page.keyboard.press('Enter')
+  await untilShown('dialog [role=alert]', 'the token is not that of control-token')
+  expect(await shown('.primary h3')).toBe(addressOf(servers[0]!))
+  await page.getByLabel('Token').fill(token)
+  await page.keyboard.press('Enter')
+  await untilShown('.primary h3', addressOf(servers[1]!))
+  await untilShown('.timeline', `${addressOf(servers[1]!)} is the primary now`)
+  expect(await page.locator('dialog').count()).toBe(0)
+  await untilShown('h1', 'All is well')
+})
+
+test('a primary that dies: the page says who took over, why, and what is missing', async () => {
+  await servers[1]!.kill9()
+  await untilShown('.primary h3', addressOf(servers[0]!))
+  await untilShown('.replicas', 'does not answer')
+  await untilShown('h1', 'No replica follows')
+  const events = await shown('.timeline')
+  expect(events).toContain('The sentinels agree that the primary is down')
+  expect(events).toContain(`${addressOf(servers[0]!)} is the primary now`)
+  await shoot('failover')
+  await servers[1]!.start()
+  await untilShown('h1', 'All is well')
+})

@@ -1,0 +1,63 @@
+/*
+ * The programs in both forms, from the sources and from the bundles: everything that depends on the place of
+ * a file, or on when a module is loaded, is the same.
+ */
+import { spawnSync } from 'node:child_process'
+import { afterEach, describe, expect, test } from 'vitest'
+import { bundle } from '../../../bundle/bundle.ts'
+import { freePort } from '../../support/free-port.ts'
+import { type Form, node, type Program, program } from '../../support/programs.ts'
+import { Line, ServerProcess } from '../server/server-process.ts'
+
+const started: ServerProcess[] = []
+afterEach(() => Promise.all(started.splice(0).map(server => server.stop())))
+
+async function start(form: Form, ...args: string[]): Promise<{ port: number; server: ServerProcess }> {
+  const port = await freePort()
+  const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
+  const server = new ServerProcess([...own, ...args], '', {}, program('server', form))
+  started.push(server)
+  return { port, server: await server.ready() }
+}
+
+function said(form: Form, name: Program, option: string): string {
+  const { stdout, stderr } = spawnSync(node, [program(name, form), option], { encoding: 'utf8' })
+  return stdout + stderr
+}
+
+test('bundles that are fresh are left alone', async () => {
+  await bundle()
+  expect(await bundle()).toBe(false)
+})
+
+test.each(['server', 'sentinel'] as const)('%s --version and --help say the same', name => {
+  for (const option of ['--version', '--help']) {
+    const text = said('sources', name, option).replaceAll('main.ts', 'main.js')
+    expect(text.length).toBeGreaterThan(30)
+    expect(said('bundle', name, option)).toBe(text)
+  }
+})
+
+describe.each(['sources', 'bundle'] as const)('from %s', form => {
+  test('a server finds Lua and its control plane, and a crash names the lines of the sources', async () => {
+    const controlPort = await freePort()
+    const { port, server } = await start(
+      form,
+      '--control-port',
+      String(controlPort),
+      '--enable-debug-command',
+      'yes',
+    )
+    const client = new Line(port)
+    client.send("EVAL 'return 6 * 7' 0\r\n")
+    await client.expect(':42\r\n')
+    const { status } = await fetch(`http://127.0.0.1:${controlPort}/readyz?role=primary`)
+    expect(status).toBe(200)
+    client.send('DEBUG PANIC\r\n')
+    expect(await server.end()).toBe(1)
+    await expect
+      .poll(() => server.stdout)
+      .toMatch(/ at .*\/server\/commands\/server\/debug\/crash\.ts:\d+:\d+\)?\n/)
+    await expect.poll(() => server.stdout).toMatch(/ at .*\/server\/engine\/engine\.ts:\d+:\d+\)?\n/)
+  })
+})
