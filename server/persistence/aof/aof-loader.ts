@@ -69,6 +69,7 @@ export const MAGICS: readonly string[] = ['REDIS', 'VALKE']
 const MAGIC_BYTES = 5
 const HASH = 35
 const STAR = 42
+const ZEROS = new Uint8Array(16 * 1024)
 
 const nowhere: Transport = {
   send: () => true,
@@ -92,6 +93,8 @@ export class AofLoader {
   private head: string | null
   /** Number of bytes passed to the parser, including those of the image. */
   private fed: number
+  /** Number of zero bytes that follow them so far. */
+  private zeros: number
   /** The end of the last complete command, and the end of the last one outside a transaction. */
   private at: number
   valid: number
@@ -119,6 +122,7 @@ export class AofLoader {
     this.client.parser.maxBulk = LOGGED_BULK_MAX
     this.head = ''
     this.fed = 0
+    this.zeros = 0
     this.at = 0
     this.valid = 0
     this.queue = null
@@ -167,9 +171,9 @@ export class AofLoader {
     if (this.head !== null && this.head !== '') this.begin(this.head)
     const { image } = this
     if (image !== null && !image.done) this.guard(() => image.finish())
-    const torn = this.valid < this.fed
+    const torn = this.valid < this.fed + this.zeros
     // Bytes in which the parser found no command are complete all the same.
-    if (torn && this.queue === null && this.client.parser.peek() === -1)
+    if (this.valid < this.fed && this.queue === null && this.client.parser.peek() === -1)
       this.refuse('a command without a name')
     const { diverged, origin, place, queue, valid } = this
     const offset = Number.isNaN(this.validOffset) ? null : this.validOffset
@@ -225,8 +229,23 @@ export class AofLoader {
     }
   }
 
-  /** Runs the commands in `bytes[0, n)`. */
+  /**
+   * Runs the commands in `bytes[0, n)`. Zeros wait until something follows them: after a loss of power a file
+   * can have its new length without its last blocks, and no command ends with a zero.
+   */
   private run(bytes: Uint8Array, n: number): void {
+    let end = n
+    while (end > 0 && bytes[end - 1] === 0) end--
+    while (end > 0 && this.zeros > 0 && !this.done) {
+      const some = Math.min(this.zeros, ZEROS.length)
+      this.zeros -= some
+      this.parse(ZEROS, some)
+    }
+    if (end > 0) this.parse(bytes, end)
+    this.zeros += n - end
+  }
+
+  private parse(bytes: Uint8Array, n: number): void {
     const { engine, client } = this
     const { clients, keyspace } = engine.server
     const { parser } = client

@@ -92,6 +92,21 @@ test('a file torn at any byte is whole commands and transactions up to where it 
   }
 })
 
+test('zeros at the end, as after a loss of power, are a torn end; zeros before more bytes are data', () => {
+  const whole = commands(`SET a ${'\0'.repeat(40)}`, 'SET b 1')
+  for (const step of [1, 7, 1000]) {
+    expect(load(whole, step)).toMatchObject({ valid: whole.length, torn: false })
+    for (const rest of ['', '*3\r\n$3\r\nSE']) {
+      const loaded = load(whole + rest + '\0'.repeat(100), step)
+      expect(loaded).toMatchObject({ valid: whole.length, torn: true })
+      expect(digest(loaded)).toBe(digest(load(whole)))
+    }
+  }
+  expect(refusal(`${whole}\0\0${whole}`)).toBe(
+    `${whole.length} commands: neither a command nor an annotation`,
+  )
+})
+
 test('it does not matter in which pieces a file comes', () => {
   const text = PIECES.join('')
   const whole = digest(load(text))
@@ -190,7 +205,6 @@ test('what is no command is refused at its byte', () => {
   expect(refusal(start + commands('EXEC'))).toBe('taken')
   expect(refusal(`${start}*0\r\n`)).toBe('27 commands: a command without a name')
   expect(refusal(`${start}*1\r\n$3\r\nfoobar\r\n`)).toMatch(/^27 commands: an argument that does not end/)
-  expect(refusal(`${start}\0\0\0\0`)).toBe('27 commands: neither a command nor an annotation')
 })
 
 test('an RDB image may stand before the commands, in whatever pieces; a damaged one is refused', () => {
