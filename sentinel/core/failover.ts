@@ -7,6 +7,7 @@
  * seconds (and another attempt follows), not after failover-timeout.
  */
 
+import { assert } from '../../shared/bytes/assert.ts'
 import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
 import { isError } from './detection.ts'
@@ -15,7 +16,7 @@ import { askToHandOver, endPause, refusalOf, settleHandover } from './handover.t
 import { sendHello } from './hello.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
-import { selectReplica } from './selection.ts'
+import { mayBeReinstated, selectReplica } from './selection.ts'
 import { clearFailover, greetAtOnce } from './switch.ts'
 import type { FailoverState, Instance, Master, Reply } from './types.ts'
 
@@ -89,6 +90,7 @@ function waitForElection(step: Step, master: Master): void {
     abort(step, master, '-failover-abort-not-elected', retryDelay(step, master))
     return
   }
+  assert(step.settled, 'a leader acts only when its own vote is saved')
   step.event('warning', '+elected-leader', master, master.primary)
   if (step.state.crashAfterElection) crash(step)
   enter(step, master, 'select_slave')
@@ -114,13 +116,23 @@ function select(step: Step, master: Master): void {
       NO_REPLICA_RETRY_MAX_MS,
       NO_REPLICA_RETRY_MS << Math.min(master.failoverAttempts, 4),
     )
+    if (mayBeReinstated(master)) reinstate(step, master)
     abort(step, master, '-failover-abort-no-good-slave', wait)
     return
   }
+  assert(chosen.priority !== 0 && chosen !== master.primary, 'only a replica with a priority is promoted')
   master.promoted = chosen
   step.event('warning', '+selected-slave', master, chosen)
   enter(step, master, 'send_slaveof_noone')
   step.event('notice', '+failover-state-send-slaveof-noone', master, chosen)
+}
+
+/** Makes our primary a primary again. Redis leaves the set without one until an operator does that. */
+function reinstate(step: Step, master: Master): void {
+  const { primary } = master
+  if (!step.send(primary, 'slaveof', slaveofTransaction(step.state, master, primary, null, 0))) return
+  step.event('warning', '+reinstate-master', master, primary)
+  requestInfo(step, master, primary)
 }
 
 function promotionPatience(master: Master): number {
@@ -200,6 +212,7 @@ export function receiveHandoverReply(step: Step, master: Master, inst: Instance,
 export function confirmPromotion(step: Step, master: Master, inst: Instance): boolean {
   if (master.promoted !== inst || master.failoverState !== 'wait_promotion') return false
   const old = master.primary
+  assert(master.failoverEpoch >= master.configEpoch, 'the epoch of a configuration never falls')
   master.configEpoch = master.failoverEpoch
   master.configIsOurs = true
   enter(step, master, 'reconf_slaves')

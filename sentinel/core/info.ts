@@ -1,6 +1,6 @@
 /* What a server reports in INFO (and in ROLE while a promotion is awaited), and the consequences. */
 import { trimEnd } from '../../shared/bytes/ascii.ts'
-import { noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
+import { isDatabase, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
 import { askRole, confirmPromotion, requestInfo } from './failover.ts'
 import { listedReplicas } from './listed-replicas.ts'
@@ -54,12 +54,13 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
 function noteField(inst: Instance, name: string, value: string): void {
   if (name === 'master_link_down_since_seconds') inst.masterLinkDownMs = Number(value) * 1000 || 0
   else if (name === 'master_link_status') inst.masterLinkUp = value === 'up'
-  else if (name === 'slave_priority') inst.priority = Number(value) || 0
+  else if (name === 'slave_priority' || name === 'holdfast_replica_priority')
+    inst.priority = Number(value) || 0
   else if (name === 'slave_repl_offset') inst.replOffset = Number(value) || 0
   else if (name === 'master_lineage_guard') inst.guards = value === '1'
   else if (name === 'master_lineage_guard_against') inst.guardsAgainst = value
   else if (name === 'loading') inst.loading = value === '1'
-  else if (/^db\d+$/.test(name)) inst.holdsKeys = true
+  else if (isDatabase(name)) inst.holdsKeys = true
   else if (name === 'replica_announced') inst.replicaAnnounced = value !== '0'
 }
 

@@ -10,6 +10,7 @@
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { holdsWhatWasLost } from './reboot.ts'
+import { hasCurrentInfo } from './state.ts'
 import type { Instance, Master, SentinelState } from './types.ts'
 
 /**
@@ -37,6 +38,17 @@ export function selectReplica(
   if (keepers.length > 0) return keepers.toSorted((a, b) => compare(a, b, heldOffset))[0]!
   if (master.rebootBehindSince !== 0) return null
   return fit.toSorted((a, b) => compare(a, b, replica => replica.replOffset))[0] ?? null
+}
+
+/**
+ * Whether the primary itself may take the role when no replica is fit: it answers, but has come back as the
+ * replica of a server that it cannot follow, for example because it could not rewrite its configuration. It
+ * must not replace the data of others by nothing.
+ */
+export function mayBeReinstated({ primary, replicas, failoverForced }: Master): boolean {
+  if (failoverForced || primary.roleReported !== 'slave' || !hasCurrentInfo(primary)) return false
+  if (primary.masterLinkUp || primary.loading || primary.priority === 0) return false
+  return primary.holdsKeys || [...replicas.values()].every(({ holdsKeys, sdown }) => !holdsKeys && !sdown)
 }
 
 /**

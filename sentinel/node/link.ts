@@ -4,7 +4,6 @@
  * decided by the core, which is why this uses a socket and not a client library.
  */
 
-import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
@@ -107,7 +106,7 @@ export class Link {
   }
 
   private write(requests: Send['commands']): void {
-    const bytes = latin1Bytes(requests.map(encodeRequest).join(''))
+    const bytes = Buffer.from(requests.map(encodeRequest).join(''), 'latin1')
     this.socket?.send(bytes, 0, bytes.length)
   }
 

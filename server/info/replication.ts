@@ -260,6 +260,10 @@ export const REPLICATION: Fields = [
     subject => (active(subject) ? subject.server.replicationLog.length() : 0),
     gauge('redis_repl_backlog_history_bytes', 'Bytes held in the backlog.'),
   ),
+  // A sentinel may meet a primary where it knew a replica, and has to know whether that one may stay.
+  field('holdfast_replica_priority', ({ server }) => {
+    return server.keyspace.state.isReplica ? null : server.settings.replicaPriority
+  }),
   metricOnly(
     ({ server }) => server.settings.replicaPriority,
     gauge('redis_slave_priority', 'The replica-priority directive.'),

@@ -39,5 +39,6 @@ export function infoText<Subject>(
 export function infoLines<Subject>(fields: readonly InfoField<Subject>[], subject: Subject): string[] {
   const lines: string[] = []
   for (const { tell } of fields) tell(subject, lines)
-  return lines.map(line => line.replace(/[\r\n]/g, ' '))
+  const all = lines.join('')
+  return all.includes('\r') || all.includes('\n') ? lines.map(line => line.replace(/[\r\n]/g, ' ')) : lines
 }

@@ -83,8 +83,13 @@ export function noteLineage(lineage: Lineage, name: string, value: string): void
       lineage.offset = Number(value) || 0
       return
     default:
-      if (/^db\d+$/.test(name)) addDatabase(lineage, value)
+      if (isDatabase(name)) addDatabase(lineage, value)
   }
+}
+
+/** Whether a field of INFO is that of a database. */
+export function isDatabase(name: string): boolean {
+  return name[0] === 'd' && /^db\d+$/.test(name)
 }
 
 /** `keys=10,expires=2,avg_ttl=0` */

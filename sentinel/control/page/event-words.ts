@@ -36,6 +36,7 @@ const WORDS: Record<string, Words> = {
   '+odown': (_, more) => [`The sentinels agree that the primary is down${quorum(more)}`, 'bad'],
   '-odown': () => ['The sentinels no longer take the primary for down', 'good'],
   '+reboot-behind': () => ['The primary came back without its data', 'bad'],
+  '+reinstate-master': () => ['No replica can take over, so the primary gets its role back', 'neutral'],
   '+slave': who => [`${who} was found`, 'neutral'],
   '+sentinel': who => [`${who} was found`, 'neutral'],
   '+reboot': who => [`${who} was restarted`, 'neutral'],
