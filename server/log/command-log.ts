@@ -4,6 +4,7 @@
  * the stream is never copied. Blocks are dropped when the backlog does not need them and no reader is still
  * waiting for them; as long as one is, replicas can continue from its offset too, however small the backlog.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 
@@ -134,6 +135,7 @@ export class CommandLog {
   }
 
   addReader(reader: LogReader): void {
+    assert(reader.offset >= this.base && reader.offset <= this.end, 'a reader begins inside the log')
     this.readers.add(reader)
     this.slowest = Math.min(this.slowest, reader.offset)
   }
@@ -201,6 +203,7 @@ export class CommandLog {
    * the next `append`; for a registered reader, until its offset is greater than that of the view's end.
    */
   read(offset: number, max: number): Uint8Array {
+    assert(offset >= this.base, 'the log keeps what a reader has yet to read')
     const at = offset - this.base
     const index = Math.floor(at / BLOCK)
     const inBlock = at - index * BLOCK

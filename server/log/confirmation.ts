@@ -13,6 +13,7 @@
  * connections are closed; other clients, whose writes are refused, get their replies as usual. Redis, unless
  * it syncs each write, confirms what it could not write.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Keeper, ReplyBarrier } from '../../shared/ports/transport.ts'
@@ -98,6 +99,8 @@ export class Confirmation {
     while (count < held.length && held[count]!.offset <= confirmed) count++
     if (count > 0) for (const { keeper } of held.splice(0, count)) keeper.release()
     this.synced = file.progress?.durable ?? -1
+    const written = file.progress?.written ?? -1
+    assert(this.synced <= written && written <= this.log.end, 'what is synced is written, and logged')
     return this.synced !== synced || (!file.enabled && this.waiters.size > 0)
   }
 

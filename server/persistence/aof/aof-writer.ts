@@ -14,6 +14,7 @@
  * reason, and the log keeps the unwritten bytes. After a failed sync it is unknown what the system has kept:
  * what the log still has is written again; otherwise `suspect` asks for a new base.
  */
+import { assert } from '../../../shared/bytes/assert.ts'
 import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
 import { Annotations } from './annotations.ts'
@@ -446,6 +447,7 @@ export class AofWriter implements LogReader {
         this.failed(`Fail to fsync the AOF file: ${error}`, isNew)
         return
       }
+      assert(written >= this.durable, 'what is synced stays synced')
       this.durable = written
       this.keepSynced(size, taken, lead)
       this.recovered(this.writeError, null)
