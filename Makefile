@@ -1,16 +1,17 @@
-# Nine verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
+# Ten verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
 # that runs everything comes with it, so the host needs only make, npm and any Node from 20 on.
 
 PORT = 6379
 SENTINEL_PORT = 26379
 DATA = data
 MINUTES = 5
+SEEDS = 1-2000
 
 BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
 export PATH := $(BIN):$(PATH)
 
-.PHONY: help check test up down bench dist soak-snapshot peer-tests
+.PHONY: help check test up down bench sim dist soak-snapshot peer-tests
 .DEFAULT_GOAL := help
 
 help: ## list the verbs
@@ -39,6 +40,9 @@ down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=da
 
 bench: $(INSTALLED) ## measure side by side with redis-server
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts
+
+sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000]; one seed shows its trace
+	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)"
 
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/soak-snapshot.ts $(MINUTES)

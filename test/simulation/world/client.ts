@@ -1,4 +1,5 @@
 /* A client on the virtual network. Replies are raw RESP, one character per byte. */
+import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { Life } from './life.ts'
 import type { World } from './world.ts'
@@ -17,7 +18,7 @@ export class VirtualClient {
     this.world = world
     this.socket = world.network.dial(new Life(world.time, 'client'), host, port, {
       opened: () => (this.isOpen = true),
-      data: (chunk, n) => this.receive(Buffer.from(chunk).latin1Slice(0, n)),
+      data: (chunk, n) => this.receive(latin1(chunk, 0, n)),
       closed: () => (this.isClosed = true),
     })
     world.runUntil(() => this.isOpen || this.isClosed)
@@ -25,11 +26,7 @@ export class VirtualClient {
 
   /** Sends a request whose words are separated by blanks, without waiting. */
   send(line: string): void {
-    const words = line.split(' ')
-    const bytes = Buffer.from(
-      `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`,
-      'latin1',
-    )
+    const bytes = request(line)
     this.socket.send(bytes, 0, bytes.length)
   }
 
@@ -38,6 +35,10 @@ export class VirtualClient {
     this.send(line)
     this.world.runUntil(() => this.replies.length > 0 || this.isClosed)
     return this.replies.shift() ?? null
+  }
+
+  close(): void {
+    this.socket.destroy()
   }
 
   private receive(text: string): void {
@@ -49,8 +50,17 @@ export class VirtualClient {
   }
 }
 
+/** The bytes of a request whose words are separated by blanks. */
+export function request(line: string): Buffer {
+  const words = line.split(' ')
+  return Buffer.from(
+    `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`,
+    'latin1',
+  )
+}
+
 /** Where the RESP2 reply that begins at `start` ends; -1 while it is incomplete. */
-function endOfReply(text: string, start: number): number {
+export function endOfReply(text: string, start: number): number {
   const lineEnd = text.indexOf('\r\n', start)
   if (lineEnd < 0) return -1
   const count = Number(text.slice(start + 1, lineEnd))

@@ -1,7 +1,8 @@
 /*
  * A disk in memory, and the `Files` of a process on it. What a process has written outlives the process. A
  * loss of power keeps what was synced: of the bytes after that a random number, and of a directory's names
- * either those of its last sync or the current ones.
+ * either those of its last sync or the current ones. As on Linux, the bytes of a sync that failed stay
+ * readable, but no later sync writes them.
  */
 import { posix } from 'node:path'
 import { attempt } from '../../../shared/disk/attempt.ts'
@@ -34,6 +35,8 @@ function fail(code: keyof typeof REASONS): never {
 class Inode {
   content: Buffer = Buffer.alloc(0)
   synced: Buffer = this.content
+  /** The ranges that a failed sync has dropped; on the disk they are zeros. */
+  dropped: [start: number, end: number][] = []
   modifiedMs = 0
   links = 1
 }
@@ -48,6 +51,11 @@ export class VirtualDisk {
   room = Number.POSITIVE_INFINITY
   /** The longest time that a call takes, if it does not block. */
   slowestMs = 2
+  /** Whether syncs of files fail. */
+  failsSyncs = false
+  /** How often it was made full, slow or failing; how often it has lost power. */
+  troubles = 0
+  powerLosses = 0
   readonly root = new Directory()
   readonly random: Random
   readonly wallMs: () => number
@@ -57,16 +65,47 @@ export class VirtualDisk {
     this.wallMs = wallMs
   }
 
-  losePower(directory = this.root): void {
+  /** Puts a durable file into a new directory below the root. */
+  install(path: string, text: string): void {
+    const { dir, base } = posix.parse(path)
+    const inode = new Inode()
+    inode.content = Buffer.from(text, 'latin1')
+    inode.synced = inode.content
+    const directory = new Directory()
+    for (const names of [directory.names, directory.synced]) names.set(base, inode)
+    for (const names of [this.root.names, this.root.synced]) names.set(dir.slice(1), directory)
+  }
+
+  get isSound(): boolean {
+    return this.room === Number.POSITIVE_INFINITY && this.slowestMs <= 2 && !this.failsSyncs
+  }
+
+  losePower(): void {
+    this.powerLosses++
+    this.forgetUnsynced(this.root)
+  }
+
+  /** What is on the disk: a file may have become longer than the blocks that were written. */
+  private survivor({ content, synced, dropped }: Inode): Buffer {
+    const { random } = this
+    const unsynced = content.subarray(0, synced.length).equals(synced) ? content.length - synced.length : 0
+    const written = synced.length + random.below(unsynced + 1)
+    const length = random.below(4) === 0 ? synced.length + unsynced : written
+    const kept = Buffer.alloc(length)
+    ;(unsynced > 0 ? content : synced).copy(kept, 0, 0, written)
+    // Data behind a hole that no sync has confirmed would be damage that only an operator can repair.
+    for (const [start, end] of dropped) kept.subarray(start, start < synced.length ? end : length).fill(0)
+    return kept
+  }
+
+  private forgetUnsynced(directory: Directory): void {
     if (this.random.below(2) === 0) directory.names = directory.synced
     directory.synced = new Map(directory.names)
     for (const entry of directory.names.values()) {
-      if (entry instanceof Directory) this.losePower(entry)
+      if (entry instanceof Directory) this.forgetUnsynced(entry)
       else {
-        const { content, synced } = entry
-        const hasGrown = content.subarray(0, synced.length).equals(synced)
-        const extra = hasGrown ? this.random.below(content.length - synced.length + 1) : 0
-        entry.content = hasGrown ? content.subarray(0, synced.length + extra) : synced
+        entry.content = this.survivor(entry)
+        entry.dropped = []
         entry.synced = entry.content
         entry.links = 1
       }
@@ -270,11 +309,18 @@ class VirtualFile implements OpenFile {
 
   syncNow(): void {
     this.files.checkAlive()
-    this.inode.synced = this.inode.content
+    const { inode } = this
+    if (this.files.disk.failsSyncs) {
+      inode.dropped.push([inode.synced.length, inode.content.length])
+      fail('EIO')
+    }
+    inode.synced = inode.content
   }
 
   truncateNow(length: number): void {
-    this.change(this.inode.content.subarray(0, length))
+    const { inode } = this
+    this.change(inode.content.subarray(0, length))
+    inode.dropped = inode.dropped.map(([start, end]) => [start, Math.min(end, length)])
   }
 
   reserveNow(): boolean {

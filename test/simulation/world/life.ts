@@ -1,6 +1,6 @@
 /* One process, from its start to its end: the events that are meant for it arrive only while it lives. */
 import type { Timer, Timers } from '../../../shared/ports/timers.ts'
-import type { VirtualClock } from '../clock.ts'
+import type { VirtualClock } from './clock.ts'
 
 /** How long a round of the event loop takes. Not zero, so that time passes while a process is busy. */
 const ROUND_MS = 0.01
@@ -11,6 +11,9 @@ export class Life implements Timers {
   /** What the system does when the process ends, such as closing its sockets. */
   readonly atEnd = new Set<() => void>()
   private readonly time: VirtualClock
+  /** While the process is stopped: the events that wait for it. */
+  private inbox: (() => void)[] | null = null
+  private pausedUntil = 0
 
   constructor(time: VirtualClock, host: string) {
     this.time = time
@@ -19,7 +22,28 @@ export class Life implements Timers {
 
   /** An event for this process. */
   in(ms: number, run: () => void): void {
-    this.time.after(ms, () => this.alive && run())
+    this.time.after(ms, () => this.now(run))
+  }
+
+  /** Runs an event at once, or when the process continues. */
+  now(run: () => void): void {
+    if (this.inbox !== null) this.inbox.push(run)
+    else if (this.alive) run()
+  }
+
+  get isPaused(): boolean {
+    return this.inbox !== null
+  }
+
+  pause(ms: number): void {
+    this.inbox ??= []
+    this.pausedUntil = Math.max(this.pausedUntil, this.time.now + ms)
+    this.time.after(ms, () => {
+      if (this.time.now < this.pausedUntil) return
+      const { inbox } = this
+      this.inbox = null
+      for (const run of inbox ?? []) this.now(run)
+    })
   }
 
   after(ms: number, run: () => void): Timer {

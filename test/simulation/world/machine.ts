@@ -5,81 +5,52 @@ import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
 import type { Listeners, NodePorts } from '../../../server/node/ports.ts'
 import type { Sessions } from '../../../server/node/sessions.ts'
-import { readConfig } from '../../../shared/config/parse.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
-import type { Random } from '../../../shared/ports/random.ts'
-import { SeededRandom } from '../../unit/replication/network.ts'
-import type { VirtualClock } from '../clock.ts'
 import { VirtualDisk, VirtualFiles } from './disk.ts'
-import { Life } from './life.ts'
-import type { VirtualNetwork } from './network.ts'
+import { Host, PROCESS, type Surroundings } from './host.ts'
+import type { Life } from './life.ts'
 
-const EPOCH_MS = 1_700_000_000_000
-/** How far the monotonic clock advances at each reading, so that work in slices has slices. */
-const US_PER_READING = 2
-const SYSTEM = offlineParts()
-const PROCESS = {
-  ...SYSTEM.processInfo(),
-  pid: 1,
-  rss: 0,
-  heapUsed: 0,
-  cpuUser: 0,
-  cpuSystem: 0,
-  cpuUserMain: 0,
-  cpuSystemMain: 0,
-}
-const NO_INCLUDES = { read: () => '', glob: () => [] }
+const { lua } = offlineParts()
 
-interface Surroundings {
-  readonly time: VirtualClock
-  readonly random: Random
-  readonly network: VirtualNetwork
-  readonly trace: string[]
-}
-
-export class Machine {
-  readonly host: string
-  readonly disk: VirtualDisk
+export class Machine extends Host {
+  disk!: VirtualDisk
   /** The node of the current or last process. */
   node!: Node
-  /** Its log. */
-  log: string[] = []
   isReady = false
   /** Null while it runs, and if it was killed. */
   exitCode: number | null = null
-  /** How far the wall clock is ahead. */
-  skewMs = 0
-  private readonly world: Surroundings
-  private life: Life | null = null
-  private config = ''
+  /** A process has loaded its data; it has ended by itself. */
+  onReady: () => void = () => {}
+  onExit: (code: number) => void = () => {}
   private onSignal: ((signal: ShutdownSignal) => void) | null = null
 
-  constructor(world: Surroundings, host: string) {
-    this.world = world
-    this.host = host
-    this.disk = new VirtualDisk(world.random, () => this.wallUs() / 1000)
+  constructor(world: Surroundings, host: string, config: string) {
+    super(world, host)
+    this.replaceDisk(config)
   }
 
-  get isRunning(): boolean {
-    return this.life?.alive ?? false
+  /** The new disk has nothing but this configuration file. The process must have ended. */
+  replaceDisk(config: string): void {
+    this.disk = new VirtualDisk(this.world.random, () => this.wallUs() / 1000)
+    this.disk.install(PROCESS.configFile, `protected-mode no\n${config}`)
   }
 
-  /** Starts a process, with the configuration of the last one unless another is given. */
-  boot(text = this.config): void {
-    if (this.isRunning) throw new Error(`${this.host} is running`)
-    const life = new Life(this.world.time, this.host)
+  boot(): void {
+    const life = this.beginLife()
     life.atEnd.add(() => (this.isReady = false))
-    this.life = life
-    this.config = text
-    this.log = []
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
     const config = { ...defaultConfig(), chunkMib: 1 }
-    const source = { file: null, stdin: `protected-mode no\n${text}`, options: null }
-    loadConfig(config, readConfig(source, NO_INCLUDES, ports.log.warning), ports.files)
+    loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     this.node = createNode(config, ports)
-    this.node.start({ ready: () => (this.isReady = true) })
+    this.node.start({
+      ready: () => {
+        this.isReady = life.alive
+        if (life.alive) this.onReady()
+      },
+    })
   }
 
   /** A signal that is not handled yet ends the process. */
@@ -87,42 +58,18 @@ export class Machine {
     this.life?.soon(() => (this.onSignal === null ? this.kill() : this.onSignal(signal)))
   }
 
-  /** The node is not told: it only never hears from its ports again. */
-  kill(): void {
-    this.life?.close()
-  }
-
-  losePower(): void {
-    this.kill()
+  override losePower(): void {
+    super.losePower()
     this.disk.losePower()
   }
 
-  private wallUs(): number {
-    return Math.floor((EPOCH_MS + this.skewMs) * 1000 + this.world.time.now * 1000)
-  }
-
   private ports(life: Life): NodePorts {
-    const { time, network, trace } = this.world
-    let spentUs = 0
-    const offline = offlinePorts({
-      lua: SYSTEM.lua,
-      clock: {
-        wallMs: () => Math.floor(this.wallUs() / 1000),
-        wallUs: () => this.wallUs(),
-        monotonicUs: () => time.now * 1000 + (spentUs += US_PER_READING),
-      },
-      random: new SeededRandom(this.world.random.below(2 ** 32)),
-      processInfo: () => PROCESS,
-    })
-    const note = (text: string): void => {
-      if (!life.alive) return
-      this.log.push(text)
-      trace.push(`${time.now.toFixed(3)} ${this.host} ${text}`)
-    }
+    const { time, network } = this.world
+    const common = this.commonPorts(life)
+    const offline = offlinePorts({ ...common, lua, processInfo: () => PROCESS })
     return {
       ...offline,
-      timers: life,
-      log: { ...offline.log, notice: note, warning: note },
+      ...common,
       files: new VirtualFiles(this.disk, life),
       network: {
         ...offline.network,
@@ -133,8 +80,10 @@ export class Machine {
         ...offline.process,
         pid: PROCESS.pid,
         exit: code => {
-          if (life.alive) this.exitCode = code
+          if (!life.alive) return
+          this.exitCode = code
           life.close()
+          this.onExit(code)
         },
         restart: delayMs => {
           life.close()

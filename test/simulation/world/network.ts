@@ -1,25 +1,35 @@
 /*
  * TCP in memory: bytes arrive in order, late and in pieces of random size. A sender has to wait when its peer
  * does not read; between hosts that are cut off from each other nothing arrives until they are joined again.
+ * A lost packet is sent again, so it only delays what follows it.
  */
-import type { DialEvents } from '../../../shared/ports/dial.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { type DialEvents, REFUSED } from '../../../shared/ports/dial.ts'
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Keeper, ReplyBarrier, Transport } from '../../../shared/ports/transport.ts'
-import type { VirtualClock } from '../clock.ts'
+import type { VirtualClock } from './clock.ts'
 import type { Life } from './life.ts'
 
 /** How many bytes the system accepts before a sender has to wait; also the size of a read. */
 const WINDOW = 16 * 1024
 const RETRANSMIT_MS = 200
-const NOTHING = Buffer.alloc(0)
+const RESET = 'Connection reset by peer'
+const READ_BUFFER = Buffer.alloc(WINDOW)
 
 export class VirtualNetwork {
   readonly time: VirtualClock
   readonly random: Random
+  /** The ends of all open connections. */
+  readonly sockets = new Set<Socket>()
+  /** The longest time that a packet takes, and how many of a thousand are lost. */
+  slowestMs = 0.5
+  lostPerMille = 0
   private readonly listening = new Map<string, { life: Life; accept: (connection: Accepted) => void }>()
   /** `from>to` for each direction that loses everything. */
   private readonly lossy = new Set<string>()
+  /** The hosts without power. */
+  private readonly unplugged = new Set<string>()
   private nextPort = 30_000
 
   constructor(time: VirtualClock, random: Random) {
@@ -36,10 +46,22 @@ export class VirtualNetwork {
     this.lossy.clear()
   }
 
-  /** Calls `arrive` when a packet has got through. */
-  carry(from: string, to: string, arrive: () => void): void {
-    if (this.lossy.has(`${from}>${to}`)) this.time.after(RETRANSMIT_MS, () => this.carry(from, to, arrive))
-    else this.time.after(0.05 + this.random.below(500) / 1000, arrive)
+  unplug(host: string): void {
+    this.unplugged.add(host)
+    for (const socket of this.sockets) if (socket.life.host === host) socket.vanish()
+  }
+
+  plugIn(host: string): void {
+    this.unplugged.delete(host)
+  }
+
+  /** Calls `arrive` when a packet has got through, unless its sender has given up by then. */
+  carry(from: string, to: string, arrive: () => void, wanted: () => boolean): void {
+    const { random, time } = this
+    const cut = this.lossy.size > 0 && this.lossy.has(`${from}>${to}`)
+    if (cut || this.unplugged.has(to) || (this.lostPerMille > 0 && random.below(1000) < this.lostPerMille)) {
+      time.after(RETRANSMIT_MS, () => wanted() && this.carry(from, to, arrive, wanted))
+    } else time.after(0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
   }
 
   /** Returns the function that stops listening; null if the address is in use. */
@@ -56,25 +78,26 @@ export class VirtualNetwork {
 
   dial(life: Life, host: string, port: number, events: DialEvents): Transport {
     const near = new Socket(this, life, `${life.host}:${this.nextPort++}`, host, port)
-    let reason: string | null = null
-    near.onClose(() => events.closed(reason))
-    this.carry(life.host, host, () => {
+    const wanted = (): boolean => !near.isClosed
+    const answered = (): void => {
+      if (near.peer === null) near.fail(REFUSED)
+      if (near.isClosed) return
+      near.open({ data: events.data, closed() {} })
+      events.opened(near, near.addr, near.laddr)
+    }
+    const asked = (): void => {
       if (near.isClosed) return
       const listener = this.listening.get(near.addr)
-      if (listener === undefined) reason = 'Connection refused'
-      else {
+      if (listener !== undefined) {
         const far = new Socket(this, listener.life, near.addr, life.host, Number(near.laddr.split(':')[1]))
         far.peer = near
         near.peer = far
-        listener.accept(far)
+        listener.life.now(() => listener.accept(far))
       }
-      this.carry(host, life.host, () => {
-        if (reason !== null) near.destroy()
-        if (near.isClosed) return
-        near.open({ data: events.data, closed() {} })
-        events.opened(near, near.addr, near.laddr)
-      })
-    })
+      this.carry(host, life.host, () => life.now(answered), wanted)
+    }
+    near.onClose(() => events.closed(near.failure))
+    this.carry(life.host, host, asked, wanted)
     return near
   }
 }
@@ -88,12 +111,16 @@ class Socket implements Accepted, Keeper {
   peer: Socket | null = null
   barrier: ReplyBarrier | null = null
   isClosed = false
+  /** The system's reason, if it has closed the connection. */
+  failure: string | null = null
+  readonly life: Life
+  /** Its system knows nothing of it any more, and answers its peer with a reset. */
+  private vanished = false
   private readonly network: VirtualNetwork
-  private readonly life: Life
   private events: ConnectionEvents | null = null
   private paused = false
-  /** Sent and not read yet. The first `WINDOW` bytes are the system's, and outlive the process. */
-  private unread: Buffer = NOTHING
+  /** Sent and not read yet, as Latin-1. The first `WINDOW` bytes are the system's, and outlive the process. */
+  private unread = ''
   private carrying = false
   /** Whether the end of the stream follows `unread`. */
   private ended = false
@@ -107,6 +134,7 @@ class Socket implements Accepted, Keeper {
     this.laddr = laddr
     this.remoteHost = host
     this.addr = `${host}:${port}`
+    network.sockets.add(this)
     life.atEnd.add(this.destroy)
     if (!life.alive) this.destroy()
   }
@@ -139,7 +167,7 @@ class Socket implements Accepted, Keeper {
 
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     if (this.ended) return true
-    this.unread = Buffer.concat([this.unread, buf.subarray(start, end)])
+    this.unread += latin1(buf, start, end - start)
     this.transmit()
     if (taken === undefined || this.pending() === 0) return true
     this.onDrained.push(taken)
@@ -176,12 +204,31 @@ class Socket implements Accepted, Keeper {
     this.events = null
     this.kept.length = 0
     this.onDrained.length = 0
-    this.unread = this.unread.subarray(0, WINDOW)
+    this.unread = this.unread.slice(0, WINDOW)
     this.life.atEnd.delete(this.destroy)
+    this.network.sockets.delete(this)
     this.transmit()
     this.life.soon(() => {
       for (const callback of this.onClosed.splice(0)) callback()
     })
+  }
+
+  fail(reason: string): void {
+    if (this.isClosed) return
+    this.failure = reason
+    this.vanish()
+  }
+
+  /** Closes this end without a word to the peer. */
+  vanish(): void {
+    this.vanished = true
+    this.destroy()
+  }
+
+  /** Something between the two ends has reset the connection. */
+  reset(): void {
+    this.fail(RESET)
+    this.peer?.fail(RESET)
   }
 
   pause(paused: boolean): void {
@@ -195,28 +242,33 @@ class Socket implements Accepted, Keeper {
     return []
   }
 
-  private transmit(): void {
-    const { peer } = this
-    if (this.carrying || peer === null || (this.unread.length === 0 && !this.ended)) return
+  private readonly transmit = (): void => {
+    if (this.carrying || this.vanished || this.peer === null || (this.unread.length === 0 && !this.ended))
+      return
     this.carrying = true
-    this.network.carry(this.life.host, this.remoteHost, () => {
-      this.carrying = false
-      this.arrive(peer)
-    })
+    this.network.carry(this.life.host, this.remoteHost, this.arrive, this.wantsToSend)
   }
 
-  private arrive(peer: Socket): void {
+  private readonly wantsToSend = (): boolean => !this.vanished && !(this.isClosed && this.peer!.isClosed)
+
+  private readonly arrive = (): void => {
+    const peer = this.peer!
+    this.carrying = false
+    if (this.vanished) return
+    if (peer.vanished) {
+      this.network.carry(this.remoteHost, this.life.host, () => this.fail(RESET), this.wantsToSend)
+    }
     if (peer.isClosed || peer.paused || peer.events === null) return
+    if (peer.life.isPaused) return peer.life.now(this.transmit)
     if (this.unread.length === 0) return peer.destroy()
     const { random } = this.network
     const most = Math.min(this.unread.length, WINDOW)
     const n = random.below(4) === 0 ? 1 + random.below(most) : most
-    // As from a real socket: the buffer is full only if more may be waiting.
-    const chunk = Buffer.alloc(Math.min(n + 1, WINDOW))
-    this.unread.copy(chunk, 0, 0, n)
-    this.unread = this.unread.subarray(n)
+    READ_BUFFER.latin1Write(this.unread, 0, n)
+    this.unread = this.unread.slice(n)
     this.transmit()
-    peer.events.data(chunk, n)
-    if (this.pending() === 0) for (const callback of this.onDrained.splice(0)) callback()
+    peer.events.data(READ_BUFFER, n)
+    if (this.onDrained.length === 0 || this.pending() > 0) return
+    for (const callback of this.onDrained.splice(0)) this.life.now(callback)
   }
 }

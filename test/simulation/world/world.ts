@@ -2,10 +2,11 @@
  * Real nodes on virtual time, network and disks. Everything that happens is an event of one queue, and the
  * seed decides every delay, so a run replays exactly.
  */
-import { SeededRandom } from '../../unit/replication/network.ts'
-import { VirtualClock } from '../clock.ts'
+
+import { VirtualClock } from './clock.ts'
 import { Machine } from './machine.ts'
 import { VirtualNetwork } from './network.ts'
+import { SeededRandom } from './random.ts'
 
 export class World {
   readonly time = new VirtualClock()
@@ -19,10 +20,14 @@ export class World {
     this.network = new VirtualNetwork(this.time, this.random)
   }
 
+  note(who: string, text: string): void {
+    this.trace.push(`${(this.time.now / 1000).toFixed(4).padStart(9)} ${who} ${text}`)
+  }
+
   /** A machine with an empty disk, which starts a server with this configuration file. */
   boot(host: string, config = ''): Machine {
-    const machine = new Machine(this, host)
-    machine.boot(config)
+    const machine = new Machine(this, host, config)
+    machine.boot()
     return machine
   }
 

@@ -146,7 +146,11 @@ describe('a node that is stopped at any instant', () => {
       const found = Number(client.ask('INCRBY counter 0')!.slice(1))
       lost += Math.max(0, confirmed - found)
       confirmed = found
-      world.time.after(world.random.below(40_000) / 1000, () => stop(machine))
+      world.time.after(world.random.below(40_000) / 1000, () => {
+        stop(machine)
+        // A host without power closes no connection.
+        world.time.after(5, () => client.close())
+      })
       if (round % 2 === 1) client.ask('BGREWRITEAOF')
       while (client.ask('INCR counter') !== null) confirmed++
       machine.boot()

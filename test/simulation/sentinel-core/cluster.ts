@@ -1,10 +1,10 @@
 /* A whole appliance in virtual time: servers, sentinels, network, clock, checkers. */
-import { currentAddress } from '../../sentinel/core/state.ts'
-import { step as realStep } from '../../sentinel/core/step.ts'
-import { SafetyChecks } from './checks.ts'
-import { VirtualClock } from './clock.ts'
+import { currentAddress } from '../../../sentinel/core/state.ts'
+import { step as realStep } from '../../../sentinel/core/step.ts'
+import { SentinelChecker } from '../checkers/sentinels.ts'
+import { VirtualClock } from '../world/clock.ts'
+import { SeededRandom } from '../world/random.ts'
 import { Network } from './network.ts'
-import { SeededRandom } from './random.ts'
 import type { StepFunction } from './sentinel-node.ts'
 import { SentinelNode } from './sentinel-node.ts'
 import { ServerModel } from './server-model.ts'
@@ -29,7 +29,7 @@ export class Cluster {
   readonly clock = new VirtualClock()
   readonly random: SeededRandom
   readonly network: Network
-  readonly checks = new SafetyChecks()
+  readonly checks = new SentinelChecker()
   readonly servers: ServerModel[] = []
   readonly sentinels: SentinelNode[] = []
   private readonly trace: string[] = []
@@ -64,9 +64,9 @@ export class Cluster {
   private addSentinel(host: string, file: string[], stepFunction: StepFunction): void {
     let seen = 0
     const observer = {
-      stepped: (node: SentinelNode, event: Parameters<SafetyChecks['stepped']>[1], actions: never[]) => {
+      stepped: (node: SentinelNode, _event: unknown, actions: never[]) => {
         for (; seen < node.published.length; seen++) this.note(`${host} ${node.published[seen]!.text}`)
-        this.checks.stepped(node, event, actions)
+        this.checks.stepped(node, actions)
       },
       restarted: (node: SentinelNode) => this.checks.restarted(node),
     }

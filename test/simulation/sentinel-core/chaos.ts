@@ -3,7 +3,7 @@
  * time without faults there must be one primary on which all agree, and this must not change any more. The
  * seed determines everything.
  */
-import { SafetyViolation } from './checks.ts'
+import { Violation } from '../checkers/violation.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { Cluster } from './cluster.ts'
 import type { SentinelNode } from './sentinel-node.ts'
@@ -52,7 +52,7 @@ export function runSeed(seed: number, options: RunOptions = {}): RunResult {
     return { seed, healedAfterMs, checks: cluster.checks.checks, virtualMs: cluster.clock.now }
   } catch (problem) {
     const reason = problem instanceof Error ? problem.message : String(problem)
-    const replay = `HOLDFAST_SEED=${seed} npx vitest run test/simulation`
+    const replay = `HOLDFAST_SEED=${seed} npx vitest run test/simulation/sentinel-core`
     const error = new Error(`${reason}\nseed ${seed}; replay with: ${replay}\n${cluster.history()}`)
     error.cause = problem
     throw error
@@ -243,7 +243,8 @@ function awaitAgreement(cluster: Cluster): number {
     if (disagreement !== null) agreedSince = null
     else agreedSince ??= cluster.clock.now
     if (agreedSince !== null && cluster.clock.now - agreedSince >= STABLE_MS) return agreedSince - start
-    if (cluster.clock.now - start > HEALING_MAX_MS) throw new SafetyViolation(`never healed: ${disagreement}`)
+    if (cluster.clock.now - start > HEALING_MAX_MS)
+      throw new Violation('healing', `never healed: ${disagreement}`)
     cluster.run(100)
   }
 }

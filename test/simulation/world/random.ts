@@ -1,5 +1,7 @@
 /* The simulator's random numbers: one generator per run, so the seed determines the whole run. */
-export class SeededRandom {
+import type { Random } from '../../../shared/ports/random.ts'
+
+export class SeededRandom implements Random {
   private state: number
 
   constructor(seed: number) {
@@ -13,6 +15,10 @@ export class SeededRandom {
     t = Math.imul(t ^ (t >>> 15), t | 1)
     t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
     return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32
+  }
+
+  below(bound: number): number {
+    return Math.floor(this.unit() * bound)
   }
 
   /** A whole number in [from, to]. */

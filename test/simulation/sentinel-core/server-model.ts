@@ -4,13 +4,13 @@
  * CONFIG REWRITE, and the test chooses its data. A replica uses the real lineage guard; without it, it
  * behaves like a redis-server.
  */
-import { LineageGuard } from '../../server/replication/lineage-guard.ts'
-import { ROLE_CHANGED } from '../../shared/replication/hello.ts'
-import type { VirtualClock } from './clock.ts'
+import { LineageGuard } from '../../../server/replication/lineage-guard.ts'
+import { ROLE_CHANGED } from '../../../shared/replication/hello.ts'
+import type { VirtualClock } from '../world/clock.ts'
+import type { SeededRandom } from '../world/random.ts'
 import type { Image, Write } from './data-model.ts'
 import { emptyImage, keysOf, lineageOfImage, mayContinue, renamed, write } from './data-model.ts'
 import type { Connection, Network, Process } from './network.ts'
-import type { SeededRandom } from './random.ts'
 
 const REPLICATION_MS = 100
 /** A replica asks a primary that its guard refused again after this delay. */

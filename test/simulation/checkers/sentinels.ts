@@ -2,18 +2,24 @@
  * Rules that must hold at every moment, checked from outside: only what a sentinel sends counts, because what
  * it only had in memory before a crash can harm nobody.
  */
-import type { Action, Event } from '../../sentinel/core/types.ts'
-import type { SentinelNode } from './sentinel-node.ts'
-import type { ServerModel } from './server-model.ts'
+import type { Action, SentinelState } from '../../../sentinel/core/types.ts'
+import { demand } from './violation.ts'
 
-export class SafetyViolation extends Error {}
+interface SentinelNode {
+  readonly host: string
+  readonly myid: string
+  readonly state: SentinelState
+  /** This process has sent something that is not on disk; the one before it had. */
+  readonly forgetful: boolean
+  readonly forgot: boolean
+}
 
 interface Epochs {
   current: number
   config: number
 }
 
-export class SafetyChecks {
+export class SentinelChecker {
   /** "sentinel master epoch" -> the candidate that it voted for. */
   private readonly votes = new Map<string, string>()
   /** The votes that were cast while the disk failed. */
@@ -28,9 +34,11 @@ export class SafetyChecks {
   private readonly held = new Map<string, Epochs>()
   /** Epochs of forced failovers, which need no election, so two may have the same epoch. */
   private readonly forced = new Set<number>()
+  /** Elections up to this epoch may be held again, because a sentinel has lost its disk. */
+  private forgottenUpTo = -1
   checks = 0
 
-  stepped(node: SentinelNode, event: Event, actions: readonly Action[]): void {
+  stepped(node: SentinelNode, actions: readonly Action[]): void {
     this.checks++
     // The step that confirms a handover announces the configuration before saving it; its epoch is on disk.
     const early =
@@ -40,7 +48,7 @@ export class SafetyChecks {
       )
     for (const action of actions) {
       if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
-      else if (action.type === 'answer') this.answered(node, event, action.reply)
+      else if (action.type === 'answer') this.answered(node, action.reply)
       else if (action.type === 'publish' && action.name === '+elected-leader') this.elected(node)
     }
     this.epochsNeverFall(node)
@@ -62,6 +70,13 @@ export class SafetyChecks {
     }
   }
 
+  /** Its next process is another sentinel, which knows nothing of earlier votes. */
+  replaced(node: SentinelNode): void {
+    this.forgottenUpTo = Math.max(this.forgottenUpTo, node.state.currentEpoch)
+    this.shown.delete(node.host)
+    for (const key of this.votes.keys()) if (key.startsWith(`${node.host} `)) this.votes.delete(key)
+  }
+
   /** Votes that were cast while the disk failed bind only this process. */
   private forgetMemory(node: SentinelNode): void {
     for (const key of this.fromMemory) {
@@ -71,12 +86,12 @@ export class SafetyChecks {
     }
   }
 
-  promoted(server: ServerModel): void {
+  promoted(server: { host: string; priority: number }): void {
     this.demand(server.priority !== 0, `${server.host} was promoted in spite of priority 0`)
   }
 
   private demand(condition: boolean, otherwise: string): void {
-    if (!condition) throw new SafetyViolation(otherwise)
+    demand(condition, 'sentinels', () => otherwise)
   }
 
   private show(node: SentinelNode, current: number, config: number): void {
@@ -97,7 +112,7 @@ export class SafetyChecks {
       if (fields.length < 8) return
       const [epoch, master, host, port, config] = fields.slice(3) as [string, string, string, string, string]
       this.show(node, Number(epoch), early ? 0 : Number(config))
-      if (!this.forced.has(Number(config)))
+      if (!this.forced.has(Number(config)) && Number(config) > this.forgottenUpTo)
         this.once(this.configs, `${master} ${config}`, `${host}:${port}`, 'config')
     } else if (command[1] === 'is-master-down-by-addr' && command[5] !== '*') {
       this.show(node, Number(command[4]), 0)
@@ -106,7 +121,7 @@ export class SafetyChecks {
     }
   }
 
-  private answered(node: SentinelNode, _event: Event, reply: unknown): void {
+  private answered(node: SentinelNode, reply: unknown): void {
     if (!Array.isArray(reply) || reply.length !== 3 || typeof reply[2] !== 'number') return
     const [, leader, epoch] = reply as [number, string, number]
     if (leader === '*') return
@@ -124,7 +139,9 @@ export class SafetyChecks {
     for (const master of node.state.masters.values()) {
       if (master.failoverState === 'none' || master.failoverState === 'wait_start') continue
       if (master.failoverForced) this.forced.add(master.failoverEpoch)
-      else this.once(this.leaders, `${master.name} ${master.failoverEpoch}`, node.myid, 'leader')
+      else if (master.failoverEpoch > this.forgottenUpTo) {
+        this.once(this.leaders, `${master.name} ${master.failoverEpoch}`, node.myid, 'leader')
+      }
     }
   }
 

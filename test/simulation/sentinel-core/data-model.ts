@@ -2,8 +2,8 @@
  * The data of a server model: a chain of writes, so that two servers can share a past and any write can be
  * looked up; and its history, identified as in PSYNC2.
  */
-import type { Lineage } from '../../shared/replication/lineage.ts'
-import { unknownLineage } from '../../shared/replication/lineage.ts'
+import type { Lineage } from '../../../shared/replication/lineage.ts'
+import { unknownLineage } from '../../../shared/replication/lineage.ts'
 
 /** One write, after all writes before it; null is the empty data set. Each write creates a key. */
 export interface Write {

@@ -4,8 +4,8 @@
  * if the reset can be delivered. Connecting to a dead process is refused; connecting to an unreachable one
  * hangs.
  */
-import type { VirtualClock } from './clock.ts'
-import type { SeededRandom } from './random.ts'
+import type { VirtualClock } from '../world/clock.ts'
+import type { SeededRandom } from '../world/random.ts'
 
 /** A process on a host. Its methods are called when something arrives there. */
 export interface Process {

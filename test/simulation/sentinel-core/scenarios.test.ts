@@ -3,7 +3,7 @@
  * goes wrong.
  */
 import { describe, expect, test } from 'vitest'
-import { step } from '../../sentinel/core/step.ts'
+import { step } from '../../../sentinel/core/step.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { Cluster, serverHost } from './cluster.ts'
 import { queryField } from './cluster-queries.ts'

@@ -3,9 +3,9 @@
  * challenge and proof, and publishes altered and old copies of them while the set fails over.
  */
 import { describe, expect, test } from 'vitest'
-import { currentAddress } from '../../sentinel/core/state.ts'
-import { step } from '../../sentinel/core/step.ts'
-import { sign } from '../../sentinel/io/signatures.ts'
+import { currentAddress } from '../../../sentinel/core/state.ts'
+import { step } from '../../../sentinel/core/step.ts'
+import { sign } from '../../../sentinel/io/signatures.ts'
 import { Cluster } from './cluster.ts'
 import type { SentinelNode, StepFunction } from './sentinel-node.ts'
 

@@ -1,0 +1,56 @@
+/* Makes a failing plan as small as possible while it still breaks the same rule, and describes it. */
+import type { Plan } from './plan.ts'
+import { type Outcome, runPlan, type Sabotage } from './run.ts'
+
+/** Lines of a trace that a report shows, from its end. */
+const TRACE_LINES = 150
+
+/** Lines that say nothing about the course of a run. */
+const NOISE = [
+  'Sentinel new configuration saved',
+  'MASTER <-> REPLICA sync started',
+  'Non blocking connect for SYNC',
+  'Master replied to PING',
+  'Caching the disconnected master',
+  'Before turning into a replica',
+  'Server initialized',
+  'Snapshot of ',
+]
+
+export function shrink(plan: Plan, rule: string, sabotage?: Sabotage): Plan {
+  for (let progress = true; progress; ) {
+    const smaller = simpler(plan).find(each => runPlan(each, sabotage).violation?.rule === rule)
+    progress = smaller !== undefined
+    plan = smaller ?? plan
+  }
+  return plan
+}
+
+/** The plans that are one step simpler, the greatest steps first. */
+function* simpler(plan: Plan): Generator<Plan> {
+  const { faults, setup } = plan
+  for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let at = 0; at < faults.length; at += size) yield { ...plan, faults: faults.toSpliced(at, size) }
+  }
+  for (const at of setup.directives.keys()) {
+    yield { ...plan, setup: { ...setup, directives: setup.directives.toSpliced(at, 1) } }
+  }
+  if (setup.sentinels > 3) yield { ...plan, setup: { ...setup, sentinels: 3 } }
+  if (setup.servers > 3) yield { ...plan, setup: { ...setup, servers: 3 } }
+}
+
+/** What went wrong, the end of the trace, and the plan in the form in which a test keeps it. */
+export function report(plan: Plan, { violation, trace }: Outcome, lines = TRACE_LINES): string {
+  const seen = new Map<string, number>()
+  const told = trace.filter(line => {
+    if (line.includes(' * ')) seen.clear()
+    // A process that keeps trying says the same again and again.
+    const text = line.slice(10)
+    seen.set(text, (seen.get(text) ?? 0) + 1)
+    return seen.get(text)! <= 2 && !NOISE.some(noise => line.includes(noise))
+  })
+  const verdict =
+    violation === null ? 'all rules hold' : `the rule "${violation.rule}" is broken: ${violation.message}`
+  const short = told.slice(-lines).map(line => line.replace(/\b([0-9a-f]{6})[0-9a-f]{34}\b/g, '$1'))
+  return [...short, '', `Seed ${plan.seed}: ${verdict}`, `Plan: ${JSON.stringify(plan)}`].join('\n')
+}

@@ -1,0 +1,122 @@
+/* What the machines of servers and sentinels have in common: a process at a time, clocks, a log, power. */
+import { type ConfigLine, readConfig } from '../../../shared/config/parse.ts'
+import type { Clock } from '../../../shared/ports/clock.ts'
+import type { Log } from '../../../shared/ports/log.ts'
+import type { ProcessInfo } from '../../../shared/ports/process.ts'
+import type { VirtualClock } from './clock.ts'
+import { Life } from './life.ts'
+import type { VirtualNetwork } from './network.ts'
+import { SeededRandom } from './random.ts'
+
+const EPOCH_MS = 1_700_000_000_000
+/** How far the monotonic clock advances at each reading, so that work in slices has slices. */
+const US_PER_READING = 2
+const NO_INCLUDES = { read: () => '', glob: () => [] }
+
+export const NO_DESCRIPTOR_LIMIT = { scarce: () => false, exhausted: () => false }
+
+export const PROCESS: ProcessInfo = {
+  pid: 1,
+  rss: 0,
+  heapUsed: 0,
+  cpuUser: 0,
+  cpuSystem: 0,
+  cpuUserMain: 0,
+  cpuSystemMain: 0,
+  executable: '/holdfast',
+  configFile: '/etc/holdfast.conf',
+  os: 'simulation',
+  totalMemory: 2 ** 30,
+  nodeVersion: '26.0.0',
+  version: '0.0.0',
+  commit: '00000000',
+  buildId: '0.0.0+00000000',
+}
+
+export interface Surroundings {
+  readonly time: VirtualClock
+  readonly random: SeededRandom
+  readonly network: VirtualNetwork
+  /** Adds a line to the trace. */
+  note(who: string, text: string): void
+}
+
+export abstract class Host {
+  readonly host: string
+  /** The log of the current or last process. */
+  log: string[] = []
+  /** How far the wall clock is ahead. */
+  skewMs = 0
+  /** How often a process was stopped here. */
+  pauses = 0
+  protected readonly world: Surroundings
+  protected life: Life | null = null
+
+  constructor(world: Surroundings, host: string) {
+    this.world = world
+    this.host = host
+  }
+
+  get isRunning(): boolean {
+    return this.life?.alive ?? false
+  }
+
+  get isPaused(): boolean {
+    return this.life?.isPaused ?? false
+  }
+
+  abstract boot(): void
+
+  /** The process is not told: it only never hears from its ports again. The system closes its sockets. */
+  kill(): void {
+    this.life?.close()
+  }
+
+  /** Until the next `boot` nothing answers at this address, and no peer learns that its connection is gone. */
+  losePower(): void {
+    this.world.network.unplug(this.host)
+    this.kill()
+  }
+
+  /** SIGSTOP, and SIGCONT after `ms`. */
+  pause(ms: number): void {
+    this.pauses++
+    this.life?.pause(ms)
+  }
+
+  protected beginLife(): Life {
+    if (this.isRunning) throw new Error(`${this.host} is running`)
+    this.world.network.plugIn(this.host)
+    this.life = new Life(this.world.time, this.host)
+    this.log = []
+    return this.life
+  }
+
+  protected wallUs(): number {
+    return Math.floor((EPOCH_MS + this.skewMs) * 1000 + this.world.time.now * 1000)
+  }
+
+  protected configLines(text: string): Iterable<ConfigLine> {
+    return readConfig({ file: null, stdin: text, options: null }, NO_INCLUDES, () => {})
+  }
+
+  protected commonPorts(life: Life): { clock: Clock; timers: Life; random: SeededRandom; log: Log } {
+    const { world } = this
+    let lastUs = 0
+    const note = (text: string): void => {
+      if (!life.alive) return
+      this.log.push(text)
+      world.note(this.host, text)
+    }
+    return {
+      clock: {
+        wallMs: () => Math.floor(this.wallUs() / 1000),
+        wallUs: () => this.wallUs(),
+        monotonicUs: () => (lastUs = Math.max(world.time.now * 1000, lastUs + US_PER_READING)),
+      },
+      timers: life,
+      random: new SeededRandom(world.random.below(2 ** 31)),
+      log: { debug() {}, verbose() {}, notice: note, warning: note },
+    }
+  }
+}

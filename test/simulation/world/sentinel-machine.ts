@@ -1,0 +1,96 @@
+/* A host on which one real sentinel runs at a time. Its configuration file is replaced as a whole, or not. */
+import { SentinelConfig } from '../../../sentinel/config/sentinel-config.ts'
+import { createState } from '../../../sentinel/core/state.ts'
+import type { Action, SentinelState } from '../../../sentinel/core/types.ts'
+import { coreTime } from '../../../sentinel/engine/sentinel.ts'
+import { createSentinel } from '../../../sentinel/node/create-sentinel.ts'
+import type { SentinelPorts } from '../../../sentinel/node/ports.ts'
+import { Host, NO_DESCRIPTOR_LIMIT, PROCESS, type Surroundings } from './host.ts'
+import type { Life } from './life.ts'
+
+export const SENTINEL_PORT = 26379
+/** Redis's 30 s would make every run with a pause that much longer. */
+const TILT_PERIOD_MS = 3000
+
+export class SentinelMachine extends Host {
+  state!: SentinelState
+  /** The longest time that a save takes. */
+  slowestDiskMs = 4
+  /** Its disk never refuses; the simulation of the core has those that do. */
+  readonly forgetful = false
+  readonly forgot = false
+  onStart: () => void = () => {}
+  onStep: (actions: readonly Action[]) => void = () => {}
+  private file: string
+
+  constructor(world: Surroundings, host: string, file: string) {
+    super(world, host)
+    this.file = file
+  }
+
+  get myid(): string {
+    return this.state.myid
+  }
+
+  /** The process must have ended. */
+  replaceDisk(file: string): void {
+    this.file = file
+  }
+
+  boot(): void {
+    const life = this.beginLife()
+    const ports = this.ports(life)
+    const config = new SentinelConfig()
+    config.load(this.configLines(this.file))
+    const now = coreTime(ports.clock)
+    this.state = createState({
+      myid: ports.random.hex(40),
+      port: SENTINEL_PORT,
+      seed: ports.random.below(2 ** 32),
+      now,
+      environment: {
+        canExecute: () => false,
+        canResolve: () => true,
+        addressOf: host => host,
+        sign: (password, text) => `${password.length}.${text.length}`,
+      },
+    })
+    this.state.periods.tiltPeriod = TILT_PERIOD_MS
+    config.apply(this.state, now)
+    const node = createSentinel({ store: config.store, state: this.state, loglevel: null }, ports)
+    this.world.network.listen(life, SENTINEL_PORT, connection => node.sessions.accept(connection, null))
+    this.onStart()
+    node.start({ stepped: (_state, actions) => this.onStep(actions) })
+  }
+
+  private ports(life: Life): SentinelPorts {
+    const { network, random } = this.world
+    const delayMs = (): number => (this.slowestDiskMs * random.below(500)) / 1000
+    return {
+      ...this.commonPorts(life),
+      network: {
+        descriptors: NO_DESCRIPTOR_LIMIT,
+        dial: ({ host, port }, events) => network.dial(life, host, port, events),
+        close: () => life.close(),
+      },
+      names: { find: (host, _names, done) => life.soon(() => done(host)), distrust() {} },
+      stateFile: {
+        save: (change, done) => {
+          const text = change(this.file)
+          life.in(delayMs(), () => {
+            this.file = text
+            life.in(delayMs(), () => done(null))
+          })
+        },
+      },
+      scripts: { run() {}, kill() {} },
+      files: { readFile: () => null, writeFile: () => 'Read-only file system' },
+      process: {
+        info: () => PROCESS,
+        setLogLevel() {},
+        shutdown: () => life.close(),
+        exit: () => life.close(),
+      },
+    }
+  }
+}
