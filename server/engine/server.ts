@@ -97,8 +97,8 @@ export class Server implements ReplySink {
   readonly callLogs: CallLogs
   readonly hotKeys: HotKeys
   readonly latency: LatencyMonitor
-  /** Null until scripting has set it. */
-  functions: FunctionLibraries | null
+  /** Set by scripting. */
+  functions!: FunctionLibraries
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */
   onReplaced: (why: string) => void
   /** Called before the data set is removed for another that is not complete yet. Set by persistence. */
@@ -177,7 +177,6 @@ export class Server implements ReplySink {
       )
       this.logger.warning(`Current errors code list: ${words.join(', ')}`)
     }
-    this.functions = null
     this.onReplaced = () => {}
     this.onEmptying = () => {}
     this.rates = new Rates()

@@ -45,11 +45,11 @@ export type MemoryUse = {
   databases: { index: number; keys: number; main: number; expires: number }[]
 }
 
-export function measureMemory(server: Server, persistence: Persistence | null): MemoryUse {
+export function measureMemory(server: Server, persistence: Persistence): MemoryUse {
   const { keyspace, stats } = server
   const { rss, totalMemory, heapUsed } = server.parts.world.process()
   server.buffers.weighAll()
-  const replicationLog = measureLog(server, persistence?.aof.waiting ?? 0)
+  const replicationLog = measureLog(server, persistence.aof.waiting)
   const { tables, databases } = measureTables(server)
   const used = server.totalMemory()
   stats.peakMemory = Math.max(stats.peakMemory, used)

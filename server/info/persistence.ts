@@ -5,9 +5,9 @@ import type { Subject } from './subject.ts'
 
 type Fields = readonly InfoField<Subject>[]
 
-/** An info field that is missing in a server without persistence. */
-function kept<Value>(read: (persistence: Persistence, subject: Subject) => Value) {
-  return (subject: Subject): Value | null => subject.persistence && read(subject.persistence, subject)
+/** Reads a field from the subject's persistence. */
+function ofPersistence<Value>(read: (persistence: Persistence, subject: Subject) => Value) {
+  return (subject: Subject): Value => read(subject.persistence, subject)
 }
 
 const SNAPSHOT: Fields = [
@@ -16,31 +16,31 @@ const SNAPSHOT: Fields = [
   // reason.
   field(
     'current_cow_peak',
-    kept(({ held }) => held.peak),
+    ofPersistence(({ held }) => held.peak),
   ),
   field(
     'current_cow_size',
-    kept(({ held }) => held.current),
+    ofPersistence(({ held }) => held.current),
   ),
   field(
     'current_cow_size_age',
-    kept(({ held }, { wallMs }) => {
+    ofPersistence(({ held }, { wallMs }) => {
       return held.lookedAt === 0 ? 0 : Math.max(0, Math.floor((wallMs - held.lookedAt) / 1000))
     }),
   ),
   hundredths(
     'current_fork_perc',
-    kept(({ saver: { progress } }) => {
+    ofPersistence(({ saver: { progress } }) => {
       return progress.total === 0 ? 0 : (progress.processed * 100) / progress.total
     }),
   ),
   field(
     'current_save_keys_processed',
-    kept(({ saver }) => saver.progress.processed),
+    ofPersistence(({ saver }) => saver.progress.processed),
   ),
   field(
     'current_save_keys_total',
-    kept(({ saver }) => saver.progress.total),
+    ofPersistence(({ saver }) => saver.progress.total),
   ),
 ]
 
@@ -53,7 +53,7 @@ const RDB: Fields = [
   field(
     'rdb_bgsave_in_progress',
     // As in Redis, the payload of a full sync counts.
-    kept(({ saver, aof }, { server }) => {
+    ofPersistence(({ saver, aof }, { server }) => {
       return saver.running || (server.keyspace.snapshotRunning && !aof.inRewrite)
     }),
     gauge('redis_rdb_bgsave_in_progress', '1 while a snapshot is saved, or sent to replicas.'),
@@ -65,33 +65,33 @@ const RDB: Fields = [
   ),
   status(
     'rdb_last_bgsave_status',
-    kept(({ saver }) => saver.lastOk),
+    ofPersistence(({ saver }) => saver.lastOk),
     gauge('redis_rdb_last_bgsave_status', '1 when the last save ended well.'),
   ),
   field(
     'rdb_last_bgsave_time_sec',
-    kept(({ saver }) => saver.lastSeconds),
+    ofPersistence(({ saver }) => saver.lastSeconds),
     gauge('redis_rdb_last_bgsave_duration_sec', 'Duration of the last save, seconds; -1: none.'),
   ),
   field(
     'rdb_current_bgsave_time_sec',
-    kept(({ saver }) => saver.currentSeconds),
+    ofPersistence(({ saver }) => saver.currentSeconds),
     gauge('redis_rdb_current_bgsave_duration_sec', 'Duration of the running save so far, seconds; -1: none.'),
   ),
   field(
     'rdb_saves',
-    kept(({ saver }) => saver.saves),
+    ofPersistence(({ saver }) => saver.saves),
   ),
   field(
     'rdb_last_cow_size',
-    kept(({ held }) => held.bySave),
+    ofPersistence(({ held }) => held.bySave),
     gauge('redis_rdb_last_cow_size_bytes', 'Extra memory the last save held at most, bytes.'),
   ),
   field(
     'rdb_last_load_keys_expired',
-    kept(({ expiredKeys }) => expiredKeys),
+    ofPersistence(({ expiredKeys }) => expiredKeys),
   ),
-  field('rdb_last_load_keys_loaded', ({ persistence }) => persistence?.loadedKeys ?? 0),
+  field('rdb_last_load_keys_loaded', ({ persistence }) => persistence.loadedKeys),
   field(
     'rdb_last_load_keys_skipped',
     s => s.server.skippedKeys,
@@ -105,27 +105,27 @@ const RDB: Fields = [
 const AOF: Fields = [
   field(
     'aof_enabled',
-    ({ persistence }) => persistence !== null && persistence.aof.state !== 'off',
+    ({ persistence }) => persistence.aof.state !== 'off',
     gauge('redis_aof_enabled', '1 when appendonly is on.'),
   ),
   field(
     'aof_rewrite_in_progress',
-    kept(({ aof }) => aof.inRewrite),
+    ofPersistence(({ aof }) => aof.inRewrite),
     gauge('redis_aof_rewrite_in_progress', '1 while the append only file is rewritten.'),
   ),
   field(
     'aof_rewrite_scheduled',
-    kept(({ aof }) => aof.scheduled),
+    ofPersistence(({ aof }) => aof.scheduled),
     gauge('redis_aof_rewrite_scheduled', '1 while a rewrite waits for a snapshot to end.'),
   ),
   field(
     'aof_last_rewrite_time_sec',
-    kept(({ aof }) => aof.history.lastSeconds),
+    ofPersistence(({ aof }) => aof.history.lastSeconds),
     gauge('redis_aof_last_rewrite_duration_sec', 'Duration of the last rewrite, seconds; -1: none.'),
   ),
   field(
     'aof_current_rewrite_time_sec',
-    kept(({ aof: { rewriting } }, { server }) => {
+    ofPersistence(({ aof: { rewriting } }, { server }) => {
       if (rewriting === null) return -1
       return Math.max(0, Math.floor((server.keyspace.state.now - rewriting.startedAt) / 1000))
     }),
@@ -133,32 +133,32 @@ const AOF: Fields = [
   ),
   status(
     'aof_last_bgrewrite_status',
-    kept(({ aof }) => aof.history.lastOk),
+    ofPersistence(({ aof }) => aof.history.lastOk),
     gauge('redis_aof_last_bgrewrite_status', '1 when the last rewrite ended well.'),
   ),
   field(
     'aof_rewrites',
-    kept(({ aof }) => aof.history.begun),
+    ofPersistence(({ aof }) => aof.history.begun),
   ),
   field(
     'aof_rewrites_consecutive_failures',
-    kept(({ aof }) => aof.history.consecutiveFailures),
+    ofPersistence(({ aof }) => aof.history.consecutiveFailures),
   ),
   status(
     'aof_last_write_status',
-    kept(({ aof }) => aof.writeError === null),
+    ofPersistence(({ aof }) => aof.writeError === null),
     gauge('redis_aof_last_write_status', '1 when the last write to the append only file ended well.'),
   ),
   field(
     'aof_last_cow_size',
-    kept(({ held }) => held.byRewrite),
+    ofPersistence(({ held }) => held.byRewrite),
     gauge('redis_aof_last_cow_size_bytes', 'Extra memory the last rewrite held at most, bytes.'),
   ),
 ]
 
-/** An info field that is missing without an append only file. */
+/** A field that is missing without an append only file. */
 const written = (read: (aof: Persistence['aof']) => number | boolean) =>
-  kept(({ aof }) => (aof.state === 'off' ? null : read(aof)))
+  ofPersistence(({ aof }) => (aof.state === 'off' ? null : read(aof)))
 
 const AOF_SIZES: Fields = [
   field(
@@ -191,18 +191,18 @@ const AOF_SIZES: Fields = [
   ),
   // Dashboards expect these two metrics even without an append only file.
   metricOnly(
-    kept(({ aof }) => aof.syncsPending),
+    ofPersistence(({ aof }) => aof.syncsPending),
     gauge('redis_aof_pending_bio_fsync', 'Fsyncs waiting for the disk.'),
   ),
   metricOnly(
-    kept(({ aof }) => aof.delayedFsync),
+    ofPersistence(({ aof }) => aof.delayedFsync),
     gauge('redis_aof_delayed_fsync', 'Fsyncs that had to wait for an earlier one.'),
   ),
 ]
 
-/** An info field that is missing unless a data set is being loaded. */
+/** A field that is missing unless a data set is being loaded. */
 const loaded = (read: (load: LoadProgress, seconds: number) => number) =>
-  kept(({ load }, { server }) => {
+  ofPersistence(({ load }, { server }) => {
     return load && read(load, (server.keyspace.state.now - load.startedAt) / 1000)
   })
 

@@ -65,7 +65,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
   BUILD,
   metricOnly(() => 1, gauge('redis_up', 'Whether the instance answers.')),
   information('redis_instance_info', 'Information about the instance, as labels.', s => ({
-    role: s.replication?.isReplica() ? 'slave' : 'master',
+    role: s.replication.isReplica() ? 'slave' : 'master',
     redis_version: REDIS_VERSION,
     redis_build_id: s.process.buildId,
     redis_mode: s.context.host.mode,
@@ -74,7 +74,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
     tcp_port: String(tcpPort(s)),
     run_id: s.server.runId,
     process_id: String(s.process.pid),
-    master_replid: s.replication?.history.id ?? '',
+    master_replid: s.replication.history.id,
   })),
 ]
 

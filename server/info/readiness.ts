@@ -26,7 +26,7 @@ export interface Condition {
 export function conditionOf({ context, server, replication, primary }: Subject): Condition {
   const { loading, shuttingDown, pauses, settings } = server
   return {
-    role: replication?.isReplica() ? 'slave' : 'master',
+    role: replication.isReplica() ? 'slave' : 'master',
     loading,
     shuttingDown,
     writesRefused: context.engine.writesRefused(),
@@ -75,7 +75,7 @@ export function serverServing(subject: Subject): Readiness {
 
 /** Whether a replica without a link had one since it became a replica, and still has that data. */
 function wasInSync({ replication }: Subject): boolean {
-  return replication !== null && replication.link.downSince !== 0 && replication.history.known
+  return replication.link.downSince !== 0 && replication.history.known
 }
 
 /** The error that a client's write would get now, also if the eviction policy finds no key to evict. */

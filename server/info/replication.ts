@@ -21,7 +21,7 @@ function ofLink<Value>(
 ): (subject: Subject) => Value | null {
   return subject => {
     const { primary, replication } = subject
-    if (primary === null || replication === null || !when(replication.link, primary)) return null
+    if (primary === null || !when(replication.link, primary)) return null
     return read(replication.link, primary, subject)
   }
 }
@@ -81,12 +81,12 @@ const LINK: Fields = [
   ),
   field(
     'master_sync_last_io_seconds_ago',
-    ofLink(({ lastIo }, _, { replication }) => wholeSeconds(replication!.wiring.now() - lastIo), syncing),
+    ofLink(({ lastIo }, _, { replication }) => wholeSeconds(replication.wiring.now() - lastIo), syncing),
   ),
   field(
     'master_link_down_since_seconds',
     ofLink(({ downSince }, _, { replication }) => {
-      return downSince === 0 ? -1 : wholeSeconds(replication!.wiring.now() - downSince)
+      return downSince === 0 ? -1 : wholeSeconds(replication.wiring.now() - downSince)
     }, down),
   ),
   field(
@@ -217,23 +217,23 @@ const LAG: Fields = [
   ),
 ]
 
-const active = ({ replication }: Subject): boolean => replication?.backlogActive() ?? false
+const active = ({ replication }: Subject): boolean => replication.backlogActive()
 
 export const REPLICATION: Fields = [
-  field('role', ({ replication }) => (replication?.isReplica() ? 'slave' : 'master')),
+  field('role', ({ replication }) => (replication.isReplica() ? 'slave' : 'master')),
   ...LINK,
   field(
     'connected_slaves',
-    ({ replication }) => replication?.primary.peers.size ?? 0,
+    ({ replication }) => replication.primary.peers.size,
     gauge('redis_connected_slaves', 'Replicas connected.'),
   ),
   field('min_slaves_good_slaves', ({ server, replication }) => {
-    return server.settings.minReplicasToWrite > 0 && replication !== null ? replication.goodReplicas() : null
+    return server.settings.minReplicasToWrite > 0 ? replication.goodReplicas() : null
   }),
   PEERS,
-  field('master_failover_state', ({ replication }) => replication?.failover.state ?? null),
-  field('master_replid', ({ replication }) => replication?.history.id ?? null),
-  field('master_replid2', ({ replication }) => replication?.history.secondId ?? null),
+  field('master_failover_state', ({ replication }) => replication.failover.state),
+  field('master_replid', ({ replication }) => replication.history.id),
+  field('master_replid2', ({ replication }) => replication.history.secondId),
   field(
     'master_repl_offset',
     ({ server }) => server.replicationLog.end,
@@ -241,7 +241,7 @@ export const REPLICATION: Fields = [
   ),
   field(
     'second_repl_offset',
-    ({ replication }) => replication?.history.secondOffset ?? null,
+    ({ replication }) => replication.history.secondOffset,
     gauge('redis_second_repl_offset', 'Offset up to which the second replication ID holds; -1: none.'),
   ),
   field('repl_backlog_active', active, gauge('redis_repl_backlog_is_active', '1 when there is a backlog.')),

@@ -24,9 +24,8 @@ interface ClientCounts {
 export class Subject {
   readonly context: NodeContext
   readonly server: Server
-  /** Null in a server without persistence, such as the one that the warm-up uses. */
-  readonly persistence: Persistence | null
-  readonly replication: Replication | null
+  readonly persistence: Persistence
+  readonly replication: Replication
   /** Wall-clock ms. */
   readonly wallMs: number
   private measured: MemoryUse | null
@@ -73,12 +72,12 @@ export class Subject {
   }
 
   get replicas(): ReplicaInfo[] {
-    return this.replication === null ? [] : replicaInfo(this.replication)
+    return replicaInfo(this.replication)
   }
 
   /** Null on a primary. */
   get primary(): PrimaryInfo | null {
-    return this.replication && primaryInfo(this.replication)
+    return primaryInfo(this.replication)
   }
 }
 

@@ -4,9 +4,9 @@ import type { Subject } from './subject.ts'
 export function serverTopology({ server, replication, primary, replicas }: Subject) {
   const offset = server.replicationLog.end
   return {
-    role: replication?.isReplica() ? 'slave' : 'master',
+    role: replication.isReplica() ? 'slave' : 'master',
     run_id: server.runId,
-    replid: replication?.history.id ?? '',
+    replid: replication.history.id,
     offset,
     master: primary && {
       host: primary.host,

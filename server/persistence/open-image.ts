@@ -108,7 +108,7 @@ function commandImage(server: Server): Opening {
     const writer = new CommandWriter(sink)
     const { now } = server.keyspace.state
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
-    for (const code of server.functions?.codes() ?? []) {
+    for (const code of server.functions.codes()) {
       writer.request(3, 'FUNCTION')
       writer.text('LOAD')
       writer.bytes(code, 0, code.length)

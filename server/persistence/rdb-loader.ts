@@ -251,8 +251,8 @@ export class RdbLoader implements RdbHandler {
   }
 
   functionLibrary(code: Uint8Array): void {
-    this.libraries ??= this.server.functions?.beside() ?? null
-    const wrong = this.libraries?.take([code], 'append') ?? null
+    this.libraries ??= this.server.functions.beside()
+    const wrong = this.libraries.take([code], 'append')
     if (wrong !== null) {
       const words = `Failed loading library, ${wrong}`
       throw new RdbError(words, this.reader.offset, 'corrupt', words)
@@ -261,7 +261,7 @@ export class RdbLoader implements RdbHandler {
 
   /** After a complete stream: replaces the server's functions by those of the stream. */
   takeLibraries(): void {
-    this.server.functions?.adopt(this.libraries)
+    this.server.functions.adopt(this.libraries)
   }
 
   end(): void {

@@ -66,7 +66,7 @@ export function openRdb(
   // An append only file says this at its end.
   if (server.divergence.command !== null && !aofBase) writer.aux('repl-diverged', server.divergence.command)
   writer.aux('aof-base', aofBase ? '1' : '0')
-  for (const code of server.functions?.codes() ?? []) writer.functionLibrary(code)
+  for (const code of server.functions.codes()) writer.functionLibrary(code)
   return writer
 }
 

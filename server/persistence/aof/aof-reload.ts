@@ -47,7 +47,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   const { current } = clients
   engine.server.setLoading(true)
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-  engine.server.functions?.adopt(null)
+  engine.server.functions.adopt(null)
   let loader: AofLoader | null = null
   let name = ''
   try {
