@@ -2,9 +2,10 @@
  * A node that nothing can reach and that reaches nothing: no timer fires, and it has neither files nor
  * connections. Its owner drives the engine directly, to warm up the code or to check a file.
  */
+
+import { NullTransport } from '../../shared/client/null-transport.ts'
 import { FileError, type Files } from '../../shared/ports/files.ts'
 import type { ProcessInfo } from '../../shared/ports/process.ts'
-import type { Transport } from '../../shared/ports/transport.ts'
 import { defaultConfig } from './config.ts'
 import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
@@ -16,22 +17,6 @@ export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua'
 /** Has the default configuration. */
 export function offlineNode(parts: OfflineParts): Node {
   return createNode(defaultConfig(), offlinePorts(parts))
-}
-
-/** Discards what is sent. */
-export class NullTransport implements Transport {
-  send(): boolean {
-    return true
-  }
-
-  pending(): number {
-    return 0
-  }
-
-  drained(): void {}
-  end(): void {}
-  destroy(): void {}
-  pause(): void {}
 }
 
 function nothing(): void {}

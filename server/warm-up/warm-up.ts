@@ -7,10 +7,11 @@
 
 import { type Viewed, viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Client } from '../../shared/client/client.ts'
+import { NullTransport } from '../../shared/client/null-transport.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
-import { NullTransport, type OfflineParts, offlineNode } from '../node/offline-node.ts'
+import { type OfflineParts, offlineNode } from '../node/offline-node.ts'
 import { type Words, warmUpRequests } from './requests.ts'
 import { warmUpSnapshot } from './warm-up-snapshot.ts'
 

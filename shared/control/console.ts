@@ -3,8 +3,9 @@
  * action of the control plane does exactly what the command does, with its checks and its error texts.
  */
 import RedisParser from 'redis-parser'
+import { NullTransport } from '../client/null-transport.ts'
 import type { Answer } from '../io/conversation.ts'
-import { type InternalClient, NO_TRANSPORT } from './internal-client.ts'
+import type { InternalClient } from './internal-client.ts'
 import { ProblemError } from './problem.ts'
 
 /**
@@ -29,13 +30,12 @@ export function runCommand(internalClient: InternalClient, ...words: string[]): 
       // The process may still be writing this client's reply.
       setImmediate(() => connection.close())
     }
-    const connection = internalClient({
-      ...NO_TRANSPORT,
-      send: (buffer, from, to) => {
-        parser.execute(Buffer.from(buffer.subarray(from, to)))
-        return true
-      },
-    })
+    const transport = new NullTransport()
+    transport.send = (buffer, from, to) => {
+      parser.execute(Buffer.from(buffer.subarray(from, to)))
+      return true
+    }
+    const connection = internalClient(transport)
     const parts = words.map(word => `$${Buffer.byteLength(word)}\r\n${word}\r\n`)
     connection.receive(Buffer.from(`*${words.length}\r\n${parts.join('')}`))
   })

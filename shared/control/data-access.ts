@@ -12,10 +12,10 @@ import { EVERY_DATABASE } from '../acl/database-rules.ts'
 import type { User } from '../acl/user.ts'
 import { Client } from '../client/client.ts'
 import { describeClient } from '../client/describe.ts'
+import { NullTransport } from '../client/null-transport.ts'
 import { formatAddress } from '../io/bind-address.ts'
 import { Args } from '../resp/args.ts'
 import { type Access, type Refusal, refusal } from './access.ts'
-import { NO_TRANSPORT } from './internal-client.ts'
 import { isKnownHost } from './known-host.ts'
 
 /** What a user must be allowed for a route. */
@@ -119,7 +119,7 @@ function forbidden(
 /** The connection as ACL LOG describes it; it is not one of CLIENT LIST. */
 function clientOf({ remoteAddress, remotePort, localAddress, localPort }: Socket, now: number): Client {
   const from = formatAddress(remoteAddress, remotePort)
-  const client = new Client(0, NO_TRANSPORT, from, formatAddress(localAddress, localPort), false, now)
+  const client = new Client(0, new NullTransport(), from, formatAddress(localAddress, localPort), false, now)
   client.name = 'control-plane'
   return client
 }

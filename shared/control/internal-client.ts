@@ -6,16 +6,6 @@ import type { Transport } from '../ports/transport.ts'
 /** Accepts a connection; returns functions to send bytes on it and to close it. */
 export type InternalClient = (transport: Transport) => { receive(bytes: Uint8Array): void; close(): void }
 
-/** The transport of a client without a socket. */
-export const NO_TRANSPORT: Transport = {
-  send: () => true,
-  pending: () => 0,
-  drained: () => {},
-  end: () => {},
-  destroy: () => {},
-  pause: () => {},
-}
-
 /** Creates a separate client for the commands of the control plane. */
 export function internalClientOf(
   clients: Clients,

@@ -22,26 +22,17 @@ import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
 import type { NodeContext, Subsystems } from '../../../server/subsystems.ts'
 import type { Client } from '../../../shared/client/client.ts'
+import { NullTransport } from '../../../shared/client/null-transport.ts'
 import type { Command } from '../../../shared/command/command.ts'
 import { sharedCommands } from '../../../shared/commands/list.ts'
-import type { Transport } from '../../../shared/ports/transport.ts'
 
-class Wire implements Transport {
+class Wire extends NullTransport {
   sent = ''
 
-  send(buf: Uint8Array, start: number, end: number): boolean {
+  override send(buf: Uint8Array, start: number, end: number): boolean {
     this.sent += Buffer.from(buf.subarray(start, end)).latin1Slice()
     return true
   }
-
-  pending(): number {
-    return 0
-  }
-
-  drained(): void {}
-  end(): void {}
-  destroy(): void {}
-  pause(): void {}
 }
 
 const SYSTEM = offlineParts()
