@@ -10,7 +10,7 @@
 #
 # The root file system may be read-only (--read-only): only /data is written to. The process is the container's
 # first and takes its signals itself: no shell and no init stands before it. test/integration/helm/image.test.ts
-# carries these steps out in an empty folder.
+# carries these steps out in an empty directory.
 
 FROM node:26-trixie-slim AS build
 WORKDIR /build
@@ -35,7 +35,7 @@ COPY --from=build /build/dist ./
 # For `docker exec ... holdfast status` and the other tools.
 ENV PATH=/app/bin:$PATH
 RUN mkdir bin && ln -s ../cli/main.js bin/holdfast
-# A volume that is made for the image gets this folder's owner.
+# A volume that is made for the image gets this directory's owner.
 RUN install -d -o 65532 -g 65532 -m 0750 /data
 USER 65532:65532
 VOLUME /data

@@ -14,7 +14,7 @@ alerting:
         - targets: ["127.0.0.1:9093"]
 
 scrape_configs:
-  # One job of servers is one deployment: rules and boards count the primaries of each job. Where `control-token` is set
+  # One job of servers is one deployment: rules and dashboards count the primaries of each job. Where `control-token` is set
   # and `control-anonymous-reads` is not, a job brings the token; with `control-tls yes` it speaks HTTPS:
   #
   #   authorization: {credentials_file: /etc/prometheus/holdfast-token}

@@ -12,14 +12,14 @@
   const running = process.versions.node
   if (Number(running.split('.')[0]) < needed) {
     process.stderr.write(
-      `Holdfast needs Node ${needed} or newer, but Node ${running} ran it: run "npm ci" in its folder, ` +
+      `Holdfast needs Node ${needed} or newer, but Node ${running} ran it: run "npm ci" in its directory, ` +
         'then start it with node_modules/.bin/node in place of node.\n',
     )
     process.exitCode = 1
   } else if (!process.getBuiltinModule('node:module').isBuiltin('node:ffi')) {
     process.stderr.write(
       `Holdfast needs node:ffi, which this Node ${running} lacks or has switched off: run "npm ci" in its ` +
-        'folder, then start it with node_modules/.bin/node in place of node.\n',
+        'directory, then start it with node_modules/.bin/node in place of node.\n',
     )
     process.exitCode = 1
   } else {

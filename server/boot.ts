@@ -172,7 +172,7 @@ function attachProcess(node: Node, descriptors: Descriptors, configFile: string)
 
 function warmUp({ background, turns: { timers }, server }: Node, build: Build): void {
   const done = (): void => {
-    server.logger.debug('The common commands have been rehearsed')
+    server.logger.debug('The warm-up is complete')
     timers.after(COMPILED_AFTER_MS, returnFreedMemory)
   }
   scheduleWarmUp(background, timers, () => new WarmUp(offlineParts(build)), done)

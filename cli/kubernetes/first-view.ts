@@ -33,7 +33,7 @@ export async function firstPrimary(
     if (chosen !== 'wait') return chosen
     if (waitedMs >= reportAt) {
       const silent = servers.filter((_, at) => answers[at] === null).map(({ host }) => host)
-      log(`Waiting for servers to say who was the primary: ${silent.join(', ')}`)
+      log(`Waiting for servers to report which was the primary: ${silent.join(', ')}`)
       reportAt = waitedMs + REPORT_MS
     }
     await sleep(RETRY_MS)

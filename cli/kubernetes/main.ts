@@ -118,7 +118,7 @@ async function run(role = ''): Promise<void> {
   else if (role === 'password') {
     await changePassword(readPod(process.env), await text(process.stdin))
     log('All take the new password, and the old one still counts')
-  } else throw new Error(`say server, sentinel, check, primary-last or password, not '${role}'`)
+  } else throw new Error(`unknown command '${role}': use server, sentinel, check, primary-last or password`)
 }
 
 run(process.argv[2]).catch((error: Error) => {

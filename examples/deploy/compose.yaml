@@ -1,4 +1,4 @@
-# Three servers and three sentinels by Docker Compose, from the folder of the project:
+# Three servers and three sentinels by Docker Compose, from the directory of the project:
 #
 #   docker build -t holdfast .
 #   echo 'a long password' > password.txt

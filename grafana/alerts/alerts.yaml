@@ -44,7 +44,7 @@ groups:
           component: "availability"
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} was started {{ $value }} times within 30 minutes"
-          description: "The process keeps ending and is started again, each time without its clients."
+          description: "The process keeps exiting and is restarted, each time without its clients."
           runbook_url: "docs/runbook.md#holdfastrestarts"
       - alert: "HoldfastNoPrimary"
         expr: "namespace_job:holdfast_primaries:sum == 0"
@@ -120,7 +120,7 @@ groups:
           component: "availability"
         annotations:
           summary: "{{ $value | humanizePercentage }} of replies of {{ $labels.instance }} are errors"
-          description: "Clients get errors in numbers; the board says which."
+          description: "Clients get errors in numbers; the dashboard shows which."
           runbook_url: "docs/runbook.md#holdfasterrorreplies"
   - name: "holdfast-performance"
     rules:
@@ -367,7 +367,7 @@ groups:
           component: "sentinel"
         annotations:
           summary: "A failover of {{ $labels.master_name }} ended as {{ $labels.outcome }}"
-          description: "The sentinel that led it could not bring it to its end; it is tried again after failover-timeout."
+          description: "The sentinel that led it could not complete it; it is tried again after failover-timeout."
           runbook_url: "docs/runbook.md#holdfastfailoverfailed"
   - name: "holdfast-persistence"
     rules:
@@ -498,5 +498,5 @@ groups:
           component: "memory"
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} takes {{ $value | humanizePercentage }} of its memory limit"
-          description: "The system may end it for want of memory, or swap, which is as bad."
+          description: "The system may kill it for lack of memory, or swap, which is as bad."
           runbook_url: "docs/runbook.md#holdfastmachinememorylow"

@@ -52,9 +52,9 @@ tls:
   # -- Whether clients, servers and sentinels speak TLS, and nothing else, and the control ports HTTPS.
   enabled: false
   # -- A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager makes them; renewed files are read anew. Empty: the
-  # chart makes an authority and a certificate at the first installation, for ten years.
+  # chart makes a CA and a certificate at the first installation, for ten years.
   existingSecret: ""
-  # -- Whether clients need a certificate of that authority.
+  # -- Whether clients need a certificate of that CA.
   clientCertificates: false
 
 server:
@@ -339,7 +339,7 @@ metrics:
     enabled: true
     # -- The label that the sidecar looks for, set to "1".
     label: grafana_dashboard
-    # -- Annotations, such as the sidecar's folder.
+    # -- Annotations, such as the sidecar's Grafana folder.
     annotations: {}
 
 tests:

@@ -68,7 +68,7 @@ export function findSaved(path: string, dir = process.cwd()): SavedState | null 
  */
 export function repairConfigFile(path: string, dir = process.cwd()): boolean {
   if (!existsSync(path)) return false
-  return orRefuse(`Can't put ${path} right from its copy`, () => repairTorn(path, copyPaths(path, dir)))
+  return orRefuse(`Can't repair ${path} from its copy`, () => repairTorn(path, copyPaths(path, dir)))
 }
 
 function orRefuse<T>(what: string, work: () => T): T {

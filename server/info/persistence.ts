@@ -66,7 +66,7 @@ const RDB: Fields = [
   status(
     'rdb_last_bgsave_status',
     ofPersistence(({ saver }) => saver.lastOk),
-    gauge('redis_rdb_last_bgsave_status', '1 when the last save ended well.'),
+    gauge('redis_rdb_last_bgsave_status', '1 when the last save succeeded.'),
   ),
   field(
     'rdb_last_bgsave_time_sec',
@@ -134,7 +134,7 @@ const AOF: Fields = [
   status(
     'aof_last_bgrewrite_status',
     ofPersistence(({ aof }) => aof.history.lastOk),
-    gauge('redis_aof_last_bgrewrite_status', '1 when the last rewrite ended well.'),
+    gauge('redis_aof_last_bgrewrite_status', '1 when the last rewrite succeeded.'),
   ),
   field(
     'aof_rewrites',
@@ -147,7 +147,7 @@ const AOF: Fields = [
   status(
     'aof_last_write_status',
     ofPersistence(({ aof }) => aof.writeError === null),
-    gauge('redis_aof_last_write_status', '1 when the last write to the append only file ended well.'),
+    gauge('redis_aof_last_write_status', '1 when the last write to the append only file succeeded.'),
   ),
   field(
     'aof_last_cow_size',

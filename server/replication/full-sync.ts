@@ -331,7 +331,7 @@ export class FullSync {
     if (this.attached.length > 0) return
     this.snapshot!.stop()
     this.worker?.abandon()
-    this.wiring.server.logger.warning('Snapshot for SYNC ended early: every replica it was for is gone')
+    this.wiring.server.logger.warning('Snapshot for SYNC aborted: every replica it was for is gone')
     this.end()
   }
 }

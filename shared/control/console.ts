@@ -22,7 +22,7 @@ export function runCommand(internalClient: InternalClient, ...words: string[]): 
       returnError: error => end(() => reject(new ProblemError(409, error.message))),
       returnFatalError: error => end(() => reject(error)),
     })
-    const late = new ProblemError(504, `${words[0]} has not answered in ${PATIENCE_MS / 1000} seconds`)
+    const late = new ProblemError(504, `${words[0]} timed out after ${PATIENCE_MS / 1000} seconds`)
     const timer = setTimeout(() => end(() => reject(late)), PATIENCE_MS)
     const end = (settle: () => void): void => {
       clearTimeout(timer)

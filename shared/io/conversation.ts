@@ -40,7 +40,7 @@ export class Conversation {
     socket.setNoDelay(true)
     socket.on('data', chunk => parser.execute(chunk as Buffer))
     socket.on('error', error => this.fail(error))
-    socket.on('close', () => this.fail(new Error('the connection ended')))
+    socket.on('close', () => this.fail(new Error('the connection was closed')))
   }
 
   /**

@@ -81,7 +81,7 @@ export function importDirection(source: Source): Violation[] {
   const found: Violation[] = []
   const own = floorOf(source.path)
   if (own?.floor === -1)
-    found.push({ where: source.path, what: 'its folder has no floor in test/style/imports.ts' })
+    found.push({ where: source.path, what: 'its directory has no floor in test/style/imports.ts' })
   for (const { target, line } of source.imports) {
     if (target === undefined) continue
     if (source.path === handover.from && target === handover.to) continue

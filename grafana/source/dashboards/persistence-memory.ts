@@ -12,7 +12,7 @@ const ok = words({ 0: ['failed', 'red'], 1: ['ok', 'green'] })
 const snapshots = [
   stat({
     title: 'Last save',
-    description: 'Whether the last BGSAVE of each server ended well.',
+    description: 'Whether the last BGSAVE of each server succeeded.',
     unit: 'none',
     queries: [[`min by (instance) (${of('redis_rdb_last_bgsave_status')})`, '{{instance}}']],
     words: ok,
@@ -21,7 +21,7 @@ const snapshots = [
   }),
   stat({
     title: 'Last write to the append only file',
-    description: 'Whether the last write to the append only file of each server ended well.',
+    description: 'Whether the last write to the append only file of each server succeeded.',
     unit: 'none',
     queries: [[`min by (instance) (${of('redis_aof_last_write_status')})`, '{{instance}}']],
     words: ok,

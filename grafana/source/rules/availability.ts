@@ -49,7 +49,7 @@ export const availability: Group<Alert> = {
       severity: 'warning',
       component: 'availability',
       summary: '{{ $labels.instance }} of {{ $labels.job }} was started {{ $value }} times within 30 minutes',
-      description: 'The process keeps ending and is started again, each time without its clients.',
+      description: 'The process keeps exiting and is restarted, each time without its clients.',
     },
     {
       name: 'HoldfastNoPrimary',
@@ -123,7 +123,7 @@ export const availability: Group<Alert> = {
       severity: 'warning',
       component: 'availability',
       summary: '{{ $value | humanizePercentage }} of replies of {{ $labels.instance }} are errors',
-      description: 'Clients get errors in numbers; the board says which.',
+      description: 'Clients get errors in numbers; the dashboard shows which.',
     },
   ],
 }

@@ -133,7 +133,7 @@ export const memory: Group<Alert> = {
       component: 'memory',
       summary:
         '{{ $labels.instance }} of {{ $labels.job }} takes {{ $value | humanizePercentage }} of its memory limit',
-      description: 'The system may end it for want of memory, or swap, which is as bad.',
+      description: 'The system may kill it for lack of memory, or swap, which is as bad.',
     },
   ],
 }

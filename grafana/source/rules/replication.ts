@@ -222,7 +222,7 @@ export const sentinels: Group<Alert> = {
       component: 'sentinel',
       summary: 'A failover of {{ $labels.master_name }} ended as {{ $labels.outcome }}',
       description:
-        'The sentinel that led it could not bring it to its end; it is tried again after failover-timeout.',
+        'The sentinel that led it could not complete it; it is tried again after failover-timeout.',
     },
   ],
 }

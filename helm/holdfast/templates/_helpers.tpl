@@ -184,7 +184,7 @@ per rendering, so that all objects have the same; empty when what the cluster ha
 {{- end -}}
 
 {{- /*
-The data of the TLS Secret as JSON: what the cluster has, else a new authority with a certificate for all names of this
+The data of the TLS Secret as JSON: what the cluster has, else a new CA with a certificate for all names of this
 release. Made once per rendering; empty when what the cluster has cannot be read from here.
 */ -}}
 {{- define "holdfast.tlsData" -}}
@@ -200,9 +200,9 @@ release. Made once per rendering; empty when what the cluster has cannot be read
 {{- $name := include "holdfast.fullname" . -}}
 {{- $domain := printf "%s.svc.%s" (include "holdfast.namespaceName" .) .Values.clusterDomain -}}
 {{- $names := list "localhost" (printf "*.%s" $domain) (printf "*.%s-data.%s" $name $domain) (printf "*.%s-sentinels.%s" $name $domain) -}}
-{{- $authority := genCA (printf "%s of %s" $name (include "holdfast.namespaceName" .)) 3650 -}}
-{{- $own := genSignedCert $name (list "127.0.0.1") $names 3650 $authority -}}
-{{- $data = dict "ca.crt" ($authority.Cert | b64enc) "tls.crt" ($own.Cert | b64enc) "tls.key" ($own.Key | b64enc) -}}
+{{- $ca := genCA (printf "%s of %s" $name (include "holdfast.namespaceName" .)) 3650 -}}
+{{- $own := genSignedCert $name (list "127.0.0.1") $names 3650 $ca -}}
+{{- $data = dict "ca.crt" ($ca.Cert | b64enc) "tls.crt" ($own.Cert | b64enc) "tls.key" ($own.Key | b64enc) -}}
 {{- end -}}
 {{- $_ := set .Values.tls "made" $data -}}
 {{- end -}}

@@ -35,7 +35,7 @@ metadata:
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
-  {{- /* Applications trust this authority: another one would lock them out. */}}
+  {{- /* Applications trust this CA: another one would lock them out. */}}
   {{- include "holdfast.kept" . }}
 type: kubernetes.io/tls
 data:

@@ -34,11 +34,11 @@ spec:
       interval: {{ $monitor.interval }}
       {{- $endpoint := default dict $monitor.endpoint }}
       relabelings:
-        # A pod keeps its name when its address changes, so series, boards and alerts go on.
+        # A pod keeps its name when its address changes, so series, dashboards and alerts go on.
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
         {{- if $byPod }}
-        # The same jobs as with a ServiceMonitor: boards and alerts group by them.
+        # The same jobs as with a ServiceMonitor: dashboards and alerts group by them.
         {{- range $component, $service := dict "server" "data" "sentinel" "sentinels" }}
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
           regex: {{ $component }}

@@ -48,14 +48,11 @@ const WORDS: Record<string, Words> = {
   '+convert-to-slave': who => [`${who} was a primary, and is told to follow`, 'neutral'],
   '+fix-slave-config': who => [`${who} is told to follow the right primary`, 'neutral'],
   '+failover-end': () => ['The failover is complete', 'good'],
-  '+failover-end-for-timeout': () => ['The failover ended; some replicas are yet to follow', 'bad'],
-  '-failover-abort-no-good-slave': () => ['The failover was given up: no replica is fit to take over', 'bad'],
-  '-failover-abort-not-elected': () => [
-    'The failover was given up: this sentinel was not elected',
-    'neutral',
-  ],
-  '-failover-abort-master-timeout': () => ['The failover was given up: the primary did not hand over', 'bad'],
-  '-failover-abort-slave-timeout': () => ['The failover was given up: the replica did not take over', 'bad'],
+  '+failover-end-for-timeout': () => ['The failover timed out; some replicas do not follow yet', 'bad'],
+  '-failover-abort-no-good-slave': () => ['The failover was aborted: no replica is fit to take over', 'bad'],
+  '-failover-abort-not-elected': () => ['The failover was aborted: this sentinel was not elected', 'neutral'],
+  '-failover-abort-master-timeout': () => ['The failover was aborted: the primary did not hand over', 'bad'],
+  '-failover-abort-slave-timeout': () => ['The failover was aborted: the replica did not take over', 'bad'],
 }
 
 /** Null for events that do not belong in the timeline. */

@@ -174,6 +174,6 @@ export const holdfast = [
     kind: bool(),
     default: 'yes',
     flags: ['immutable'],
-    about: 'whether an idle server rehearses common commands at the start, so that they are compiled',
+    about: 'whether an idle server warms up at the start: it runs common commands, to compile them',
   }),
 ]

@@ -64,7 +64,7 @@ export function handOver(
       turns.begin()
     } else {
       if (!replication.failover.running) replication.handover.end()
-      server.logger.warning('Nobody took over in time.')
+      server.logger.warning('Nobody took over before the timeout.')
     }
     // The pause lasts until the process ends, unless the process goes on or has become a replica.
     if (abandoned() || replication.isReplica()) server.pauses.end('shutdown')

@@ -40,7 +40,7 @@ export class SentinelLink {
           if (this.received.length > REPLY_MAX) this.fail('its reply is too long')
           else this.wake()
         },
-        closed: reason => this.fail(reason ?? 'the connection ended'),
+        closed: reason => this.fail(reason ?? 'the connection was closed'),
       },
     )
   }

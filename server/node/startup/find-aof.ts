@@ -147,7 +147,7 @@ export class FindAof {
     const manifest = numberedAbove(manifestOf(ours), found)
     this.write(manifest)
     server.logger.notice(
-      `The server ended before it could write the AOF manifest ${directory.manifestName}: written now`,
+      `The server stopped before it could write the AOF manifest ${directory.manifestName}: written now`,
     )
     return manifest
   }

@@ -16,6 +16,10 @@ import { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 import { loadRdb } from './load-rdb.ts'
 
+/** Precedes Redis's lines that name ./redis-check-aof; those stay last, where tools look for them. */
+const REPAIR_ADVICE =
+  'To repair the append only file, make a backup, then run: holdfast check-aof --fix <filename.manifest>'
+
 export class AofLoad {
   private readonly context: LoadContext
   private readonly aof: Aof
@@ -136,7 +140,9 @@ export class AofLoad {
     } catch (error) {
       if (!(error instanceof AofError)) throw error
       loader.discard()
-      reportAof(this.context.server.logger, name, error)
+      const { logger } = this.context.server
+      if (error.image === null && error.lastWords(name).includes('check-aof')) logger.warning(REPAIR_ADVICE)
+      reportAof(logger, name, error)
       throw new Fatal(null)
     }
   }
@@ -150,6 +156,7 @@ export class AofLoad {
     }
     if (!store.bool('aof-load-truncated')) {
       logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
+      logger.warning(REPAIR_ADVICE)
       throw new Fatal(
         `Unexpected end of file reading the append only file ${name}. You can: ` +
           '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +

@@ -87,7 +87,7 @@ describe.each(['server', 'sentinel'])('%s/main.ts', side => {
       expect(status).toBe(1)
       expect(stdout).toBe('')
       expect(stderr).toBe(
-        `Holdfast needs Node 26 or newer, but Node ${version} ran it: run "npm ci" in its folder, ` +
+        `Holdfast needs Node 26 or newer, but Node ${version} ran it: run "npm ci" in its directory, ` +
           'then start it with node_modules/.bin/node in place of node.\n',
       )
     }

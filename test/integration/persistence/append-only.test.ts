@@ -190,7 +190,9 @@ describe('damaged files', () => {
     const { length } = readFileSync(part(incremental))
     appendFileSync(part(incremental), '*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$1')
     await expect(startHoldfast({ directory, args: [...ON, '--aof-load-truncated', 'no'] })).rejects.toThrow(
-      `Unexpected end of file reading the append only file ${incremental}. You can:`,
+      new RegExp(
+        `holdfast check-aof --fix .*\\n.*Unexpected end of file reading the append only file ${incremental}. You can:`,
+      ),
     )
     await server.start()
     await expect

@@ -29,7 +29,7 @@ test.concurrent.each(['TCP', 'TLS'])('%s: a demoted server closes its clients, t
   const early = await open(oldPort)
   expect(await early.ask('SET', 'k', 'v')).toBe('OK')
   await early.ask('REPLICAOF', host, String(newPort))
-  await expect(early.ask('SET', 'k', 'w')).rejects.toThrow('the connection ended')
+  await expect(early.ask('SET', 'k', 'w')).rejects.toThrow('the connection was closed')
   const late = await open(oldPort)
   let acknowledged = 0
   const write = async () => {
@@ -38,7 +38,7 @@ test.concurrent.each(['TCP', 'TLS'])('%s: a demoted server closes its clients, t
       await late.ask('BLPOP', 'nothing', '0.02')
     }
   }
-  await expect(write()).rejects.toThrow('the connection ended')
+  await expect(write()).rejects.toThrow('the connection was closed')
   const direct = await open(newPort)
   expect(await direct.ask('GET', 'count')).toBe(String(acknowledged))
   direct.close()
