@@ -25,6 +25,8 @@ export interface LogFile {
   readonly enabled: boolean
   /** Everything before these log offsets is written, and synced; null while no complete file exists. */
   readonly progress: { readonly written: number; readonly durable: number } | null
+  /** A failed sync may have left a hole that later syncs do not fill, and there is no new base yet. */
+  readonly suspect: boolean
   /** Whether syncs must currently be omitted (`no-appendfsync-on-rewrite`). */
   syncsPaused(): boolean
   /** Writes what was logged, unless that would mean waiting for the disk. */
@@ -58,7 +60,13 @@ interface HeldReply {
   readonly logged: number
 }
 
-const NO_FILE: LogFile = { enabled: false, progress: null, syncsPaused: () => false, writeNow: () => {} }
+const NO_FILE: LogFile = {
+  enabled: false,
+  progress: null,
+  suspect: false,
+  syncsPaused: () => false,
+  writeNow: () => {},
+}
 /** How long clients wait while the disk fails. */
 const PATIENCE_MS = 3000
 
@@ -98,9 +106,12 @@ export class Confirmation {
     let count = 0
     while (count < held.length && held[count]!.offset <= confirmed) count++
     if (count > 0) for (const { keeper } of held.splice(0, count)) keeper.release()
-    this.synced = file.progress?.durable ?? -1
+    if (!file.suspect) this.synced = file.progress?.durable ?? -1
     const written = file.progress?.written ?? -1
-    assert(this.synced <= written && written <= this.log.end, 'what is synced is written, and logged')
+    assert(
+      (file.suspect || this.synced <= written) && written <= this.log.end,
+      'what is synced is written, and logged',
+    )
     return this.synced !== synced || (!file.enabled && this.waiters.size > 0)
   }
 

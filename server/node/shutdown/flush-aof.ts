@@ -1,6 +1,8 @@
 /** Before the process ends, everything that was logged is written durably to the append only file. */
+
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
+import { SUPERSEDED } from '../../persistence/aof/append-disk.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
@@ -22,10 +24,18 @@ export function awaitFirstBase(aof: Aof, turns: Turns, log: Log): ShutdownStep {
 
 /** The last step: between it and the exit no client is served. */
 export function flushAof(aof: Aof, replication: Replication, turns: Turns, log: Log): ShutdownStep {
-  return function* () {
-    turns.begin()
-    if (aof.state === 'on') log.notice('Calling fsync() on the AOF file.')
-    const error = yield* waitFor<string | null>(resume => aof.flush(resume))
+  const hasBase = awaitFirstBase(aof, turns, log)
+  return function* (options, abandoned) {
+    let error: string | null = SUPERSEDED
+    while (error === SUPERSEDED) {
+      turns.begin()
+      if (aof.state === 'on') log.notice('Calling fsync() on the AOF file.')
+      error = yield* waitFor<string | null>(resume => aof.flush(resume))
+      if (error !== SUPERSEDED) break
+      // After a full sync, the data needs a new base first.
+      yield* waitFor(resume => turns.soon(resume))
+      if (!(yield* hasBase(options, abandoned))) return false
+    }
     if (error === null) {
       aof.close(replication.place())
       return true

@@ -101,6 +101,7 @@ export class Shutdown implements ShutdownControl {
         this.log.warning('Errors trying to shut down the server. Check the logs for more information.')
       }
       this.turns.begin()
+      if (this.attempt === null) this.server.pauses.end('shutdown')
       for (const onFailure of attempt) onFailure()
       return
     }

@@ -18,7 +18,7 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
 import { Annotations } from './annotations.ts'
-import type { AppendFile } from './append-disk.ts'
+import { type AppendFile, SUPERSEDED } from './append-disk.ts'
 import { divergedLine } from './place-line.ts'
 import type { Segment } from './segment.ts'
 
@@ -85,6 +85,8 @@ export class AofWriter implements LogReader {
   private syncedLead: Uint8Array
   private writing: boolean
   private syncing: boolean
+  /** After a failed sync, until the file is cut back to what is durable. */
+  private rewinding = false
   private syncedAt: number
   private retryAt: number
   private complainedAt: number
@@ -170,6 +172,7 @@ export class AofWriter implements LogReader {
 
   /** `flush`, then ends the writer, successful or not. */
   finish(done: () => void): void {
+    this.flushing?.done(SUPERSEDED)
     this.flushing = { at: this.replicationLog.end, ends: true, done }
     this.retryAt = 0
     this.work()
@@ -182,12 +185,15 @@ export class AofWriter implements LogReader {
     this.replicationLog.removeReader(this)
     this.segment.file.close()
     this.next?.file.close()
+    if (this.flushing?.ends === false) this.endFlush(SUPERSEDED)
   }
 
   /** Must be called a few times a second. */
   tick(): void {
     const { now } = this.server.keyspace.state
-    if (this.durable < this.written && this.server.settings.appendfsync === 'everysec') {
+    const due = this.server.settings.appendfsync === 'everysec' && this.durable < this.written
+    // Only a sync that succeeds ends the error of one that failed, also with `no`.
+    if ((due || (this.syncError !== null && !this.always)) && !this.rewinding) {
       if (now - this.syncedAt >= SYNC_MS || now < this.syncedAt) {
         this.syncedAt = now
         if (this.syncing) this.delayed++
@@ -207,6 +213,7 @@ export class AofWriter implements LogReader {
     this.markDivergence()
     if (this.writing || this.gone) return
     if (this.error !== null && now < this.retryAt && this.retryAt - now <= RETRY_MS) return
+    if (this.rewinding) return this.unsynced()
     const trouble = this.error
     this.writeNow()
     if (this.writing || this.error !== trouble) return
@@ -462,21 +469,22 @@ export class AofWriter implements LogReader {
 
   /** After a failed sync: writes again what the log still has of the affected bytes. */
   private unsynced(): void {
-    if (this.writing || this.offset > this.durable) {
-      this.suspect = true
-      return
-    }
+    this.rewinding = !this.writing && this.offset <= this.durable
+    this.suspect ||= !this.rewinding
+    if (!this.rewinding) return
     this.writing = true
     this.segment.file.truncate(this.syncedSize, refusal => {
       this.writing = false
-      if (refusal !== null) this.suspect = true
-      else {
-        this.size = this.syncedSize
-        this.annotations.rewind(this.syncedTaken)
-        this.lead = this.syncedLead
-        this.written = this.durable
-        this.target = this.durable
-      }
+      if (this.gone) return
+      // The file may be shorter all the same, so nothing can go on before this has succeeded.
+      if (refusal !== null) return this.failed(`Fail to fsync the AOF file: ${refusal}`, false)
+      this.rewinding = false
+      this.size = this.syncedSize
+      this.annotations.rewind(this.syncedTaken)
+      this.lead = this.syncedLead
+      this.written = this.durable
+      this.target = this.durable
+      if (this.flushing !== null) this.work()
     })
   }
 }

@@ -1,16 +1,4 @@
-/**
- * The append only file as a whole: whether it is on, its files, its writer, its rewrites.
- *
- * How the composition root connects it:
- *
- *   const aof = new Aof(server, { disk, manifests, appendDisk, streamDb, wake, progressed, changed })
- *   engine.propagation.onGrown.push(() => aof.work())
- *   const wake = background.add({ slice: us => aof.slice(us) })
- *   aof.open(manifest, sizes, done)    // at start, after loading the files
- *   aof.tick()                         // a few times a second, in a turn
- *   aof.flush(done)                    // before the process ends
- */
-
+/** The append only file as a whole: whether it is on, its files, its writer, its rewrites. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
@@ -66,6 +54,8 @@ export class Aof implements LogFile {
   private sizeAtRewrite: number
   private delayedBefore: number
   private refused: boolean
+  /** The writer was `suspect`, and no rewrite has succeeded since. */
+  private repairing = false
   private onStarted: ((error: string | null) => void) | null
 
   constructor(server: Server, parts: AofParts) {
@@ -145,6 +135,10 @@ export class Aof implements LogFile {
 
   get progress(): AofWriter | null {
     return this.state === 'on' ? this.writer : null
+  }
+
+  get suspect(): boolean {
+    return this.repairing || this.writer?.suspect === true
   }
 
   writeNow(): void {
@@ -255,6 +249,7 @@ export class Aof implements LogFile {
     this.delayedBefore += writer?.delayed ?? 0
     this.settled = this.size
     this.writer = null
+    this.repairing = false
     this.server.replicationLog.mode({ recorded: false })
   }
 
@@ -331,7 +326,7 @@ export class Aof implements LogFile {
     writer?.tick()
     this.tell()
     this.server.confirmation.tick(this.server.keyspace.state.now)
-    if (writer?.suspect && writer.error === null) this.scheduled = true
+    if (this.suspect && this.rewrite === null && writer?.error === null) this.scheduled = true
     if (!this.scheduled && this.state === 'on' && writer?.file.isRemoved() && this.mayBegin()) {
       this.server.logger.warning(
         `The append only file in ${this.files.directory.path} was removed while it was written to: ` +
@@ -391,6 +386,7 @@ export class Aof implements LogFile {
     const { server, parts, files } = this
     if (!this.mayBegin()) return true
     this.scheduled = false
+    this.repairing = this.suspect
     if (this.writer !== null) this.writer.suspect = false
     const kind = this.kind()
     if (kind === 'alone') files.forget()
@@ -456,6 +452,7 @@ export class Aof implements LogFile {
 
   private succeeded(bytes: number): void {
     const { writer } = this
+    this.repairing = false
     this.settled = bytes
     // A file that the writer is about to leave no longer counts as a part.
     if (writer !== null) this.settled -= writer.sizeBefore + (writer.turning ? writer.size : 0)

@@ -71,3 +71,6 @@ export interface AppendDisk {
   /** Removes a file, if it exists. */
   remove(name: string, done: () => void): void
 }
+
+/** The result of a flush whose file was switched off, or whose data was replaced, meanwhile. */
+export const SUPERSEDED = 'The file is no longer in use'
