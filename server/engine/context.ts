@@ -197,7 +197,8 @@ export class ServerContext<Parts extends object = object> implements CommandCont
 
   /** A blocking pop gives the client an element; see `Consumers`. */
   consumed(): void {
-    if (this.mayWait()) this.engine.waiting.consumers.popped(this.client, this.now)
+    if (this.mayWait())
+      this.engine.waiting.consumers.popped(this.client, this.server.keyspace.state.steadyNow)
   }
 
   /**

@@ -33,7 +33,7 @@ export class Cron {
     const { server } = this
     const { clock } = server.parts
     const start = clock.monotonicUs()
-    server.pauses.check(now)
+    server.pauses.check()
     if (now - this.sampledAt >= SAMPLE_MS || now < this.sampledAt) this.sample(now)
     if (now - this.clientsAt >= CLIENTS_MS || now < this.clientsAt) this.checkClients(now)
     this.defrag.tick(now)

@@ -59,7 +59,7 @@ export class ServerHost implements CommandHost {
   }
 
   pause(until: number, all: boolean): void {
-    this.server.pauses.begin('client', until, all)
+    this.server.pauses.begin('client', until - this.server.keyspace.state.now, all)
   }
 
   unpause(): void {

@@ -48,8 +48,8 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
   field('paused_actions', ({ server: { pauses } }) =>
     pauses.until === 0 ? 'none' : pauses.all ? 'all' : 'write',
   ),
-  field('paused_timeout_milliseconds', ({ server: { pauses, keyspace } }) => {
-    return Math.max(0, Math.min(Math.ceil(pauses.until - keyspace.state.now), Number.MAX_SAFE_INTEGER))
+  field('paused_timeout_milliseconds', ({ server: { pauses } }) => {
+    return Math.min(Math.ceil(pauses.leftMs), Number.MAX_SAFE_INTEGER)
   }),
 ]
 

@@ -91,7 +91,7 @@ const LINK: Fields = [
   ),
   field(
     'master_link_up_since_seconds',
-    ofLink(({ record }, _, s) => wholeSeconds(s.wallMs - record.upSince), up),
+    ofLink(({ record }, _, s) => wholeSeconds(s.replication!.wiring.now() - record.upSince), up),
   ),
   field(
     'master_current_sync_attempts',
@@ -103,7 +103,7 @@ const LINK: Fields = [
   ),
   field(
     'total_disconnect_time_sec',
-    ofLink(({ record }, _, s) => wholeSeconds(record.downMs(s.wallMs))),
+    ofLink(({ record }, _, s) => wholeSeconds(record.downMs(s.replication!.wiring.now()))),
   ),
   field(
     'master_lineage_guard',

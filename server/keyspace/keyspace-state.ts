@@ -14,6 +14,8 @@ export type ImportRole = 'source' | 'reader' | 'writer'
 export class KeyspaceState {
   /** Wall-clock ms, sampled once per turn. */
   now: number
+  /** By how much the wall clock was set back so far, ms. */
+  setBack: number
   /** LRU clock: seconds, 24 bits. */
   clock: number
   /**
@@ -77,6 +79,7 @@ export class KeyspaceState {
 
   constructor(random: Random) {
     this.now = 0
+    this.setBack = 0
     this.clock = 0
     this.lfu = false
     this.lrm = false
@@ -134,8 +137,14 @@ export class KeyspaceState {
 
   /** Sets the time of the turn. */
   setNow(now: number): void {
+    if (now < this.now - JITTER_MS) this.setBack += this.now - now
     this.now = now
     this.clock = Math.floor(now / 1000) & CLOCK_MASK
+  }
+
+  /** Like `now`, but it goes on when the wall clock is set back: the time of pauses, retries and timeouts. */
+  get steadyNow(): number {
+    return this.now + this.setBack
   }
 
   /** The access clock of a new record. */
@@ -182,3 +191,6 @@ export class KeyspaceState {
     return Math.floor(this.now / 60000) & 0xffff
   }
 }
+
+/** Within a turn the time is estimated, so the next turn's may be a little earlier. */
+const JITTER_MS = 50

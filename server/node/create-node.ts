@@ -77,7 +77,7 @@ export function createNode(
   const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
   const { aof } = persistence
   cron.listeners.push(
-    now => replication.cron(now),
+    () => replication.cron(),
     now => migrations.cron(now),
     reportLink(ports.process, replication),
     () => persistence.cron(),

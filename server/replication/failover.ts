@@ -71,7 +71,7 @@ export class Failover {
     wiring.server.logger.notice(`FAILOVER requested to ${this.targetName}.`)
     this.force = force
     this.deadline = timeout > 0 ? wiring.now() + timeout : Number.POSITIVE_INFINITY
-    wiring.server.pauses.begin('failover', wiring.now() + PAUSE_MS, false)
+    wiring.server.pauses.begin('failover', PAUSE_MS, false)
     this.asked = false
     wiring.wake()
     if (timeout > 0) wiring.world.later(timeout)

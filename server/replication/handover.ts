@@ -40,7 +40,7 @@ export class Handover {
   private strays: boolean
   /** While draining: how long a consumer is waited for, ms. */
   private patience: number
-  /** When draining ends at the latest, or settling does; wall-clock ms. */
+  /** When draining ends at the latest, or settling does. */
   private until: number
 
   constructor(wiring: Wiring, role: Role) {

@@ -14,7 +14,7 @@ export interface KnownSentinel {
   readonly port: number
   /** The name under which the sentinel monitors this server. */
   readonly masterName: string
-  /** Wall-clock ms of its last hello. */
+  /** The time of its last hello, ms. */
   readonly heardAt: number
 }
 
@@ -31,7 +31,7 @@ export class KnownSentinels {
     this.byRunId = new Map()
   }
 
-  /** Takes a message from the hello channel at `now`, wall-clock ms; ignores any other text. */
+  /** Takes a message from the hello channel at `now`, in ms; ignores any other text. */
   hear(message: Uint8Array, now: number): void {
     if (message.length > HELLO_MAX) return
     const fields = latin1(message).split(',')

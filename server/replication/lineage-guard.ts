@@ -39,7 +39,7 @@ export function addressOf(host: string, port: number): string {
 export interface Guarded {
   /** Directive replica-lineage-guard-seconds; 0 switches the guard off. */
   seconds(): number
-  /** Wall-clock ms. */
+  /** In ms. */
   now(): number
   /** The lineage of our own data. */
   lineage(): Lineage

@@ -1,4 +1,4 @@
-/** How the link has fared since this server became a replica, for INFO. Times are wall-clock ms. */
+/** How the link has fared since this server became a replica, for INFO. Times are by `Wiring.now`. */
 export class LinkRecord {
   /** Attempts to connect: all of them, and those since the link was last lost. */
   attempts = 0

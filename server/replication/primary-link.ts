@@ -48,7 +48,7 @@ export class PrimaryLink {
   streamDb: number
   /** Whether the next request must be PSYNC ... FAILOVER. */
   failover: boolean
-  /** Wall-clock ms: of the last byte, and since when the link has been down (0: it was never up). */
+  /** The time of the last byte, and since when the link has been down (0: it was never up). */
   lastIo: number
   downSince: number
   record: LinkRecord
@@ -401,7 +401,13 @@ export class PrimaryLink {
 
   private connected(): void {
     const { gates, server } = this.wiring
-    const client = server.clients.add(this.transport!, this.addr, this.laddr, false, this.wiring.now())
+    const client = server.clients.add(
+      this.transport!,
+      this.addr,
+      this.laddr,
+      false,
+      server.keyspace.state.now,
+    )
     client.set(clientState.master)
     client.user = '(superuser)'
     client.db = this.streamDb

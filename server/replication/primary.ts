@@ -31,7 +31,7 @@ export class Primary {
   private readonly wiring: Wiring
   private readonly around: PrimarySurroundings
   private getAckWanted: boolean
-  /** Since when there has been no replica, wall-clock ms; 0 while there is one. */
+  /** Since when there has been no replica; 0 while there is one. */
   private aloneSince: number
   private pingedAt: number
 
@@ -293,7 +293,9 @@ export class Primary {
   private checkTimeout(peer: ReplicaPeer, now: number): void {
     const limit = this.wiring.server.settings.replTimeoutSeconds * 1000
     // An old replica never acknowledges; whatever it sends, even a newline, shows that it is alive.
-    const heard = Math.max(peer.ackAt, peer.client.lastInteraction)
+    const { now: wallMs, setBack } = this.wiring.server.keyspace.state
+    const { lastInteraction } = peer.client
+    const heard = Math.max(peer.ackAt, lastInteraction > wallMs ? 0 : lastInteraction + setBack)
     const sending = peer.state === 'send_bulk' && !(peer.bulkComplete && peer.bulkBytes === 0)
     const since = sending ? peer.progressAt : Math.max(heard, peer.progressAt)
     if (now - since <= limit || (peer.oldProtocol && !sending)) return

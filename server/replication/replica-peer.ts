@@ -55,7 +55,7 @@ export class ReplicaPeer implements LogReader {
   ackOffset: number
   /** The offset that it has synced to its append only file (FACK). */
   aofOffset: number
-  /** Wall-clock ms, as below. */
+  /** By `Wiring.now`, as below. */
   ackAt: number
   /** When the last bytes of its full sync were sent. */
   progressAt: number

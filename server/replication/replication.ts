@@ -9,7 +9,7 @@
  *   replication.takeRole()                           // before loading: a replica must report its role
  *   replication.restore(place)                       // after loading, if the data's position is known
  *   replication.start()                              // now `replicaof` takes effect
- *   replication.cron(now)                            // about every 100 ms, in a turn
+ *   replication.cron()                               // about every 100 ms, in a turn
  *   replication.disconnected(client)                 // before engine.disconnected
  *
  * `work` does the work at the end of turns, when replies have left: the engine's propagation calls it when
@@ -273,13 +273,14 @@ export class Replication {
     this.primary.work()
   }
 
-  /** Called about ten times a second, in a turn; `now` in wall-clock ms. */
-  cron(now: number): void {
+  /** Called about ten times a second, in a turn. */
+  cron(): void {
+    const now = this.wiring.now()
     this.link.work()
     // A full sync may have been waiting for a delay that is over now.
     if (this.wiring.server.keyspace.snapshotRunning) this.wiring.wake()
     if (this.failover.running || this.handover.running) this.wiring.wake()
-    if (now >= this.secondAt && now - this.secondAt < 1000) return
+    if (now - this.secondAt < 1000) return
     this.secondAt = now
     this.link.second(now)
     this.primary.second(now, !this.failover.running)

@@ -70,7 +70,7 @@ export class StreamApplier {
     let applied = server.replicationLog.end
     this.fed += n
     client.bytesIn += n
-    client.lastInteraction = this.wiring.now()
+    client.lastInteraction = server.keyspace.state.now
     server.stats.netReplIn += n
     server.keyspace.state.applying = true
     server.clients.current = client

@@ -62,9 +62,9 @@ export class Wiring {
     this.history = new History(server.random)
   }
 
-  /** The turn's time, wall-clock ms. */
+  /** The turn's time, ms; see `KeyspaceState.steadyNow`. All times of replication are by this clock. */
   now(): number {
-    return this.server.keyspace.state.now
+    return this.server.keyspace.state.steadyNow
   }
 
   /** The port on which other servers reach this one. */

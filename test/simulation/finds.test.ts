@@ -54,6 +54,88 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
       ],
     },
   ],
+  [
+    'a write is not confirmed when the file was cut after a failed sync and that cut failed too',
+    'Fail to fsync',
+    {
+      seed: 1395,
+      setup: {
+        servers: 2,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: ['appendonly yes', 'appendfsync always'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 319, kind: 'failing fsync', ms: 800, dice: 7675 },
+        { atMs: 1341, kind: 'SIGTERM', ms: 1500, dice: 731 },
+      ],
+    },
+  ],
+  [
+    'a failed sync is repeated with appendfsync no, so that the error ends',
+    'AOF write error looks solved',
+    {
+      seed: 1404,
+      setup: {
+        servers: 3,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: ['appendonly yes', 'appendfsync no', 'save ""'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 2705, kind: 'failing fsync', ms: 3000, dice: 7668 },
+        { atMs: 2780, kind: 'SIGTERM', ms: 50, dice: 4577 },
+      ],
+    },
+  ],
+  [
+    'a replica reconnects although its wall clock was set back',
+    'stops following until it can',
+    {
+      seed: 1196,
+      setup: {
+        servers: 2,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: ['appendonly yes'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 13, kind: 'full disk', ms: 800, dice: 839 },
+        { atMs: 102, kind: 'clock jump', ms: 800, dice: 473 },
+      ],
+    },
+  ],
+  [
+    'a shutdown goes on when a full sync replaces the file that it is flushing',
+    '10.0.1.1 MASTER <-> REPLICA sync: Finished',
+    {
+      seed: 1090,
+      setup: {
+        servers: 2,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: [
+          'appendonly yes',
+          'appendfsync always',
+          'save ""',
+          'auto-aof-rewrite-min-size 2kb',
+          'shutdown-on-sigterm failover',
+        ],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 2366, kind: 'SIGTERM', ms: 800, dice: 1054 },
+        { atMs: 2373, kind: 'SIGTERM', ms: 5, dice: 5212 },
+        { atMs: 2479, kind: 'slow disk', ms: 3000, dice: 1098 },
+        { atMs: 5141, kind: 'slow disk', ms: 3000, dice: 3621 },
+        { atMs: 5171, kind: 'SIGTERM', ms: 50, dice: 1926 },
+        { atMs: 5832, kind: 'slow disk', ms: 3000, dice: 9571 },
+      ],
+    },
+  ],
 ]
 
 test.each(FINDS)('%s', (_, sign, plan) => {

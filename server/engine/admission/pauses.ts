@@ -10,11 +10,11 @@ type PauseReason = 'client' | 'failover' | 'shutdown'
 /** While a pause lasts, the keyspace must not change: keys do not expire. */
 interface Pausable {
   paused: boolean
-  readonly now: number
+  readonly steadyNow: number
 }
 
 interface Pause {
-  /** Wall-clock ms. */
+  /** By `steadyNow`. */
   readonly since: number
   readonly until: number
   readonly all: boolean
@@ -24,7 +24,7 @@ interface Pause {
 
 export class Pauses {
   /**
-   * The pauses combined: when the last one ends (wall-clock ms, 0 for none), and whether any covers all
+   * The pauses combined: when the last one ends (by `steadyNow`, 0 for none), and whether any covers all
    * commands.
    */
   until: number
@@ -52,13 +52,13 @@ export class Pauses {
   }
 
   /**
-   * Begins a pause, or extends it: an existing pause that is longer, or covers all commands, stays as it is.
+   * Pauses for `ms`, or longer if a pause for this reason does. One that covers all commands stays so.
    */
-  begin(reason: PauseReason, until: number, all: boolean): void {
+  begin(reason: PauseReason, ms: number, all: boolean): void {
     const before = this.running.get(reason)
     this.running.set(reason, {
-      since: before?.since ?? this.state.now,
-      until: Math.max(until, before?.until ?? 0),
+      since: before?.since ?? this.state.steadyNow,
+      until: Math.max(this.state.steadyNow + ms, before?.until ?? 0),
       all: all || before?.all === true,
       deferred: false,
     })
@@ -68,7 +68,7 @@ export class Pauses {
   /** The pauses that began at this very moment take effect only with `enforce`. */
   defer(): void {
     this.deferring = true
-    for (const pause of this.running.values()) pause.deferred = pause.since === this.state.now
+    for (const pause of this.running.values()) pause.deferred = pause.since === this.state.steadyNow
     this.sum()
   }
 
@@ -86,9 +86,14 @@ export class Pauses {
     return this.running.has(reason)
   }
 
-  /** Ends the pauses whose time is up at `now`, wall-clock ms. */
-  check(now: number): void {
-    if (this.until === 0 || now < this.until) return
+  /** How long the pauses still last. */
+  get leftMs(): number {
+    return Math.max(0, this.until - this.state.steadyNow)
+  }
+
+  /** Ends the pauses if their time is up. */
+  check(): void {
+    if (this.until === 0 || this.leftMs > 0) return
     for (const [reason, { deferred }] of this.running) if (!deferred) this.running.delete(reason)
     this.sum()
   }

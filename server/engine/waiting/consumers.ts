@@ -20,7 +20,7 @@ export function isBlockingPop({ name }: CommandEntry): boolean {
 }
 
 export class Consumers {
-  /** Wall-clock ms. */
+  /** By `steadyNow`. */
   private readonly poppedAt: Map<Client, number>
 
   constructor() {

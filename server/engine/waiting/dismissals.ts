@@ -20,7 +20,7 @@ export class Dismissals {
   private readonly server: Server
   /** Ends the client's wait, if it has one, without a reply. */
   private readonly endWait: (client: Client) => void
-  /** Until when each connection may stay, wall-clock ms. */
+  /** Until when each connection may stay, by `steadyNow`. */
   private readonly deadlines: Map<Client, number>
 
   constructor(server: Server, endWait: (client: Client) => void) {
@@ -40,14 +40,14 @@ export class Dismissals {
     if (client.has(closed) || this.deadlines.has(client)) return
     this.endWait(client)
     client.set(closeAfterReply)
-    this.deadlines.set(client, this.server.keyspace.state.now + REPLIES_MS)
+    this.deadlines.set(client, this.server.keyspace.state.steadyNow + REPLIES_MS)
   }
 
   /** At the end of a turn. */
   work(): void {
     if (this.deadlines.size === 0) return
     const { server } = this
-    const { now } = server.keyspace.state
+    const now = server.keyspace.state.steadyNow
     server.reply.spill()
     for (const [client, deadline] of this.deadlines) {
       if (now >= deadline) {

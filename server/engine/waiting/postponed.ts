@@ -41,10 +41,9 @@ export class Postponed {
 
   /** Ends the pause if its time is up, else asks for a turn at that time. */
   private watchPause(): void {
-    const { keyspace, pauses } = this.server
-    const { now } = keyspace.state
-    pauses.check(now)
-    if (pauses.until > 0) this.waiting.wakeIn(pauses.until - now)
+    const { pauses } = this.server
+    pauses.check()
+    if (pauses.until > 0) this.waiting.wakeIn(pauses.leftMs)
   }
 
   /** Forgets a closed connection. */

@@ -38,7 +38,7 @@ export function handOver(
 ): ShutdownStep {
   const { server } = replication
   const { dismissals } = replication.wiring.engine.waiting
-  const sentinels = watchSentinels(server.pubsub, () => turns.clock.wallMs())
+  const sentinels = watchSentinels(server.pubsub, () => turns.nowMs())
   return function* ({ failover }, abandoned) {
     // It may have been the primary a moment ago.
     if (failover && replication.isReplica()) {
@@ -178,7 +178,7 @@ class Attempt {
   private *replacedBy(link: SentinelLink, masterName: string): Task {
     const { replication, turns } = this
     turns.begin()
-    replication.server.pauses.begin('shutdown', turns.clock.wallMs() + this.leftMs + PAUSE_MARGIN_MS, false)
+    replication.server.pauses.begin('shutdown', this.leftMs + PAUSE_MARGIN_MS, false)
     replication.handover.begin(this.leftMs)
     yield* this.until(() => !replication.handover.draining)
     yield* turns.scriptEnded()

@@ -25,7 +25,7 @@ export function waitForReplicas(replication: Replication, turns: Turns): Shutdow
       server.logger.notice('Waiting for replicas before shutting down.')
       turns.begin()
       server.waitsUntil = turns.clock.wallMs() + timeoutMs
-      server.pauses.begin('shutdown', server.waitsUntil + PAUSE_MARGIN_MS, false)
+      server.pauses.begin('shutdown', timeoutMs + PAUSE_MARGIN_MS, false)
       primary.requestAcks()
       yield* turns.until(() => abandoned() || behind().length === 0, turns.nowMs() + timeoutMs)
       server.waitsUntil = 0
@@ -36,7 +36,7 @@ export function waitForReplicas(replication: Replication, turns: Turns): Shutdow
     for (const peer of late) {
       server.logger.notice(
         `Lagging replica ${peer.name} reported offset ${target - peer.ackOffset} behind master, ` +
-          `lag=${peer.lagSeconds(turns.clock.wallMs())}, state=${peer.state}.`,
+          `lag=${peer.lagSeconds(replication.wiring.now())}, state=${peer.state}.`,
       )
     }
     server.logger.notice(`${total - late.length} of ${total} replicas are in sync when shutting down.`)

@@ -83,6 +83,22 @@ describe('shutdown and restart', () => {
     expect(a.exitCode).toBe(0)
   })
 
+  test('a shutdown that fails after it has waited for the replicas lets writes go on', () => {
+    const { world, a, client } = group(4, 'stop-writes-on-bgsave-error no')
+    client.ask('SET late 1')
+    a.disk.room = 100
+    expect(client.ask('SHUTDOWN SAVE')).toBe('-ERR Errors trying to SHUTDOWN. Check logs.')
+    expect(a.log).toContain('Waiting for replicas before shutting down.')
+    expect(ready(world, a).ask('SET later 1')).toBe('+OK')
+  })
+
+  test('a pause lasts its time when the wall clock is set back', () => {
+    const { a, client } = group(4)
+    client.ask('CLIENT PAUSE 500 WRITE')
+    a.skewMs = -3_600_000
+    expect(client.ask('SET later 1')).toBe('+OK')
+  })
+
   test('a damaged file ends the start with code 1', () => {
     const { world, a } = group(5)
     terminate(world, a)
