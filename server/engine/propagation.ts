@@ -16,11 +16,15 @@ export function deletion(lazy: boolean): 'UNLINK' | 'DEL' {
   return lazy ? 'UNLINK' : 'DEL'
 }
 
+const TO_FILE = 1
+const TO_REPLICAS = 2
+export const TO_ALL = TO_FILE | TO_REPLICAS
+
 export class Propagation implements KeyLog {
   /** Called at the end of a turn in which the log grew, in order. */
   readonly onGrown: (() => void)[]
-  /** Changes are not logged for now (redis.set_repl). */
-  silent: boolean
+  /** Who gets the changes for now (redis.set_repl), as bits. */
+  targets: number
   private readonly server: Server
   /** A command that is being encoded here, and the SELECT, MULTI or EXEC around commands. */
   private readonly encoded: CommandBuffer
@@ -37,7 +41,7 @@ export class Propagation implements KeyLog {
 
   constructor(server: Server) {
     this.onGrown = []
-    this.silent = false
+    this.targets = TO_ALL
     this.server = server
     this.encoded = new CommandBuffer()
     this.framing = new CommandBuffer()
@@ -50,7 +54,8 @@ export class Propagation implements KeyLog {
   /** Logs the command that `ctx` just ran. */
   propagate(ctx: ServerContext, client: Client, args: Args): void {
     // A primary's stream is copied to our log byte for byte; see replication.
-    if (client.has(clientState.master) || this.silent) return
+    if (client.has(clientState.master)) return
+    if (this.targets !== TO_ALL && this.withhold(ctx, args)) return
     const { logged } = ctx
     const db = ctx.db.index
     if (logged !== null) this.emit(db, logged)
@@ -58,6 +63,27 @@ export class Propagation implements KeyLog {
       this.select(db)
       this.server.replicationLog.append(args.buf, args.start, args.end)
     } else this.write(db, args)
+  }
+
+  /** Handles a command of a script that some reader of the log must not get; false if there is none such. */
+  private withhold({ logged, db }: ServerContext, args: Args): boolean {
+    const { replicationLog } = this.server
+    const readers = (replicationLog.recorded ? TO_FILE : 0) | (replicationLog.backlog ? TO_REPLICAS : 0)
+    const chosen = this.targets & readers
+    if (chosen === readers) return false
+    if (chosen === 0 || logged?.count === 0) return true
+    const commands = logged ?? this.encoded.command().args(args)
+    this.select(db.index)
+    const at = replicationLog.end
+    if (chosen === TO_FILE) {
+      commands.moveTo({
+        append: (bytes, from, to) => replicationLog.differences!.insert(at, bytes.subarray(from, to)),
+      })
+    } else {
+      commands.moveTo(replicationLog)
+      replicationLog.differences!.omit(at, replicationLog.end)
+    }
+    return true
   }
 
   /** Logs a request as it is. */

@@ -13,18 +13,18 @@ const HEAP_MAX = 1024 * 1024 * 1024
 function openHeap(): Heap {
   const { getHeapStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8')
   const limit = Math.min(HEAP_MAX, getHeapStatistics().heap_size_limit / 2)
-  let collect: (() => void) | undefined
+  let collect: ((options: object) => void) | undefined
   return {
     limit,
     used: () => getHeapStatistics().used_heap_size,
-    collect() {
+    collect(shrinks) {
       if (collect === undefined) {
         // The flag gives `gc` to the contexts that are made while it is set.
         setFlagsFromString('--expose-gc')
-        collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as () => void
+        collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as (options: object) => void
         setFlagsFromString('--no-expose-gc')
       }
-      collect()
+      collect({ type: 'major', execution: 'sync', flavor: shrinks ? 'last-resort' : 'regular' })
     },
   }
 }

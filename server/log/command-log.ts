@@ -24,6 +24,17 @@ export interface LogReader {
   offset: number
 }
 
+/**
+ * Where the append only file differs from the log, after redis.set_repl. The offsets are inside a
+ * transaction, so bytes of the log come before and after them.
+ */
+interface FileDifferences {
+  /** The file has these commands before an offset. */
+  insert(at: number, commands: Uint8Array): void
+  /** The file lacks the bytes between two offsets. */
+  omit(at: number, end: number): void
+}
+
 export class CommandLog {
   /** Offset after the last byte written. */
   end: number
@@ -40,7 +51,9 @@ export class CommandLog {
    * Whether a replica could continue from this log; as in Redis, only after the first replica has connected.
    */
   backlog: boolean
-  private recorded: boolean
+  recorded: boolean
+  /** Those of the file that is being recorded. */
+  differences: FileDifferences | null
   private foreign: boolean
   /** Called when the retained bytes were discarded, because they are no longer the history of the data. */
   onReset: () => void
@@ -68,6 +81,7 @@ export class CommandLog {
     this.active = false
     this.backlog = false
     this.recorded = false
+    this.differences = null
     this.foreign = false
     this.onReset = () => {}
     this.letGo = () => {}

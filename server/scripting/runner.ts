@@ -6,6 +6,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Frame } from '../engine/nested.ts'
+import { TO_ALL } from '../engine/propagation.ts'
 import { CommandCalls } from './command-calls.ts'
 import { type Job, killCommand } from './job.ts'
 import type { CommandReply, Registration, ScriptWorld } from './lua/redis/host.ts'
@@ -62,7 +63,7 @@ export class Runner implements ScriptWorld {
     ctx.inScript = false
     const { db } = client
     client.db = frame.db
-    propagation.silent = false
+    propagation.targets = TO_ALL
     this.job = null
     this.frame = null
     this.calls.rest()
@@ -104,7 +105,7 @@ export class Runner implements ScriptWorld {
   }
 
   setReplication(flags: number): void {
-    this.engine.propagation.silent = flags === 0
+    this.engine.propagation.targets = flags
   }
 
   register(what: Registration): string | null {

@@ -11,9 +11,6 @@ const notBuilt: Reasons = {
     'nstance has cluster support disabled',
     'Executing test client: key "pid" not known in dictionary.',
   ],
-  'there is no redis.set_repl that tells replicas from the append only file': [
-    'Test selective replication of certain commands from Lua',
-  ],
 }
 
 const asRedis: Reasons = {

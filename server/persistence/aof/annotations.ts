@@ -2,7 +2,8 @@
  * Lines in the append only file that the log does not contain: timestamps (`aof-timestamp-enabled`), a line
  * `#TS:` and seconds since 1970 before the first command of each second; the primary that the data comes
  * from, and the replication offset (`place-line.ts`). Each belongs to a log offset and is kept as long as the
- * log's bytes there may have to be written again.
+ * log's bytes there may have to be written again. Commands that a script meant only for the file, or only
+ * for replicas, are handled in the same way; a line with the offset follows them.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -12,6 +13,8 @@ interface Annotation {
   /** Log offset of the command that follows it. */
   readonly at: number
   readonly line: Uint8Array
+  /** The offset where the file continues, if it leaves out a part of the log. */
+  readonly end?: number
 }
 
 /** The line for a time in ms. */
@@ -28,6 +31,8 @@ export class Annotations {
   /** In order; those from index `next` on are not written yet. */
   private readonly list: Annotation[]
   private next: number
+  /** The differences in transactions that the writer has not seen yet. */
+  private readonly coming: { at: number; end: number; commands: Uint8Array[] }[] = []
   /** How many earlier ones were dropped. */
   private dropped: number
   /** The last second that has a line. */
@@ -69,14 +74,38 @@ export class Annotations {
     this.list.push({ at, line: offsetLine(at) })
   }
 
+  /** See `CommandLog.differences`. */
+  insert(at: number, commands: Uint8Array): void {
+    this.omit(at, at)
+    this.coming.at(-1)!.commands.push(Buffer.from(commands))
+  }
+
+  /** See `CommandLog.differences`. */
+  omit(at: number, end: number): void {
+    const last = this.coming.at(-1)
+    if (last?.end === at) last.end = end
+    else this.coming.push({ at, end, commands: [] })
+  }
+
+  /** Adds the differences before an offset; the other lines before them must have been added. */
+  differBefore(offset: number): void {
+    const { coming } = this
+    let count = 0
+    while (count < coming.length && coming[count]!.at < offset) count++
+    if (count === 0) return
+    for (const { at, end, commands } of coming.splice(0, count)) {
+      this.list.push({ at, end, line: Buffer.concat([...commands, offsetLine(end)]) })
+    }
+  }
+
   /** Log offset of the first unwritten line; Infinity when there is none. */
   get at(): number {
     return this.list[this.next]?.at ?? Number.POSITIVE_INFINITY
   }
 
   /** Returns that line, which then counts as written. */
-  take(): Uint8Array {
-    return this.list[this.next++]!.line
+  take(): Annotation {
+    return this.list[this.next++]!
   }
 
   /** The log before `offset` will never be written again: drops its lines. */

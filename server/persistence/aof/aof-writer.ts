@@ -126,6 +126,7 @@ export class AofWriter implements LogReader {
     this.flushing = null
     this.gone = false
     replicationLog.addReader(this)
+    replicationLog.differences = this.annotations
   }
 
   /** Why writes currently fail, or null. */
@@ -286,6 +287,7 @@ export class AofWriter implements LogReader {
     if (this.server.settings.aofTimestampEnabled) annotations.add(seen, now)
     annotations.comesFrom(seen, this.events.origin())
     if (this.replicationLog.replicated) annotations.replicated(seen)
+    annotations.differBefore(end)
     this.seen = end
   }
 
@@ -297,8 +299,10 @@ export class AofWriter implements LogReader {
     const { annotations, lead, segment } = this
     if (annotations.at > this.written) return Math.min(limit, annotations.at)
     // The annotation precedes a header, unless part of that has already been written.
-    const whole = lead.length === 0 || lead === segment.header
-    if (whole) this.lead = Buffer.concat([annotations.take(), lead])
+    if (lead.length > 0 && lead !== segment.header) return limit
+    const { line, end = this.written } = annotations.take()
+    this.lead = Buffer.concat([line, lead])
+    this.written = end
     return limit
   }
 

@@ -38,8 +38,10 @@ export function succeeded(result: Result): Result {
 
 /** The error of a command is a table, and becomes its text, as scripts older than such tables expect. */
 function failed({ value }: LuaError): Result {
-  const text = value instanceof Table ? ERR.of(value) : null
-  return many([false, typeof text === 'string' ? text : value])
+  if (!(value instanceof Table)) return many([false, value])
+  const text = ERR.of(value)
+  // Redis leaves a field that is no text behind, as a third result.
+  return many(typeof text === 'string' || typeof text === 'number' ? [false, text] : [false, value, text])
 }
 
 export function pcall(callee?: Argument, ...args: Value[]): Result {

@@ -8,8 +8,8 @@ import { outOfMemory } from './errors.ts'
 export interface Heap {
   /** Bytes in use, garbage included. */
   used(): number
-  /** Frees all garbage. */
-  collect(): void
+  /** Frees all garbage; with `shrinks`, which takes longer, also returns its memory to the system. */
+  collect(shrinks: boolean): void
   /** A script gets an error if more bytes than this stay in use. A quarter more must be safe. */
   readonly limit: number
 }
@@ -64,7 +64,7 @@ export function checkHeap(bytes: number): void {
   if (meter.least === 0 || used < meter.least) meter.least = used
   meter.most = Math.max(meter.most, used + bytes)
   if (used + bytes <= heap.limit * SLACK) return
-  heap.collect()
+  heap.collect(false)
   if (heap.used() + bytes > heap.limit) throw outOfMemory()
 }
 
@@ -74,5 +74,5 @@ export function releaseGarbage(): void {
   if (most === 0) return
   meter.least = 0
   meter.most = 0
-  if (most - least > Math.max(GROWTH_KEPT, least)) meter.heap!.collect()
+  if (most - least > Math.max(GROWTH_KEPT, least)) meter.heap!.collect(true)
 }
