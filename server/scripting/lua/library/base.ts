@@ -10,7 +10,7 @@ import {
   STACK_MAX,
 } from '../runtime/arguments.ts'
 import { callBack, metamethod, metatableOf, perform, type Task } from '../runtime/calls.ts'
-import { failure, position, raised, violation } from '../runtime/errors.ts'
+import { failure, raised, violation } from '../runtime/errors.ts'
 import { NEXT_LISTED, NEXT_PAIR, next } from '../runtime/iteration.ts'
 import { first, many, spend, unwindThen } from '../runtime/machine.ts'
 import { toNumber } from '../runtime/number-parse.ts'
@@ -88,7 +88,7 @@ function error(message?: Argument, depth?: Argument): Result {
   if (text === null || level <= 0) throw raised(message ?? null)
   if (level === 1) throw failure(text)
   return unwindThen(() => {
-    throw raised(position(Execution.current.thread.siteAt(level)) + text)
+    throw failure(text, Execution.current.thread.siteAt(level))
   })
 }
 

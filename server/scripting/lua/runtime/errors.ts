@@ -2,14 +2,18 @@
 import { LuaError, type Naming, type Site, vm } from './machine.ts'
 import { typeOf, type Value } from './values.ts'
 
+/** V8's longest string has 2^29 - 24 characters; this leaves room for the words of a message around it. */
+export const STRING_MAX = 2 ** 29 - 1024
+
 /** Like `user_script:1: `; empty inside a library function. */
 export function position({ source, line }: Site): string {
   return line > 0 ? `${source.shown}:${line}: ` : ''
 }
 
-/** An error whose text begins with its position. */
-export function failure(message: string): LuaError {
-  return new LuaError(position(vm.site) + message, vm.site)
+/** An error whose text begins with a position. */
+export function failure(message: string, site = vm.site): LuaError {
+  const prefix = position(site)
+  return prefix.length + message.length > STRING_MAX ? outOfMemory() : new LuaError(prefix + message, vm.site)
 }
 
 /** An error with exactly this value. */

@@ -2,7 +2,7 @@
  * Keeps scripts from exhausting the heap. Everything that allocates reports its size first. These sizes only
  * decide when to ask the heap how full it is, so garbage and shared strings never count against a script.
  */
-import { outOfMemory } from './errors.ts'
+import { outOfMemory, STRING_MAX } from './errors.ts'
 
 /** The heap that holds Lua's values. */
 export interface Heap {
@@ -14,8 +14,6 @@ export interface Heap {
   readonly limit: number
 }
 
-/** V8's longest string has 2^29 - 24 characters; this leaves room for the words of a message around it. */
-const STRING_MAX = 2 ** 29 - 1024
 /** Bytes between two questions to the heap. */
 const CREDIT = 4 * 1024 * 1024
 /** Garbage may exceed the limit by this factor, so that collections near the limit stay rare. */
