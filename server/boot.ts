@@ -2,6 +2,7 @@
  * The composition root of the data server: reads the configuration, creates a node on the ports of the
  * system and starts it. Log lines and exit codes are those of redis-server.
  */
+
 import { seedHash } from '../shared/bytes/hash.ts'
 import { parseCommandLine, usage } from '../shared/config/command-line.ts'
 import { withoutEffect } from '../shared/config/store.ts'
@@ -34,6 +35,7 @@ import { processInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
 import { workers } from './io/threads/workers.ts'
+import { renameWarnings } from './log/renamed-commands.ts'
 import { defaultConfig } from './node/config.ts'
 import { createNode, type Node } from './node/create-node.ts'
 import { offlineNode } from './node/offline-node.ts'
@@ -83,7 +85,7 @@ async function run(given: Given, build: Build): Promise<void> {
   reportCrashes(log, build.redisVersion)
   const supervision = new Supervision(store.text('supervised'), log)
   announceStart(log, { ...build, configured: given.options !== null, program: PROGRAM })
-  for (const text of warnings) log.warning(text)
+  for (const text of [...warnings, ...renameWarnings(store)]) log.warning(text)
   for (const { name, reason } of store.ignoredInUse()) log.notice(withoutEffect(name, reason))
   store.onIgnored((name, reason) => log.notice(withoutEffect(name, reason)))
 

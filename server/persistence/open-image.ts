@@ -1,5 +1,6 @@
 /** Writes the beginning and the end of an image file, in either form; see `ImageFile`. */
 import type { Server } from '../engine/server.ts'
+import { mayLogEval } from '../log/renamed-commands.ts'
 import type { ImageSink } from '../rdb/image.ts'
 import { rdbForm } from '../rdb/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/rdb-writer.ts'
@@ -99,13 +100,13 @@ export function orderOf(server: Server, rdb: RdbWriterOptions | null): ImageOrde
   const { keyspace, settings, store } = server
   if (keyspace.arena.used < WORKER_MIN || store.number('rdb-key-save-delay') !== 0) return null
   const { now, lfuDecayMinutes } = keyspace.state
-  return { rdb, policy: settings.maxmemoryPolicy, now, lfuDecayMinutes }
+  return { rdb, mayUseEval: mayLogEval(store), policy: settings.maxmemoryPolicy, now, lfuDecayMinutes }
 }
 
 /** An image in commands, beginning with the time of the rewrite if timestamps are enabled. */
 function commandImage(server: Server): Opening {
   return sink => {
-    const writer = new CommandWriter(sink)
+    const writer = new CommandWriter(sink, mayLogEval(server.store))
     const { now } = server.keyspace.state
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
     for (const code of server.functions.codes()) {

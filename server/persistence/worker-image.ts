@@ -29,6 +29,8 @@ const HELD_MAX = 256 * 1024
 export interface ImageOrder {
   /** Options of an image in RDB; null for one in commands. */
   readonly rdb: RdbWriterOptions | null
+  /** For an image in commands: see `CommandWriter`. */
+  readonly mayUseEval?: boolean
   /** The maxmemory-policy, and the clocks from which idle times and frequencies are computed. */
   readonly policy: string
   readonly now: number
@@ -62,11 +64,11 @@ export class WorkerImage {
   /** Number of records that the worker has found and written itself. */
   found: number
 
-  constructor({ rdb, policy, now, lfuDecayMinutes }: ImageOrder, sink: ImageSink) {
+  constructor({ rdb, mayUseEval, policy, now, lfuDecayMinutes }: ImageOrder, sink: ImageSink) {
     const state = new KeyspaceState({ below: () => 0, hex: () => '' })
     state.setNow(now)
     state.lfuDecayMinutes = lfuDecayMinutes
-    const { form, finish } = rdb === null ? openCommands(sink) : openRdb(sink, rdb)
+    const { form, finish } = rdb === null ? openCommands(sink, mayUseEval) : openRdb(sink, rdb)
     this.stream = new EntryStream(form(new Values(new Arena(), defaultLimits)), new Uses(state, policy))
     this.writeEnd = finish
     this.record = new CopiedRecord()
@@ -221,7 +223,7 @@ function openRdb(sink: ImageSink, options: RdbWriterOptions): OpenForm {
   return { form: rdbForm(writer), finish: () => writer.eof() }
 }
 
-function openCommands(sink: ImageSink): OpenForm {
-  const writer = new CommandWriter(sink)
+function openCommands(sink: ImageSink, mayUseEval?: boolean): OpenForm {
+  const writer = new CommandWriter(sink, mayUseEval)
   return { form: commandForm(writer), finish: () => writer.flush() }
 }

@@ -6,7 +6,6 @@ import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { contentId } from './content-id.ts'
-import { logId } from './log-id.ts'
 import { isFromLog, logOptional, logSettings } from './optional-log.ts'
 
 const first = new StreamId()
@@ -36,7 +35,7 @@ export class IdempotentAdd {
     replyId(ctx.reply, first)
     // As a write, so that WAIT and `appendfsync always` cover the first request, whose client never heard.
     ctx.dirty++
-    logOptional(ctx, 'XCFGSET', args)?.text('IIDS-DUPLICATES').number(producers.duplicates)
+    logOptional(ctx, ['XCFGSET', args.view(1), 'IIDS-DUPLICATES', String(producers.duplicates)], null)
     return true
   }
 
@@ -46,7 +45,8 @@ export class IdempotentAdd {
     // A replica has created the stream with the values of its own directives.
     if (streams.producers.added === 0) logSettings(ctx, args, streams)
     streams.producers.remember(pid, iid, id)
-    const log = logOptional(ctx, 'XIDMPRECORD', args)
-    if (log !== null) logId(log.bytes(pid.bytes, pid.off, pid.len).bytes(iid.bytes, iid.off, iid.len), id)
+    if (!ctx.server.replicationLog.active) return
+    const names = [pid, iid].map(({ bytes, off, len }) => bytes.subarray(off, off + len))
+    logOptional(ctx, ['XIDMPRECORD', args.view(1), ...names, id.toString()])
   }
 }

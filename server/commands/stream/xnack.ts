@@ -10,7 +10,6 @@ import { NACK_IDS_MAX, OPTIONAL_NACK } from '../../log/optional-commands.ts'
 import type { StreamId } from '../../values/stream/stream-id.ts'
 import { DELIVERIES_MAX } from '../../values/stream/stream-pending.ts'
 import { inError } from './consumer.ts'
-import { logId } from './log-id.ts'
 import { isFromLog, logOptional } from './optional-log.ts'
 import { readIds } from './read-ids.ts'
 import { writeStream } from './write-stream.ts'
@@ -115,9 +114,7 @@ function release({ values: { streams } }: ServerContext, ids: readonly StreamId[
 }
 
 function log(ctx: ServerContext, args: Args, { ids, deliveries }: Run): void {
-  const logged = logOptional(ctx, 'XNACK', args, OPTIONAL_NACK)
-  if (logged === null) return
-  logged.arg(args, 2).text('FAIL').text('IDS').number(ids.length)
-  for (const id of ids) logId(logged, id)
-  logged.text('RETRYCOUNT').number(deliveries).text('FORCE').text('EXACT')
+  const which = ['IDS', String(ids.length), ...ids.map(String)]
+  const how = ['RETRYCOUNT', String(deliveries), 'FORCE', 'EXACT']
+  logOptional(ctx, ['XNACK', args.view(1), args.view(2), 'FAIL', ...which, ...how], OPTIONAL_NACK)
 }

@@ -19,13 +19,16 @@ const STAR = 42
 const DOLLAR = 36
 
 export class CommandWriter {
+  /** Whether its readers know EVAL by that name. */
+  readonly mayUseEval: boolean
   private readonly sink: ImageSink
   private readonly buf: Uint8Array
   private readonly digits: Uint8Array
   private pos: number
   private flushed: number
 
-  constructor(sink: ImageSink) {
+  constructor(sink: ImageSink, mayUseEval = true) {
+    this.mayUseEval = mayUseEval
     this.sink = sink
     this.buf = viewedBuffer(BUFFER_SIZE)
     this.digits = Buffer.alloc(NUMBER_MAX)
@@ -39,7 +42,7 @@ export class CommandWriter {
   }
 
   sibling(sink: ImageSink): CommandWriter {
-    return new CommandWriter(sink)
+    return new CommandWriter(sink, this.mayUseEval)
   }
 
   /** Begins a request of `argc` arguments, including its name. */

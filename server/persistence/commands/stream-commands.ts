@@ -2,7 +2,13 @@
  * The commands that recreate a stream: XADD for each entry, XSETID, XGROUP, and XCLAIM for each pending
  * entry. XNACK, XCFGSET and XIDMPRECORD have the form that older servers pass over.
  */
-import { NACK_IDS_MAX, OPTIONAL, OPTIONAL_NACK } from '../../log/optional-commands.ts'
+import {
+  NACK_IDS_MAX,
+  OPTIONAL,
+  OPTIONAL_NACK,
+  type Word,
+  wrapOptional,
+} from '../../log/optional-commands.ts'
 import type { EntryHead } from '../../rdb/image.ts'
 import type { StreamSink, StreamState } from '../../rdb/stream-sink.ts'
 import type { Limits } from '../../values/limits.ts'
@@ -127,9 +133,7 @@ export class StreamCommands implements StreamSink {
     // A count above the largest RETRYCOUNT can come from a payload.
     const count = runDeliveries < 0n ? DELIVERIES_MAX : runDeliveries
     const words = ['FAIL', 'IDS', String(run.length), ...run, 'RETRYCOUNT', String(count), 'FORCE', 'EXACT']
-    this.beginOptional(3 + words.length, 'XNACK', OPTIONAL_NACK)
-    this.whole(this.groupName)
-    for (const word of words) this.writer.text(word)
+    this.optional(OPTIONAL_NACK, 'XNACK', [this.groupName, ...words])
     run.length = 0
   }
 
@@ -137,33 +141,40 @@ export class StreamCommands implements StreamSink {
     const { idmpDuration, idmpMaxsize, ledger } = this.current!
     const { streamIdmpDuration, streamIdmpMaxsize } = this.limits
     if (ledger !== null || idmpDuration !== streamIdmpDuration || idmpMaxsize !== streamIdmpMaxsize)
-      this.configure('IDMP-DURATION', idmpDuration, 'IDMP-MAXSIZE', idmpMaxsize)
+      this.optional(OPTIONAL, 'XCFGSET', [
+        'IDMP-DURATION',
+        `${idmpDuration}`,
+        'IDMP-MAXSIZE',
+        `${idmpMaxsize}`,
+      ])
   }
 
   producer({ name, ids }: Producer): void {
-    for (const { iid, id } of ids) {
-      this.beginOptional(5, 'XIDMPRECORD')
-      this.whole(name)
-      this.whole(iid)
-      this.writer.text(id.toString())
-    }
+    for (const { iid, id } of ids) this.optional(OPTIONAL, 'XIDMPRECORD', [name, iid, id.toString()])
   }
 
   end(): void {
     const { ledger } = this.current!
-    if (ledger !== null) this.configure('IIDS-ADDED', ledger.added, 'IIDS-DUPLICATES', ledger.duplicates)
+    if (ledger === null) return
+    this.optional(null, 'XCFGSET', [
+      'IIDS-ADDED',
+      `${ledger.added}`,
+      'IIDS-DUPLICATES',
+      `${ledger.duplicates}`,
+    ])
   }
 
-  private configure(...words: (string | number)[]): void {
-    this.beginOptional(2 + words.length, 'XCFGSET')
-    for (const word of words) this.writer.text(String(word))
-  }
-
-  /** `begin` for a command that older servers lack. */
-  private beginOptional(argc: number, name: string, script = OPTIONAL): void {
-    this.writer.request(3 + argc, 'EVAL')
-    for (const word of [script, '0', name]) this.writer.text(word)
-    this.key()
+  /** Writes a command that older servers lack. @param script null if only Holdfast reads it */
+  private optional(script: string | null, name: string, afterKey: readonly Word[]): void {
+    const { writer } = this
+    const { bytes, keyAt, keyLength } = this.head!
+    const command = [name, bytes.subarray(keyAt, keyAt + keyLength), ...afterKey]
+    const [carrier, ...words] = wrapOptional(writer.mayUseEval ? script : null, command)
+    writer.request(1 + words.length, carrier as string)
+    for (const word of words) {
+      if (typeof word === 'string') writer.text(word)
+      else this.whole(word)
+    }
   }
 
   private words(name: string, ...words: string[]): void {

@@ -42,7 +42,7 @@ test('the entry is logged for every server, the rest for those that know it', ()
   ])
   expect(events()).toEqual(['0 xadd s', '0 xtrim s'])
   expect(room.say('XADD s IDMP p m * other fields')).toBe(`"${FIRST}"`)
-  expect(room.logged()).toEqual([`EVAL ${OPTIONAL} 0 XCFGSET s IIDS-DUPLICATES 1`])
+  expect(room.logged()).toEqual(['PING holdfast 7:XCFGSET1:s15:IIDS-DUPLICATES1:1'])
   expect(events()).toEqual([])
 })
 
