@@ -128,6 +128,8 @@ export class Server implements ReplySink {
   skipChecksums: boolean
   /** Number of keys that `skip-unsupported-keys` left out of the last load or full sync. */
   skippedKeys: number
+  /** Whether the data was first loaded from a file of Valkey 9, in this run or an earlier one. */
+  startedOnValkeyFiles: boolean
   /** DEBUG SET-DISABLE-DENY-SCRIPTS: scripts may call commands with the flag `noscript`. */
   allowsAllToScripts: boolean
   /** Bytes of the stored scripts and libraries, without the interpreters. */
@@ -197,6 +199,7 @@ export class Server implements ReplySink {
     this.busy = null
     this.onBusy = () => {}
     this.skipChecksums = false
+    this.startedOnValkeyFiles = false
     this.skippedKeys = 0
     this.allowsAllToScripts = false
     this.scriptMemory = () => 0

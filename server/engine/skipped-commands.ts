@@ -7,16 +7,20 @@ import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 
-/** The write commands of arrays and vector sets. */
-const WRITES: ReadonlySet<string> = new Set(
-  'ardel ardelrange arinsert armset arring arseek arset vadd vrem vsetattr'.split(' '),
+/** The write commands of each type. */
+const WRITES: Readonly<Record<string, string>> = {
+  array: 'ardel ardelrange arinsert armset arring arseek arset',
+  vectorset: 'vadd vrem vsetattr',
+}
+const TYPES: ReadonlyMap<string, string> = new Map(
+  Object.entries(WRITES).flatMap(([type, names]) => names.split(' ').map(name => [name, type] as const)),
 )
 const NAME_MAX = 64
 
-/** Whether an unknown command belongs to a type that we lack. Those of modules have a dot: JSON.SET. */
-export function isOfLackedType(args: Args): boolean {
+/** The lacked type that an unknown command belongs to, or null. Those of modules have a dot: JSON.SET. */
+export function lackedTypeOf(args: Args): string | null {
   const name = lowerCase(args.text(0, NAME_MAX))
-  return WRITES.has(name) || name.includes('.')
+  return TYPES.get(name) ?? (name.includes('.') ? 'of a module' : null)
 }
 
 /**

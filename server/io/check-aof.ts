@@ -184,9 +184,9 @@ function load(path: string, loader: AofLoader): string | AofError | null {
 }
 
 /** Whether the file is sound, but has a version, a type or a command that only Redis or Valkey knows. */
-function isForeign({ image, message }: AofError): boolean {
+function isForeign({ image, isUnsupported, message }: AofError): boolean {
   if (image !== null) return image.fault === 'unsupported' || image.fault === 'version'
-  return isAbsent(lowerCase(/^unknown command '(.*?)'/.exec(message)?.[1] ?? ''))
+  return isUnsupported || isAbsent(lowerCase(/^unknown command '(.*?)'/.exec(message)?.[1] ?? ''))
 }
 
 /** Names of files and commands come from the file, which may hold anything. */

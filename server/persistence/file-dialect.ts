@@ -18,8 +18,33 @@ export function featuresInUse(keyspace: Keyspace): Features {
   return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0 }
 }
 
-export function fileTarget({ store }: Server): Target {
-  return TARGETS[store.text('rdb-dialect') as TargetName]
+/** The auxiliary field by which our files remember that `auto` stands for Valkey. */
+export const KEPT_DIALECT = { name: 'holdfast-dialect', value: 'valkey-9' } as const
+
+export function fileTarget(server: Server): Target {
+  return TARGETS[
+    keepsValkeyDialect(server) ? KEPT_DIALECT.value : (server.store.text('rdb-dialect') as TargetName)
+  ]
+}
+
+/** Whether `auto` stands for Valkey. */
+export function keepsValkeyDialect({ store, startedOnValkeyFiles }: Server): boolean {
+  return startedOnValkeyFiles && store.text('rdb-dialect') === 'auto'
+}
+
+/**
+ * Takes note of who wrote the file that the server starts from. Our files replace it, and Valkey must still
+ * be able to start from them.
+ */
+export function noteWriter(server: Server, auxiliary: ReadonlyMap<string, string>): void {
+  server.startedOnValkeyFiles =
+    Number.parseInt(auxiliary.get('valkey-ver') ?? '', 10) >= 9 ||
+    auxiliary.get(KEPT_DIALECT.name) === KEPT_DIALECT.value
+  if (!keepsValkeyDialect(server)) return
+  server.logger.notice(
+    'The data comes from Valkey, so files and DUMP payloads are written for Valkey 9. ' +
+      'Set rdb-dialect to write them for Redis.',
+  )
 }
 
 /** The dialect for a file of the current data. */

@@ -29,6 +29,7 @@ export function reportStream(log: Warn, error: RdbError): void {
   if (error.fault === 'unsupported') {
     log.warning(`The data of the master cannot be loaded: ${error.message}`)
     log.warning(ADVICE)
+    return
   }
   const lines = redisLines(error)
   const last = lines.pop()!
@@ -52,5 +53,6 @@ export function reportAof(log: Warn, name: string, error: AofError): void {
     return
   }
   log.warning(`The append only file ${name} cannot be loaded: ${message} at byte offset ${offset}`)
+  if (error.isUnsupported) log.warning(ADVICE)
   log.warning(error.lastWords(name))
 }

@@ -27,6 +27,8 @@ export interface RdbLoaderOptions {
   readonly dropExpired: boolean
   /** Called when the signature and version at the beginning of the stream are valid. */
   readonly onHeader?: () => void
+  /** Called at the end of the data, with the auxiliary fields. */
+  readonly onEnd?: (auxiliary: ReadonlyMap<string, string>) => void
 }
 
 /** The fields in which files name the program that wrote them. */
@@ -266,5 +268,6 @@ export class RdbLoader implements RdbHandler {
 
   end(): void {
     this.skipped.report()
+    this.options.onEnd?.(this.auxiliary)
   }
 }

@@ -10,7 +10,7 @@ import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
 import type { ImageForm } from '../rdb/image.ts'
 import { KeyDelay } from '../rdb/key-delay.ts'
 import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/rdb-writer.ts'
-import { fileDialect } from './file-dialect.ts'
+import { fileDialect, KEPT_DIALECT, keepsValkeyDialect } from './file-dialect.ts'
 
 /** Longer strings are not compressed, in bytes: compressing one must not take longer than a slice. */
 const LZF_MAX = 64 * 1024
@@ -65,6 +65,7 @@ export function openRdb(
   }
   // An append only file says this at its end.
   if (server.divergence.command !== null && !aofBase) writer.aux('repl-diverged', server.divergence.command)
+  if (keepsValkeyDialect(server)) writer.aux(KEPT_DIALECT.name, KEPT_DIALECT.value)
   writer.aux('aof-base', aofBase ? '1' : '0')
   for (const code of server.functions.codes()) writer.functionLibrary(code)
   return writer

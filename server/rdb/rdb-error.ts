@@ -47,6 +47,7 @@ export function redisLines({ fault, words, offset }: RdbError): string[] {
     case 'signature':
     case 'version':
     case 'databases':
+    case 'unsupported':
       return [words]
     case 'short':
       return [
@@ -56,7 +57,6 @@ export function redisLines({ fault, words, offset }: RdbError): string[] {
     case 'checksum':
       return [words, internal('RDB CRC error')]
     case 'type':
-    case 'unsupported':
     case 'corrupt':
       return [internal(words)]
   }

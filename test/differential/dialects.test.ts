@@ -148,6 +148,25 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
     })
   })
 
+  test.each(['no', 'yes'])(
+    "Valkey's directory stays one that Valkey starts from; appendonly %s",
+    async aof => {
+      const options = { directory: newDirectory(), args: ['--appendonly', aof] }
+      const valkey = await startServer('valkey-9.1', options)
+      await send(valkey, 'SET plain 1', 'SAVE')
+      await shutDown(valkey)
+      // The first run writes a version that does not tell its dialect.
+      for (const write of ['XADD s IDMP p m * f v', 'HSETEX h PX 900000 FIELDS 1 f v']) {
+        const server = await startHoldfast(options)
+        await send(server, write, 'SAVE')
+        if (aof === 'yes') await rewritten(server)
+        await shutDown(server)
+      }
+      const again = await valkey.start()
+      expect([await send(again, 'XLEN s'), await send(again, 'HGET h f')]).toEqual([1, 'v'])
+    },
+  )
+
   test('replicas of every kind at once each get their dialect, also from the worker', async () => {
     const replicas = [second, ...oracles.map(maker => peers[maker]!)]
     await reset(ours, ...replicas)
@@ -278,6 +297,16 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
       expect(kept).toEqual([readFileSync(join(peer.directory, 'dump.rdb'))])
     })
 
+    test('a command for one stops the load of an append only file in the same way', async () => {
+      const [directory, args] = [newDirectory(), ['--appendonly', 'yes']]
+      const peer = await startServer('redis-8.8', { directory, args })
+      await send(peer, lacked[0]!)
+      await shutDown(peer)
+      await expect(startHoldfast({ directory, args })).rejects.toThrow(
+        /the key 'array' has the unsupported type array.*\n.*set skip-unsupported-keys to yes/,
+      )
+    })
+
     test('an append only file is kept as one file that Redis loads', async () => {
       const [directory, other] = [newDirectory(), newDirectory()]
       const args = ['--appendonly', 'yes']
@@ -302,6 +331,8 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
         .poll(() => ours.output, patient)
         .toContain("the key 'vectors' has the unsupported type vectorset")
       expect(await send(ours, 'KEYS *')).toEqual(['mine'])
+      await expect.poll(() => ours.output, patient).toContain('set skip-unsupported-keys to yes')
+      expect(ours.output).not.toContain('Internal error')
       await send(ours, 'CONFIG SET skip-unsupported-keys yes', 'REPLICAOF NO ONE')
       await follow(peer, ours)
       await send(peer, ...lacked, 'RENAME array renamed', 'DEL theirs', 'SET later 1')

@@ -2,8 +2,10 @@
  * Loads the RDB file when the server starts. If it cannot be loaded the process ends, as in Redis: starting
  * empty and saving that would destroy the file.
  */
+
 import { orMissing } from '../../../shared/disk/attempt.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
+import { noteWriter } from '../../persistence/file-dialect.ts'
 import { isInvalid, reportRdb } from '../../persistence/load-report.ts'
 import { RdbLoader } from '../../persistence/rdb-loader.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
@@ -35,6 +37,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     persistence.loaded(loader)
     persistence.load = null
     server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)
+    noteWriter(server, loader.auxiliary)
     const diverged = loader.auxiliary.get('repl-diverged')
     if (diverged !== undefined) server.divergence.restore(diverged)
     return loader.place()

@@ -15,9 +15,11 @@ import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
 import type { Engine } from '../../engine/engine.ts'
+import { lackedTypeOf } from '../../engine/skipped-commands.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
+import { noteWriter } from '../file-dialect.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
@@ -25,6 +27,8 @@ import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts
 
 /** A file that cannot be loaded: what is wrong, and where. */
 export class AofError extends Error {
+  /** Whether the cause is a key of a type that this server lacks. */
+  isUnsupported = false
   readonly offset: number
   /** The error in its RDB image; null when the error is in the commands. */
   readonly image: RdbError | null
@@ -201,7 +205,10 @@ export class AofLoader {
       const { server } = this.engine
       server.logger.notice('Reading RDB base file on AOF loading...')
       // The commands that follow may give a key more time, or read it.
-      this.image = new RdbLoader(server, server.keyspace.databases, { dropExpired: false })
+      this.image = new RdbLoader(server, server.keyspace.databases, {
+        dropExpired: false,
+        onEnd: auxiliary => noteWriter(server, auxiliary),
+      })
       this.load(this.image, bytes, 0, bytes.length)
     } else this.run(bytes, bytes.length)
   }
@@ -338,10 +345,12 @@ export class AofLoader {
     }
     if (entry === null || entry.run === null) {
       const name = args.text(0, 128)
-      this.refuse(
-        `unknown command '${name}'`,
-        file => `Unknown command '${name}' reading the append only file ${file}`,
-      )
+      const lastWords = (file: string) => `Unknown command '${name}' reading the append only file ${file}`
+      const type = entry === null ? lackedTypeOf(args) : null
+      if (type === null) this.refuse(`unknown command '${name}'`, lastWords)
+      const key = args.argc > 1 ? `the key '${args.text(1, 128)}'` : 'a key'
+      const what = `${key} has the unsupported type ${type}: unknown command '${name}'`
+      throw Object.assign(new AofError(what, this.at, lastWords, null), { isUnsupported: true })
     }
     const { arity } = entry
     if (arity > 0 ? args.argc !== arity : args.argc < -arity) {
