@@ -38,7 +38,7 @@ const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
 
 /** Files and directories that the programs read but do not import. They keep their places. */
-const READ = ['LICENSE']
+const READ = ['LICENSE', 'cli/launch/hide-node.sh']
 
 const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
 
