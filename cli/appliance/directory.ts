@@ -41,6 +41,19 @@ export function keptPorts(dataDirectory: string): Record<'port' | 'sentinelPort'
   return { port: first('server'), sentinelPort: first('sentinel') }
 }
 
+/** The sentinels' ports of the appliance that runs in the default directory here; else the default ports. */
+export function localSentinelPorts(): number[] {
+  let first = USUAL.sentinelPort
+  try {
+    const plan = layout(0, 0, resolve(USUAL.data))
+    if (plan.nodes.some(nodePid)) first = keptPorts(plan.dataDirectory).sentinelPort || first
+  } catch (error) {
+    // A directory of that name may be anybody's.
+    if ((error as NodeJS.ErrnoException).errno === undefined) throw error
+  }
+  return [first, first + 1, first + 2]
+}
+
 /** @returns an error text when the directory belongs to an appliance on other ports, else undefined */
 export function keptConfigProblem(
   { nodes, dataDirectory }: Layout,

@@ -18,7 +18,11 @@ export async function down(data: string, words: Words): Promise<void> {
     return console.log('Stopped.')
   }
   const left = orphans(plan.nodes)
-  if (left.length === 0) return console.log(`No appliance is running in ${data}.`)
+  if (left.length === 0) {
+    return console.log(
+      `No appliance is running in ${plan.dataDirectory}; name another directory with ${words.names.data}.`,
+    )
+  }
   console.log(`The supervisor is gone; stopping what it left: ${left.map(node => node.name).join(', ')}.`)
   // Without a supervisor it is unknown which server is the primary, but it matters only that sentinels stop
   // first.

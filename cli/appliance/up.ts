@@ -18,7 +18,7 @@ import {
   writeFirstConfigs,
   writePid,
 } from './directory.ts'
-import { type Layout, layout, masterName, portProblem } from './layout.ts'
+import { host, type Layout, layout, masterName, portProblem } from './layout.ts'
 import { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, USUAL, type Words } from './wording.ts'
 
@@ -118,7 +118,7 @@ function otherDirectory({ nodes }: Layout, data: string): string {
 }
 
 function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words: Words): void {
-  const down = commandFor(words, 'down', settings)
+  const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
   const header = ['ROLE', 'ADDRESS', 'PID', 'CONTROL PLANE', 'LOG']
   const rows = supervisor.endpoints().map(row => row.with(4, fromHere(row[4] ?? '')))
   printTable([header, ...rows])
@@ -126,6 +126,7 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const watching = plan.nodes.filter(node => node.kind === 'sentinel')
   const sentinels = watching.map(node => node.port)
   console.log(`\nSee how it is: ${pageLink(watching[0]!)}`)
+  if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${settings.sentinelPort}`)
   console.log(
     `\nTry it: ${words.client} -p ${primary?.node.port} set greeting hello, then kill -9 ${primary?.pid} ` +
       'and watch here how the sentinels promote a replica and the dead node returns as one.',

@@ -2,12 +2,14 @@
 import { readable } from '../../shared/bytes/text.ts'
 import { Mistake } from '../mistake.ts'
 import { exitCodes } from './failure.ts'
+import { openInput } from './input-file.ts'
 import { count, print, size } from './output.ts'
 import { withProgress } from './progress.ts'
-import { type Contents, damageText, OpenFile, readRdb, writerOf } from './rdb-file.ts'
+import { type Contents, damageText, readRdb, writerOf } from './rdb-file.ts'
 
-export async function checkRdb(path: string): Promise<number> {
-  using file = new OpenFile(path)
+export async function checkRdb(given: string): Promise<number> {
+  using file = await openInput(given)
+  const { path } = file
   const progress = { label: 'Checking', total: file.size, quiet: !process.stderr.isTTY }
   const contents = await withProgress(progress, advance => readRdb(file, advance))
   if (contents.version > 0) print(...describe(contents))

@@ -121,6 +121,10 @@ async function begin(leader: Session, plan: Plan, successor: Fields | null, flag
   const isNamed = successor !== null && before.replicas.length > 1
   const error = await (isNamed ? request('TO', successor.ip!, successor.port!) : request('COORDINATED'))
   if (error === null) return true
+  if (isNamed && error.startsWith('NOGOODSLAVE')) {
+    const replica = `The replica ${whereIs(successor)}`
+    throw new Mistake(`${replica} is not fit to be promoted; "holdfast status" shows why.`)
+  }
   const isUnknown = /^ERR (wrong number|unknown|syntax)/i.test(error)
   if (!isUnknown && !error.startsWith('NOGOODPRIMARY')) throw refused(error)
   const why = isUnknown

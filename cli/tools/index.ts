@@ -87,7 +87,7 @@ function addBackup(program: Command): void {
 function addRestore(program: Command): void {
   const summary = 'load an RDB file into a running primary and its replicas'
   const command = tool(program, 'restore', summary, '0 everything was restored, 1 otherwise')
-    .argument('<file>', 'the RDB file')
+    .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
     .argument('[target]', 'a primary, or its sentinels')
     .addOption(new Option('--replace', 'delete all keys and functions first').conflicts('merge'))
     .option('--merge', 'keep the keys and functions that the file does not have')
@@ -139,7 +139,7 @@ function addCheck(program: Command): void {
   )
     .argument(
       '[source]',
-      'a server or its sentinels; or an RDB file, an append only file or its directory, a redis.conf, ' +
+      'a server or its sentinels; or an RDB file, an append only file, a data directory, a redis.conf, ' +
         'a sentinel.conf or an ACL file',
     )
     .option('--no-keys', "do not scan a server's keys for their types")
@@ -150,7 +150,7 @@ function addCheck(program: Command): void {
 
 function addFileChecks(program: Command): void {
   tool(program, 'check-rdb', 'check an RDB file, and count what it holds', '0 valid, 1 otherwise')
-    .argument('<file>', 'the RDB file')
+    .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
     .action(file => run(async () => (await import('./check-rdb.ts')).checkRdb(file)))
   const until = new Option('--truncate-to-timestamp <time>', 'cut off what was written after this Unix time')
   tool(program, 'check-aof', 'check an append only file, or repair it', '0 valid or repaired, 1 otherwise')

@@ -59,11 +59,14 @@ export class Contents {
 export class OpenFile implements Disposable {
   readonly path: string
   readonly size: number
+  readonly isCopy: boolean
   private readonly fd: number
 
-  constructor(path: string) {
+  /** @param copy the descriptor of a file that holds the contents, to read instead */
+  constructor(path: string, copy?: number) {
     this.path = path
-    this.fd = orCannot(`read ${path}`, () => openSync(path, 'r'))
+    this.isCopy = copy !== undefined
+    this.fd = copy ?? orCannot(`read ${path}`, () => openSync(path, 'r'))
     const stat = fstatSync(this.fd)
     this.size = stat.size
     if (stat.isFile()) return

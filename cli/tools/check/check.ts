@@ -4,12 +4,12 @@
  */
 import { statSync } from 'node:fs'
 import { Mistake } from '../../mistake.ts'
-import { findAof } from '../aof-files.ts'
+import { dataFilesAt } from '../aof-files.ts'
 import { readTarget } from '../connect/target.ts'
 import { exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
+import { openInput } from '../input-file.ts'
 import { count, print, printJson } from '../output.ts'
-import { OpenFile } from '../rdb-file.ts'
 import { checkConfigFile, checkUserFile } from './configuration.ts'
 import { beginsWithRdb, checkDataFile, checkManifest } from './data-files.ts'
 import { Findings } from './findings.ts'
@@ -25,8 +25,9 @@ const TEXT_MAX = 64 * 1024 * 1024
 
 export async function check(source: string | undefined, flags: CheckFlags): Promise<number> {
   const findings = new Findings()
-  if (source !== undefined && isPath(source)) await checkFile(findAof(source), findings)
-  else await checkLive(readTarget(source, flags, 'server'), flags.keys, findings)
+  if (source !== undefined && isPath(source)) {
+    for (const path of dataFilesAt(source)) await checkFile(path, findings)
+  } else await checkLive(readTarget(source, flags, 'server'), flags.keys, findings)
   const { checked, all } = findings
   const [blockers, unchecked] = ['blocker', 'unchecked'].map(
     s => all.filter(({ severity }) => severity === s).length,
@@ -45,23 +46,25 @@ export async function check(source: string | undefined, flags: CheckFlags): Prom
 
 /** A missing file is told from a host by its looks. */
 function isPath(source: string): boolean {
+  if (source === '-') return true
   if (source.includes('://') || source.includes('@')) return false
   try {
     return !statSync(source).isSocket()
   } catch {
-    return /\/|\.(rdb|aof|manifest|conf|acl)$/.test(source)
+    return /\/|\.(rdb|aof|manifest|conf|acl|gz)$/.test(source)
   }
 }
 
 async function checkFile(path: string, findings: Findings): Promise<void> {
   if (path.endsWith('.manifest')) return checkManifest(path, findings)
-  using file = new OpenFile(path)
+  using file = await openInput(path)
   const start = file.read(0).latin1Slice()
   if (beginsWithRdb(file) || /^(#[A-Z][^ \n]*:[^\n]*\r\n)*\*\d+\r\n\$/.test(start) || path.endsWith('.aof')) {
-    return checkDataFile(path, findings)
+    return await checkDataFile(file, findings)
   }
   const isUtf16 = /^(\xff\xfe|\xfe\xff)/.test(start)
-  if (path.endsWith('.rdb') || file.size > TEXT_MAX || (start.includes('\0') && !isUtf16)) {
+  if (path.endsWith('.rdb') || file.isCopy || file.size > TEXT_MAX || (start.includes('\0') && !isUtf16)) {
+    if (file.isCopy) throw new Mistake(`${file.path} is not an RDB file or an append only file.`)
     throw new Mistake(`${path} is not an RDB file, an append only file or a configuration.`)
   }
   const lines = start.split('\n').filter(line => /[^ \t\r]/.test(line))

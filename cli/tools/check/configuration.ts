@@ -12,6 +12,7 @@ import { systemEnvironment } from '../../../sentinel/io/environment.ts'
 import { Names } from '../../../sentinel/io/names.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { createServerConfig } from '../../../server/config/server-config.ts'
+import { renameWarnings } from '../../../server/log/renamed-commands.ts'
 import { Users } from '../../../shared/acl/users.ts'
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { readable } from '../../../shared/bytes/text.ts'
@@ -137,6 +138,7 @@ export function checkConfigFile(path: string, findings: Findings): void {
   }
   if (ofWhole !== null) findings.add('blocker', 'directive', path, told(ofWhole.reason))
   if (isSentinel) checkMonitoring(sentinel, lines, findings)
+  else for (const text of renameWarnings(store)) findings.add('note', 'directive', path, text)
   noteIgnored(store, path, findings)
   const userFile = store.path('aclfile')
   if (userFile === '') return

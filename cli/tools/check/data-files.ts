@@ -27,7 +27,9 @@ export async function checkManifest(path: string, findings: Findings): Promise<v
   try {
     const { base, incremental } = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
     for (const part of [base, ...incremental]) {
-      if (part !== null) await checkDataFile(join(dirname(path), readable(part.name)), findings)
+      if (part === null) continue
+      using file = new OpenFile(join(dirname(path), readable(part.name)))
+      await checkDataFile(file, findings)
     }
   } catch (error) {
     throw error instanceof ManifestError ? new Mistake(sentence(`${path}: ${error.message}`)) : error
@@ -39,8 +41,7 @@ export function beginsWithRdb(file: OpenFile): boolean {
 }
 
 /** RDB data, commands, or the one followed by the other. */
-export async function checkDataFile(path: string, findings: Findings): Promise<void> {
-  using file = new OpenFile(path)
+export async function checkDataFile(file: OpenFile, findings: Findings): Promise<void> {
   const progress = { label: 'Reading', total: file.size, quiet: !process.stderr.isTTY }
   await withProgress(progress, async advance => {
     const end = beginsWithRdb(file) ? await checkRdbData(file, advance, findings) : 0

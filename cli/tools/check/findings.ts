@@ -4,7 +4,7 @@ import type { KeysByType } from '../keys-by-type.ts'
 export interface Finding {
   /**
    * `blocker`: it would be refused or lost. `unchecked`: the source did not let us look. `note`: it is
-   * accepted, and has no effect.
+   * accepted, and has no effect, or one that is easily overlooked.
    */
   readonly severity: 'blocker' | 'unchecked' | 'note'
   readonly kind: 'version' | 'data' | 'type' | 'module' | 'command' | 'directive' | 'user' | 'access'

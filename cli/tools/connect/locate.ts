@@ -1,4 +1,5 @@
 /** Finds the processes behind a target: the sentinels that answer, and the primary that they name. */
+import { localSentinelPorts } from '../../appliance/directory.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SENTINEL_PORT, SERVER_PORT } from './address.ts'
@@ -7,8 +8,6 @@ import { Declined, Session } from './session.ts'
 import type { Target } from './target.ts'
 
 const LOOPBACK = '127.0.0.1'
-/** The sentinels of `holdfast up`. */
-const LOCAL_SENTINELS = [0, 1, 2].map(n => ({ host: LOOPBACK, port: SENTINEL_PORT + n }))
 
 /** A sentinel, and its rows of SENTINEL MASTERS. */
 interface Watcher {
@@ -35,7 +34,10 @@ async function askSentinel(session: Session): Promise<Watcher> {
 
 /** Asks all sentinels of the target at once; at least one has answered. */
 export async function findSentinels(target: Target): Promise<{ found: Watcher[]; missing: Address[] }> {
-  const addresses = target.addresses.length > 0 ? target.addresses : LOCAL_SENTINELS
+  const addresses =
+    target.addresses.length > 0
+      ? target.addresses
+      : localSentinelPorts().map(port => ({ host: LOOPBACK, port }))
   const answers = await Promise.all(
     addresses.map(address => attempt(Session.with(address, 'sentinel', target, askSentinel))),
   )
@@ -47,7 +49,7 @@ export async function findSentinels(target: Target): Promise<{ found: Watcher[];
   const telling = failures.find(({ message }) => !message.startsWith('Cannot connect'))
   if (telling !== undefined || addresses.length === 1) throw telling ?? failures[0]
   if (target.addresses.length > 0) throw new Mistake(failures.map(({ message }) => message).join(' '))
-  throw new Mistake(`No sentinel answers at ${LOOPBACK}:${SENTINEL_PORT}; name one, or run "holdfast up".`)
+  throw new Mistake(`No sentinel answers at ${addressText(addresses[0]!)}; name one, or run "holdfast up".`)
 }
 
 /** The names of the primaries that the target means: the one that it names, or all. */

@@ -28,12 +28,16 @@ interface CliFlags extends TargetFlags {
   readonly pipe?: boolean
 }
 
+/** A first word that names the target: a URL, host:port, a port, an IPv4 address, or a socket's path. */
+const TARGET = /^(redis|valkey|unix)[a-z+]*:\/\/|^[^ ]*:\d+$|^[\d.]+$|^\.{0,2}\//
+/** Editors put it at the start of a file, and `cat` thus at the start of later lines. */
+const BYTE_ORDER_MARK = /^\xef\xbb\xbf/
 const BAD_QUOTES = 'a quote is not closed, or no space follows it'
 /** Lines with these words may hold a password, and are kept out of the history. */
 const SECRET = /\b(auth2?|setuser|requirepass|masterauth|primaryauth|auth-pass|sentinel-pass)\b/i
 
 export async function cli(given: string[], flags: CliFlags): Promise<number> {
-  const url = /^(redis|valkey|unix)[a-z+]*:\/\//.test(given[0] ?? '') ? given[0] : undefined
+  const url = TARGET.test(given[0] ?? '') ? given[0] : undefined
   const words = asBytes(url === undefined ? given : given.slice(1))
   if (flags.stdinArgument && words.length === 0) throw new Mistake('-x needs a command.')
   if ((flags.scan || flags.pipe) && words.length > 0) throw new Mistake('--scan and --pipe take no command.')
@@ -87,7 +91,7 @@ async function batch(client: Client): Promise<boolean> {
   let number = 0
   for await (const line of linesOf(process.stdin.setEncoding('latin1'))) {
     number++
-    const words = line.includes('\0') ? null : parse(line)
+    const words = line.includes('\0') ? null : parse(line.replace(BYTE_ORDER_MARK, ''))
     if (words === null)
       warn(`Line ${number} was skipped: ${line.includes('\0') ? 'it has a zero byte' : BAD_QUOTES}.`)
     if (words === null || (words.length > 0 && !(await client.run(words)))) allWent = false

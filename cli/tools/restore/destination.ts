@@ -1,7 +1,7 @@
 /** The primary into which a file is restored: whether it can take the file, and that it keeps it. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { TARGETS } from '../../../server/rdb/dialect.ts'
+import { type Features, lacking, TARGETS } from '../../../server/rdb/dialect.ts'
 import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
@@ -130,11 +130,11 @@ export class Destination {
     }
     const key = randomUUID()
     // RESTORE reads a value whose time has passed, and does not store it.
-    for (const { what, payload } of needs.samples.values()) {
+    for (const { what, features, payload } of needs.samples.values()) {
       const error = await wire.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
       if (error === null || (flushes && error.startsWith('OOM'))) continue
       const isForm = /payload version|Bad data format/.test(error)
-      throw cannot(isForm ? `${product(this.before)} cannot read values such as ${what}` : error)
+      throw cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
     await must(wire, 'MULTI')
     const errors = [
@@ -145,6 +145,18 @@ export class Destination {
     await must(wire, 'DISCARD')
     const error = errors.find(each => each !== null && !(flushes && each.startsWith('OOM')))
     if (error) throw cannot(error)
+  }
+
+  private whyUnreadable(what: string, features: Features): string {
+    const refusal = `${product(this.before)} cannot read values such as ${what}`
+    const isValkey = this.before.valkey_version !== undefined
+    const later = lacking(TARGETS['redis-7.2'], features).map(({ words }) => words)
+    if (later.length === 0) return refusal
+    const remedy = features.fieldExpiry
+      ? 'restore into Holdfast, Redis 7.4 or Valkey 9, or a later one'
+      : 'restore into Holdfast or Redis 8.8, or, to keep the entries without that state, restore into ' +
+        `Holdfast and let this server replicate it${isValkey ? '' : ' with repl-dialect set to its version'}`
+    return `${refusal}, because it has no ${later.join(' or no ')}; ${remedy}`
   }
 
   /** Loads all libraries or none. @param flushes deletes the others */
@@ -242,7 +254,7 @@ export interface Needs {
   /** Large hashes have no sample, and need a command for their fields' times. */
   fieldExpiry: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
-  readonly samples: Map<string, { what: string; payload: Uint8Array }>
+  readonly samples: Map<string, { what: string; features: Features; payload: Uint8Array }>
 }
 
 /** The text of the reply; an error reply is a Mistake. */

@@ -13,9 +13,10 @@ import { locate } from '../connect/locate.ts'
 import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
+import { openInput } from '../input-file.ts'
 import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
-import { type Contents, damageText, keyText, OpenFile, readRdb, type Visited } from '../rdb-file.ts'
+import { type Contents, damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
 import { Destination, type Needs } from './destination.ts'
 import { Requests } from './requests.ts'
 
@@ -40,7 +41,7 @@ export async function restore(
   if (path.includes('://')) throw new Mistake('The file comes first: holdfast restore <file> [target].')
   const target = readTarget(argument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
-  using file = new OpenFile(path)
+  using file = await openInput(path)
   const { address, through } = await locate(target)
   let destination = await Destination.open(address, target)
   try {
@@ -118,7 +119,7 @@ async function inspect(
     if (needs.samples.has(form)) return
     const payload = destination.payloadOf(values, owner)
     if (payload.length <= destination.maxPayloadBytes(owner))
-      needs.samples.set(form, { what: keyText(key), payload })
+      needs.samples.set(form, { what: keyText(key), features, payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }
   const contents = await withProgress(progress, advance => readRdb(file, advance, visit))

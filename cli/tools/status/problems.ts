@@ -4,8 +4,8 @@
  */
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
-import { addressIn, type Fields, hasFlag } from '../connect/fields.ts'
-import { size } from '../output.ts'
+import { addressIn, type Fields, hasFlag, isOurs } from '../connect/fields.ts'
+import { count, size } from '../output.ts'
 import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
 import { type Asked, answerOf, isSameServer, type Survey } from './survey.ts'
 
@@ -102,6 +102,13 @@ function* ofReplica(
   } else if (ofPrimary !== null && info.master_replid !== ofPrimary.master_replid) {
     const follows = `${info.master_host}:${info.master_port}`
     yield warning('wrong-primary', where, `${replica} follows ${follows}, not ${primary.where}.`)
+  }
+  // Redis and Valkey go on after such an error, and acknowledge what they have not applied.
+  const failed = info instanceof Mistake || isOurs(info) ? 0 : Number(info.unexpected_error_replies)
+  if (failed > 0) {
+    const what = `has failed to apply ${count(failed, 'command')} of a primary or an append only file`
+    const remedy = 'its log names them, and CONFIG RESETSTAT clears the count'
+    yield warning('replica-errors', where, `${replica} ${what}, so its data may differ; ${remedy}.`)
   }
   if ((row.lagSeconds ?? 0) > maxLag) {
     yield warning('lag', where, `${replica} has acknowledged nothing for ${row.lagSeconds} s.`)

@@ -1,5 +1,5 @@
 /* `holdfast check` on running peers and on their files. */
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { hasOracles } from '../../support/oracles.ts'
@@ -57,7 +57,8 @@ test.skipIf(!hasOracles)(
       expect.arrayContaining([...types, ...commands, ...like(/note .* locale-collate has no/)]),
     )
     expect(rdb.serious).toEqual(expect.arrayContaining(types))
-    expect(aof.serious).toEqual(commands)
+    expect(aof.serious).toHaveLength(4)
+    expect(aof.serious).toEqual(expect.arrayContaining([...types, ...commands]))
     expect([live.code, rdb.code, aof.code]).toEqual([2, 2, 2])
     expect(text.out).toContain(String.raw`"second\x1b[2J"`)
     expect(counted.out).toMatch(/cannot load 2 keys of type array.* is valid/s)
@@ -149,4 +150,24 @@ test('files that cannot be read', async () => {
     like(/^blocker version/, /damaged at byte offset 14/),
   )
   expect([missing, other]).toEqual(like(/No such file/, /is not an RDB file/))
+})
+
+test('a data directory: each file is checked and named', async () => {
+  const server = await startServer('holdfast', { args: ['--dbfilename', 'a.rdb', '--appenddirname', 'log'] })
+  await ask(server, 'SET k v', 'SAVE')
+  expect((await check(server.directory)).checked).toEqual(like(/a\.rdb: .* 1 key/))
+  await ask(server, 'CONFIG SET appendonly yes')
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/rewrite_in_progress:0\r\naof_rewrite_scheduled:0/)
+  const { checked } = await check(server.directory)
+  expect(checked).toEqual(like(/a\.rdb: /, /log.*base\.rdb: /, /log.*incr\.aof: /))
+  expect((await check(join(server.directory, 'log'))).checked).toEqual(checked.slice(1))
+  mkdirSync(join(directory, 'empty'))
+  expect(await mistake('check', 'empty')).toContain('holds no RDB file and no append only file')
+})
+
+test('renamed commands that the log needs are named', async () => {
+  const lines = ['eval', 'DEL', 'KEYS'].map(name => `rename-command ${name} ""`)
+  expect((await check(file('renames.conf', ...lines))).lines).toEqual(
+    like(/^note .*EVAL: .* not the state of XADD IDMP/, /^note .*DEL: .*cannot load the file/),
+  )
 })

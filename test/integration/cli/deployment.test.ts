@@ -44,6 +44,20 @@ describe('Holdfast', () => {
     expect(said[2]).toContain('127.0.0.1:1 is not a replica of shop')
   })
 
+  test('a given replica that is unfit is named', async () => {
+    const priority = async (value: number) => {
+      await ask(servers[1], `CONFIG SET replica-priority ${value}`)
+      for (const sentinel of sentinels) {
+        const zeros = async () => String(await ask(sentinel, 'SENTINEL REPLICAS shop')).includes('priority,0')
+        await expect.poll(zeros).toBe(value === 0)
+      }
+    }
+    await priority(0)
+    const said = await mistake('failover', at(sentinels[0]), '--to', at(servers[1]))
+    await priority(100)
+    expect(said).toContain(`The replica ${at(servers[1])} is not fit`)
+  })
+
   test('a failover to a given replica loses no acknowledged write', async () => {
     const writer = await servers[0].connect()
     let acknowledged = 0
@@ -185,4 +199,9 @@ test.skipIf(!hasOracles)("Valkey's sentinels: a coordinated failover", async () 
   expect(err).toBe('')
   expect(JSON.parse(out)).toMatchObject({ primary: at(servers[1]), coordinated: true })
   expect((await status(at(sentinels[0]))).primary).toMatchObject({ role: 'primary', address: at(servers[1]) })
+  // A replica that fails to apply a command goes on, and only counts that.
+  await ask(servers[1], 'SET first 1', 'WAIT 1 0')
+  await ask(servers[0], 'CONFIG SET replica-read-only no', 'SET list text')
+  await ask(servers[1], 'RPUSH list a', 'WAIT 1 0')
+  expect((await status(at(sentinels[0]))).found).toContain(`replica-errors ${at(servers[0])}`)
 })

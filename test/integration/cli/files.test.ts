@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { appendFileSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { beforeAll, expect, test } from 'vitest'
 import { hasOracles, oracles } from '../../support/oracles.ts'
 import { type ServerProcess, startServer } from '../../support/servers.ts'
@@ -139,6 +140,36 @@ test('restore overwrites only when told how', async () => {
   expect(out).toMatch(/Restoring \[#+\] 100%.*Restored 6 keys/s)
   expect(await contents(ours)).toEqual(expected)
   expect(await ask(ours, 'FUNCTION LIST')).toHaveLength(1)
+})
+
+test('stdin and gzip are read like a file', async () => {
+  const packed = gzipSync(file)
+  writeFileSync(path('all.rdb.gz'), packed)
+  writeFileSync(path('cut.gz'), packed.subarray(0, -9))
+  for (const [name, bytes] of [['-', file], ['-', packed], ['all.rdb.gz']] as const) {
+    const run = (...args: string[]) => launch(args, { input: bytes?.toString('latin1') }).ended
+    await ask(ours, 'FLUSHALL')
+    const results = await Promise.all([
+      run('restore', name, at(ours), '--replace'),
+      run('check-rdb', name),
+      run('check', name),
+    ])
+    for (const result of results)
+      expect(result).toMatchObject({ code: 0, out: expect.stringContaining('6 keys') })
+    expect(await contents(ours)).toEqual(expected)
+  }
+  expect(await mistake('restore', 'cut.gz', at(ours), '--replace')).toContain(
+    'cut.gz: unexpected end of file',
+  )
+  expect(await contents(ours)).toEqual(expected)
+})
+
+test.skipIf(!hasOracles)('a server that lacks a feature of the file: the reason and the remedy', async () => {
+  const [source, valkey] = await Promise.all([startServer('holdfast'), startServer('valkey-9.1')])
+  await ask(source, 'XADD orders IDMP p m * f v', 'SAVE')
+  expect(await mistake('restore', join(source.directory, 'dump.rdb'), at(valkey), '-q')).toMatch(
+    /"orders", because it has no idempotent streams .*let this server replicate it/,
+  )
 })
 
 test('a server that could not take all of the file is not emptied', async () => {

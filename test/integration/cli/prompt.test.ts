@@ -195,3 +195,12 @@ test('passwords for servers and sentinels come from URLs, flags and the environm
   expect(said).toEqual(hints.map(hint => expect.stringContaining(hint)))
   expect(said.join()).not.toContain('hunter2')
 })
+
+test('an address before the command is the target; a byte order mark is no part of a command', async () => {
+  await ask(server, 'SET where here')
+  for (const target of [at(server), `localhost:${server.port}`, server.port, socket]) {
+    expect(await holdfast('cli', target, 'get', 'where')).toMatchObject({ code: 0, out: 'here\n' })
+  }
+  const { ended } = launch(['cli', at(server)], { input: '\xef\xbb\xbfget where\r\n' })
+  expect(await ended).toMatchObject({ code: 0, out: 'here\n' })
+})

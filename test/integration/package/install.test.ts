@@ -63,13 +63,25 @@ test.concurrent(
   'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
   async ({ onTestFinished }) => {
     const { cwd, here } = await install('from-git', `git+file://${await repository()}`)
+    // The project's scripts keep their Node, also after npm has looked for missing links.
+    const nodeOfScripts = () => here('npm', 'exec', '--no', '-c', 'node -p process.execPath')
+    const usersNode = await here('node', '-p', 'process.execPath')
+    expect(await nodeOfScripts()).toBe(usersNode)
+    await here('npm', 'install', '--no-audit', '--no-fund')
+    expect(await nodeOfScripts()).toBe(usersNode)
     const holdfast = join(cwd, 'node_modules/.bin/holdfast')
     onTestFinished(() => here(holdfast, 'down'))
     const [port, sentinelPort] = [await freePorts(3), await freePorts(3)]
     const ports = ['--port', String(port), '--sentinel-port', String(sentinelPort)]
     const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], { cwd, env })
     onTestFinished(up.end)
-    await up.says(/or holdfast down elsewhere, stops everything/)
+    await up.says(/elsewhere, stops everything/)
+    expect(up.said.stdout).toContain(`holdfast down --data ${join(cwd, 'data')} elsewhere`)
+    expect(up.said.stdout).toContain(`holdfast status 127.0.0.1:${sentinelPort}`)
+    await eventually(async () => expect(await here(holdfast, 'status')).toContain(`127.0.0.1:${port} `))
+    expect(await outputOf(holdfast, ['down'], { cwd: top })).toBe(
+      `No appliance is running in ${join(top, 'data')}; name another directory with --data.`,
+    )
     expect(await (await fetch(`http://127.0.0.1:${sentinelPort + 3000}/ui/page.js`)).text()).toContain(
       'Failing over',
     )
