@@ -136,6 +136,25 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
       ],
     },
   ],
+  [
+    'what is being cut off after a failed sync is not confirmed when appendfsync changes',
+    'Fail to fsync',
+    {
+      seed: 3374,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: ['appendonly yes', 'appendfsync always', 'save ""'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 293, kind: 'failing fsync', ms: 5, dice: 8809 },
+        { atMs: 301, kind: 'config change', ms: 800, dice: 3220 },
+        { atMs: 1110, kind: 'kill', ms: 3000, dice: 3294 },
+      ],
+    },
+  ],
 ]
 
 test.each(FINDS)('%s', (_, sign, plan) => {

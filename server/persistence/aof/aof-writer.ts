@@ -476,6 +476,8 @@ export class AofWriter implements LogReader {
     this.rewinding = !this.writing && this.offset <= this.durable
     this.suspect ||= !this.rewinding
     if (!this.rewinding) return
+    this.written = this.durable
+    this.target = this.durable
     this.writing = true
     this.segment.file.truncate(this.syncedSize, refusal => {
       this.writing = false
@@ -486,8 +488,6 @@ export class AofWriter implements LogReader {
       this.size = this.syncedSize
       this.annotations.rewind(this.syncedTaken)
       this.lead = this.syncedLead
-      this.written = this.durable
-      this.target = this.durable
       if (this.flushing !== null) this.work()
     })
   }

@@ -125,8 +125,17 @@ class Run {
     const deadline = time.now + HEALING_MAX_MS
     for (let wrong = problem(); wrong !== null; wrong = problem()) {
       demand(time.now < deadline, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
+      if (deadline - time.now < HEALING_MAX_MS / 2) this.allowPromotion()
       this.step()
     }
+  }
+
+  /** If only a server with priority 0 has data, the sentinels are right to wait for an operator. */
+  private allowPromotion(): void {
+    const { primaries, servers } = this.appliance
+    const [only, other] = servers.filter(server => server.isReady && journalOf(server) !== '')
+    if (only === undefined || other !== undefined || primaries.includes(only)) return
+    only.node.server.store.set([['replica-priority', '100']])
   }
 
   private step(): void {
