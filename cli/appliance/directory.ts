@@ -31,7 +31,7 @@ const supervisorMarks = [supervisorTitle, 'appliance/main.ts']
 export function resolveDirectory(data: string, words: Words): string {
   if (trim(data) !== '') return resolve(data)
   const example = setting(words, 'data', USUAL.data)
-  throw new Mistake(`${words.names.data} is empty: it must name a folder, for example ${example}.`)
+  throw new Mistake(`${words.names.data} is empty: it must name a directory, for example ${example}.`)
 }
 
 /** The first ports of an earlier run in this directory. */
@@ -66,10 +66,11 @@ export function keptConfigProblem(
   const again =
     port === undefined || sentinelPort === undefined
       ? 'use the ports of that run again'
-      : `say ${commandFor(words, 'up', { port, sentinelPort, data })}`
+      : `run ${commandFor(words, 'up', { port, sentinelPort, data })}`
   return (
     `${other.configPath} was written for port ${keptPort(other.configPath)}, not ${other.port}: ${again}, ` +
-    `choose another folder with ${setting(words, 'data', '...')}, or remove ${dataDirectory} to start afresh.`
+    `choose another directory with ${setting(words, 'data', '...')}, ` +
+    `or remove ${dataDirectory} to start afresh.`
   )
 }
 
@@ -84,13 +85,13 @@ export function directoryProblem(data: string, dataDirectory: string, words: Wor
   const given = setting(words, 'data', data)
   try {
     makeDirectory(dataDirectory)
-    if (!statSync(dataDirectory).isDirectory()) return `${given} is not a folder; choose another one.`
+    if (!statSync(dataDirectory).isDirectory()) return `${given} is not a directory; choose another one.`
     accessSync(dataDirectory, constants.R_OK | constants.W_OK | constants.X_OK)
     return undefined
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code === 'EEXIST' || code === 'ENOTDIR') return `${given} is not a folder; choose another one.`
-    return `${given} cannot be used: ${systemReason(error)}; choose another folder.`
+    if (code === 'EEXIST' || code === 'ENOTDIR') return `${given} is not a directory; choose another one.`
+    return `${given} cannot be used: ${systemReason(error)}; choose another directory.`
   }
 }
 

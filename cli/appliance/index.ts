@@ -19,7 +19,9 @@ export function addAppliance(program: Command): void {
         'where the appliance keeps its configuration, data and logs',
         USUAL.data,
       )
-      .addOption(new Option('--from-make', 'give hints as make commands, and stop when make ends').hideHelp())
+      .addOption(
+        new Option('--from-make', 'give hints as make commands, and stop when make exits').hideHelp(),
+      )
   const wordsOf = ({ fromMake }: Options) => (fromMake ? makeWords : holdfastWords)
   const firstOf = (what: string, port: number) =>
     `the first of the three ${what}' ports (default: that of the last run, else ${port})`

@@ -125,7 +125,7 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const primary = supervisor.primaryProcess
   const watching = plan.nodes.filter(node => node.kind === 'sentinel')
   const sentinels = watching.map(node => node.port)
-  console.log(`\nSee how it is: ${pageLink(watching[0]!)}`)
+  console.log(`\nOpen the dashboard: ${pageLink(watching[0]!)}`)
   if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${settings.sentinelPort}`)
   console.log(
     `\nTry it: ${words.client} -p ${primary?.node.port} set greeting hello, then kill -9 ${primary?.pid} ` +

@@ -152,7 +152,7 @@ async function untilPromoted(leader: Session, { name, before }: Plan, deadline: 
     if (performance.now() > deadline) {
       const state = row['failover-state']
       throw new Mistake(
-        `The failover has not ended in time (${state}); "holdfast status --watch" follows it.`,
+        `The failover has not completed before the timeout (${state}); "holdfast status --watch" follows it.`,
       )
     }
     await sleep(POLL_MS)

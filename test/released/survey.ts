@@ -106,7 +106,7 @@ function* flags(root, directory) {
     if (answer.test(said(program, line))) yield `${program} flag ${line}`
   }
   if (!existsSync(programOf(root, 'kubernetes'))) return
-  const verbs = /say (.*), not/.exec(said('kubernetes', 'unknown'))[1]
+  const verbs = /: use (.*)/.exec(said('kubernetes', 'unknown'))[1]
   for (const verb of verbs.split(/, | or /)) yield `kubernetes verb ${verb}`
 }
 

@@ -91,9 +91,12 @@ test('a folder that is none is said in one sentence', async () => {
   const file = join(data, 'file')
   writeFileSync(file, '')
   for (const [directory, sentence] of [
-    ['', 'DATA is empty: it must name a folder, for example DATA=data.'],
-    [join(file, 'below'), `DATA=${file}/below is not a folder; choose another one.`],
-    ['/proc/nowhere', 'DATA=/proc/nowhere cannot be used: No such file or directory; choose another folder.'],
+    ['', 'DATA is empty: it must name a directory, for example DATA=data.'],
+    [join(file, 'below'), `DATA=${file}/below is not a directory; choose another one.`],
+    [
+      '/proc/nowhere',
+      'DATA=/proc/nowhere cannot be used: No such file or directory; choose another directory.',
+    ],
   ] as const) {
     const { code, said: words } = await make('up', directory)
     const own = words.split('\n').filter(line => line !== '' && !line.startsWith('make'))

@@ -127,8 +127,8 @@ test.each([
   ['up --port', "Option '-p, --port <port>' argument missing."],
   ['up --port many', '--port must be a number from 1 to 62533.'],
   ['up -p 7001 -s 7002', '--port 7001 and --sentinel-port 7002 share ports; choose them further apart.'],
-  ['up --data /dev/null/below', '--data /dev/null/below is not a folder; choose another one.'],
-  ['down --data=', '--data is empty: it must name a folder, for example --data data.'],
+  ['up --data /dev/null/below', '--data /dev/null/below is not a directory; choose another one.'],
+  ['down --data=', '--data is empty: it must name a directory, for example --data data.'],
 ])('holdfast %s is answered with one sentence', async (line, sentence) => {
   const said = await run(holdfast, line.split(' '), { cwd: top })
   expect(said).toMatchObject({ code: 1, stdout: '', stderr: `${sentence}\n` })
