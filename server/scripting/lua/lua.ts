@@ -17,14 +17,12 @@ import { forgetHash } from './runtime/hash.ts'
 import { FUEL, first, IN_LIBRARY, LuaError, none, type Site, vm, type Watcher } from './runtime/machine.ts'
 import { checkHeap, releaseGarbage, useHeap } from './runtime/memory.ts'
 import { Table } from './runtime/table.ts'
-import { textOf } from './runtime/text-builder.ts'
+import { SHARED_MAX, textOf } from './runtime/text-builder.ts'
 import { Execution } from './runtime/threads.ts'
 import { isTrue, LuaFunction, type Result, type Value } from './runtime/values.ts'
 
 /** The first argument of EVAL and its relatives that the script receives. */
 const FIRST = 3
-/** The arguments are parts of one string if they have no more bytes than this. */
-const SHARED_MAX = 4096
 /** Bytes shown of the name that a script gave to `load`. */
 const SOURCE_SHOWN = 512
 /** V8 allocates some memory unasked, as when it joins short strings; so the heap is checked now and then. */

@@ -5,7 +5,7 @@ import { spend } from '../runtime/machine.ts'
 import { allocate } from '../runtime/memory.ts'
 import { parseNumber } from '../runtime/number-parse.ts'
 import { Field, recordOf, Table } from '../runtime/table.ts'
-import { textOf } from '../runtime/text-builder.ts'
+import { SHARED_MAX, textOf } from '../runtime/text-builder.ts'
 import type { Value } from '../runtime/values.ts'
 import { COUNTED, errorTable } from './error-tables.ts'
 import type { CommandReply } from './host.ts'
@@ -21,7 +21,7 @@ export const VERBATIM = new Field('verbatim_string')
 const CR = 13
 const NOTHING = viewedBuffer(0)
 /** The strings of a list are parts of one string of up to so many bytes, which is faster than making each. */
-const WINDOW = 4096
+const WINDOW = SHARED_MAX
 
 export class ReplyReader {
   private bytes: Uint8Array = NOTHING
@@ -68,7 +68,7 @@ export class ReplyReader {
     const from = this.at
     const to = from + length
     this.at = to + 2
-    if (!isPart || length > WINDOW / 8) return textOf(this.bytes, from, to)
+    if (!isPart || length > WINDOW / 4) return textOf(this.bytes, from, to)
     if (to > this.windowAt + this.window.length) {
       this.window = textOf(this.bytes, from, Math.min(this.length, from + WINDOW))
       this.windowAt = from

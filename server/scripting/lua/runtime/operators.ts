@@ -23,6 +23,8 @@ export const READ_ONLY = 'Attempt to modify a readonly table'
 const CHAIN_MAX = 100
 /** V8 joins strings lazily. From this length on we make it do so at once, while the memory is counted. */
 const JOINED_FROM = 2048
+/** A shorter one is joined whenever it has grown by 2^this bytes: each lazy piece takes 32 bytes. */
+const LAZY_BITS = 7
 
 const same = (value: Value): Value => value
 const isFalse = (value: Value): boolean => !isTrue(value)
@@ -155,7 +157,8 @@ export function concat(a: Value, b: Value, site: Site): Result {
   if (left === null || right === null) return concatSlowly(a, b, site)
   const length = left.length + right.length
   allocateString(length)
-  if (length < JOINED_FROM) return left + right
+  const longer = Math.max(left.length, right.length)
+  if (length < JOINED_FROM && length >> LAZY_BITS === longer >> LAZY_BITS) return left + right
   spend(length >> 4)
   return [left, right].join('')
 }

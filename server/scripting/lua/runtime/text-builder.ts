@@ -2,7 +2,7 @@
 import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import { outOfMemory } from './errors.ts'
 import { spend } from './machine.ts'
-import { allocateString } from './memory.ts'
+import { allocate, allocateString } from './memory.ts'
 
 const { latin1Slice, latin1Write } = Buffer.prototype
 const char = String.fromCharCode
@@ -54,6 +54,23 @@ export function writeText(bytes: Uint8Array, at: number, text: string): number {
   if (length >= NATIVE_FROM) latin1Write.call(bytes as Buffer, text, at, length)
   else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i)
   return at + length
+}
+
+/** V8 keeps a string alive as long as a part of it. Only strings up to this length are shared that way. */
+export const SHARED_MAX = 1024
+/** V8 copies a shorter part by itself. */
+const SHARED_FROM = 13
+
+/** `text[from, to)` as a value that a script may keep, which holds no long string in memory. */
+export function partOf(text: string, from: number, to: number): string {
+  const length = to - from
+  if (length < SHARED_FROM || text.length <= SHARED_MAX || length === text.length) {
+    allocate(32)
+    return text.slice(from, to)
+  }
+  allocateString(length)
+  spend(length >> 4)
+  return [text[from], text.slice(from + 1, to)].join('')
 }
 
 const spare: ReturnType<typeof viewedBuffer>[] = []

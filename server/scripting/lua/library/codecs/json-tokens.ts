@@ -1,8 +1,7 @@
 /** Splits JSON into tokens, as leniently as cjson. A zero byte ends the text. */
 import { failure } from '../../runtime/errors.ts'
-import { allocate } from '../../runtime/memory.ts'
 import { scanNumber, scanned } from '../../runtime/number-parse.ts'
-import { TextBuilder } from '../../runtime/text-builder.ts'
+import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
 import { JSON_NULL, type Value } from '../../runtime/values.ts'
 
 /** A sign is its own code; these are the other tokens. */
@@ -114,8 +113,7 @@ export class JsonTokens {
     const { text, at } = this
     const end = this.plainEnd(at)
     if (end === text.length || text.charCodeAt(end) !== STRING) return this.escapedString()
-    allocate(32)
-    this.value = text.slice(at, end)
+    this.value = partOf(text, at, end)
     this.at = end + 1
     return STRING
   }

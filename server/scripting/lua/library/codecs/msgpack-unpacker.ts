@@ -3,7 +3,7 @@ import { STACK_MAX } from '../../runtime/arguments.ts'
 import { Work } from '../../runtime/calls.ts'
 import { failure, raised } from '../../runtime/errors.ts'
 import { many, mustStop, suspend } from '../../runtime/machine.ts'
-import { allocate } from '../../runtime/memory.ts'
+import { partOf } from '../../runtime/text-builder.ts'
 import type { Result, Value } from '../../runtime/values.ts'
 import { Gathered } from './gathered.ts'
 
@@ -88,8 +88,7 @@ export class Unpacker extends Work {
   }
 
   private string(length: number): string {
-    allocate(32)
-    return this.text.slice(this.take(length), this.at)
+    return partOf(this.text, this.take(length), this.at)
   }
 
   private begin(isMap: boolean, count: number): undefined {

@@ -3,7 +3,7 @@ import { badArgument, checkNumber, checkString, optionalLong, STACK_MAX } from '
 import { failure } from '../../runtime/errors.ts'
 import { many, spend } from '../../runtime/machine.ts'
 import { toNumber, toUnsignedLong } from '../../runtime/number-parse.ts'
-import { TextBuilder } from '../../runtime/text-builder.ts'
+import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
 import { type Argument, beforeZero, type Result, type Value } from '../../runtime/values.ts'
 import { library } from '../library.ts'
 
@@ -138,11 +138,11 @@ function unpack(template?: Argument, subject?: Argument, start?: Argument): Resu
         size = Number(toUnsignedLong(given))
         need(size)
       }
-      values.push(data.slice(at, at + size))
+      values.push(partOf(data, at, at + size))
     } else if (letter === 's') {
       size = data.indexOf('\0', at) + 1 - at
       if (size <= 0) throw failure('unfinished string in data')
-      values.push(data.slice(at, at + size - 1))
+      values.push(partOf(data, at, at + size - 1))
     } else if (`${INTEGERS}fd`.includes(letter)) values.push(unpackNumber(format, data, at))
     else if (letter !== 'x') format.control()
     at += size

@@ -4,7 +4,7 @@
  */
 import { failure } from '../../runtime/errors.ts'
 import { mustStop, spend } from '../../runtime/machine.ts'
-import { allocate } from '../../runtime/memory.ts'
+import { partOf } from '../../runtime/text-builder.ts'
 import type { Value } from '../../runtime/values.ts'
 import {
   AT_END,
@@ -193,15 +193,14 @@ export class Matcher {
   capture(index: number): Value {
     const { text, marks } = this
     const { captures } = this.pattern
-    allocate(40)
     if (index >= captures.length) {
       if (index > 0) throw failure('invalid capture index')
-      return text.slice(this.start, this.end)
+      return partOf(text, this.start, this.end)
     }
     if (captures[index] === 'unfinished') throw failure('unfinished capture')
     return captures[index] === 'position'
       ? marks[2 * index]! + 1
-      : text.slice(marks[2 * index], marks[2 * index + 1])
+      : partOf(text, marks[2 * index]!, marks[2 * index + 1]!)
   }
 
   /** Appends the captures to a list; at least `least` of them. */

@@ -12,7 +12,7 @@ import { stringMeta } from '../../runtime/calls.ts'
 import { failure } from '../../runtime/errors.ts'
 import { many, spend } from '../../runtime/machine.ts'
 import { allocateString } from '../../runtime/memory.ts'
-import { TextBuilder } from '../../runtime/text-builder.ts'
+import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
 import { type Argument, LuaFunction, type Result, type Value } from '../../runtime/values.ts'
 import { library } from '../library.ts'
 import { format } from './format.ts'
@@ -25,8 +25,7 @@ function sub(subject?: Argument, start?: Argument, end?: Argument): Result {
   const to = Math.min(text.length, fromStart(optionalLong(end, 3, -1), text))
   if (from > to) return ''
   if (from === to) return text[from - 1]!
-  allocateString(to - from < 64 ? to - from : 64)
-  return text.slice(from - 1, to)
+  return partOf(text, from - 1, to)
 }
 
 function byte(subject?: Argument, start?: Argument, end?: Argument): Result {

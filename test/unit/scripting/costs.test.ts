@@ -1,0 +1,54 @@
+// The memory that a script's strings hold, and the work between two chances to stop it.
+import { expect, test } from 'vitest'
+import { luaWorld } from '../../../server/io/lua-module.ts'
+import { Lua } from '../../../server/scripting/lua/lua.ts'
+import { ScriptRandom } from '../../../server/scripting/random.ts'
+import { Args } from '../../../shared/resp/args.ts'
+
+const { heap } = luaWorld.loadLua()
+/** A script that calls `os.clock()` reports to this function. */
+let onClock = () => {}
+const seconds = () => {
+  onClock()
+  return 0
+}
+const world = { look: () => false }
+const lua = new Lua({ world, heap, seconds, random: new ScriptRandom(), args: new Args() }, false)
+
+/** What `measure` answers at each `os.clock()` of a script. */
+function readings(script: string, measure: () => number): number[] {
+  const seen = []
+  onClock = () => seen.push(measure())
+  const code = lua.compile(Buffer.from(script, 'latin1'))
+  expect(lua.run(code, Args.of('', '', ''), 0, false)).toBe(true)
+  expect(lua.raised()).toBeNull()
+  lua.rest()
+  lua.forget(code)
+  return seen
+}
+
+function bytesKept(count: number, expression: string): number {
+  const script = `local long, id, kept = ('x'):rep(2e5), ('i'):rep(36), {}
+    os.clock() for i = 1, ${count} do kept[i] = ${expression} end os.clock() return #kept`
+  const [before, after] = readings(script, () => {
+    heap.collect(false)
+    return heap.used()
+  })
+  return after - before
+}
+
+test.each([
+  '(id .. long):sub(1, 36)',
+  "(id .. long):match('^i+')",
+  "(id .. long):gmatch('(i+)')()",
+  `cjson.decode('["' .. id .. '","' .. long .. '"]')[1]`,
+  'cmsgpack.unpack(cmsgpack.pack({id, long}))[1]',
+  "struct.unpack('c36', id .. long)",
+])('a short part does not hold its long string: %s', expression => {
+  expect(bytesKept(100, expression)).toBeLessThan(4e6)
+})
+
+test('a string that was built byte by byte takes little more than its bytes', () => {
+  const built = "(function() local s = '' for _ = 1, 1930 do s = s .. 'x' end return s end)()"
+  expect(bytesKept(300, built)).toBeLessThan(4e6)
+})
