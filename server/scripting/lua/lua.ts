@@ -13,11 +13,13 @@ import { readRegistration } from './redis/registration.ts'
 import { ScriptReply } from './redis/script-reply.ts'
 import { perform } from './runtime/calls.ts'
 import { BASE_BYTES, Collector } from './runtime/collector.ts'
-import { forgetHash } from './runtime/hash.ts'
+import { forgetHashes } from './runtime/hash.ts'
 import { FUEL, first, IN_LIBRARY, LuaError, none, type Site, vm, type Watcher } from './runtime/machine.ts'
 import { checkHeap, releaseGarbage, useHeap } from './runtime/memory.ts'
+import { toText } from './runtime/number-text.ts'
+import { inheritedField } from './runtime/operators.ts'
 import { Table } from './runtime/table.ts'
-import { SHARED_MAX, textOf } from './runtime/text-builder.ts'
+import { beforeZero, SHARED_MAX, textOf } from './runtime/text-builder.ts'
 import { Execution } from './runtime/threads.ts'
 import { isTrue, LuaFunction, type Result, type Value } from './runtime/values.ts'
 
@@ -238,10 +240,9 @@ export class Lua implements Watcher {
     if (error === null) return null
     const { value, site } = error
     const place = site === null ? '' : `${site.source.name.slice(0, SOURCE_SHOWN)}:${site.line}`
-    if (!(value instanceof Table) || value.meta !== null)
-      return { text: `ERR ${plainText(value)}`, place, counted: false }
-    const given = ERR.of(value)
-    const text = isTrue(given) && typeof given !== 'object' ? plainText(given) : ''
+    if (!(value instanceof Table))
+      return { text: `ERR ${beforeZero(plainText(value))}`, place, counted: false }
+    const text = beforeZero(toText(inheritedField(value, ERR)) ?? '')
     return { text: text === '' ? 'ERR unknown error' : text, place, counted: isTrue(COUNTED.of(value)) }
   }
 
@@ -258,7 +259,7 @@ export class Lua implements Watcher {
     this.execution.error = null
     if (!this.isForFunctions) this.globals.setArguments(NO_ARGUMENTS, NO_ARGUMENTS)
     none()
-    forgetHash()
+    forgetHashes()
     releaseGarbage()
   }
 }

@@ -23,6 +23,12 @@ local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end}) retur
 local t = {} setmetatable(t, {__index = t, __newindex = t})
    return {select(2, pcall(function() return t.x end)), select(2, pcall(function() t.x = 1 end))}
 return {xpcall(error, error)}
+local function f() return string.gsub('a', '.', f) end return f()
+error(setmetatable({err = 'MINE own'}, {__tostring = function() return 'unused' end}))
+error(setmetatable({}, {__index = setmetatable({}, {__index = {err = 'MINE inherited'}})}))
+error('a\0b')
+error({err = 'MINE a\0b'})
+return {{err = 'a\0b'}, {ok = 'c\0d'}}
 return {select('#', pcall(error, {})), {pcall(error, {err = 5})}, {pcall(error, {err = {7}})}, {pcall(pcall)}}
 local function f(n) if n == 0 then return coroutine.yield(1) end return 1 + f(n - 1) end
    local co = coroutine.wrap(f) return {co(5000), co(2)}

@@ -47,7 +47,8 @@ test.each<[id: string, code: string, reply: RegExp]>([
   ['CVE-2025-46818', 'return newproxy', ABSENT],
   ['CVE-2025-46819', "local s = ('='):rep(1e6) return loadstring('return ['..s..'[a]'..s..']')()", /^\$a$/],
   ['CVE-2025-46819', "return select(2, loadstring('return [' .. ('='):rep(1e6)))", /invalid long string/],
-  ['CVE-2025-67733', "error(redis.error_reply('a\\0\\r\\n+b'))", /^-"ERR a\\x00 {2}\+b script/],
+  ['CVE-2025-67733', "error(redis.error_reply('a\\0\\r\\n+b'))", /^-ERR a script/],
+  ['CVE-2025-67733', "error('a\\r\\n+b', 0)", /^-ERR a {2}\+b script/],
   ['CVE-2025-67733', "return {{err = 'a\\r\\n+b'}, {ok = 'c\\r\\n+d'}}", /^\*2\n-a {2}\+b\n\+c {2}\+d$/],
   ['CVE-2025-67733', "return redis.pcall('expire', 'k', 1, 'a\\0b').err", /Unsupported option a/],
 ])('%s: %s', async (_, code, reply) => {

@@ -17,6 +17,10 @@ test('cjson.decode_array_with_array_mt keeps empty lists apart from empty object
   expect(run(code)).toBe('$14\r\n[[],{}][{},{}]\r\n')
 })
 
+test.each(['{code = 1}', '{err = true}', 'setmetatable({}, {})', '_G'])('error(%s) has no text', value => {
+  expect(run(`error(${value})`)).toMatch(/^-ERR unknown error script: /)
+})
+
 test('a weak table loses its entries while a script allocates', () => {
   const code =
     "local t = setmetatable({}, {__mode = 'k'}) t[{}] = 1 while next(t) do local _ = {} end return 1"

@@ -1,5 +1,5 @@
 // The memory that a script's strings hold, and the work between two chances to stop it.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { luaWorld } from '../../../server/io/lua-module.ts'
 import { Lua } from '../../../server/scripting/lua/lua.ts'
 import { ScriptRandom } from '../../../server/scripting/random.ts'
@@ -12,7 +12,13 @@ const seconds = () => {
   onClock()
   return 0
 }
-const world = { look: () => false }
+let looks = 0
+const world = {
+  look() {
+    looks++
+    return false
+  },
+}
 const lua = new Lua({ world, heap, seconds, random: new ScriptRandom(), args: new Args() }, false)
 
 /** What `measure` answers at each `os.clock()` of a script. */
@@ -51,4 +57,29 @@ test.each([
 test('a string that was built byte by byte takes little more than its bytes', () => {
   const built = "(function() local s = '' for _ = 1, 1930 do s = s .. 'x' end return s end)()"
   expect(bytesKept(300, built)).toBeLessThan(4e6)
+})
+
+test.each([200, 20_000])('keys of %i bytes are hashed once, however often they are used', length => {
+  const script = `local a, b, t = ('a'):rep(${length}), ('b'):rep(${length}), {}
+    os.clock() for i = 1, 10 do t[a], t[b] = i, i end os.clock()`
+  const reads = vi.spyOn(String.prototype, 'charCodeAt')
+  try {
+    const [before, after] = readings(script, () => reads.mock.calls.length)
+    expect(Math.round((after - before) / length)).toBe(2)
+  } finally {
+    reads.mockRestore()
+  }
+})
+
+test.each([
+  'rawequal(long, twin)',
+  'redis.error_reply(long)',
+  'pcall(assert, false, long)',
+  'pcall(collectgarbage, long)',
+  "loadstring('', long)",
+])('a script can be stopped after each pass over a long string: %s', call => {
+  const script = `local long, twin = ('x'):rep(1e6), ('x'):rep(1e6)
+    os.clock() for _ = 1, 20 do ${call} end os.clock()`
+  const [before, after] = readings(script, () => looks)
+  expect(after - before).toBeGreaterThanOrEqual(19)
 })

@@ -1,6 +1,6 @@
 /** From the text of a chunk to a function. */
 import { spend } from '../runtime/machine.ts'
-import { beforeZero } from '../runtime/values.ts'
+import { beforeZero } from '../runtime/text-builder.ts'
 import { Lexer, shownName, TOKEN_BYTES } from '../syntax/lexer.ts'
 import { parse } from '../syntax/parser.ts'
 import type { Chunk } from './emitter.ts'

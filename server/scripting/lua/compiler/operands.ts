@@ -1,6 +1,7 @@
 /** What the compiler can tell about an operand without running it. */
 import type { Naming } from '../runtime/machine.ts'
-import { beforeZero, isTrue, typeOf, type Value } from '../runtime/values.ts'
+import { beforeZero } from '../runtime/text-builder.ts'
+import { isTrue, typeOf, type Value } from '../runtime/values.ts'
 import type { Expression } from '../syntax/tree.ts'
 import type { Emitter, Operand } from './emitter.ts'
 

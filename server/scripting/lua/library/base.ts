@@ -15,18 +15,11 @@ import { NEXT_LISTED, NEXT_PAIR, next } from '../runtime/iteration.ts'
 import { first, many, spend, unwindThen } from '../runtime/machine.ts'
 import { toNumber } from '../runtime/number-parse.ts'
 import { numberText, toText } from '../runtime/number-text.ts'
-import { READ_ONLY } from '../runtime/operators.ts'
+import { READ_ONLY, rawEquals } from '../runtime/operators.ts'
 import { Field, type Table } from '../runtime/table.ts'
+import { beforeZero } from '../runtime/text-builder.ts'
 import { Execution } from '../runtime/threads.ts'
-import {
-  type Argument,
-  addressOf,
-  beforeZero,
-  isTrue,
-  type Result,
-  typeOf,
-  type Value,
-} from '../runtime/values.ts'
+import { type Argument, addressOf, isTrue, type Result, typeOf, type Value } from '../runtime/values.ts'
 import type { Members } from './library.ts'
 import { pcall, xpcall } from './protected-calls.ts'
 
@@ -138,7 +131,7 @@ export const baseFunctions: Members = {
   next,
   pairs: (table?: Argument) => many([NEXT_PAIR, checkTable(table, 1), null]),
   pcall,
-  rawequal: (a?: Argument, b?: Argument) => checkAny(a, 1) === checkAny(b, 2),
+  rawequal: (a?: Argument, b?: Argument) => rawEquals(checkAny(a, 1), checkAny(b, 2)),
   rawget: (table?: Argument, key?: Argument) => checkTable(table, 1).get(checkAny(key, 2)),
   rawset,
   select,

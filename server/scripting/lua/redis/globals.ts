@@ -19,7 +19,8 @@ import type { Collector } from '../runtime/collector.ts'
 import { failure } from '../runtime/errors.ts'
 import { toText } from '../runtime/number-text.ts'
 import { Field, Table } from '../runtime/table.ts'
-import { type Argument, beforeZero, type Value } from '../runtime/values.ts'
+import { beforeZero } from '../runtime/text-builder.ts'
+import type { Argument, Value } from '../runtime/values.ts'
 import type { LuaHost } from './host.ts'
 
 export const KEYS = new Field('KEYS')

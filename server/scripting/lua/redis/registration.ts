@@ -2,7 +2,8 @@
 import { lowerCase } from '../../../../shared/bytes/ascii.ts'
 import { toText } from '../runtime/number-text.ts'
 import { Table } from '../runtime/table.ts'
-import { type Argument, beforeZero, LuaFunction, type Value } from '../runtime/values.ts'
+import { beforeZero } from '../runtime/text-builder.ts'
+import { type Argument, LuaFunction, type Value } from '../runtime/values.ts'
 import { refusal } from './error-tables.ts'
 import type { LuaHost, Registration } from './host.ts'
 

@@ -10,7 +10,7 @@ import { Work } from '../runtime/calls.ts'
 import { mustStop, spend, suspend } from '../runtime/machine.ts'
 import { toLong } from '../runtime/number-parse.ts'
 import { Table } from '../runtime/table.ts'
-import { TextBuilder, textOf } from '../runtime/text-builder.ts'
+import { beforeZero, TextBuilder, textOf } from '../runtime/text-builder.ts'
 import type { Result, Value } from '../runtime/values.ts'
 import { BIG_NUMBER, DOUBLE, MAP, OK, SET, VERBATIM } from './command-reply.ts'
 import { COUNTED } from './error-tables.ts'
@@ -125,7 +125,7 @@ export class ScriptReply extends Work {
 
   private error(text: string): void {
     this.errors++
-    this.lastError = oneLine(text)
+    this.lastError = oneLine(beforeZero(text))
     this.line(`-${this.lastError}`)
   }
 
@@ -144,7 +144,7 @@ export class ScriptReply extends Work {
     if (typeof (field = ERR.of(table)) === 'string') {
       this.error(field)
       this.counted = this.open === null && typeof COUNTED.of(table) === 'boolean'
-    } else if (typeof (field = OK.of(table)) === 'string') this.line(`+${oneLine(field)}`)
+    } else if (typeof (field = OK.of(table)) === 'string') this.line(`+${oneLine(beforeZero(field))}`)
     else if (typeof (field = DOUBLE.of(table)) === 'number') {
       const text = textOf(digits, 0, writeDouble(digits, 0, field))
       if (resp3) this.line(`,${text}`)

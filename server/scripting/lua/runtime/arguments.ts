@@ -4,7 +4,8 @@ import { vm } from './machine.ts'
 import { toLong, toNumber } from './number-parse.ts'
 import { numberText } from './number-text.ts'
 import { Table } from './table.ts'
-import { type Argument, beforeZero, LuaFunction, typeOf, type Value } from './values.ts'
+import { beforeZero } from './text-builder.ts'
+import { type Argument, LuaFunction, typeOf, type Value } from './values.ts'
 
 /** The most values that a library function can have at hand: its arguments and its results together. */
 export const STACK_MAX = 8000

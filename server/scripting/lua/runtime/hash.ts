@@ -7,8 +7,14 @@ const halves = new Int32Array(double.buffer)
 
 /** A string of this length is worth remembering: JavaScript's strings have no place for a hash. */
 const LONG = 128
-let lastLong = ''
-let lastLongHash = 0
+/** V8 hashes only the length of a longer one, so a Map compares it with each other one of that length. */
+const HASHED_MAX = 16_383
+/** So many strings are remembered; one that V8 does not hash counts as many. */
+const PLACES = 4096
+const UNHASHED_PLACES = 256
+
+const remembered = new Map<string, number>()
+let placesTaken = 0
 
 function mix(text: string): number {
   let hash = text.length
@@ -19,16 +25,22 @@ function mix(text: string): number {
 export function hashString(text: string): number {
   if (text.length < LONG) return mix(text)
   spend(text.length >> 3)
-  if (text !== lastLong) {
-    lastLong = text
-    lastLongHash = mix(text)
-  }
-  return lastLongHash
+  return remembered.get(text) ?? remember(text)
 }
 
-/** Lets go of the string that `hashString` remembers. */
-export function forgetHash(): void {
-  lastLong = ''
+function remember(text: string): number {
+  if (placesTaken >= PLACES) forgetHashes()
+  placesTaken += text.length > HASHED_MAX ? UNHASHED_PLACES : 1
+  const hash = mix(text)
+  remembered.set(text, hash)
+  return hash
+}
+
+/** Lets go of the strings that `hashString` remembers. */
+export function forgetHashes(): void {
+  if (placesTaken === 0) return
+  placesTaken = 0
+  remembered.clear()
 }
 
 export function hashOf(key: Exclude<Value, null>): number {

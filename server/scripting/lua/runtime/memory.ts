@@ -3,6 +3,7 @@
  * decide when to ask the heap how full it is, so garbage and shared strings never count against a script.
  */
 import { outOfMemory, STRING_MAX } from './errors.ts'
+import { forgetHashes } from './hash.ts'
 
 /** The heap that holds Lua's values. */
 export interface Heap {
@@ -62,6 +63,7 @@ export function checkHeap(bytes: number): void {
   if (meter.least === 0 || used < meter.least) meter.least = used
   meter.most = Math.max(meter.most, used + bytes)
   if (used + bytes <= heap.limit * SLACK) return
+  forgetHashes()
   heap.collect(false)
   if (heap.used() + bytes > heap.limit) throw outOfMemory()
 }

@@ -44,6 +44,17 @@ function inherited(object: Value, name: string, hash: number, site: Site): Resul
   return value !== null ? value : getSlowly(object, name, site)
 }
 
+/** A field of a table or of the tables that it inherits from. It runs no code. */
+export function inheritedField(table: Table, field: Field): Value {
+  let object: Value = table
+  for (let i = 0; i < CHAIN_MAX && object instanceof Table; i++) {
+    const value = field.of(object)
+    if (value !== null) return value
+    object = metamethod(object, INDEX)
+  }
+  return null
+}
+
 export function getIndex(object: Value, key: Value, site: Site): Result {
   if (object instanceof Table) {
     const value = typeof key === 'number' ? object.at(key) : object.get(key)
@@ -177,12 +188,13 @@ function sharedMetamethod(a: Value, b: Value, event: Field): Value {
   return handler === metamethod(b, event) ? handler : null
 }
 
+export function rawEquals(a: Value, b: Value): boolean {
+  if (typeof a === 'string' && a.length > JOINED_FROM) spend(a.length >> 6)
+  return a === b
+}
+
 export function equals(a: Value, b: Value, site: Site): Result {
-  if (typeof a === 'string') {
-    if (a.length > JOINED_FROM) spend(a.length >> 6)
-    return a === b
-  }
-  if (a === b) return true
+  if (rawEquals(a, b)) return true
   if (!(a instanceof Table && b instanceof Table) || a.meta === null) return false
   const handler = sharedMetamethod(a, b, EQUAL)
   vm.site = site

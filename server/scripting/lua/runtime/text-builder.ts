@@ -73,6 +73,13 @@ export function partOf(text: string, from: number, to: number): string {
   return [text[from], text.slice(from + 1, to)].join('')
 }
 
+/** The part of a string that C sees: up to its first zero byte. */
+export function beforeZero(text: string): string {
+  const zero = text.indexOf('\0')
+  spend((zero < 0 ? text.length : zero) >> 6)
+  return zero < 0 ? text : text.slice(0, zero)
+}
+
 const spare: ReturnType<typeof viewedBuffer>[] = []
 
 /** Collects the bytes of a string. What exceeds its buffer is kept in pieces on the heap, where it counts. */

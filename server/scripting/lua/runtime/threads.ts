@@ -137,7 +137,8 @@ export class Execution {
   private overflow(message: string): void {
     this.thread.pop()
     const site = this.thread.siteAt(1)
-    this.error = new LuaError(position(site) + message, site)
+    // A library function has no line, so the reply names that of its caller.
+    this.error = new LuaError(position(site) + message, site === IN_LIBRARY ? this.thread.siteAt(2) : site)
   }
 
   /** Makes a coroutine the running thread; `waiting` gets what it yields, returns or raises. */

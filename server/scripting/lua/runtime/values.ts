@@ -83,9 +83,3 @@ export function idOf(reference: Reference): number {
 export function addressOf(reference: Reference): string {
   return reference === JSON_NULL ? '(nil)' : `0x${(0x7f0000000000 + idOf(reference) * 16).toString(16)}`
 }
-
-/** The part of a string that C sees: up to its first zero byte. */
-export function beforeZero(text: string): string {
-  const zero = text.indexOf('\0')
-  return zero < 0 ? text : text.slice(0, zero)
-}

@@ -2,8 +2,7 @@
 import { LuaError, type Source, vm } from '../runtime/machine.ts'
 import { allocate } from '../runtime/memory.ts'
 import { isBlank, parseNumber } from '../runtime/number-parse.ts'
-import { TextBuilder } from '../runtime/text-builder.ts'
-import { beforeZero } from '../runtime/values.ts'
+import { beforeZero, TextBuilder } from '../runtime/text-builder.ts'
 
 const KEYWORDS = new Set([
   ...'and break do else elseif end false for function if in'.split(' '),

@@ -3,8 +3,8 @@ import { badArgument, checkNumber, checkString, optionalLong, STACK_MAX } from '
 import { failure } from '../../runtime/errors.ts'
 import { many, spend } from '../../runtime/machine.ts'
 import { toNumber, toUnsignedLong } from '../../runtime/number-parse.ts'
-import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
-import { type Argument, beforeZero, type Result, type Value } from '../../runtime/values.ts'
+import { beforeZero, partOf, TextBuilder } from '../../runtime/text-builder.ts'
+import type { Argument, Result, Value } from '../../runtime/values.ts'
 import { library } from '../library.ts'
 
 const SIZES = new Map(Object.entries({ b: 1, B: 1, h: 2, H: 2, l: 8, L: 8, T: 8, f: 4, d: 8, x: 1 }))

@@ -4,8 +4,8 @@ import { badArgument, checkLong, checkNumber, checkString } from '../../runtime/
 import { failure } from '../../runtime/errors.ts'
 import { toInt, toUnsignedLong } from '../../runtime/number-parse.ts'
 import { fixed, general, isNegative, scientific } from '../../runtime/number-text.ts'
-import { TextBuilder } from '../../runtime/text-builder.ts'
-import { beforeZero, type Result, type Value } from '../../runtime/values.ts'
+import { beforeZero, TextBuilder } from '../../runtime/text-builder.ts'
+import type { Result, Value } from '../../runtime/values.ts'
 
 /** What stands between `%` and the letter. */
 interface Options {

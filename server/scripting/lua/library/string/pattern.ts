@@ -4,7 +4,7 @@
  */
 import { spend } from '../../runtime/machine.ts'
 import { allocate } from '../../runtime/memory.ts'
-import { beforeZero } from '../../runtime/values.ts'
+import { beforeZero } from '../../runtime/text-builder.ts'
 
 /** The kinds of items. 0 to 4 match bytes of a set: one, or as the signs `?`, `*`, `+` and `-` say. */
 export const ONE = 0
