@@ -12,6 +12,8 @@ return redis.sha1hex(('%q'):format(('a\0\n"'):rep(1e5)))
 local t = {} for i = 1, 1e5 do t[i] = i / 8 end return redis.sha1hex(table.concat(t, ','))
 local t = {} for i = 1, 1e4 do t['k' .. i] = {i, 'v\n'} end
    return redis.sha1hex(cjson.encode(cmsgpack.unpack(cmsgpack.pack(cjson.decode(cjson.encode(t))))))
+local t = {} for i = 1, 600 do t[i] = (i .. 'abcdefg'):rep(40):sub(1, i % 300) end
+   return redis.sha1hex(table.concat(cjson.decode(cjson.encode(cmsgpack.unpack(cmsgpack.pack(t)))), ','))
 redis.call('set', 'long', ('\255x'):rep(2e6)) return redis.sha1hex(redis.call('getdel', 'long'))
 local n = 0 local function f() n = n + 1 return 1 + f() end return {select(2, pcall(f)), n}
 local function f(n) if n == 0 then return 0 end return 1 + f(n - 1) end return f(16000)

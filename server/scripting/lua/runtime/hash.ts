@@ -7,14 +7,13 @@ const halves = new Int32Array(double.buffer)
 
 /** A string of this length is worth remembering: JavaScript's strings have no place for a hash. */
 const LONG = 128
-/** V8 hashes only the length of a longer one, so a Map compares it with each other one of that length. */
-const HASHED_MAX = 16_383
-/** So many strings are remembered; one that V8 does not hash counts as many. */
-const PLACES = 4096
-const UNHASHED_PLACES = 256
+/** V8 hashes only the length of a longer one, and a Map compares such strings far more slowly than `===`. */
+const MAPPED_LENGTH = 16_383
+const MAPPED_MAX = 4096
+const LISTED_MAX = 8
 
-const remembered = new Map<string, number>()
-let placesTaken = 0
+const mapped = new Map<string, number>()
+const listed: { text: string; hash: number }[] = []
 
 function mix(text: string): number {
   let hash = text.length
@@ -25,22 +24,24 @@ function mix(text: string): number {
 export function hashString(text: string): number {
   if (text.length < LONG) return mix(text)
   spend(text.length >> 3)
-  return remembered.get(text) ?? remember(text)
+  if (text.length <= MAPPED_LENGTH) return mapped.get(text) ?? remember(text)
+  for (const entry of listed) if (entry.text === text) return entry.hash
+  return remember(text)
 }
 
 function remember(text: string): number {
-  if (placesTaken >= PLACES) forgetHashes()
-  placesTaken += text.length > HASHED_MAX ? UNHASHED_PLACES : 1
   const hash = mix(text)
-  remembered.set(text, hash)
+  if (text.length <= MAPPED_LENGTH) {
+    if (mapped.size === MAPPED_MAX) mapped.clear()
+    mapped.set(text, hash)
+  } else if (listed.unshift({ text, hash }) > LISTED_MAX) listed.pop()
   return hash
 }
 
 /** Lets go of the strings that `hashString` remembers. */
 export function forgetHashes(): void {
-  if (placesTaken === 0) return
-  placesTaken = 0
-  remembered.clear()
+  if (mapped.size > 0) mapped.clear()
+  if (listed.length > 0) listed.length = 0
 }
 
 export function hashOf(key: Exclude<Value, null>): number {

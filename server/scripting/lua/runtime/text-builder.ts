@@ -73,6 +73,30 @@ export function partOf(text: string, from: number, to: number): string {
   return [text[from], text.slice(from + 1, to)].join('')
 }
 
+/** Like `partOf`, for many parts from left to right: short neighbours share one copy, which is faster. */
+export class Parts {
+  declare readonly text: string
+  /** A copy of the text from `windowAt` on. */
+  declare window: string
+  declare windowAt: number
+
+  constructor(text: string) {
+    this.text = text
+    this.window = ''
+    this.windowAt = 0
+  }
+
+  next(from: number, to: number): string {
+    const { text } = this
+    if (to - from < SHARED_FROM || to - from > SHARED_MAX / 4) return partOf(text, from, to)
+    if (to > this.windowAt + this.window.length) {
+      this.window = partOf(text, from, Math.min(text.length, from + SHARED_MAX))
+      this.windowAt = from
+    }
+    return partOf(this.window, from - this.windowAt, to - this.windowAt)
+  }
+}
+
 /** The part of a string that C sees: up to its first zero byte. */
 export function beforeZero(text: string): string {
   const zero = text.indexOf('\0')

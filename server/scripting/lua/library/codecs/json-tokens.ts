@@ -1,7 +1,7 @@
 /** Splits JSON into tokens, as leniently as cjson. A zero byte ends the text. */
 import { failure } from '../../runtime/errors.ts'
 import { scanNumber, scanned } from '../../runtime/number-parse.ts'
-import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
+import { Parts, TextBuilder } from '../../runtime/text-builder.ts'
 import { JSON_NULL, type Value } from '../../runtime/values.ts'
 
 /** A sign is its own code; these are the other tokens. */
@@ -31,6 +31,7 @@ const SHORT = 24
 
 export class JsonTokens {
   declare readonly text: string
+  declare readonly parts: Parts
   /** Where the last token begins, and the offset after it. */
   declare start: number
   declare at: number
@@ -40,6 +41,7 @@ export class JsonTokens {
 
   constructor(text: string, lenient: boolean) {
     this.text = text
+    this.parts = new Parts(text)
     this.start = 0
     this.at = 0
     this.value = null
@@ -113,7 +115,7 @@ export class JsonTokens {
     const { text, at } = this
     const end = this.plainEnd(at)
     if (end === text.length || text.charCodeAt(end) !== STRING) return this.escapedString()
-    this.value = partOf(text, at, end)
+    this.value = this.parts.next(at, end)
     this.at = end + 1
     return STRING
   }

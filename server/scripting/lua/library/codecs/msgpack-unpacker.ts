@@ -3,7 +3,7 @@ import { STACK_MAX } from '../../runtime/arguments.ts'
 import { Work } from '../../runtime/calls.ts'
 import { failure, raised } from '../../runtime/errors.ts'
 import { many, mustStop, suspend } from '../../runtime/machine.ts'
-import { partOf } from '../../runtime/text-builder.ts'
+import { Parts } from '../../runtime/text-builder.ts'
 import type { Result, Value } from '../../runtime/values.ts'
 import { Gathered } from './gathered.ts'
 
@@ -23,6 +23,7 @@ interface Open {
 
 export class Unpacker extends Work {
   declare readonly text: string
+  declare readonly parts: Parts
   declare at: number
   declare readonly limit: number | null
   declare readonly gathered: Gathered
@@ -32,6 +33,7 @@ export class Unpacker extends Work {
   constructor(text: string, offset: number, limit: number | null) {
     super()
     this.text = text
+    this.parts = new Parts(text)
     this.at = offset
     this.limit = limit
     this.gathered = new Gathered()
@@ -88,7 +90,7 @@ export class Unpacker extends Work {
   }
 
   private string(length: number): string {
-    return partOf(this.text, this.take(length), this.at)
+    return this.parts.next(this.take(length), this.at)
   }
 
   private begin(isMap: boolean, count: number): undefined {
