@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import { foldersOfEachTest } from '../integration/persistence/saving-fixture.ts'
+import { directoriesOfEachTest } from '../integration/persistence/saving-fixture.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 
-const newFolder = foldersOfEachTest()
+const newDirectory = directoriesOfEachTest()
 let servers: ServerProcess[]
 beforeAll(async () => {
   servers = await Promise.all([startRedis(), startHoldfast()])
@@ -57,7 +57,7 @@ test.each(['YES', 'SYNC'])('a session after SCRIPT DEBUG %s', async mode => {
 })
 
 test('redis-cli --ldb steps through a script', () => {
-  const file = join(newFolder(), 'script.lua')
+  const file = join(newDirectory(), 'script.lua')
   writeFileSync(file, 'local a = ARGV[1] + 1\nreturn a')
   const args = ['-p', String(servers[1]!.port), '--ldb', '--eval', file, ',', '41']
   const output = execFileSync('redis-cli', args, { input: 'step\nprint a\ncontinue\n', timeout: 30_000 })
