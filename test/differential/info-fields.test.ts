@@ -174,6 +174,9 @@ const EVENTS: (() => Promise<void>)[] = [
     await until('evicted_scripts', '1')
     await ours.send('FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() end)")
   },
+  async function priority() {
+    await ours.send('CONFIG', 'SET', 'replica-priority', 50)
+  },
   async function saving() {
     await ours.send('BGSAVE')
     await until('rdb_saves', '2')

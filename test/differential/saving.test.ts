@@ -80,13 +80,14 @@ describe('replies', () => {
 /** Fields with a duration, a time or a count; Redis counts failures only sometimes. */
 const MEASURED = /^(rdb_last_save_time|rdb_last_cow_size|rdb_last_bgsave_time_sec|rdb_saves):.*$/
 
-/** The lines of the section, without those that differ between any two servers. */
+/** The lines of the section, without those that differ between any two servers, or that only Holdfast has. */
 async function section(server: ServerProcess): Promise<string[]> {
   const client = await server.connect()
   const reply = await client.send('INFO', 'persistence')
   client.close()
   const text = reply.kind === 'bulk' ? reply.text : ''
-  return text.split('\r\n').map(line => line.replace(MEASURED, '$1'))
+  const lines = text.split('\r\n').filter(line => !line.startsWith('rdb_last_load_keys_skipped:'))
+  return lines.map(line => line.replace(MEASURED, '$1'))
 }
 
 test('INFO persistence has the same fields with the same values, whatever happened last', async () => {

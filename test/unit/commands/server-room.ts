@@ -25,6 +25,7 @@ import type { Client } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
 import type { Command } from '../../../shared/command/command.ts'
 import { sharedCommands } from '../../../shared/commands/list.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
 
 class Wire extends NullTransport {
   sent = ''
