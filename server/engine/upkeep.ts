@@ -102,8 +102,10 @@ export class Upkeep {
 
   /** Expires the IDs that streams remember of idempotent producers, then keys, then fields of hashes. */
   private expireStep(effort: number): boolean {
-    const { state, values } = this.server.keyspace
-    if (!state.paused && values.streams.producers.forgetDue(state.now, FORGOTTEN_PER_STEP)) return true
+    const { state, values, snapshotRunning } = this.server.keyspace
+    // A snapshot learns of changes through their keys, and this visits none.
+    const mayForget = !state.paused && !snapshotRunning
+    if (mayForget && values.streams.producers.forgetDue(state.now, FORGOTTEN_PER_STEP)) return true
     if (this.server.keyspace.state.isReplica) return this.ownCycle.step()
     if (this.keysDone) return this.fieldCycle.step()
     this.keysDone = !this.cycle.step(effort)

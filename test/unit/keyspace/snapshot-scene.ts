@@ -217,7 +217,7 @@ export class Subject {
     const consumer = this.pick('a', 'b', 'c')
     const id = `${n}-1`
     const ids = this.run('', n % 300).map(word => `${word.trim()}-1`)
-    // A snapshot may lack IDs whose time has come meanwhile.
+    // As the expire cycle does.
     if (!this.keyspace.snapshotRunning) this.keyspace.values.streams.producers.forgetDue(this.room.now, 100)
     this.say(
       ...this.pick<Words>(
