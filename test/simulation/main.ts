@@ -26,7 +26,9 @@ async function sweep(first: number, last: number): Promise<boolean> {
   let next = first
   let failed = 0
   const work = async (): Promise<void> => {
-    const worker = new Worker(new URL('./batch.ts', import.meta.url))
+    const worker = new Worker(new URL('./batch.ts', import.meta.url), {
+      resourceLimits: { maxYoungGenerationSizeMb: 192 },
+    })
     while (next <= last) {
       worker.postMessage(next++)
       const [summary] = (await once(worker, 'message')) as [Summary]

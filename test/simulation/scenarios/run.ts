@@ -2,6 +2,7 @@
  * One run: an appliance starts, serves clients through the faults of a plan, and must then heal within a
  * bound. The checkers watch it all the time.
  */
+
 import { difference, illness } from '../checkers/health.ts'
 import { HistoryChecker } from '../checkers/histories.ts'
 import { journalOf } from '../checkers/journal.ts'
@@ -14,6 +15,7 @@ import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { Appliance } from './appliance.ts'
 import { Application } from './application.ts'
 import { FAULTS } from './faults.ts'
+import { intervene } from './operator.ts'
 import { isPlanned, type Plan } from './plan.ts'
 
 const STEP_MS = 100
@@ -125,17 +127,9 @@ class Run {
     const deadline = time.now + HEALING_MAX_MS
     for (let wrong = problem(); wrong !== null; wrong = problem()) {
       demand(time.now < deadline, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (deadline - time.now < HEALING_MAX_MS / 2) this.allowPromotion()
+      if (deadline - time.now < HEALING_MAX_MS / 2) intervene(this.appliance)
       this.step()
     }
-  }
-
-  /** If only a server with priority 0 has data, the sentinels are right to wait for an operator. */
-  private allowPromotion(): void {
-    const { primaries, servers } = this.appliance
-    const [only, other] = servers.filter(server => server.isReady && journalOf(server) !== '')
-    if (only === undefined || other !== undefined || primaries.includes(only)) return
-    only.node.server.store.set([['replica-priority', '100']])
   }
 
   private step(): void {
