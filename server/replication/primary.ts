@@ -126,6 +126,8 @@ export class Primary {
     peer.progressAt = now
     this.aloneSince = 0
     if (this.peers.size === 0) this.pingedAt = now
+    // A replica that lost power has left its old connection open, and would count twice. Bytes reveal that.
+    if (peer.port !== 0 && [...this.peers].some(({ name }) => name === peer.name)) this.requestAcks()
     this.peers.add(peer)
     this.wiring.server.confirmation.replicas.add(peer)
   }

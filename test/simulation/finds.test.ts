@@ -155,6 +155,26 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
       ],
     },
   ],
+  [
+    'a replica that is back from a loss of power does not count twice in WAITAOF',
+    '10.0.1.3 Connection with replica 10.0.1.1:6379 lost',
+    {
+      seed: 5343,
+      setup: {
+        servers: 3,
+        sentinels: 5,
+        downAfterMs: 2000,
+        directives: ['appendonly yes', 'appendfsync always', 'save ""', 'min-replicas-to-write 1'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 45, kind: 'kill', ms: 3000, dice: 3541 },
+        { atMs: 87, kind: 'empty disk', ms: 800, dice: 5246 },
+        { atMs: 905, kind: 'kill', ms: 800, dice: 5056 },
+        { atMs: 2090, kind: 'power loss', ms: 50, dice: 2124 },
+      ],
+    },
+  ],
 ]
 
 test.each(FINDS)('%s', (_, sign, plan) => {
