@@ -143,6 +143,7 @@ export const skipped: readonly string[] = [
   'SHUTDOWN ABORT can cancel SIGTERM',
   // They wait for a child process that they have killed.
   'failed bgsave prevents writes',
+  'WAITAOF local if AOFRW was postponed',
   'AOF multiple rewrite failures will open multiple INCR AOFs',
   'AOF enable during BGSAVE will not write data util AOFRW finish',
   'AOF will trigger limit when AOFRW fails many times',

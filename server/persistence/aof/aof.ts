@@ -255,6 +255,8 @@ export class Aof implements LogFile {
 
   /** The data set was replaced: the files no longer contain its history. */
   private replaced(): void {
+    // Their offsets are those of the old log, which the new one may never reach.
+    for (const client of this.server.clients.byId.values()) client.logged = 0
     for (const writer of this.retiring) writer.abandon()
     this.retiring.clear()
     if (this.state === 'off') return

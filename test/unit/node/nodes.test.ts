@@ -186,6 +186,16 @@ describe('a node that is stopped at any instant', () => {
   })
 })
 
+test('a client that wrote before a full sync to a lower offset still gets replies', () => {
+  const { world, a, client } = group(10, 'appendonly yes')
+  const other = world.boot('other')
+  ready(world, other).ask('SET mine 1')
+  client.ask('REPLICAOF other 6379')
+  world.run(2000)
+  expect(a.node.persistence.aof.state).toBe('on')
+  expect(client.ask('GET mine')).toBe('$1\r\n1')
+})
+
 test('a seed replays exactly', () => {
   const trace = (seed: number): string[] => {
     const { world, a, b } = group(seed, 'appendonly yes\nshutdown-on-sigterm failover')
