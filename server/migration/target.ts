@@ -2,8 +2,10 @@
  * A connection to a server that keys are moved to. It serves one migration at a time and is kept for reuse
  * (`Migrations`). Each request gets a reply of one line.
  */
+
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Dial, DialEvents } from '../../shared/ports/dial.ts'
+import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 
 /** The current user of the connection. */
@@ -84,7 +86,7 @@ export class Target implements DialEvents {
 
   closed(reason: string | null): void {
     const { user } = this
-    const refused = this.transport !== null || reason === 'Connection refused'
+    const refused = this.transport !== null || reason === REFUSED
     this.transport = null
     this.user = null
     if (user === null) this.onLost(this)

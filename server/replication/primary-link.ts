@@ -8,6 +8,7 @@
 
 import { latin1 } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
@@ -35,8 +36,6 @@ interface LinkSurroundings {
 
 const TOO_MUCH_HELD = 'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
 const LINE_MAX = 1024
-/** The system's error text when no program listens on a host. */
-const REFUSED = 'Connection refused'
 
 export class PrimaryLink {
   phase: LinkPhase

@@ -2,7 +2,7 @@
 import type { Timer, Timers } from '../ports/timers.ts'
 
 /** The longest delay of a timer, ms. */
-const TIMER_MAX = 0x7fffffff
+export const TIMER_MAX = 0x7fffffff
 
 export class SystemTimers implements Timers {
   private readonly pending = new Set<NodeJS.Timeout>()

@@ -4,6 +4,7 @@
  *
  * Each connection takes the certificates that are current when it begins, so a change touches no socket.
  */
+
 import { statSync } from 'node:fs'
 import type { Server as NetServer, Socket } from 'node:net'
 import type { ConnectionOptions, Server, TLSSocket, TlsOptions } from 'node:tls'
@@ -11,12 +12,11 @@ import type { Objection, Prepared } from '../config/change.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { Log } from '../ports/log.ts'
 import type { Certificates } from '../ports/process.ts'
+import { TIMER_MAX } from './timers.ts'
 import { checkComplete, type Material, pathsOf, readMaterial, type TlsPaths } from './tls-options.ts'
 
 /** A change of these directives leaves the certificates as they were read. */
 const WITHOUT_RELOAD = ['tls-port', 'tls-auth-clients', 'tls-auth-clients-user', 'tls-auto-reload-interval']
-/** The longest delay of a timer, ms. */
-const TIMER_MAX = 0x7fffffff
 
 interface Loaded {
   readonly paths: TlsPaths
