@@ -52,6 +52,7 @@ export function offlinePorts({ clock, random, lua, processInfo }: OfflineParts):
     },
     process: {
       pid: 0,
+      bootId: '',
       info: processInfo,
       exit: nothing,
       restart: nothing,

@@ -37,6 +37,11 @@ export type ShutdownSignal = 'SIGTERM' | 'SIGINT'
 
 export interface Process {
   readonly pid: number
+  /**
+   * Changes when the host reboots or loses power, and so forgets what was written but not synced; stays when
+   * only the process ends. '' if the system does not tell.
+   */
+  readonly bootId: string
   info(): ProcessInfo
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void

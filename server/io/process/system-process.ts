@@ -1,4 +1,5 @@
 /** The real process: its figures, signals, exit, and the init system that started it. */
+import { readFileSync } from 'node:fs'
 import { arch, release, totalmem, type } from 'node:os'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Build } from '../../../shared/io/log/startup.ts'
@@ -8,6 +9,7 @@ import type { Log } from '../../../shared/ports/log.ts'
 import type { Process, ProcessInfo } from '../../../shared/ports/process.ts'
 
 const MICROS = 1e-6
+const UUID_LENGTH = 36
 
 export function systemProcess(
   store: ConfigStore,
@@ -17,6 +19,7 @@ export function systemProcess(
 ): Process {
   return {
     pid: process.pid,
+    bootId: bootId(),
     info,
     exit: code => process.exit(code),
     restart(delayMs) {
@@ -33,6 +36,15 @@ export function systemProcess(
     writePidFile: () => writePidFile(store, log),
     reportStatus: text => supervision.status(text),
     reportStopping: () => supervision.stopping(),
+  }
+}
+
+/** Linux has one; containers share that of their host. */
+function bootId(): string {
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').slice(0, UUID_LENGTH)
+  } catch {
+    return ''
   }
 }
 

@@ -77,6 +77,7 @@ export const FAULTS = {
       appliance.bootIn(server, dice.between(1, ms))
     }
     ;[one.disk, other.disk] = [other.disk, one.disk]
+    ;[one.bootId, other.bootId] = [other.bootId, one.bootId]
     return names([one, other])
   }),
   pause: accident((appliance, dice, ms) => {

@@ -18,11 +18,14 @@ export class Machine extends Host {
   /** The node of the current or last process. */
   node!: Node
   isReady = false
+  /** Changes with each loss of power. */
+  bootId = `${this.host}-0`
   /** Null while it runs, and if it was killed. */
   exitCode: number | null = null
   /** A process has loaded its data; it has ended by itself. */
   onReady: () => void = () => {}
   onExit: (code: number) => void = () => {}
+  private powerLosses = 0
   private onSignal: ((signal: ShutdownSignal) => void) | null = null
 
   constructor(world: Surroundings, host: string, config: string) {
@@ -61,6 +64,7 @@ export class Machine extends Host {
   override losePower(): void {
     super.losePower()
     this.disk.losePower()
+    this.bootId = `${this.host}-${++this.powerLosses}`
   }
 
   private ports(life: Life): NodePorts {
@@ -79,6 +83,7 @@ export class Machine extends Host {
       process: {
         ...offline.process,
         pid: PROCESS.pid,
+        bootId: this.bootId,
         exit: code => {
           if (!life.alive) return
           this.exitCode = code
