@@ -60,7 +60,7 @@ export class Cron {
     const { clients, settings } = this.server
     const idleMs = settings.timeoutSeconds * 1000
     for (const client of clients.byId.values()) {
-      if (client.softLimitSince > 0) this.engine.checkOutput(client)
+      if (client.softLimitSince > 0) this.engine.closing.checkOutput(client)
       if (idleMs > 0 && now - client.lastInteraction > idleMs) this.closeIdle(client)
     }
     this.server.buffers.weighAll()

@@ -24,9 +24,9 @@ import { arityError, isHttp, unknownCommand } from './admission/unknown-command.
 import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
 import { ClientEviction } from './client-eviction.ts'
+import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
 import { ServerHost } from './host.ts'
-import { HttpWarning } from './http-warning.ts'
 import { Lookahead } from './lookahead.ts'
 import { Nested } from './nested.ts'
 import { Propagation } from './propagation.ts'
@@ -40,7 +40,7 @@ import { Postponed } from './waiting/postponed.ts'
 import { Waiting } from './waiting/waiting.ts'
 
 const { closeAfterReply, closed, blocked, postponed, replying } = clientState
-const { replyOff, replySkip, replySkipNext, multi, master, tracking } = clientState
+const { replySkip, replySkipNext, multi, master, tracking } = clientState
 /** While one of these is set, the connection's further requests stay unread. */
 const STOP = closeAfterReply | closed | blocked | postponed | replying
 const DOOMED = clientState.dirtyExec | clientState.dirtyCas
@@ -58,11 +58,11 @@ export class Engine<Parts extends object = object> {
   readonly largeReplies: LargeReplies
   readonly clientEviction: ClientEviction
   readonly nested: Nested
+  readonly closing: Closing
   private readonly gates: Gates
   private readonly lookahead: Lookahead
   private readonly reply: ReplyWriter
   private readonly postponed: Postponed
-  private readonly http: HttpWarning
   /** Number of commands that had run when the turn began. */
   private commandsBefore: number
 
@@ -83,10 +83,10 @@ export class Engine<Parts extends object = object> {
     this.gates = gates
     this.lookahead = new Lookahead(server.keyspace.arena)
     this.reply = server.reply
-    this.http = new HttpWarning()
     this.clientEviction = new ClientEviction(server)
+    this.closing = new Closing(this, gates, this.postponed)
     this.commandsBefore = 0
-    server.onBackpressure = this.checkOutput
+    server.onBackpressure = this.closing.checkOutput
     this.timer.onSlow = (entry, usec, client, args) =>
       this.observer.slow(entry, usec, client, args, this.time.last)
     server.keyspace.state.events.log = this.propagation
@@ -118,7 +118,7 @@ export class Engine<Parts extends object = object> {
     if ((client.state & STOP) === 0) this.process(client)
     client.parser.retain()
     const held = client.parser.heldBytes()
-    if (client.parser.exceeds(server.settings.clientQueryBufferLimitBytes)) this.dropForInput(client)
+    if (client.parser.exceeds(server.settings.clientQueryBufferLimitBytes)) this.closing.dropForInput(client)
     if (held !== heldBefore) server.buffers.weigh(client)
     if (server.settings.maxmemoryClientsBytes > 0) this.clientEviction.grown(client)
   }
@@ -157,7 +157,7 @@ export class Engine<Parts extends object = object> {
 
   private send(): void {
     this.reply.spill()
-    this.server.clients.drain(this.checkOutput)
+    this.server.clients.drain(this.closing.checkOutput)
   }
 
   private process(client: Client): void {
@@ -172,7 +172,7 @@ export class Engine<Parts extends object = object> {
       ahead--
       const found = parser.next()
       if (found !== REQUEST) {
-        if (found === BAD) this.protocolError(client)
+        if (found === BAD) this.closing.protocolError(client)
         break
       }
       this.execute(client, parser.args)
@@ -230,7 +230,7 @@ export class Engine<Parts extends object = object> {
     const written = client.has(clientState.replica) ? reply.made + reply.pos : null
     if (muted) reply.mute()
     const refusal = entry === null ? unknownCommand(this.commands, args) : arityError(entry, args)
-    if (entry === null && isHttp(args)) this.endHttp(client)
+    if (entry === null && isHttp(args)) this.closing.endHttp(client)
     else if (refusal !== null) this.refuse(client, entry, args, refusal)
     else this.pass(client, entry!, args, false)
     if (client.has(master) && reply.errors !== before) {
@@ -278,12 +278,6 @@ export class Engine<Parts extends object = object> {
     if (entry !== null) entry.rejected++
     this.reply.error(error)
     this.server.stats.error(error)
-  }
-
-  /** A browser was made to send us requests (cross-protocol scripting): closes the connection. */
-  private endHttp(client: Client): void {
-    this.http.warn(this.server.logger, this.ctx.now, client.addr)
-    this.server.close(client, true)
   }
 
   /** Runs a command that passed every check, and logs what it changed. */
@@ -450,47 +444,9 @@ export class Engine<Parts extends object = object> {
     this.gates.refresh()
   }
 
-  /** Forgets a closed connection, after its transaction if that is suspended. */
+  /** Forgets a closed connection. */
   disconnected(client: Client): void {
-    if (this.nested.suspends(client)) return this.server.outsideScript(() => this.disconnected(client))
-    this.postponed.disconnected(client)
-    this.waiting.disconnected(client)
-    this.largeReplies.disconnected(client)
-    this.server.watches.drop(client)
-    this.server.tracking.disconnected(client)
-    this.server.pubsub.drop(client)
-    if (client.has(clientState.monitor)) this.stopMonitor(client)
-    this.clientEviction.forget(client)
-    this.server.clients.remove(client)
-    this.server.buffers.weigh(client)
-  }
-
-  private protocolError(client: Client): void {
-    const { stats, logger } = this.server
-    stats.protocolErrors++
-    logger.verbose(`Protocol error (${client.parser.error}) from client: id=${client.id} addr=${client.addr}`)
-    if (!client.has(replyOff | replySkip | replySkipNext)) this.reply.error(`ERR ${client.parser.error}`)
-    client.set(closeAfterReply)
-  }
-
-  private dropForInput(client: Client): void {
-    this.server.stats.queryBufferDrops++
-    this.server.logger.warning(
-      `Closing client that reached max query buffer length: id=${client.id} addr=${client.addr}`,
-    )
-    this.server.close(client, true)
-  }
-
-  /** Drops a client whose unread replies are over the limit of its class. */
-  readonly checkOutput = (client: Client): void => {
-    const pending = client.transport.pending()
-    if (pending === 0) {
-      client.softLimitSince = 0
-      return
-    }
-    this.gates.checkOutput(client, pending + client.outLength)
-    this.clientEviction.grown(client)
-    this.server.buffers.weigh(client)
+    this.closing.disconnected(client)
   }
 }
 

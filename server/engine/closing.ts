@@ -1,0 +1,94 @@
+/** Closes connections for bad input or full buffers, and forgets those that have closed. */
+
+import { type Client, clientState } from '../../shared/client/client.ts'
+import type { Gates } from './admission/gates.ts'
+import type { ClientEviction } from './client-eviction.ts'
+import type { ServerContext } from './context.ts'
+import { HttpWarning } from './http-warning.ts'
+import type { Nested } from './nested.ts'
+import type { LargeReplies } from './replies/large-replies.ts'
+import type { Server } from './server.ts'
+import type { Postponed } from './waiting/postponed.ts'
+import type { Waiting } from './waiting/waiting.ts'
+
+/** The parts of the engine that know a connection. */
+interface ClosingEngine {
+  readonly server: Server
+  readonly ctx: ServerContext
+  readonly waiting: Waiting
+  readonly largeReplies: LargeReplies
+  readonly clientEviction: ClientEviction
+  readonly nested: Nested
+  stopMonitor(client: Client): void
+}
+
+const WITHOUT_REPLY = clientState.replyOff | clientState.replySkip | clientState.replySkipNext
+
+export class Closing {
+  private readonly engine: ClosingEngine
+  private readonly gates: Gates
+  private readonly postponed: Postponed
+  private readonly http: HttpWarning
+
+  constructor(engine: ClosingEngine, gates: Gates, postponed: Postponed) {
+    this.engine = engine
+    this.gates = gates
+    this.postponed = postponed
+    this.http = new HttpWarning()
+  }
+
+  /** Replies with the parser's error; the connection closes after it. */
+  protocolError(client: Client): void {
+    const { stats, logger, reply } = this.engine.server
+    stats.protocolErrors++
+    logger.verbose(`Protocol error (${client.parser.error}) from client: id=${client.id} addr=${client.addr}`)
+    if (!client.has(WITHOUT_REPLY)) reply.error(`ERR ${client.parser.error}`)
+    client.set(clientState.closeAfterReply)
+  }
+
+  /** A browser was made to send us requests (cross-protocol scripting): closes the connection. */
+  endHttp(client: Client): void {
+    const { server, ctx } = this.engine
+    this.http.warn(server.logger, ctx.now, client.addr)
+    server.close(client, true)
+  }
+
+  /** Drops a client whose unread requests are over `client-query-buffer-limit`. */
+  dropForInput(client: Client): void {
+    const { server } = this.engine
+    server.stats.queryBufferDrops++
+    server.logger.warning(
+      `Closing client that reached max query buffer length: id=${client.id} addr=${client.addr}`,
+    )
+    server.close(client, true)
+  }
+
+  /** Drops a client whose unread replies are over the limit of its class. */
+  readonly checkOutput = (client: Client): void => {
+    const pending = client.transport.pending()
+    if (pending === 0) {
+      client.softLimitSince = 0
+      return
+    }
+    this.gates.checkOutput(client, pending + client.outLength)
+    this.engine.clientEviction.grown(client)
+    this.engine.server.buffers.weigh(client)
+  }
+
+  /** Forgets a closed connection, after its transaction if that is suspended. */
+  disconnected(client: Client): void {
+    const { engine } = this
+    const { server } = engine
+    if (engine.nested.suspends(client)) return server.outsideScript(() => this.disconnected(client))
+    this.postponed.disconnected(client)
+    engine.waiting.disconnected(client)
+    engine.largeReplies.disconnected(client)
+    server.watches.drop(client)
+    server.tracking.disconnected(client)
+    server.pubsub.drop(client)
+    if (client.has(clientState.monitor)) engine.stopMonitor(client)
+    engine.clientEviction.forget(client)
+    server.clients.remove(client)
+    server.buffers.weigh(client)
+  }
+}
