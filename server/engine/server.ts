@@ -19,6 +19,7 @@ import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
 import { Tracking } from '../../shared/tracking/tracking.ts'
+import type { Topology } from '../cluster/topology.ts'
 import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
@@ -97,6 +98,8 @@ export class Server implements ReplySink {
   readonly callLogs: CallLogs
   readonly hotKeys: HotKeys
   readonly latency: LatencyMonitor
+  /** Null unless `cluster-enabled`. Set by `createNode`, before the engine is created. */
+  topology: Topology | null = null
   /** Set by scripting. */
   functions!: FunctionLibraries
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */

@@ -25,7 +25,7 @@ const floors: Record<string, string[][]> = {
     ['rdb'],
     ['keyspace', 'log', 'config'],
     ['observability'],
-    ['engine'],
+    ['engine', 'cluster'],
     ['scripting', 'migration'],
     ['persistence'],
     ['replication'],
@@ -63,7 +63,15 @@ const directions = [
   { from: 'server/observability/', only: ['server/config/', 'server/observability/', 'shared/'] },
   {
     from: 'server/engine/',
-    only: [...data, 'server/log/', 'server/config/', 'server/observability/', 'server/engine/', 'shared/'],
+    only: [
+      ...data,
+      'server/log/',
+      'server/config/',
+      'server/observability/',
+      'server/engine/',
+      'server/cluster/',
+      'shared/',
+    ],
   },
   {
     from: 'sentinel/core/',

@@ -1,0 +1,83 @@
+/**
+ * Which node serves which slot: all that a request needs to know of the cluster. The bus and the CLUSTER
+ * command write it; routing reads it.
+ */
+import type { ClusterNode } from './cluster-node.ts'
+
+export const SLOT_COUNT = 16384
+
+/** The values of `cluster-preferred-endpoint-type`. */
+export type EndpointType = 'ip' | 'hostname' | 'unknown-endpoint'
+
+export class Topology<Node extends ClusterNode = ClusterNode> {
+  myself: Node
+  /** False while `cluster_state` is `fail`. */
+  isUp = false
+  endpointType: EndpointType = 'ip'
+  /** Slots that are moving away from us, with their targets. Changed only through `setMigrating`. */
+  readonly migrating = new Map<number, Node>()
+  /** Slots that are moving to us, with their sources. Changed only through `setImporting`. */
+  readonly importing = new Map<number, Node>()
+  /** 1 for each slot that we own and that is not moving: if `isUp`, its requests need no other check. */
+  readonly settled = new Uint8Array(SLOT_COUNT)
+  /**
+   * Called in a turn, outside scripts, after owners, moving slots, `isUp` or our role have changed: blocked
+   * clients and subscribers of shard channels may now be on the wrong node.
+   */
+  readonly onChange: (() => void)[] = []
+  /** Grows with every change of an owner or of a moving slot. */
+  version = 0
+  private readonly owners = new Array<Node | null>(SLOT_COUNT).fill(null)
+
+  constructor(myself: Node) {
+    this.myself = myself
+  }
+
+  owner(slot: number): Node | null {
+    return this.owners[slot]!
+  }
+
+  /** Whether the slot belongs to us or to our primary. */
+  isOfOurShard(slot: number): boolean {
+    return this.owners[slot] === (this.myself.primary ?? this.myself)
+  }
+
+  /** Where clients find a node, without the port. '' tells them to use the host that they asked. */
+  endpoint(node: ClusterNode): string {
+    if (this.endpointType === 'ip') return node.ip
+    return this.endpointType === 'hostname' ? node.hostname || '?' : ''
+  }
+
+  /** `host:port` for MOVED and ASK, to a client with or without TLS. */
+  address(node: ClusterNode, tls: boolean): string {
+    return `${this.endpoint(node)}:${node.port(tls)}`
+  }
+
+  setOwner(slot: number, node: Node | null): void {
+    const former = this.owners[slot]!
+    if (former === node) return
+    if (former !== null) former.slotCount--
+    if (node !== null) node.slotCount++
+    this.owners[slot] = node
+    this.changed(slot)
+  }
+
+  setMigrating(slot: number, target: Node | null): void {
+    if (target === null) this.migrating.delete(slot)
+    else this.migrating.set(slot, target)
+    this.changed(slot)
+  }
+
+  setImporting(slot: number, source: Node | null): void {
+    if (source === null) this.importing.delete(slot)
+    else this.importing.set(slot, source)
+    this.changed(slot)
+  }
+
+  private changed(slot: number): void {
+    const settled =
+      this.owners[slot] === this.myself && !this.migrating.has(slot) && !this.importing.has(slot)
+    this.settled[slot] = settled ? 1 : 0
+    this.version++
+  }
+}
