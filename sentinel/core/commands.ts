@@ -7,6 +7,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { Step } from './context.ts'
 import { askBack } from './detection.ts'
 import { vote } from './election.ts'
+import type { Answer, CoreCommand } from './events.ts'
 import { advanceFailover, startFailover } from './failover.ts'
 import { globText } from './glob-text.ts'
 import { planHandover } from './handover.ts'
@@ -16,7 +17,7 @@ import { NOT_SAVED } from './saving.ts'
 import { selectReplica } from './selection.ts'
 import { configSet, debugSet, OK, setMaster } from './settings.ts'
 import { addMaster, allInstances, findReplica, sameAddress } from './state.ts'
-import type { Answer, CoreCommand, Master } from './types.ts'
+import type { Master } from './types.ts'
 
 const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
 const NOT_AN_INTEGER: Answer = { error: 'ERR value is not an integer or out of range' }

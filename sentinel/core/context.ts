@@ -9,18 +9,10 @@
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
+import type { Action, Answer, ClientRequestId, LogLevel } from './events.ts'
 import { queueScript } from './script-queue.ts'
 import { announced, nameOf } from './state.ts'
-import type {
-  Action,
-  Answer,
-  ClientRequestId,
-  Instance,
-  LogLevel,
-  Master,
-  RequestKind,
-  SentinelState,
-} from './types.ts'
+import type { Instance, Master, RequestKind, SentinelState } from './types.ts'
 
 /** Redis's limit for pending requests per link. */
 const PENDING_MAX = 100

@@ -9,7 +9,8 @@
 
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
-import type { Instance, Master, Reply } from './types.ts'
+import type { Reply } from './events.ts'
+import type { Instance, Master } from './types.ts'
 
 const PING_MIN_MS = 50
 /** The interval of questions while waiting for the quorum. */

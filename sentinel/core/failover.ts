@@ -12,13 +12,14 @@ import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
 import { isError } from './detection.ts'
 import { askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
+import type { Reply } from './events.ts'
 import { askToHandOver, endPause, refusalOf, settleHandover } from './handover.ts'
 import { sendHello } from './hello.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
 import { clearFailover, greetAtOnce } from './switch.ts'
-import type { FailoverState, Instance, Master, Reply } from './types.ts'
+import type { FailoverState, Instance, Master } from './types.ts'
 
 /** How long the leader waits for INFO newer than its candidacy, in order to compare current offsets, ms. */
 const FRESH_OFFSETS_MS = 150

@@ -12,9 +12,10 @@
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
 import { isError } from './detection.ts'
+import type { ErrorReply, Reply } from './events.ts'
 import { type ListedReplica, listedReplicas } from './listed-replicas.ts'
 import { announced, sameAddress } from './state.ts'
-import type { ErrorReply, Handover, Instance, Master, Reply } from './types.ts'
+import type { Handover, Instance, Master } from './types.ts'
 
 /** The primary gives up this long before we do, ms. */
 const GIVE_UP_MS = 1000

@@ -12,12 +12,13 @@ import { ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import { followHearsay, followPeer, raiseEpoch } from './configuration.ts'
 import type { Step } from './context.ts'
 import { leaderGreeted } from './election.ts'
+import type { LinkId } from './events.ts'
 import { type Hello, parseHello } from './hello.ts'
 import { roleChanged } from './info.ts'
 import { findOrAddPeer, knownPeer } from './peers.ts'
 import { answerChallenge, CHALLENGE, challenge, PROOF, provenHello } from './proof.ts'
 import { addressKey } from './state.ts'
-import type { Instance, LinkId, Master } from './types.ts'
+import type { Instance, Master } from './types.ts'
 
 /** No set has held this many more elections than we know of, and epochs end at 2^53. */
 const EPOCH_STEP_MAX = 2 ** 40

@@ -2,13 +2,14 @@
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { isDatabase, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
+import type { Reply } from './events.ts'
 import { askRole, confirmPromotion, requestInfo } from './failover.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
 import { noteReconfProgress } from './reconf.ts'
 import { findReplica, sameAddress } from './state.ts'
 import { addReplica } from './switch.ts'
-import type { Instance, Master, Reply } from './types.ts'
+import type { Instance, Master } from './types.ts'
 
 export function receiveInfo(step: Step, master: Master, inst: Instance, reply: Reply): void {
   inst.infoPending = false

@@ -7,8 +7,9 @@
  */
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
+import type { LinkKind } from './events.ts'
 import { peerPassword } from './state.ts'
-import type { Instance, LinkKind, LinkOwner, Master } from './types.ts'
+import type { Instance, LinkOwner, Master } from './types.ts'
 
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 1000

@@ -3,10 +3,11 @@
  * (INFO's sentinel_total_tilt is newer).
  */
 import { upperCase } from '../../shared/bytes/ascii.ts'
+import type { Answer } from './events.ts'
 import { globText } from './glob-text.ts'
 import { DEBUG_PERIODS, globalParameters } from './settings.ts'
 import { announced, currentAddress, nameOf } from './state.ts'
-import type { Answer, Instance, Master, SentinelState } from './types.ts'
+import type { Instance, Master, SentinelState } from './types.ts'
 
 const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
 

@@ -21,7 +21,8 @@
  * A disk that does not respond at all counts as refusing after one election timeout.
  */
 import type { Step } from './context.ts'
-import type { Answer, Held, RequestId } from './types.ts'
+import type { Answer, RequestId } from './events.ts'
+import type { Held } from './types.ts'
 
 /** What a client is told that asked for a change which is in memory only. */
 export const NOT_SAVED: Answer = { error: 'ERR Failed to save config file. Check server logs.' }

@@ -5,12 +5,13 @@
 
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { Step } from './context.ts'
+import type { Answer } from './events.ts'
 import { closeLinks } from './links.ts'
 import { canonicalName } from './names-of-settings.ts'
 import type { Periods } from './periods.ts'
 import { allInstances } from './state.ts'
 import { greetAtOnce } from './switch.ts'
-import type { Answer, Master, SentinelState } from './types.ts'
+import type { Master, SentinelState } from './types.ts'
 
 export const OK: Answer = { status: 'OK' }
 const SCRIPTS_DENIED: Answer = {

@@ -11,6 +11,7 @@ import {
   receiveAskReply,
   receivePong,
 } from './detection.ts'
+import type { Action, Event, LinkId, Reply, RequestId } from './events.ts'
 import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
 import { hearOnPort, hearOnServer } from './hearing.ts'
 import { receiveInfo, receiveRole } from './info.ts'
@@ -23,7 +24,7 @@ import { askAgain, saved, saveFailed } from './saving.ts'
 import { runScripts, scriptExited, scriptStarted } from './scripts.ts'
 import { allInstances } from './state.ts'
 import { checkTime } from './tilt.ts'
-import type { Action, Event, LinkId, Master, Reply, RequestId, SentinelState } from './types.ts'
+import type { Master, SentinelState } from './types.ts'
 
 /** now: monotonic ms, never less than before. The actions must be performed in order. */
 export function step(state: SentinelState, event: Event, now: number): Action[] {

@@ -7,8 +7,8 @@
  * real stalls do.
  */
 import type { Step } from './context.ts'
+import { TICK_PERIOD_MS } from './events.ts'
 import { allInstances } from './state.ts'
-import { TICK_PERIOD_MS } from './types.ts'
 
 /** A tick that is later than this is a stall, not jitter. */
 const STALL_MS = 100

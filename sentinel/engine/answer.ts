@@ -1,6 +1,6 @@
 /** Writes the core's plain answers in RESP2 or RESP3. */
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
-import type { Answer } from '../core/types.ts'
+import type { Answer } from '../core/events.ts'
 
 /**
  * In RESP2, null by itself is a null array (GET-MASTER-ADDR-BY-NAME), and inside an array a null bulk string.

@@ -2,7 +2,8 @@
  * Observes the core from outside for the metrics: how long our failovers spent in each state, how they ended
  * according to their events, and when a master got another primary, whichever sentinel led that failover.
  */
-import type { Action, FailoverState, Master, SentinelState } from '../core/types.ts'
+import type { Action } from '../core/events.ts'
+import type { FailoverState, Master, SentinelState } from '../core/types.ts'
 
 /** Implemented with prom-client in sentinel/control/. */
 export interface FailoverObserver {

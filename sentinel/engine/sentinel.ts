@@ -15,7 +15,8 @@ import type { Log } from '../../shared/ports/log.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
-import type { CoreCommand, Event, SentinelState } from '../core/types.ts'
+import type { CoreCommand, Event } from '../core/events.ts'
+import type { SentinelState } from '../core/types.ts'
 import { Stats } from './stats.ts'
 
 /** Information about the process, for INFO. */

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import { utf8 } from '../../shared/config/split-args.ts'
-import type { Event, RunScript } from '../core/types.ts'
+import type { Event, RunScript } from '../core/events.ts'
 import type { ScriptRunner } from '../node/ports.ts'
 
 /** The exit code with which a shell reports that it cannot start a program. */

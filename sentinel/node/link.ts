@@ -8,7 +8,7 @@ import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
-import type { OpenLink, Reply, Send } from '../core/types.ts'
+import type { OpenLink, Reply, Send } from '../core/events.ts'
 import type { SentinelPorts } from './ports.ts'
 import { encodeRequest, ReplyParser, ReplyProtocolError } from './reply-parser.ts'
 

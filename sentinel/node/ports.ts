@@ -5,7 +5,7 @@ import type { Log, LogLevel } from '../../shared/ports/log.ts'
 import type { Network } from '../../shared/ports/network.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
-import type { Event, RunScript } from '../core/types.ts'
+import type { Event, RunScript } from '../core/events.ts'
 import type { ProcessInfo } from '../engine/sentinel.ts'
 
 export interface SentinelPorts {

@@ -5,7 +5,7 @@
  * A peer may be any program that listens on the port, so its output is limited: nesting, values and bytes of
  * one reply. redis-parser, which Node clients use, has no limits and decodes UTF-8.
  */
-import type { Reply } from '../core/types.ts'
+import type { Reply } from '../core/events.ts'
 
 const REPLY_MAX_BYTES = 16 * 1024 * 1024
 /**

@@ -7,15 +7,9 @@ import { utf8 } from '../../shared/config/split-args.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
 import { rewriteState } from '../config/rewrite.ts'
 import { configLines } from '../core/config-lines.ts'
+import { type Action, type Event, type OpenLink, type PublishEvent, TICK_PERIOD_MS } from '../core/events.ts'
 import { step } from '../core/step.ts'
-import {
-  type Action,
-  type Event,
-  type OpenLink,
-  type PublishEvent,
-  type SentinelState,
-  TICK_PERIOD_MS,
-} from '../core/types.ts'
+import type { SentinelState } from '../core/types.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
 import { Link } from './link.ts'

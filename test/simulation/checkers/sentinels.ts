@@ -2,7 +2,8 @@
  * Rules that must hold at every moment, checked from outside: only what a sentinel sends counts, because what
  * it only had in memory before a crash can harm nobody.
  */
-import type { Action, SentinelState } from '../../../sentinel/core/types.ts'
+import type { Action } from '../../../sentinel/core/events.ts'
+import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { demand } from './violation.ts'
 
 interface SentinelNode {

@@ -3,8 +3,9 @@
  * its seed and the command that repeats it.
  */
 import { describe, expect, test } from 'vitest'
+import type { Action, Event } from '../../../sentinel/core/events.ts'
 import { step } from '../../../sentinel/core/step.ts'
-import type { Action, Event, SentinelState } from '../../../sentinel/core/types.ts'
+import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { runSeed } from './chaos.ts'
 import type { StepFunction } from './sentinel-node.ts'
 

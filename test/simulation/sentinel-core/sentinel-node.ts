@@ -4,8 +4,9 @@
  */
 import { configLines } from '../../../sentinel/core/config-lines.ts'
 import { loadDirectives } from '../../../sentinel/core/config-load.ts'
+import type { Action, CoreCommand, Event, Reply } from '../../../sentinel/core/events.ts'
 import { createState } from '../../../sentinel/core/state.ts'
-import type { Action, CoreCommand, Event, Reply, SentinelState } from '../../../sentinel/core/types.ts'
+import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { sign } from '../../../sentinel/io/signatures.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { SeededRandom } from '../world/random.ts'

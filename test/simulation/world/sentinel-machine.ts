@@ -1,7 +1,8 @@
 /* A host on which one real sentinel runs at a time. Its configuration file is replaced as a whole, or not. */
 import { SentinelConfig } from '../../../sentinel/config/sentinel-config.ts'
+import type { Action } from '../../../sentinel/core/events.ts'
 import { createState } from '../../../sentinel/core/state.ts'
-import type { Action, SentinelState } from '../../../sentinel/core/types.ts'
+import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { coreTime } from '../../../sentinel/engine/sentinel.ts'
 import { createSentinel } from '../../../sentinel/node/create-sentinel.ts'
 import type { SentinelPorts } from '../../../sentinel/node/ports.ts'

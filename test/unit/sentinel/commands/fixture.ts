@@ -2,8 +2,8 @@
 
 import { sentinelCommands } from '../../../../sentinel/commands/list.ts'
 import { SentinelConfig } from '../../../../sentinel/config/sentinel-config.ts'
+import type { Event } from '../../../../sentinel/core/events.ts'
 import { createState } from '../../../../sentinel/core/state.ts'
-import type { Event } from '../../../../sentinel/core/types.ts'
 import { SentinelEngine } from '../../../../sentinel/engine/engine.ts'
 import { Sentinel } from '../../../../sentinel/engine/sentinel.ts'
 import type { Client } from '../../../../shared/client/client.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { CoreCommand } from '../../../../sentinel/core/types.ts'
+import type { CoreCommand } from '../../../../sentinel/core/events.ts'
 import { Core } from './harness.ts'
 
 const OK = { status: 'OK' }

@@ -1,7 +1,7 @@
 /* How a sentinel reacts when a primary refuses to hand over. */
 import { beforeEach, expect, test } from 'vitest'
+import type { Reply } from '../../../../sentinel/core/events.ts'
 import { masters } from '../../../../sentinel/core/queries.ts'
-import type { Reply } from '../../../../sentinel/core/types.ts'
 import { ROLE_CHANGED } from '../../../../shared/replication/hello.ts'
 import { Core } from './harness.ts'
 

@@ -2,9 +2,10 @@
 
 import type { DirectiveError } from '../../../../sentinel/core/config-load.ts'
 import { loadDirectives } from '../../../../sentinel/core/config-load.ts'
+import type { Action, CoreCommand, Event } from '../../../../sentinel/core/events.ts'
 import { createState } from '../../../../sentinel/core/state.ts'
 import { step } from '../../../../sentinel/core/step.ts'
-import type { Action, CoreCommand, Event, Instance, SentinelState } from '../../../../sentinel/core/types.ts'
+import type { Instance, SentinelState } from '../../../../sentinel/core/types.ts'
 import { sign } from '../../../../sentinel/io/signatures.ts'
 
 export const MYID = 'a'.repeat(40)

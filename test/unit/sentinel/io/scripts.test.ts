@@ -1,6 +1,6 @@
 /* Scripts as processes, whose exit code or signal is reported to the core. */
 import { expect, test } from 'vitest'
-import type { Event } from '../../../../sentinel/core/types.ts'
+import type { Event } from '../../../../sentinel/core/events.ts'
 import { Scripts } from '../../../../sentinel/io/scripts.ts'
 
 function run(path: string, args: string[], act?: (scripts: Scripts) => void): Promise<Event[]> {

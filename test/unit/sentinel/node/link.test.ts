@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
-import type { OpenLink } from '../../../../sentinel/core/types.ts'
+import type { OpenLink } from '../../../../sentinel/core/events.ts'
 import { Names } from '../../../../sentinel/io/names.ts'
 import { Link } from '../../../../sentinel/node/link.ts'
 import { SystemNetwork } from '../../../../shared/io/network.ts'
