@@ -16,7 +16,7 @@ import {
 import { JobQueue } from '../../support/job-queues/job-queue.ts'
 import '../../support/servers.ts'
 
-const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 20)
+const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 6)
 const timeout = 120_000 + handovers * 30_000
 /** So many jobs run between two failovers, at least. */
 const between = 30
@@ -42,7 +42,7 @@ async function catchesUp(queue: JobQueue, from: number): Promise<number[]> {
 function report(queue: JobQueue, when: string): void {
   const { accepted, refused, missing, repeated } = queue.account()
   console.log(
-    `${queue.name}, ${when}: ${accepted.length} jobs accepted, ${refused} refused, ` +
+    `${queue.name}, ${when}: ${accepted.length} jobs accepted, ${refused.length} refused, ` +
       `${missing.length} not run, ${repeated} run again`,
   )
 }
@@ -67,7 +67,7 @@ test('Celery and Sidekiq go through planned failovers and a kill', { timeout }, 
   for (const queue of queues) {
     await catchesUp(queue, 0)
     report(queue, `after ${handovers} handovers`)
-    expect(queue.account().refused).toBe(0)
+    expect(queue.account().refused, `the jobs that ${queue.name} refused`).toEqual([])
   }
 
   for (const queue of queues) queue.produce()

@@ -9,9 +9,9 @@ app.conf.broker_connection_max_retries = None
 app.conf.task_acks_late = True
 
 
-def note(word, number):
+def note(word, number, remark=""):
     journal = os.open(os.environ["JOURNAL"], os.O_WRONLY | os.O_APPEND)
-    os.write(journal, b"%s %d\n" % (word.encode(), number))
+    os.write(journal, (("%s %d %s" % (word, number, remark)).strip() + "\n").encode())
     os.close(journal)
 
 
@@ -29,5 +29,4 @@ if __name__ == "__main__":
             job.delay(number)
             note("accepted", number)
         except Exception as error:
-            print(repr(error), flush=True)
-            note("refused", number)
+            note("refused", number, repr(error))

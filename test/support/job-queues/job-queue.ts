@@ -24,8 +24,8 @@ const keptChars = 8000
 export interface JobAccount {
   /** Numbers of the jobs whose submission returned. */
   accepted: number[]
-  /** Number of submissions that raised an error. */
-  refused: number
+  /** The submissions that raised an error: the job's number and the error. */
+  refused: string[]
   /** Accepted jobs that have not run. */
   missing: number[]
   /** Jobs that have begun and not ended. */
@@ -58,7 +58,7 @@ export class JobQueue {
   /** Submits a job every 10 ms, until `stopProducing`. */
   produce(): void {
     const { accepted, refused } = this.account()
-    this.producer = this.start([...PROGRAMS[this.name].producer, String(accepted.length + refused)])
+    this.producer = this.start([...PROGRAMS[this.name].producer, String(accepted.length + refused.length)])
   }
 
   async stopProducing(): Promise<void> {
@@ -76,7 +76,7 @@ export class JobQueue {
     const ran = new Set(runs)
     return {
       accepted,
-      refused: noted('refused').length,
+      refused: [...journal.matchAll(/^refused (.*)\n/gm)].map(line => line[1]!),
       missing: accepted.filter(number => !ran.has(number)),
       unfinished: noted('began').filter(number => !ran.has(number)),
       repeated: runs.length - ran.size,

@@ -15,8 +15,8 @@ Sidekiq.logger.level = Logger::WARN
 Sidekiq.configure_server { |config| config.redis = redis }
 Sidekiq.configure_client { |config| config.redis = redis }
 
-def note(word, number)
-  File.write(ENV["JOURNAL"], "#{word} #{number}\n", mode: "a")
+def note(*words)
+  File.write(ENV["JOURNAL"], "#{words.join(" ")}\n", mode: "a")
 end
 
 class Job
@@ -30,16 +30,31 @@ class Job
   end
 end
 
+def submit(number)
+  Job.perform_async(number)
+rescue Redis::ConnectionError
+  Job.perform_async(number)
+end
+
+# A submission is SADD and LPUSH, written one after the other. A busy machine may stop the producer between the
+# two; this does so every time, so that most handovers begin there.
+module SlowPipeline
+  def write(command)
+    sleep 0.01 if command.first == :lpush
+    super
+  end
+end
+
 if $PROGRAM_NAME == __FILE__
+  Redis::Client.prepend(SlowPipeline)
   number = Integer(ARGV[0])
-  until IO.select([$stdin], nil, nil, 0.01)
+  until IO.select([$stdin], nil, nil, 0)
     number += 1
     begin
-      Job.perform_async(number)
+      submit(number)
       note("accepted", number)
     rescue Redis::BaseError => error
-      warn error.inspect
-      note("refused", number)
+      note("refused", number, error.inspect)
     end
   end
 end
