@@ -421,12 +421,7 @@ export class Database implements ValueOwner {
 
   /** What the key holds. Changes nothing, not even the key looked up last. */
   presence(key: Uint8Array): Presence {
-    const { table } = this
-    const { foundWords, foundBucket, foundEntry } = table
-    const ref = table.find(hashBytes(key, 0, key.length), key, 0, key.length)
-    table.foundWords = foundWords
-    table.foundBucket = foundBucket
-    table.foundEntry = foundEntry
+    const ref = this.table.peek(key)
     if (ref === 0) return 'nothing'
     if ((this.records.word0(ref) & EXPIRES) === 0) return 'live'
     return hasPassed(this.records.expiry(ref), this.state.now) ? 'expired' : 'live'

@@ -48,6 +48,15 @@ export class Directory {
     return i >= this.length ? 0 : (i << (32 - this.depth)) >>> 0
   }
 
+  /** References of all segments, each once. */
+  distinct(): number[] {
+    const found: number[] = []
+    for (let i = 0; i < this.length; i = this.rangeEnd(i)) {
+      if (this.segments[i] !== 0) found.push(this.segments[i]!)
+    }
+    return found
+  }
+
   /** Creates a segment for each prefix of `depth` bits. */
   spread(depth: number, newSegment: () => number): void {
     this.depth = depth

@@ -4,7 +4,6 @@
  * true LRU, LRM, LFU or TTL order. Departs from Redis: candidates are drawn uniformly (Redis takes runs of
  * neighbouring keys), and the work is bounded by the number of keys per call, not by time.
  */
-import { hashBytes } from '../../shared/bytes/hash.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Database } from './database.ts'
@@ -163,7 +162,7 @@ export class Eviction {
 
   /** Evicts a candidate, unless the key no longer exists or may no longer be evicted. */
   private evictKey(db: Database, key: Uint8Array, volatile: boolean): boolean {
-    const ref = db.table.find(hashBytes(key, 0, key.length), key, 0, key.length)
+    const ref = db.table.peek(key)
     if (ref === 0 || (volatile && (db.records.word0(ref) & EXPIRES) === 0)) return false
     db.writeRecord(ref)
     this.remove(db)

@@ -2,7 +2,6 @@
  * The clock of the policies that evict the least recently modified keys. Lookups leave it alone, even those
  * for a change, since many of them change nothing (SET NX); it is set when a command reports a change.
  */
-import { hashBytes } from '../../shared/bytes/hash.ts'
 import type { Keyspace } from './keyspace.ts'
 
 /** Sets the clock of a key, if it exists. The command goes on with the key that it has looked up last. */
@@ -14,11 +13,7 @@ export function stampModified(
   len: number,
 ): void {
   const { table, records } = keyspace.databases[db]!
-  const { foundWords, foundBucket, foundEntry } = table
-  const ref = table.find(hashBytes(buf, off, len), buf, off, len)
-  table.foundWords = foundWords
-  table.foundBucket = foundBucket
-  table.foundEntry = foundEntry
+  const ref = table.peek(buf, off, len)
   if (ref === 0) return
   records.setClock(ref, keyspace.state.clock)
   if (records.ref === ref) records.meta = records.word0(ref)

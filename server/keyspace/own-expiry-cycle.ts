@@ -5,7 +5,6 @@
  *
  * If clients made fields of a hash expire, all its expired fields are deleted, including the primary's.
  */
-import { hashBytes } from '../../shared/bytes/hash.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import type { Database } from './database.ts'
@@ -65,7 +64,7 @@ export class OwnExpiryCycle {
   /** Deletes the key, or fields of it, if expired; true when the key may expire later. */
   private stays(db: Database, key: Uint8Array): boolean {
     const { records } = db
-    const ref = db.table.find(hashBytes(key, 0, key.length), key, 0, key.length)
+    const ref = db.table.peek(key)
     if (ref === 0) return false
     records.load(ref)
     if (records.expireAt >= 0 && hasPassed(records.expireAt, this.keyspace.state.now)) {

@@ -177,7 +177,7 @@ export class Snapshot {
     // What precedes the entries must come first.
     image.flush()
     worker.whole(image.bytesWritten, this.main.selected, true)
-    const tables = this.parts.map(({ db, table }) => table.map(db))
+    const tables = this.parts.flatMap(({ db, table }) => table.maps(db))
     worker.begin(tables, keyspace.arena.beginReading())
     this.read = 'buckets'
   }

@@ -1,8 +1,9 @@
-/** Passes over the segments of a table (`table.ts`) that need no hash. A segment has 2^`bits` buckets. */
+/** Passes over the segments of a table (`table.ts`) that move no record. A segment has 2^`bits` buckets. */
 import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, MAX_BITS, REFS } from '../memory/buckets.ts'
 import { OVERFLOW_MASK } from './bucket-claim.ts'
 import type { Directory } from './directory.ts'
+import { hashOfKey } from './record-key.ts'
 
 /** Calls `visit` for every record of a segment. */
 export function eachRecord(arena: Arena, segment: number, bits: number, visit: (ref: number) => void): void {
@@ -13,6 +14,29 @@ export function eachRecord(arena: Arena, segment: number, bits: number, visit: (
       const ref = words[w + entry]!
       if (ref !== 0) visit(ref)
     }
+  }
+}
+
+/** Calls `emit` for every record of a segment whose search begins in bucket `home`. */
+export function emitHome(
+  arena: Arena,
+  segment: number,
+  bits: number,
+  home: number,
+  emit: (ref: number) => void,
+): void {
+  const words = arena.words[segment >>> SEGMENT_SHIFT]!
+  const base = (segment & SEGMENT_MASK) << 1
+  const mask = (1 << bits) - 1
+  let bucket = home
+  for (let probes = 0; probes <= mask; probes++) {
+    const w = base + (bucket << 4)
+    for (let entry = 0; entry < BUCKET_ENTRIES; entry++) {
+      const ref = words[w + REFS + entry]!
+      if (ref !== 0 && (hashOfKey(arena, ref) & 0xff) >>> (MAX_BITS - bits) === home) emit(ref)
+    }
+    if ((words[w + 3]! & OVERFLOW_MASK) === 0) return
+    bucket = (bucket + 1) & mask
   }
 }
 

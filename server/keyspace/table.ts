@@ -9,6 +9,7 @@
  * segment, and a search continues only if the overflow count requires it.
  */
 import { assert } from '../../shared/bytes/assert.ts'
+import { hashBytes } from '../../shared/bytes/hash.ts'
 import type { Arena } from '../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import {
@@ -29,7 +30,7 @@ import type { TableMap } from './bucket-reader.ts'
 import type { BucketVisitor } from './bucket-visitor.ts'
 import { Directory } from './directory.ts'
 import { hashOfKey, sameKey, touchRecords } from './record-key.ts'
-import { countFill, eachRecord, eraseClaims, sampleRecord } from './table-segments.ts'
+import { countFill, eachRecord, emitHome, eraseClaims, sampleRecord } from './table-segments.ts'
 
 const MIN_BITS = 1
 const TWO32 = 4294967296
@@ -52,6 +53,7 @@ export class Table {
   private bits: number
   private mask: number
   private readonly directory: Directory
+  private bytes: number
   private warmed: number
 
   constructor(arena: Arena) {
@@ -65,21 +67,13 @@ export class Table {
     this.bits = MIN_BITS
     this.mask = (1 << MIN_BITS) - 1
     this.directory = new Directory()
+    this.bytes = 0
     this.warmed = 0
   }
 
   /** Size of the buckets in bytes, without the directory. */
   overhead(): number {
-    return this.segments().length * (BUCKET_BYTES << this.bits)
-  }
-
-  /** References of all segments. */
-  private segments(): number[] {
-    const found: number[] = []
-    for (let i = 0; i < this.directory.length; i = this.directory.rangeEnd(i)) {
-      if (this.directory.segments[i] !== 0) found.push(this.directory.segments[i]!)
-    }
-    return found
+    return this.bytes
   }
 
   /** The bucket in which the search for a hash begins, as a reference; 0 when there is none. */
@@ -117,6 +111,16 @@ export class Table {
       bucket = (bucket + 1) & mask
     }
     return 0
+  }
+
+  /** Like `find`, but the found record stays what it was. */
+  peek(key: Uint8Array, off = 0, len: number = key.length): number {
+    const { foundWords, foundBucket, foundEntry } = this
+    const ref = this.find(hashBytes(key, off, len), key, off, len)
+    this.foundWords = foundWords
+    this.foundBucket = foundBucket
+    this.foundEntry = foundEntry
+    return ref
   }
 
   /** Whether a record is the one that was found or inserted last, and is still there. */
@@ -204,38 +208,23 @@ export class Table {
     const i = this.directory.depth === 0 ? 0 : (cursor % TWO32) >>> (32 - this.directory.depth)
     const bucket = low >>> (MAX_BITS - this.bits)
     const segment = this.directory.segments[i]!
-    if (segment !== 0) this.emitHome(segment, bucket, emit)
+    if (segment !== 0) emitHome(this.arena, segment, this.bits, bucket, emit)
     const next = this.directory.rangeEnd(i)
     if (next < this.directory.length) return low * TWO32 + ((next << (32 - this.directory.depth)) >>> 0)
     const nextLow = (bucket + 1) << (MAX_BITS - this.bits)
     return nextLow < 256 ? nextLow * TWO32 : 0
   }
 
-  private emitHome(segment: number, home: number, emit: (ref: number) => void): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
-    let bucket = home
-    for (let probes = 0; probes <= this.mask; probes++) {
-      const w = base + (bucket << 4)
-      for (let entry = 0; entry < BUCKET_ENTRIES; entry++) {
-        const ref = words[w + REFS + entry]!
-        if (ref !== 0 && (this.hashOf(ref) & 0xff) >>> (MAX_BITS - this.bits) === home) emit(ref)
-      }
-      if ((words[w + 3]! & OVERFLOW_MASK) === 0) return
-      bucket = (bucket + 1) & this.mask
-    }
-  }
-
   /** How many buckets hold how many records: the index is the number of records. */
   fill(): Int32Array {
     const counts = new Int32Array(BUCKET_ENTRIES + 1)
-    for (const segment of this.segments()) countFill(this.arena, segment, this.bits, counts)
+    for (const segment of this.directory.distinct()) countFill(this.arena, segment, this.bits, counts)
     return counts
   }
 
   /** Calls `visit` for every record; the table must not change meanwhile. */
   each(visit: (ref: number) => void): void {
-    for (const segment of this.segments()) eachRecord(this.arena, segment, this.bits, visit)
+    for (const segment of this.directory.distinct()) eachRecord(this.arena, segment, this.bits, visit)
   }
 
   /** A random record, nearly uniform for random `a` and `b` in [0, 2^32); 0 only when the table is empty. */
@@ -260,8 +249,8 @@ export class Table {
   }
 
   /** What another thread needs to visit the buckets of the snapshot that has begun: see `BucketReader`. */
-  map(db: number): TableMap {
-    return { db, version: this.version, buckets: 1 << this.bits, segments: this.directory.segments.slice() }
+  maps(db: number): TableMap[] {
+    return [{ db, version: this.version, buckets: 1 << this.bits, segments: this.directory.segments.slice() }]
   }
 
   /** Must be called before the record that `find` found changes in any way. */
@@ -362,6 +351,7 @@ export class Table {
     this.count -= this.directory.counts[this.directory.first(i)]!
     this.directory.segments.fill(0, this.directory.first(i), this.directory.rangeEnd(i))
     this.arena.free(segment, BUCKET_BYTES << this.bits)
+    this.bytes -= BUCKET_BYTES << this.bits
     return false
   }
 
@@ -376,6 +366,7 @@ export class Table {
 
   private newSegment(): number {
     const ref = this.arena.alloc(BUCKET_BYTES << this.bits)
+    this.bytes += BUCKET_BYTES << this.bits
     const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
     const base = (ref & SEGMENT_MASK) << 1
     words.fill(0, base, base + (BUCKET_WORDS << this.bits))
@@ -466,6 +457,7 @@ export class Table {
       }
     }
     this.arena.retire(old, BUCKET_BYTES << oldBits)
+    this.bytes -= BUCKET_BYTES << oldBits
     return moved
   }
 

@@ -35,7 +35,7 @@ export function* workerWarmUp(): Generator<WorkerImage, undefined> {
       const image = new WorkerImage(ORDER, () => {})
       image.take(withView(Buffer.from('REDIS')), 5, 0)
       // As in a message: V8 gives a clone another hidden class than the original.
-      const tables = structuredClone([table.map(0)])
+      const tables = structuredClone(table.maps(0))
       image.begin({ tables, arena: map, gate: new Gate().memory })
       while (image.walk()) yield image
       image.finish()
