@@ -108,8 +108,9 @@ export class Lookahead {
         refs[i] = refs[i - 1]!
         continue
       }
-      hashes[i] = len < 0 ? 0 : hashBytes(bytes, found[i * SKIMMED + KEY]!, len)
-      refs[i] = len < 0 ? 0 : table.homeOf(hashes[i]!)
+      const off = found[i * SKIMMED + KEY]!
+      hashes[i] = len < 0 ? 0 : hashBytes(bytes, off, len)
+      refs[i] = len < 0 ? 0 : table.homeOf(hashes[i]!, bytes, off, len)
     }
     if (table.count >= ENTRIES_MIN) this.touch(count, 0)
     this.toCandidates(count)

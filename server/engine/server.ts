@@ -159,15 +159,18 @@ export class Server implements ReplySink {
     this.settings = parts.settings
     this.random = parts.random
     this.logger = parts.log
-    this.keyspace = new Keyspace(parts.store.number('databases'), parts.random, parts.settings)
+    const inCluster = parts.store.bool('cluster-enabled')
+    const databases = inCluster ? 1 : parts.store.number('databases')
+    this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.replicationLog = new CommandLog()
     this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log)
     this.reply = new ReplyWriter(this)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
     this.pubsub = new PubSub(this.clients)
-    const { databases, state } = this.keyspace
-    this.watches = new Watches(state.events, (db, key) => databases[db]!.presence(latin1Bytes(key)))
+    const { keyspace } = this
+    const { state } = keyspace
+    this.watches = new Watches(state.events, (db, key) => keyspace.databases[db]!.presence(latin1Bytes(key)))
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)

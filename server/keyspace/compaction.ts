@@ -141,7 +141,7 @@ export class Compaction {
 
   private visitSegment(db: Database): void {
     const { table } = db
-    table.compact()
+    table.compact(this.hash)
     const segment = table.segmentOf(this.hash)
     const end = table.segmentEnd(this.hash)
     if (segment !== this.segment || end !== this.segmentEnd) this.word = this.entry = 0

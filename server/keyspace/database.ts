@@ -18,7 +18,8 @@ import { FieldExpiryIndex } from './field-expiry-index.ts'
 import type { Presence } from './key-events.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
-import { Table } from './table.ts'
+import { createTable } from './slot-table.ts'
+import type { Table } from './table.ts'
 
 /** Word 0 of a string that was changed in place. */
 function asRaw(meta: number): number {
@@ -54,7 +55,7 @@ export class Database implements ValueOwner {
     this.index = index
     this.records = records
     this.state = state
-    this.table = new Table(records.arena)
+    this.table = createTable(records.arena, state.bySlot)
     this.expires = new ExpiryIndex(records)
     this.timedHashes = new FieldExpiryIndex(records)
     this.avgTtl = 0

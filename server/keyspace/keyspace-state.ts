@@ -12,6 +12,8 @@ const LFU_INIT = 5
 export type ImportRole = 'source' | 'reader' | 'writer'
 
 export class KeyspaceState {
+  /** Cluster mode: the tables keep their keys by slot. */
+  readonly bySlot: boolean
   /** Wall-clock ms, sampled once per turn. */
   now: number
   /** By how much the wall clock was set back so far, ms. */
@@ -77,7 +79,8 @@ export class KeyspaceState {
   onChanging: (root: number) => void
   private readonly random: Random
 
-  constructor(random: Random) {
+  constructor(random: Random, bySlot = false) {
+    this.bySlot = bySlot
     this.now = 0
     this.setBack = 0
     this.clock = 0

@@ -17,7 +17,8 @@ import { ExpiryIndex } from './expiry-index.ts'
 import { FieldExpiryIndex } from './field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
 import { Records } from './records.ts'
-import { Table } from './table.ts'
+import { createTable, type SlotTable } from './slot-table.ts'
+import type { Table } from './table.ts'
 
 /** Segments that a flush frees at once: about 50,000 keys. The rest is left to slices. */
 const FLUSH_AT_ONCE = 16
@@ -69,10 +70,10 @@ export class Keyspace {
   private readonly pinned: Map<number, { type: TypeNumber; bytes: number }>
   private pinnedBytes: number
 
-  constructor(count: number, random: Random, limits: Limits = defaultLimits) {
+  constructor(count: number, random: Random, limits: Limits = defaultLimits, bySlot = false) {
     this.arena = new Arena()
     this.records = new Records(this.arena)
-    this.state = new KeyspaceState(random)
+    this.state = new KeyspaceState(random, bySlot)
     this.snapshotRunning = false
     this.lazyFreed = 0
     this.discarded = []
@@ -169,6 +170,16 @@ export class Keyspace {
     return keys
   }
 
+  /** In cluster mode: the table of the only database. A flush replaces it. */
+  get slots(): SlotTable {
+    return this.databases[0]!.table as SlotTable
+  }
+
+  /** In cluster mode: the number of keys in a slot. */
+  keysInSlot(slot: number): number {
+    return this.slots.counts.of(slot)
+  }
+
   /** Empties a database that clients can see; returns the number of keys it had. */
   empty(db: Database): number {
     const { events } = this.state
@@ -187,7 +198,7 @@ export class Keyspace {
     const live = this.arena.used - this.keptForReaders() - this.discardedBytes()
     const keyBytes = live / Math.max(this.keys(), 1)
     this.discarded.push({ table: db.table, expires: db.expires, timed: db.timedHashes, keyBytes })
-    db.table = new Table(this.arena)
+    db.table = createTable(this.arena, this.state.bySlot)
     db.expires = new ExpiryIndex(this.records)
     db.timedHashes = new FieldExpiryIndex(this.records)
     db.avgTtl = 0

@@ -59,11 +59,14 @@ export function countFill(arena: Arena, segment: number, bits: number, counts: I
 export function eraseClaims(arena: Arena, segments: Int32Array, bucket: number): void {
   // Runs in the interpreter, where an iterator costs more than the rest.
   for (let i = 0; i < segments.length; i++) {
-    const segment = segments[i]!
-    if (segment === 0) continue
-    const w = ((segment & SEGMENT_MASK) << 1) + bucket * BUCKET_WORDS
-    arena.words[segment >>> SEGMENT_SHIFT]![w + 3]! &= OVERFLOW_MASK
+    if (segments[i] !== 0) eraseClaim(arena, segments[i]!, bucket)
   }
+}
+
+/** `eraseClaims` for one segment. */
+export function eraseClaim(arena: Arena, segment: number, bucket: number): void {
+  const w = ((segment & SEGMENT_MASK) << 1) + bucket * BUCKET_WORDS
+  arena.words[segment >>> SEGMENT_SHIFT]![w + 3]! &= OVERFLOW_MASK
 }
 
 /** `Table.sample` for a table that has records. */

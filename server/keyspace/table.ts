@@ -32,7 +32,7 @@ import { Directory } from './directory.ts'
 import { hashOfKey, sameKey, touchRecords } from './record-key.ts'
 import { countFill, eachRecord, emitHome, eraseClaims, sampleRecord } from './table-segments.ts'
 
-const MIN_BITS = 1
+export const MIN_BITS = 1
 const TWO32 = 4294967296
 /** The fill of segments that `reserve` plans for: few segments then have to split. */
 const RESERVED_FILL = 0.83
@@ -47,13 +47,13 @@ export class Table {
   foundWords: Int32Array
   foundBucket: number
   foundEntry: number
-  private visitor: BucketVisitor | null
-  private version: number
+  protected visitor: BucketVisitor | null
+  protected version: number
   /** log2 of the number of buckets in a segment; below MAX_BITS only while there is one segment. */
-  private bits: number
-  private mask: number
-  private readonly directory: Directory
-  private bytes: number
+  protected bits: number
+  protected mask: number
+  protected directory: Directory
+  protected bytes: number
   private warmed: number
 
   constructor(arena: Arena) {
@@ -76,8 +76,8 @@ export class Table {
     return this.bytes
   }
 
-  /** The bucket in which the search for a hash begins, as a reference; 0 when there is none. */
-  homeOf(hash: number): number {
+  /** The bucket in which the search for a key begins, as a reference; 0 when there is none. */
+  homeOf(hash: number, _buf: Uint8Array, _off: number, _len: number): number {
     const segment = this.directory.segments[this.directory.index(hash)]!
     return segment === 0 ? 0 : segment + (((hash & 0xff) >>> (MAX_BITS - this.bits)) << 3)
   }
@@ -131,21 +131,14 @@ export class Table {
   /** Adds a record whose key is known to be absent; it becomes the found record. */
   insert(hash: number, ref: number): void {
     let i = this.directory.index(hash)
-    let segment = this.directory.segments[i]!
-    if (segment === 0) {
-      segment = this.newSegment()
-      this.directory.segments[0] = segment
-    }
-    const full = this.directory.first(i)
-    if (this.directory.counts[full]! >= this.limit()) {
+    if (this.directory.segments[i] === 0) this.directory.segments[0] = this.newSegment()
+    while (this.directory.counts[this.directory.first(i)]! >= this.limit()) {
       this.grow(i)
-      this.insert(hash, ref)
-      return
+      i = this.directory.index(hash)
     }
-    i = full
-    this.directory.counts[i]!++
+    this.directory.counts[this.directory.first(i)]!++
     this.count++
-    this.place(segment, hash, ref)
+    this.place(this.directory.segments[i]!, hash, ref)
   }
 
   /** Prepares an empty table for this many records: it gets its segments now and has to split few later. */
@@ -323,7 +316,7 @@ export class Table {
   }
 
   /** Moves the only segment of a small table out of an evacuated page; larger segments lie in no page. */
-  compact(): void {
+  compact(_hash: number): void {
     if (this.arena.isEvacuated(this.directory.segments[0]!)) this.resizeOnly(this.bits)
   }
 

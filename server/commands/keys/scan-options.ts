@@ -86,16 +86,16 @@ export function matchesScan(
 }
 
 /**
- * The cursor at argument i: 0 to 2^40-1, which covers all cursors of tables, of the 64 bits that C's strtoul
- * parses; -1 after an error reply, when strtoul would reject it.
+ * The cursor at argument i: the low `bits` of the 64 that C's strtoul parses; -1 after an error reply, when
+ * strtoul would reject it. 40 bits cover the cursors of all tables but that of a cluster node.
  */
-export function readCursor(ctx: ServerContext, args: Args, i: number): number {
+export function readCursor(ctx: ServerContext, args: Args, i: number, bits = 40): number {
   // As in C, the string ends with the first zero byte.
   const text = args.text(i).replace(/\0.*$/s, '')
   if (text === '') return 0
   if (/^[+-]?\d+$/.test(text)) {
     const value = BigInt(text.replace(/^[+-]/, ''))
-    if (value < 2n ** 64n) return Number(BigInt.asUintN(40, text.startsWith('-') ? -value : value))
+    if (value < 2n ** 64n) return Number(BigInt.asUintN(bits, text.startsWith('-') ? -value : value))
   }
   ctx.reply.error(errors.invalidCursor)
   return -1

@@ -2,6 +2,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { SLOT_CURSOR_BITS } from '../../keyspace/slot-table.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { gatherScan, matchesScan, readCursor, readScanOptions, type ScanOptions } from './scan-options.ts'
 
@@ -23,7 +24,7 @@ export const scan = command<ServerContext>({
     const { db, reply } = ctx
     const { records } = db
     const { state } = ctx.server.keyspace
-    const cursor = readCursor(ctx, args, 1)
+    const cursor = readCursor(ctx, args, 1, state.bySlot ? SLOT_CURSOR_BITS : undefined)
     if (cursor < 0) return
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return

@@ -40,9 +40,9 @@ export class World {
   private readonly args: Args
   private stamp: number
 
-  constructor(seed: number) {
+  constructor(seed: number, bySlot = false) {
     this.dice = new Dice(seed)
-    this.keyspace = new Keyspace(1, this.dice)
+    this.keyspace = new Keyspace(1, this.dice, undefined, bySlot)
     this.keyspace.state.setNow(1_000_000)
     this.db = this.keyspace.databases[0]!
     this.model = new Map()
@@ -57,10 +57,15 @@ export class World {
     }
   }
 
+  /** The name of key number `n` in `step`. */
+  name(n: number): string {
+    return keyText(n)
+  }
+
   /** One of the operations below on one of `keys` keys; `grow` of ten are insertions. */
   step(keys: number, grow: number): void {
     const { dice } = this
-    const key = keyText(dice.below(keys))
+    const key = this.name(dice.below(keys))
     if (dice.below(10) < grow) {
       this.set(key)
       return

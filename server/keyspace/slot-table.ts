@@ -1,0 +1,307 @@
+/**
+ * The table of a cluster node: each slot has buckets of its own, so its keys are counted, listed and moved
+ * without a look at any other key.
+ *
+ * An object per slot would cost some 800 bytes, which is 13 per key at a million keys, and several cache
+ * misses per request. So this is a flyweight: a slot is a segment and its size in two arrays, and `open`
+ * loads them into the fields of `Table`, whose code then runs unchanged. Only a slot that outgrows one
+ * segment (2,688 keys) has a directory, and an empty slot has no memory. `count`, the found record and the
+ * state of a snapshot belong to the table as a whole.
+ *
+ * Cursors and positions are slot * 2^32 + those of `Table`, packed into 32 bits: a prefix of the hash never
+ * reaches its low byte, which is free for the bucket.
+ */
+import { assert } from '../../shared/bytes/assert.ts'
+import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
+import { BUCKET_BYTES, BUCKET_ENTRIES, MAX_BITS } from '../memory/buckets.ts'
+import type { TableMap } from './bucket-reader.ts'
+import { Directory } from './directory.ts'
+import { Records } from './records.ts'
+import { SlotCounts } from './slot-counts.ts'
+import { MIN_BITS, Table } from './table.ts'
+import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'
+
+export const SLOT_CURSOR_BITS = 46
+
+const TWO32 = 4294967296
+/** In `sizes`: the slot has a directory. */
+const SPLIT = 0
+/** `dismantle` frees slots until it has freed this many keys. */
+const DISMANTLE_KEYS = 2048
+
+export function createTable(arena: Arena, bySlot: boolean): Table {
+  return bySlot ? new SlotTable(arena) : new Table(arena)
+}
+
+export class SlotTable extends Table {
+  readonly counts: SlotCounts
+  /**
+   * The slot in which `find` looks first, or -1: routing has computed it for the request. It is only a guess.
+   * A key that is found there needs no CRC; for any other the slot is computed.
+   */
+  expected: number
+  /** For each slot its only segment (0 for none), and that segment's `bits` or `SPLIT`. */
+  private readonly heads: Int32Array
+  private readonly sizes: Uint8Array
+  private readonly directories: (Directory | undefined)[]
+  /** The directory of the open slot, if that has none of its own. */
+  private single: Directory
+  private opened: number
+  /** The slot of the found record. */
+  private foundSlot: number
+  /** The slot and the hash of the key that `find` has looked for last. */
+  private soughtSlot: number
+  private soughtHash: number
+  private readonly records: Records
+
+  constructor(arena: Arena) {
+    super(arena)
+    this.counts = new SlotCounts()
+    this.expected = -1
+    this.heads = new Int32Array(SLOT_COUNT)
+    this.sizes = new Uint8Array(SLOT_COUNT).fill(MIN_BITS)
+    this.directories = new Array(SLOT_COUNT)
+    this.single = this.directory
+    this.opened = 0
+    this.foundSlot = 0
+    this.soughtSlot = -1
+    this.soughtHash = 0
+    this.records = new Records(arena)
+  }
+
+  /** Makes the fields of `Table` describe a slot. */
+  private open(slot: number): void {
+    let bits = this.sizes[slot]!
+    if (bits === SPLIT) {
+      bits = MAX_BITS
+      this.directory = this.directories[slot]!
+    } else {
+      this.directory = this.single
+      this.single.segments[0] = this.heads[slot]!
+    }
+    this.opened = slot
+    this.bits = bits
+    this.mask = (1 << bits) - 1
+  }
+
+  /** `open`, before a change; `store` must follow. */
+  private openToChange(slot: number): void {
+    this.open(slot)
+    this.single.counts[0] = this.counts.of(slot)
+  }
+
+  /** Keeps what `Table` has made of the open slot, which has `change` more keys now. */
+  private store(change: number): void {
+    const { directory, opened } = this
+    this.counts.add(opened, change)
+    if (directory.depth === 0) {
+      if (directory !== this.single) this.directories[opened] = undefined
+      this.heads[opened] = directory.segments[0]!
+      this.sizes[opened] = this.bits
+    } else if (directory === this.single) {
+      this.directories[opened] = directory
+      this.sizes[opened] = SPLIT
+      this.single = new Directory()
+    }
+  }
+
+  /** Frees the segments of the open slot, whose records are gone. */
+  private release(): void {
+    const { opened } = this
+    this.forget()
+    for (const segment of this.directory.distinct()) {
+      this.arena.retire(segment, BUCKET_BYTES << this.bits)
+      this.bytes -= BUCKET_BYTES << this.bits
+    }
+    this.directories[opened] = undefined
+    this.heads[opened] = 0
+    this.sizes[opened] = MIN_BITS
+  }
+
+  override homeOf(hash: number, buf: Uint8Array, off: number, len: number): number {
+    this.open(keySlot(buf, off, len))
+    return super.homeOf(hash, buf, off, len)
+  }
+
+  override find(hash: number, buf: Uint8Array, off: number, len: number): number {
+    let slot = this.expected < 0 ? keySlot(buf, off, len) : this.expected
+    this.open(slot)
+    const ref = super.find(hash, buf, off, len)
+    if (ref !== 0) this.foundSlot = slot
+    else if (this.expected >= 0) {
+      slot = keySlot(buf, off, len)
+      if (slot !== this.expected) {
+        this.expected = -1
+        return this.find(hash, buf, off, len)
+      }
+    }
+    this.soughtSlot = slot
+    this.soughtHash = hash
+    return ref
+  }
+
+  override peek(key: Uint8Array, off = 0, len: number = key.length): number {
+    const { foundSlot, soughtSlot, soughtHash } = this
+    const ref = super.peek(key, off, len)
+    this.foundSlot = foundSlot
+    this.soughtSlot = soughtSlot
+    this.soughtHash = soughtHash
+    return ref
+  }
+
+  override insert(hash: number, ref: number): void {
+    const slot = hash === this.soughtHash && this.soughtSlot >= 0 ? this.soughtSlot : this.slotOf(ref)
+    this.openToChange(slot)
+    super.insert(hash, ref)
+    this.store(1)
+    this.foundSlot = slot
+  }
+
+  /** The slot of a record's key. */
+  slotOf(ref: number): number {
+    const { records } = this
+    records.load(ref)
+    return keySlot(records.bytes, records.keyAt, records.keyLength)
+  }
+
+  /** How the keys will be spread over the slots is not known. */
+  override reserve(): void {}
+
+  override removeFound(hash: number): void {
+    this.openToChange(this.foundSlot)
+    const segment = super.segmentOf(hash)
+    const word = this.foundBucket - ((segment & SEGMENT_MASK) << 1)
+    const inSegment = word >= 0 && word < this.segmentWords
+    assert(inSegment && this.foundWords === this.arena.words[segment >>> SEGMENT_SHIFT], 'found in its slot')
+    super.removeFound(hash)
+    this.store(-1)
+    if (this.counts.of(this.opened) === 0) this.release()
+  }
+
+  // Walks
+  // ---------------------------------------------------------------------------------------------------------
+
+  /** Up to `most` records of a slot. */
+  recordsOf(slot: number, most: number): number[] {
+    const found: number[] = []
+    const keep = (ref: number): void => {
+      if (found.length < most) found.push(ref)
+    }
+    this.open(slot)
+    const { directory, bits } = this
+    for (let i = 0; i < directory.length && found.length < most; i = directory.rangeEnd(i)) {
+      if (directory.segments[i] !== 0) eachRecord(this.arena, directory.segments[i]!, bits, keep)
+    }
+    return found
+  }
+
+  /** Opens the slot of a cursor or position, and returns the rest of it. */
+  private openAt(cursor: number): number {
+    this.open(Math.floor(cursor / TWO32) % SLOT_COUNT)
+    return cursor % TWO32
+  }
+
+  /** The cursor of `rest` in a slot. If that is 0, the slot is done: the start of the next one, or 0. */
+  private cursorAt(slot: number, rest: number): number {
+    return rest === 0 ? (this.counts.next(slot + 1) % SLOT_COUNT) * TWO32 : slot * TWO32 + rest
+  }
+
+  override scan(cursor: number, emit: (ref: number) => void): number {
+    const rest = this.openAt(cursor)
+    const slot = this.opened
+    if (this.counts.of(slot) === 0) return this.cursorAt(slot, 0)
+    const low = rest % 256
+    const next = super.scan(low * TWO32 + (rest - low), emit)
+    return this.cursorAt(slot, (next % TWO32) + Math.floor(next / TWO32))
+  }
+
+  /** Calls `visit` for every segment, with the log2 of its number of buckets. */
+  private eachSegment(visit: (segment: number, bits: number) => void): void {
+    const { heads, sizes, directories } = this
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      if (sizes[slot] === SPLIT) for (const segment of directories[slot]!.distinct()) visit(segment, MAX_BITS)
+      else if (heads[slot] !== 0) visit(heads[slot]!, sizes[slot]!)
+    }
+  }
+
+  override fill(): Int32Array {
+    const counts = new Int32Array(BUCKET_ENTRIES + 1)
+    this.eachSegment((segment, bits) => countFill(this.arena, segment, bits, counts))
+    return counts
+  }
+
+  override each(visit: (ref: number) => void): void {
+    this.eachSegment((segment, bits) => eachRecord(this.arena, segment, bits, visit))
+  }
+
+  /** Draws a slot by its number of keys, then a record in it. */
+  override sample(a: number, b: number): number {
+    if (this.count === 0) return 0
+    this.open(this.counts.slotOfRank(Math.floor((a / TWO32) * this.count)))
+    return sampleRecord(this.arena, this.directory, this.bits, Math.imul(a, 0x9e3779b1) >>> 0, b)
+  }
+
+  // Snapshots
+  // ---------------------------------------------------------------------------------------------------------
+
+  override endSnapshot(): void {
+    this.visitor = null
+    this.eachSegment((segment, bits) => eraseClaim(this.arena, segment, this.version & ((1 << bits) - 1)))
+  }
+
+  /** One map for each size of segments. */
+  override maps(db: number): TableMap[] {
+    const { version } = this
+    const bySize = Array.from({ length: MAX_BITS + 1 }, (): number[] => [])
+    this.eachSegment((segment, bits) => bySize[bits]!.push(segment))
+    return bySize.map((segments, bits) => ({
+      db,
+      version,
+      buckets: 1 << bits,
+      segments: new Int32Array(segments),
+    }))
+  }
+
+  override visitNext(cursor: number): number {
+    const rest = this.openAt(cursor)
+    const slot = this.opened
+    if (this.counts.of(slot) === 0) return this.cursorAt(slot, 0)
+    const low = rest % 256
+    const next = super.visitNext((rest - low) * 256 + low)
+    return this.cursorAt(slot, Math.floor(next / 256) + (next % 256))
+  }
+
+  // Compaction
+  // ---------------------------------------------------------------------------------------------------------
+
+  /** `segmentWords` is that of this segment afterwards. */
+  override segmentOf(position: number): number {
+    return super.segmentOf(this.openAt(position))
+  }
+
+  override segmentEnd(position: number): number {
+    const end = super.segmentEnd(this.openAt(position))
+    return this.cursorAt(this.opened, end)
+  }
+
+  override compact(position: number): void {
+    this.openAt(position)
+    if (this.counts.of(this.opened) === 0) return
+    super.compact(position)
+    this.store(0)
+  }
+
+  override dismantle(free: (ref: number) => void): boolean {
+    if (this.count === 0) return true
+    const until = Math.max(0, this.count - DISMANTLE_KEYS)
+    for (let slot = this.counts.next(0); this.count > until; slot = this.counts.next(slot)) {
+      const before = this.count
+      this.openToChange(slot)
+      super.dismantle(free)
+      this.store(this.count - before)
+      if (this.counts.of(slot) === 0) this.release()
+    }
+    return false
+  }
+}
