@@ -126,8 +126,9 @@ export class SlowScript {
     ctx.now = wallMs
     server.keyspace.state.setNow(wallMs)
     this.pauseUs = server.parts.clock.monotonicUs() + STEP_US
-    const { lua, isFunction } = this.job!
-    if (this.killed) lua.abort(`Script killed by user with ${killCommand(isFunction)}...`)
+    const { lua } = this.job!
+    // Redis has this text for functions too.
+    if (this.killed) lua.abort('Script killed by user with SCRIPT KILL...')
     if (this.killed || lua.resume()) this.ended()
     else this.pause()
   }

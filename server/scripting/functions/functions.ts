@@ -8,7 +8,14 @@ import { dumpLibraries, readLibraries } from '../../rdb/function-payload.ts'
 import type { Lua } from '../lua/lua.ts'
 import type { Registration } from '../lua/redis/host.ts'
 import type { Runner } from '../runner.ts'
-import { badName, type Library, LibrarySet, readMetadata, type ScriptFunction } from './library.ts'
+import {
+  BAD_FUNCTION_NAME,
+  isName,
+  type Library,
+  LibrarySet,
+  readMetadata,
+  type ScriptFunction,
+} from './library.ts'
 
 /** The longest time that loading a library may take, microseconds. */
 const LOAD_MAX_US = 500_000
@@ -183,15 +190,16 @@ export class Functions {
     runner.onRegister = what => register(library, what)
     const error = lua.load(main)
     runner.onRegister = () => NOT_LOADING
-    return error === null ? null : `Error registering functions: ${error}`
+    if (error === null) return null
+    // Valkey's reply, since Redis blames the name of the library.
+    return error === `ERR ${BAD_FUNCTION_NAME}` ? BAD_FUNCTION_NAME : `Error registering functions: ${error}`
   }
 }
 
 /** Adds a function to a library; returns why that is impossible, or null. */
 function register(library: Library, what: Registration): string | null {
   const { name, description, flags, callback } = what
-  const wrong = badName('Function', name)
-  if (wrong !== null) return wrong
+  if (!isName(name)) return BAD_FUNCTION_NAME
   if (library.functions.has(name)) return 'Function already exists in the library'
   library.functions.set(name, { name, description, flags, code: callback, library: library.name })
   return null

@@ -59,10 +59,11 @@ export class LibrarySet {
 
 const NAMES =
   'names can only contain letters, numbers, or underscores(_) and must be at least one character long'
+export const BAD_FUNCTION_NAME = `Function ${NAMES}`
 
-/** Why this is not a valid name for a library or function, or null. */
-export function badName(kind: 'Library' | 'Function', name: string): string | null {
-  return /^[A-Za-z0-9_]+$/.test(name) ? null : `${kind} ${NAMES}`
+/** Whether a library or function may have this name. */
+export function isName(name: string): boolean {
+  return /^[A-Za-z0-9_]+$/.test(name)
 }
 
 /** The library's name, and where its code begins; or an error text without its error code. */
@@ -78,8 +79,7 @@ export function readMetadata(code: Uint8Array): { name: string; from: number } |
     name = option.slice('name='.length)
   }
   if (name === null) return { error: 'Library name was not given' }
-  const bad = badName('Library', name)
-  if (bad !== null) return { error: bad }
+  if (!isName(name)) return { error: `Library ${NAMES}` }
   if (lowerCase(engine!) !== '#!lua') return { error: `Engine '${engine!.slice(2)}' not found` }
   return { name, from: line.from }
 }

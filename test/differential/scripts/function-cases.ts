@@ -29,6 +29,10 @@ const bodies = [
   'redis.call = 1',
   'return {type(redis.setresp), type(redis.set_repl), type(redis.acl_check_cmd)}',
   'return redis.breakpoint',
+  'local seen = {} for k, v in pairs(_G) do seen[k] = type(v) end return {seen.redis, seen.pairs, seen._G}',
+  'return {rawget(_G, "redis") == redis, _G._G == _G, type(getmetatable(_G).__index)}',
+  '_G.foo = 1',
+  'return _G.foo',
 ]
 
 export const functionCases: (string | number)[][] = [

@@ -77,8 +77,10 @@ export class Globals implements Environment {
       this.othersAt = globals.placeOf(ARGV.name)
     } else {
       const early = (table: string): Table => strict(library(loading(table)))
+      const running = library(members)
+      running.set('_G', running)
       this.views = {
-        running: strict(library(members)),
+        running: strict(running),
         loading: strict(library({ redis: early('redis'), server: early('server') })),
       }
       globals.meta = library({ __index: this.views.running })
