@@ -8,18 +8,47 @@ const BLOCK = 64
 /** Position of the message's length in the last block. */
 const LENGTH_AT = 56
 
+const INITIAL = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0)
+
 const state = new Int32Array(5)
 const schedule = new Int32Array(80)
 const lastBlock = new Uint8Array(BLOCK)
 
 /** Writes the 20 bytes of the digest of data[from, to) to out[at...]; `out` may be the data itself. */
 export function sha1Into(out: Uint8Array, at: number, data: Uint8Array, from = 0, to = data.length): void {
-  state[0] = 0x67452301
-  state[1] = 0xefcdab89 | 0
-  state[2] = 0x98badcfe | 0
-  state[3] = 0x10325476
-  state[4] = 0xc3d2e1f0 | 0
-  const length = to - from
+  for (let i = 0; i < 5; i++) state[i] = INITIAL[i]!
+  finish(out, at, data, from, to, to - from)
+}
+
+/** The digest of a long message that comes in parts, between which other digests may be made. */
+export class Sha1 {
+  private readonly state = INITIAL.slice()
+  private length = 0
+
+  /** The length of the part must be a multiple of 64. */
+  add(part: Uint8Array): void {
+    state.set(this.state)
+    for (let pos = 0; pos < part.length; pos += BLOCK) compress(part, pos)
+    this.state.set(state)
+    this.length += part.length
+  }
+
+  /** Writes the 20 bytes of the digest, with a last part of any length. */
+  end(out: Uint8Array, last: Uint8Array): void {
+    state.set(this.state)
+    finish(out, 0, last, 0, last.length, this.length + last.length)
+  }
+}
+
+/** Takes the last bytes of a message that has `length` in all. */
+function finish(
+  out: Uint8Array,
+  at: number,
+  data: Uint8Array,
+  from: number,
+  to: number,
+  length: number,
+): void {
   let pos = from
   for (; to - pos >= BLOCK; pos += BLOCK) compress(data, pos)
   let used = 0

@@ -17,6 +17,7 @@ import { languageCases } from './scripts/language-cases.ts'
 import { packingCases } from './scripts/packing-cases.ts'
 import { replyCases } from './scripts/reply-cases.ts'
 import { endless, type Stage, slowScenes } from './scripts/slow-scenes.ts'
+import { stretchCases } from './scripts/stretch-cases.ts'
 
 let servers: Awaited<ReturnType<typeof startHoldfast>>[]
 beforeAll(async () => {
@@ -39,6 +40,7 @@ describe.each([
     ['replies', replyCases],
     ['packing', packingCases],
     ['json', jsonCases],
+    ['stretches', stretchCases],
   ])('%s', async (_name, scripts) => {
     const [theirs, ours] = await both(async client => {
       await client.send('FLUSHALL')

@@ -11,6 +11,7 @@ import { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { Choices } from '../../differential/scripts/choices.ts'
 import { randomCalls } from '../../differential/scripts/random-calls.ts'
 import { randomProgram } from '../../differential/scripts/random-programs.ts'
+import { stretchCases } from '../../differential/scripts/stretch-cases.ts'
 
 const seed = Number(process.env.FUZZ_SEED ?? 1)
 const size = Number(process.env.FUZZ_SIZE ?? 1)
@@ -54,3 +55,7 @@ test.each(Object.entries({ programs: randomProgram, patterns, cjson, cmsgpack, s
     expect(pauses).toBeGreaterThan(20)
   },
 )
+
+test('long input to library functions', () => {
+  for (const script of stretchCases) expect(run(script, true).text, script).toBe(run(script, false).text)
+})

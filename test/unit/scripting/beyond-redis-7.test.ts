@@ -36,6 +36,17 @@ test('a function keeps its variables, however much memory it uses', () => {
   room.raw(['FUNCTION', 'FLUSH'])
 })
 
+test('a script that asks for the version of Valkey gets the one that is reported for Redis', () => {
+  const code =
+    "return table.concat({server.SERVER_NAME, server.VALKEY_VERSION, server.VALKEY_VERSION_NUM}, ' ')"
+  expect(run(code)).toBe('$21\r\nholdfast 7.2.4 459268\r\n')
+})
+
+test('a bad name of a function gets the error of Valkey', () => {
+  const library = "#!lua name=named\nredis.register_function('a-b', function() end)"
+  expect(room.raw(['FUNCTION', 'LOAD', library])).toMatch(/^-ERR Function names can only contain letters, /)
+})
+
 test('no text of a script is in the JavaScript that runs it', () => {
   const texts: string[] = []
   const original = Function

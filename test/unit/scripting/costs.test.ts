@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest'
 import { luaWorld } from '../../../server/io/lua-module.ts'
 import { Lua } from '../../../server/scripting/lua/lua.ts'
+import { allocated } from '../../../server/scripting/lua/runtime/memory.ts'
 import { ScriptRandom } from '../../../server/scripting/random.ts'
 import { Args } from '../../../shared/resp/args.ts'
 
@@ -82,4 +83,35 @@ test.each([
     os.clock() for _ = 1, 20 do ${call} end os.clock()`
   const [before, after] = readings(script, () => looks)
   expect(after - before).toBeGreaterThanOrEqual(19)
+})
+
+test.each([
+  ['%a', "('a'):rep(#s):match(s)"],
+  ['%a', "('a'):match('[' .. s .. ']')"],
+  ['ab', 's:upper()'],
+  ['ab', 's:reverse()'],
+  ['ab', "('%q'):format(s)"],
+  ['%%', 's:format()'],
+  ['%1', "('a'):gsub('(b?)', s, 1)"],
+  ['ab', 'redis.sha1hex(s)'],
+  ['  ', 'struct.pack(s)'],
+  ['  ', "struct.unpack(s, '')"],
+  ['xx', 'struct.size(s)'],
+  ['""', 'cjson.encode(s)'],
+  ['\\n', `cjson.decode('"' .. s .. '"')`],
+])('a script can be stopped within one call, for a long string of "%s": %s', (unit, call) => {
+  const script = `local s = ([[${unit}]]):rep(1e5) os.clock() local _ = ${call} os.clock()`
+  const [before, after] = readings(script, () => looks)
+  expect(after - before).toBeGreaterThan(20)
+})
+
+test('a pattern is compiled only as far as matching comes', () => {
+  const script = "local p = ('%a'):rep(1e7) os.clock() local _ = ('1'):match(p) os.clock()"
+  const [before, after] = readings(script, allocated)
+  expect(after - before).toBeLessThan(1e5)
+})
+
+test('a chunk is refused as soon as it has passed the limit', () => {
+  const refusal = lua.compile(Buffer.alloc(17e6, '\n'))
+  expect(refusal).toBe('user_script:15999998: chunk is too long (limit is 4000000 tokens)')
 })

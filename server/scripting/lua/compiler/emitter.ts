@@ -5,6 +5,7 @@
  * that it counts: `r3` is a register, `u[0]` an upvalue, `k7` a constant. Names, strings and numerals of the
  * script are all constants.
  */
+import { failure } from '../runtime/errors.ts'
 import type { Naming, Site, Source, Visible } from '../runtime/machine.ts'
 import { allocate } from '../runtime/memory.ts'
 import type { Table } from '../runtime/table.ts'
@@ -38,6 +39,8 @@ export const NAMED_CONSTANTS = 2000
 /** Code without a loop still looks at the time after so many points. */
 const POINTS_PER_CHECK = 24
 const STEP_BYTES = 400
+/** The most JavaScript for one function. V8 compiles it at once, in many times as much memory. */
+export const CODE_MAX = 48 * 1024 * 1024
 
 /** A captured variable that never changes is copied into closures; the others are shared in a `Box`. */
 export function isBoxed({ captured, assigned }: Variable): boolean {
@@ -60,6 +63,7 @@ export class Emitter {
   private readonly locals = new Map<Variable, { register: number; type: string | null }>()
   private labels = 0
   private unchecked = 0
+  private length = 0
 
   constructor(chunk: Chunk, body: FunctionBody, self: Variable | null) {
     this.chunk = chunk
@@ -69,6 +73,9 @@ export class Emitter {
 
   emit(step: Step): void {
     allocate(STEP_BYTES)
+    this.length += (typeof step === 'string' ? step : step.kind === 'point' ? step.code : step.head).length
+    if (this.length > CODE_MAX)
+      throw failure('function is too long to compile', this.site(Math.max(1, this.body.line)))
     this.steps.push(step)
   }
 

@@ -5,7 +5,7 @@ import { type Frame, NO_VALUES, type Site, spend, suspend } from '../runtime/mac
 import { allocate } from '../runtime/memory.ts'
 import { type Code, LuaFunction, type Result, type Value } from '../runtime/values.ts'
 import type { FunctionBody, Variable } from '../syntax/tree.ts'
-import { type Chunk, Emitter, NAMED_CONSTANTS } from './emitter.ts'
+import { type Chunk, CODE_MAX, Emitter, NAMED_CONSTANTS } from './emitter.ts'
 import { Statements, weightOf } from './statements.ts'
 import { direct, resumable } from './steps.ts'
 import { support } from './support.ts'
@@ -13,8 +13,6 @@ import { support } from './support.ts'
 type Resume = (this: LuaFunction, pc: number, saved: unknown[], rest: readonly Value[], v: Result) => Result
 type Factory = (...values: unknown[]) => unknown
 
-/** The longest JavaScript for one function. V8 needs many times as much memory to compile it. */
-const CODE_MAX = 48 * 1024 * 1024
 const SUPPORT_NAMES = Object.keys(support).join()
 const SUPPORT = Object.values(support)
 

@@ -25,6 +25,7 @@ import { pcall, xpcall } from './protected-calls.ts'
 
 const TO_STRING = new Field('__tostring')
 export const PROTECTION = new Field('__metatable')
+const DIGITS = '0123456789abcdefghijklmnopqrstuvwxyz'
 const UNSIGNED_MAX = 2n ** 64n - 1n
 
 /** The table, unless scripts may not change it. */
@@ -55,15 +56,14 @@ function* firstResult(handler: Value, value: Value): Task {
 /** As C's strtoul reads it. */
 function inBase(text: string, base: number): number | null {
   const prefix = base === 16 ? '(?:0x(?=[\\da-f]))?' : ''
-  const found = new RegExp(`^[ \\t-\\r]*([-+]?)${prefix}([\\da-z]+)[ \\t-\\r]*$`, 'i').exec(beforeZero(text))
+  const digits = `[${DIGITS.slice(0, base)}]+`
+  const found = new RegExp(`^[ \\t-\\r]*([-+]?)${prefix}(${digits})[ \\t-\\r]*$`, 'i').exec(beforeZero(text))
   spend(text.length)
   if (found === null) return null
   let n = 0n
-  for (const letter of found[2]!) {
-    const digit = Number.parseInt(letter, 36)
-    if (digit >= base) return null
-    if (n <= UNSIGNED_MAX) n = n * BigInt(base) + BigInt(digit)
-  }
+  // With 65 digits, the number is too large in any base.
+  for (const letter of found[2]!.replace(/^0+/, '').slice(0, 65))
+    n = n * BigInt(base) + BigInt(Number.parseInt(letter, 36))
   return Number(n > UNSIGNED_MAX ? UNSIGNED_MAX : BigInt.asUintN(64, found[1] === '-' ? -n : n))
 }
 

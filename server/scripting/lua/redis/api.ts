@@ -1,10 +1,11 @@
 /** The members of the table `redis`, which is `server` as well. The texts of errors are Redis's. */
-import { sha1Into } from '../../../../shared/bytes/sha1.ts'
+import { Sha1, sha1Into } from '../../../../shared/bytes/sha1.ts'
 import { REDIS_VERSION } from '../../../../shared/command/version.ts'
 import type { Members } from '../library/library.ts'
 import { none, spend } from '../runtime/machine.ts'
 import { toInt, toNumber } from '../runtime/number-parse.ts'
 import { toText } from '../runtime/number-text.ts'
+import { overRange, STRETCH } from '../runtime/stretches.ts'
 import { TextBuilder } from '../runtime/text-builder.ts'
 import type { Argument, Result, Value } from '../runtime/values.ts'
 import { OK } from './command-reply.ts'
@@ -31,9 +32,22 @@ function only(args: Value[], otherwise: string): Value {
   return args[0] as Value
 }
 
+function sha1hexOfLong(text: string): Result {
+  const sha1 = new Sha1()
+  const whole = text.length - (text.length % STRETCH)
+  const bytes = (from: number, to: number): Uint8Array => Buffer.from(text.slice(from, to), 'latin1')
+  const finish = (): Result => {
+    sha1.end(digest, bytes(whole, text.length))
+    spend(STRETCH)
+    return digest.toString('hex')
+  }
+  return overRange(whole, (from, to) => sha1.add(bytes(from, to)), finish)
+}
+
 /** What is neither a string nor a number counts as empty. */
 function sha1hex(...args: Value[]): Result {
   const text = toText(only(args, 'wrong number of arguments')) ?? ''
+  if (text.length > STRETCH) return sha1hexOfLong(text)
   spend(text.length)
   sha1Into(digest, 0, Buffer.from(text, 'latin1'))
   return digest.toString('hex')
@@ -65,6 +79,10 @@ export function basicMembers(world: ScriptWorld): Members {
     LOG_WARNING,
     REDIS_VERSION,
     REDIS_VERSION_NUM: number,
+    // Valkey began with this version of Redis, so a script that asks for either gets the same features.
+    VALKEY_VERSION: REDIS_VERSION,
+    VALKEY_VERSION_NUM: number,
+    SERVER_NAME: 'holdfast',
   }
 }
 

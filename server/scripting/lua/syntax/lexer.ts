@@ -13,12 +13,19 @@ const NAME = /\w*/y
 const NUMERAL = /[\d.]*(?:[eE][-+]?)?\w*/y
 const OPERATOR = /[=~<>]=|\.{1,3}/y
 const DIGITS = /\d{1,3}/y
+const BLANKS = /[ \t\v\f]*/y
 const EQUALS = /=*/y
 const REST_OF_LINE = /[^\n\r]*/y
 const PLAIN = /[^\n\r\\'"]*/y
 const LONG_PLAIN = /[^\n\r\]]*/y
 /** What the tree and the compiled code take for one token, bytes. */
 export const TOKEN_BYTES = 64
+/**
+ * Parsing cannot be suspended, so its work has a limit. A line, a comment, or an escape in a string is one
+ * step.
+ */
+const TOKEN_STEPS = 4
+const TOKENS_MAX = 4_000_000
 
 export interface Token {
   /** A keyword, an operator, or one of `<name>`, `<number>`, `<string>` and `<eof>`. */
@@ -51,6 +58,7 @@ export class Lexer {
   private readonly text: string
   private readonly source: Source
   private at = 0
+  private steps = 0
   private ahead: Token | null = null
 
   constructor(text: string, source: Source) {
@@ -61,9 +69,17 @@ export class Lexer {
   next(): void {
     allocate(TOKEN_BYTES * 2)
     this.count++
+    this.took(TOKEN_STEPS)
     this.lastLine = this.line
     this.token = this.ahead ?? this.scan()
     this.ahead = null
+  }
+
+  /** Counts work of the lexer or the parser. @throws when the chunk has taken too much */
+  took(steps: number): void {
+    this.steps += steps
+    if (this.steps > TOKENS_MAX * TOKEN_STEPS)
+      throw this.error(`chunk is too long (limit is ${TOKENS_MAX} tokens)`)
   }
 
   peek(): Token {
@@ -102,6 +118,11 @@ export class Lexer {
     const second = this.char(1)
     this.at += isLineEnd(second) && second !== this.char() ? 2 : 1
     this.line++
+    this.took(1)
+  }
+
+  private passBlanks(): void {
+    if (isBlank(this.text.charCodeAt(++this.at))) this.take(BLANKS)
   }
 
   private scan(): Token {
@@ -109,7 +130,7 @@ export class Lexer {
       const c = this.char()
       if (c === '') return token('<eof>')
       if (isLineEnd(c)) this.passLineEnd()
-      else if (isBlank(c.charCodeAt(0))) this.at++
+      else if (isBlank(c.charCodeAt(0))) this.passBlanks()
       else if (c === '-' && this.char(1) === '-') this.comment()
       else return this.word(c)
     }
@@ -117,6 +138,7 @@ export class Lexer {
 
   private comment(): void {
     this.at += 2
+    this.took(1)
     const bracket = this.char() === '[' ? this.bracket() : ''
     if (bracket.length > 1 && bracket.endsWith('[')) this.longText(bracket, 'comment')
     else this.take(REST_OF_LINE)
@@ -162,7 +184,10 @@ export class Lexer {
       if (this.text.startsWith(closing, this.at)) break
       built.text(isLineEnd(c) ? '\n' : c)
       if (isLineEnd(c)) this.passLineEnd()
-      else this.at++
+      else {
+        this.at++
+        this.took(1)
+      }
     }
     this.at += closing.length
     return built.finish()
@@ -178,6 +203,7 @@ export class Lexer {
       if (isLineEnd(c)) throw this.error('unfinished string', quote + built.finish())
       this.at++
       if (c === quote) return built.finish()
+      this.took(1)
       if (c !== '\\') built.text(c)
       else if (this.char() !== '') {
         const code = this.escape()

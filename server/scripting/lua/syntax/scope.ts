@@ -47,6 +47,7 @@ export class Scope {
 
   /** The variable with this name; null for a global one. */
   resolve(name: string): Reading | null {
+    this.lexer.took(this.active.length >> 4)
     const own = this.active.findLast(each => each.name === name)
     if (own !== undefined) return { kind: 'local', variable: own }
     const variable = this.outer?.resolve(name)?.variable

@@ -2,9 +2,12 @@
  * The values that a decoder has read for tables that are still open. A table is made when it is complete,
  * with the layout that adding its entries one by one would give.
  */
+import { perform, type Task } from '../../runtime/calls.ts'
+import { many, mustStop } from '../../runtime/machine.ts'
 import { Shape } from '../../runtime/shape.ts'
+import { STRETCH } from '../../runtime/stretches.ts'
 import { nils, Table } from '../../runtime/table.ts'
-import type { Value } from '../../runtime/values.ts'
+import type { Result, Value } from '../../runtime/values.ts'
 
 const SHAPED_KEYS = 64
 const SHAPED_LENGTH = 64
@@ -14,9 +17,27 @@ const SHAPES = 256
 const shapes = new Array<Shape | null>(SHAPES).fill(null)
 const seen = new Int32Array(SHAPES)
 
+interface Unfilled {
+  readonly table: Table
+  readonly values: readonly Value[]
+  readonly hasKeys: boolean
+}
+
+function* fill(tables: readonly Unfilled[], results: readonly Value[]): Task {
+  for (const { table, values, hasKeys } of tables) {
+    for (let i = 0; i < values.length; i++) {
+      table.set(hasKeys ? (values[i++] as Value) : i + 1, values[i] as Value)
+      if (mustStop(4)) yield
+    }
+  }
+  return many(results)
+}
+
 export class Gathered {
   values = nils(16)
   count = 0
+  /** Large tables that get their entries when all has been read. */
+  private unfilled: Unfilled[] | null = null
 
   add(value: Value): void {
     if (this.count === this.values.length) this.values = this.values.concat(nils(this.count))
@@ -44,9 +65,23 @@ export class Gathered {
     return this.shapeOf(from, count)?.table(this.values, from + 1, 2) ?? this.oneByOne(from, count, true)
   }
 
+  /** Returns the decoder's result, when its tables are filled. */
+  complete(result: Value): Result {
+    return this.unfilled === null ? result : this.completeAll([result])
+  }
+
+  completeAll(results: readonly Value[]): Result {
+    return this.unfilled === null ? many(results) : perform(fill(this.unfilled, results))
+  }
+
   private oneByOne(from: number, to: number, hasKeys: boolean): Table {
     const { values } = this
     const table = new Table()
+    if (to - from > STRETCH) {
+      this.unfilled ??= []
+      this.unfilled.push({ table, values: values.slice(from, to), hasKeys })
+      return table
+    }
     for (let i = from; i < to; i++)
       table.set(hasKeys ? (values[i++] as Value) : i - from + 1, values[i] as Value)
     return table

@@ -7,7 +7,7 @@ import type { Table } from '../../runtime/table.ts'
 import type { Result, Value } from '../../runtime/values.ts'
 import { Gathered } from './gathered.ts'
 import { IS_ARRAY, type JsonSettings } from './json-settings.ts'
-import { END, JsonTokens, SIMPLE, STRING } from './json-tokens.ts'
+import { END, JsonTokens, SIMPLE, STRING, UNFINISHED } from './json-tokens.ts'
 
 const COMMA = 44
 const COLON = 58
@@ -15,6 +15,8 @@ const BRACKET = 91
 const BRACE = 123
 /** A closing bracket is two after its opening one. */
 const CLOSING = 2
+/** Takes the place of a value's first token while its key is unfinished. */
+const UNFINISHED_KEY = -1
 
 /** A table that is being read. */
 interface Open {
@@ -53,7 +55,10 @@ export class JsonDecoder extends Work {
     while (!mustStop(4)) {
       let value: Value
       if (token === STRING || token === SIMPLE) value = tokens.value
-      else {
+      else if (token === UNFINISHED || token === UNFINISHED_KEY) {
+        token = token === UNFINISHED ? tokens.readOn() : this.key(tokens.readOn())
+        continue
+      } else {
         const closing = token + CLOSING
         this.begin(token)
         token = tokens.next()
@@ -68,7 +73,7 @@ export class JsonDecoder extends Work {
         if (open === null) {
           if (token !== END) throw tokens.unexpected(token, 'the end')
           spend(tokens.at >> 2)
-          return value
+          return gathered.complete(value)
         }
         gathered.add(value)
         if (token === COMMA) break
@@ -86,6 +91,7 @@ export class JsonDecoder extends Work {
   /** Reads a key and its colon; returns the token after them. */
   private key(token: number): number {
     const { tokens } = this
+    if (token === UNFINISHED) return UNFINISHED_KEY
     if (token !== STRING) throw tokens.unexpected(token, 'object key string')
     this.gathered.add(tokens.value)
     const colon = tokens.next()

@@ -6,6 +6,7 @@ import { failure } from '../../runtime/errors.ts'
 import { mustStop, spend, suspend } from '../../runtime/machine.ts'
 import { toInt } from '../../runtime/number-parse.ts'
 import { formatGeneral } from '../../runtime/number-text.ts'
+import { STRETCH } from '../../runtime/stretches.ts'
 import { Table } from '../../runtime/table.ts'
 import { TextBuilder } from '../../runtime/text-builder.ts'
 import { isTrue, JSON_NULL, type Result, typeOf, type Value } from '../../runtime/values.ts'
@@ -18,8 +19,6 @@ const COLON = 58
 const BRACKET = 91
 const BRACE = 123
 const OBJECT = -1
-/** So many bytes of a string are escaped at once; each takes up to six. */
-const STRETCH = 4096
 
 const SHORT: Record<number, string> = {
   8: 'b',
@@ -51,6 +50,14 @@ interface Open {
   readonly outer: Open | null
 }
 
+/** A long string that is being written. */
+interface Long {
+  readonly text: string
+  at: number
+  /** If it is a key, the value that follows. */
+  value: Value | undefined
+}
+
 function refusal(value: Value, why: string): unknown {
   return failure(`Cannot serialise ${typeOf(value)}: ${why}`)
 }
@@ -59,19 +66,26 @@ export class JsonEncoder extends Work {
   declare readonly settings: JsonSettings
   declare readonly out: TextBuilder
   declare open: Open | null
+  declare long: Long | null
 
   constructor(settings: JsonSettings, value: Value) {
     super()
     this.settings = settings
     this.out = new TextBuilder()
     this.open = null
+    this.long = null
     this.value(value)
   }
 
   resume(): Result {
     const { out } = this
-    for (let open = this.open; open !== null; open = this.open) {
+    while (this.open !== null || this.long !== null) {
       if (mustStop(2)) return suspend(this)
+      if (this.long !== null) {
+        this.writeOn(this.long)
+        continue
+      }
+      const open = this.open!
       const { table, length, at } = open
       const next = length === OBJECT ? table.advance(at) : at < length ? at + 1 : 0
       open.at = next
@@ -81,13 +95,27 @@ export class JsonEncoder extends Work {
         continue
       }
       if (at > 0) out.byte(COMMA)
-      if (length === OBJECT) this.key(table.keyAt(next))
-      this.value(length === OBJECT ? table.valueAt(next) : table.at(next))
+      if (length === OBJECT) this.entry(table.keyAt(next), table.valueAt(next))
+      else this.value(table.at(next))
     }
     return out.finish()
   }
 
-  private key(key: Value): void {
+  /** Writes the next stretch of a long string. */
+  private writeOn(long: Long): void {
+    const { text, at, value } = long
+    long.at = Math.min(text.length, at + STRETCH)
+    this.escape(text, at, long.at)
+    spend(STRETCH)
+    if (long.at < text.length) return
+    this.long = null
+    this.out.byte(QUOTE)
+    if (value === undefined) return
+    this.out.byte(COLON)
+    this.value(value)
+  }
+
+  private entry(key: Value, value: Value): void {
     const { out } = this
     if (typeof key === 'string') this.string(key)
     else if (typeof key === 'number') {
@@ -95,7 +123,10 @@ export class JsonEncoder extends Work {
       this.number(key)
       out.byte(QUOTE)
     } else throw refusal(key, 'table key must be a number or string')
-    out.byte(COLON)
+    if (this.long === null) {
+      out.byte(COLON)
+      this.value(value)
+    } else this.long.value = value
   }
 
   private value(value: Value): void {
@@ -123,10 +154,12 @@ export class JsonEncoder extends Work {
     const { length } = text
     out.byte(QUOTE)
     if (length > 48 && !NEEDS_ESCAPE.test(text)) out.text(text)
-    else for (let at = 0; at < length; at += STRETCH) this.escape(text, at, Math.min(length, at + STRETCH))
-    out.byte(QUOTE)
+    else if (length <= STRETCH) this.escape(text, 0, length)
+    else this.long = { text, at: 0, value: undefined }
+    if (this.long === null) out.byte(QUOTE)
   }
 
+  /** A byte takes up to six, and the builder has room for a stretch of such bytes. */
   private escape(text: string, from: number, to: number): void {
     const { out } = this
     out.reserve(6 * (to - from))

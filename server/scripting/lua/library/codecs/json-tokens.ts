@@ -1,6 +1,8 @@
 /** Splits JSON into tokens, as leniently as cjson. A zero byte ends the text. */
 import { failure } from '../../runtime/errors.ts'
+import { spend } from '../../runtime/machine.ts'
 import { scanNumber, scanned } from '../../runtime/number-parse.ts'
+import { STRETCH } from '../../runtime/stretches.ts'
 import { Parts, TextBuilder } from '../../runtime/text-builder.ts'
 import { JSON_NULL, type Value } from '../../runtime/values.ts'
 
@@ -10,10 +12,13 @@ export const STRING = 34
 /** A number, `true`, `false` or `null`. */
 export const SIMPLE = 1
 const WRONG = 2
+/** The first part of a string with many escapes, which `readOn` continues. */
+export const UNFINISHED = 3
 
 const NAMES: Record<number, string> = {
   [END]: 'T_END',
   [STRING]: 'T_STRING',
+  [UNFINISHED]: 'T_STRING',
   44: 'T_COMMA',
   58: 'T_COLON',
   91: 'T_ARR_BEGIN',
@@ -38,6 +43,8 @@ export class JsonTokens {
   /** Its value; for a wrong one, what is wrong. */
   declare value: Value
   declare readonly lenient: boolean
+  /** What has been read of an unfinished string. */
+  declare unfinished: TextBuilder | null
 
   constructor(text: string, lenient: boolean) {
     this.text = text
@@ -46,6 +53,7 @@ export class JsonTokens {
     this.at = 0
     this.value = null
     this.lenient = lenient
+    this.unfinished = null
   }
 
   next(): number {
@@ -114,16 +122,21 @@ export class JsonTokens {
   private string(): number {
     const { text, at } = this
     const end = this.plainEnd(at)
-    if (end === text.length || text.charCodeAt(end) !== STRING) return this.escapedString()
+    if (end === text.length || text.charCodeAt(end) !== STRING) return this.escapedString(new TextBuilder())
     this.value = this.parts.next(at, end)
     this.at = end + 1
     return STRING
   }
 
-  private escapedString(): number {
+  /** Reads the next stretch of an unfinished string; returns what the token is now. */
+  readOn(): number {
+    return this.escapedString(this.unfinished!)
+  }
+
+  private escapedString(built: TextBuilder): number {
     const { text } = this
-    const built = new TextBuilder()
-    for (let { at } = this; ; ) {
+    let { at } = this
+    for (let escapes = 0; escapes < STRETCH; escapes++) {
       const end = this.plainEnd(at)
       built.part(text, at, end)
       if (text[end] === '"') {
@@ -139,6 +152,10 @@ export class JsonTokens {
       if (!UNESCAPED.has(letter)) return this.wrong('invalid escape code', end)
       built.byte(UNESCAPED.get(letter)!)
     }
+    this.at = at
+    this.unfinished = built
+    spend(STRETCH)
+    return UNFINISHED
   }
 
   /** Adds the UTF-8 of a `\u` escape, or of two that are a pair; returns the offset after them. */

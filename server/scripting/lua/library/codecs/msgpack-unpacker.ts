@@ -2,7 +2,7 @@
 import { STACK_MAX } from '../../runtime/arguments.ts'
 import { Work } from '../../runtime/calls.ts'
 import { failure, raised } from '../../runtime/errors.ts'
-import { many, mustStop, suspend } from '../../runtime/machine.ts'
+import { mustStop, suspend } from '../../runtime/machine.ts'
 import { Parts } from '../../runtime/text-builder.ts'
 import type { Result, Value } from '../../runtime/values.ts'
 import { Gathered } from './gathered.ts'
@@ -45,9 +45,11 @@ export class Unpacker extends Work {
     while (!mustStop(4)) {
       const { open } = this
       if (open === null && (this.at === text.length || gathered.count === limit)) {
-        if (limit === null && gathered.count === 1) return gathered.values[0]
+        if (limit === null && gathered.count === 1) return gathered.complete(gathered.values[0] as Value)
         const values = gathered.values.slice(0, gathered.count)
-        return many(limit === null ? values : [this.at === text.length ? -1 : this.at, ...values])
+        return gathered.completeAll(
+          limit === null ? values : [this.at === text.length ? -1 : this.at, ...values],
+        )
       }
       let value: Value | undefined
       if (open === null || gathered.count < open.to) value = this.read()

@@ -3,6 +3,7 @@ import { badArgument, checkNumber, checkString, optionalLong, STACK_MAX } from '
 import { failure } from '../../runtime/errors.ts'
 import { many, spend } from '../../runtime/machine.ts'
 import { toNumber, toUnsignedLong } from '../../runtime/number-parse.ts'
+import { inStretches, STRETCH } from '../../runtime/stretches.ts'
 import { beforeZero, partOf, TextBuilder } from '../../runtime/text-builder.ts'
 import type { Argument, Result, Value } from '../../runtime/values.ts'
 import { library } from '../library.ts'
@@ -10,6 +11,7 @@ import { library } from '../library.ts'
 const SIZES = new Map(Object.entries({ b: 1, B: 1, h: 2, H: 2, l: 8, L: 8, T: 8, f: 4, d: 8, x: 1 }))
 const INTEGERS = 'bBhHlLTiI'
 const INTEGER_MAX = 32
+const ZEROS = /^0*/
 const scratch = new DataView(new ArrayBuffer(8))
 
 /** Reads a format, one option at a time. */
@@ -23,11 +25,20 @@ class Format {
 
   constructor(text: Argument) {
     this.text = beforeZero(checkString(text, 1))
-    spend(this.text.length * 4)
+  }
+
+  /** Calls `option` after reading each one; then `finish` makes the result. */
+  follow(option: () => void, finish: () => Result): Result {
+    return inStretches(() => {
+      const from = this.at
+      while (this.at - from < STRETCH && this.next()) option()
+      spend((this.at - from) * 4)
+      return this.at < this.text.length
+    }, finish)
   }
 
   /** Reads the next letter and its size; false at the end. */
-  next(): boolean {
+  private next(): boolean {
     if (this.at === this.text.length) return false
     const letter = this.text[this.at++]!
     this.letter = letter
@@ -41,8 +52,9 @@ class Format {
 
   private number(otherwise: number): number {
     const from = this.at
+    if (this.text[from] === '0') this.at += ZEROS.exec(this.text.slice(from))![0].length
     let n = 0
-    for (let c = this.text.charAt(from); c >= '0' && c <= '9'; c = this.text.charAt(++this.at)) {
+    for (let c = this.text.charAt(this.at); c >= '0' && c <= '9'; c = this.text.charAt(++this.at)) {
       n = n * 10 + Number(c)
       if (n >= 2 ** 31) throw failure('integral size overflow')
     }
@@ -87,7 +99,7 @@ function pack(...args: Value[]): Result {
   let taken = 1
   // Redis has a nil after the arguments.
   const take = (): Argument => (taken++ === args.length ? null : args[taken - 1])
-  while (format.next()) {
+  const option = (): void => {
     const { letter, size } = format
     for (let n = format.padding(built.before + built.at); n > 0; n--) built.byte(0)
     if (letter === 'x') built.byte(0)
@@ -99,7 +111,7 @@ function pack(...args: Value[]): Result {
     } else if (`${INTEGERS}fd`.includes(letter)) packNumber(built, format, checkNumber(take(), taken))
     else format.control()
   }
-  return built.finish()
+  return format.follow(option, () => built.finish())
 }
 
 function unpackNumber({ letter, size, isLittle }: Format, data: string, at: number): number {
@@ -125,7 +137,7 @@ function unpack(template?: Argument, subject?: Argument, start?: Argument): Resu
   const need = (size: number): void => {
     if (at < 0 || size < 0 || at + size > data.length) throw badArgument(2, 'data string too short')
   }
-  while (format.next()) {
+  const option = (): void => {
     const { letter } = format
     let { size } = format
     at += format.padding(at)
@@ -147,13 +159,13 @@ function unpack(template?: Argument, subject?: Argument, start?: Argument): Resu
     else if (letter !== 'x') format.control()
     at += size
   }
-  return many([...values, at + 1])
+  return format.follow(option, () => many([...values, at + 1]))
 }
 
 function size(template?: Argument): Result {
   const format = new Format(template)
   let total = 0
-  while (format.next()) {
+  const option = (): void => {
     const { letter } = format
     total += format.padding(total) + format.size
     if (letter === 's' || (letter === 'c' && format.size === 0)) {
@@ -161,7 +173,7 @@ function size(template?: Argument): Result {
     }
     if (!/[A-Za-z\d]/.test(letter)) format.control()
   }
-  return total
+  return format.follow(option, () => total)
 }
 
 export const structLibrary = library({ pack, unpack, size })

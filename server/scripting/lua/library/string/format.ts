@@ -2,8 +2,10 @@
 import { upperCase } from '../../../../../shared/bytes/ascii.ts'
 import { badArgument, checkLong, checkNumber, checkString } from '../../runtime/arguments.ts'
 import { failure } from '../../runtime/errors.ts'
+import { mustStop, unwindThen } from '../../runtime/machine.ts'
 import { toInt, toUnsignedLong } from '../../runtime/number-parse.ts'
 import { fixed, general, isNegative, scientific } from '../../runtime/number-text.ts'
+import { overRange, STRETCH } from '../../runtime/stretches.ts'
 import { beforeZero, TextBuilder } from '../../runtime/text-builder.ts'
 import type { Result, Value } from '../../runtime/values.ts'
 
@@ -80,14 +82,6 @@ function string(text: string, options: Options): string {
   return options === PLAIN ? shown : padded(options, '', shown, false)
 }
 
-function quoted(text: string): string {
-  const built = new TextBuilder()
-  built.text('"')
-  for (const c of text) built.text(QUOTED.get(c) ?? c)
-  built.text('"')
-  return built.finish()
-}
-
 function convert(letter: string, options: Options, value: Value, position: number): string {
   switch (letter) {
     case 'd':
@@ -110,8 +104,6 @@ function convert(letter: string, options: Options, value: Value, position: numbe
       return beforeZero(
         padded(options, '', String.fromCharCode(toInt(checkNumber(value, position)) & 255), false),
       )
-    case 'q':
-      return quoted(checkString(value, position))
     default:
       throw failure(`invalid option '%${beforeZero(letter)}' to 'format'`)
   }
@@ -127,26 +119,62 @@ function readOptions(template: string, at: number): Options {
   return { flags: flags!, width: Number(width), precision: precision === undefined ? -1 : Number(precision) }
 }
 
-export function format(...args: Value[]): Result {
-  const template = checkString(args[0], 1)
-  const built = new TextBuilder()
-  let position = 1
-  let at = 0
-  for (let percent = template.indexOf('%'); percent >= 0; percent = template.indexOf('%', at)) {
+/** How far a call has come: the offset in its template, and the last argument that it has used. */
+interface Progress {
+  readonly args: readonly Value[]
+  readonly template: string
+  readonly built: TextBuilder
+  readonly at: number
+  readonly position: number
+}
+
+function later(progress: Progress): Result {
+  return unwindThen(() => formatFrom(progress))
+}
+
+function quote(built: TextBuilder, text: string, from: number, to: number): void {
+  if (from === 0) built.text('"')
+  for (let i = from; i < to; i++) built.text(QUOTED.get(text[i]!) ?? text[i]!)
+  if (to === text.length) built.text('"')
+}
+
+/** Goes on from an empty stack, which many such texts would fill. */
+function quoteLong(text: string, progress: Progress): Result {
+  return overRange(
+    text.length,
+    (from, to) => quote(progress.built, text, from, to),
+    () => later(progress),
+  )
+}
+
+function formatFrom({ args, template, built, at, position }: Progress): Result {
+  for (let percent = template.indexOf('%', at); percent >= 0; percent = template.indexOf('%', at)) {
     built.part(template, at, percent)
     at = percent + 1
-    if (template.charAt(at) === '%') built.text('%')
-    else {
+    if (template.charAt(at) === '%') {
+      built.text('%')
+      at++
+    } else {
       if (++position > args.length) throw badArgument(position, 'no value')
       let options = PLAIN
       if (template.charAt(at) <= '9') {
         options = readOptions(template, at)
         at = OPTIONS.lastIndex
       }
-      built.text(convert(template.charAt(at), options, args[position - 1] as Value, position))
+      const letter = template.charAt(at++)
+      const value = args[position - 1] as Value
+      if (letter === 'q') {
+        const text = checkString(value, position)
+        if (text.length > STRETCH) return quoteLong(text, { args, template, built, at, position })
+        quote(built, text, 0, text.length)
+      } else built.text(convert(letter, options, value, position))
     }
-    at++
+    if (mustStop(1)) return later({ args, template, built, at, position })
   }
   built.part(template, at, template.length)
   return built.finish()
+}
+
+export function format(...args: Value[]): Result {
+  return formatFrom({ args, template: checkString(args[0], 1), built: new TextBuilder(), at: 0, position: 1 })
 }

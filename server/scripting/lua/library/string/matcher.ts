@@ -13,12 +13,14 @@ import {
   FEW,
   FRONTIER,
   type Item,
+  LITERAL,
   MARK,
   ONE,
   OPTIONAL,
   type Pattern,
   REPEATED,
   SOME,
+  UNREAD,
 } from './pattern.ts'
 
 /** `stopped`: the caller must suspend itself, and later call `search` again. */
@@ -106,6 +108,10 @@ export class Matcher {
         } else if (kind === DONE) {
           outcome = 'found'
           break
+        } else if (kind === UNREAD) {
+          this.pattern.readOn()
+          next--
+          steps += STRETCH
         } else {
           const from = at
           at = this.special(item, at)
@@ -171,6 +177,9 @@ export class Matcher {
         const captured = text.slice(marks[2 * index], marks[2 * index + 1])
         return text.startsWith(captured, at) ? at + captured.length : FAILED
       }
+      case LITERAL:
+        spend(own.length >> 4)
+        return text.startsWith(own, at) ? at + own.length : FAILED
       case BALANCED:
         return this.balanced(own.charCodeAt(0), own.charCodeAt(1), at)
       default:

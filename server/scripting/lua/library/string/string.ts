@@ -12,8 +12,9 @@ import { stringMeta } from '../../runtime/calls.ts'
 import { failure } from '../../runtime/errors.ts'
 import { many, spend } from '../../runtime/machine.ts'
 import { allocateString } from '../../runtime/memory.ts'
+import { overRange, STRETCH } from '../../runtime/stretches.ts'
 import { partOf, TextBuilder } from '../../runtime/text-builder.ts'
-import { type Argument, LuaFunction, type Result, type Value } from '../../runtime/values.ts'
+import { type Argument, type Code, LuaFunction, type Result, type Value } from '../../runtime/values.ts'
 import { library } from '../library.ts'
 import { format } from './format.ts'
 import { find, fromStart, gmatch, match } from './search.ts'
@@ -64,21 +65,39 @@ function rep(subject?: Argument, times?: Argument): Result {
   return [text.repeat(count - 1), text].join('')
 }
 
-/** Moves the 26 letters from the code `from` on by a distance. */
-function recase(text: string, from: number, by: number): string {
-  const built = new TextBuilder()
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i)
-    built.byte(code >= from && code < from + 26 ? code + by : code)
-  }
-  return built.finish()
+/** Adds the bytes `[from, to)` of what a function makes of a text. */
+type Conversion = (built: TextBuilder, text: string, from: number, to: number) => void
+
+function convertLong(convert: Conversion, built: TextBuilder, text: string): Result {
+  return overRange(
+    text.length,
+    (from, to) => convert(built, text, from, to),
+    () => built.finish(),
+  )
 }
 
-function reverse(subject?: Argument): Result {
-  const text = checkString(subject, 1)
-  const built = new TextBuilder()
-  for (let i = text.length - 1; i >= 0; i--) built.byte(text.charCodeAt(i))
-  return built.finish()
+function converting(convert: Conversion): Code {
+  return (subject?: Argument) => {
+    const text = checkString(subject, 1)
+    const built = new TextBuilder()
+    if (text.length > STRETCH) return convertLong(convert, built, text)
+    convert(built, text, 0, text.length)
+    return built.finish()
+  }
+}
+
+/** Moves the 26 letters from the code `first` on by a distance. */
+function recase(first: number, by: number): Conversion {
+  return (built, text, from, to) => {
+    for (let i = from; i < to; i++) {
+      const code = text.charCodeAt(i)
+      built.byte(code >= first && code < first + 26 ? code + by : code)
+    }
+  }
+}
+
+function reverse(built: TextBuilder, text: string, from: number, to: number): void {
+  for (let i = from; i < to; i++) built.byte(text.charCodeAt(text.length - 1 - i))
 }
 
 /** There is no bytecode, and Redis loads none: this is only the signature that a dump begins with. */
@@ -99,12 +118,12 @@ export const stringLibrary = library({
   gmatch: matches,
   gsub,
   len: (text?: Argument) => checkString(text, 1).length,
-  lower: (text?: Argument) => recase(checkString(text, 1), 65, 32),
+  lower: converting(recase(65, 32)),
   match,
   rep,
-  reverse,
+  reverse: converting(reverse),
   sub,
-  upper: (text?: Argument) => recase(checkString(text, 1), 97, -32),
+  upper: converting(recase(97, -32)),
 })
 
 stringMeta.set('__index', stringLibrary)

@@ -2,9 +2,10 @@
 import { badArgument, checkString, optionalInt } from '../../runtime/arguments.ts'
 import { callBack, perform, type Task } from '../../runtime/calls.ts'
 import { failure } from '../../runtime/errors.ts'
-import { first, many, mustStop, vm } from '../../runtime/machine.ts'
+import { first, many, mustStop, spend, vm } from '../../runtime/machine.ts'
 import { toText } from '../../runtime/number-text.ts'
 import { getIndex } from '../../runtime/operators.ts'
+import { STRETCH } from '../../runtime/stretches.ts'
 import { Table } from '../../runtime/table.ts'
 import { TextBuilder } from '../../runtime/text-builder.ts'
 import { type Argument, isTrue, LuaFunction, type Result, typeOf, type Value } from '../../runtime/values.ts'
@@ -13,9 +14,11 @@ import { patternOf } from './pattern.ts'
 
 const PERCENT = 37
 
-/** Adds a replacement in which `%1` and the like stand for captures. */
-function expand(built: TextBuilder, template: string, matcher: Matcher): void {
-  for (let i = 0; i < template.length; i++) {
+/** Adds a stretch of a replacement, in which `%1` and the like stand for captures; returns its end. */
+function expand(built: TextBuilder, template: string, from: number, matcher: Matcher): number {
+  const to = Math.min(template.length, from + STRETCH)
+  let i = from
+  for (; i < to; i++) {
     let code = template.charCodeAt(i)
     if (code === PERCENT) {
       code = ++i < template.length ? template.charCodeAt(i) : 0
@@ -27,6 +30,8 @@ function expand(built: TextBuilder, template: string, matcher: Matcher): void {
     }
     built.byte(code)
   }
+  spend(i - from)
+  return i
 }
 
 function addValue(built: TextBuilder, value: Value, { text, start, end }: Matcher): void {
@@ -52,8 +57,11 @@ function* substitute(matcher: Matcher, by: string | Table | LuaFunction, most: n
     built.part(text, copied, start)
     copied = end
     count++
-    if (typeof by === 'string') expand(built, by, matcher)
-    else {
+    if (typeof by === 'string') {
+      for (let at = expand(built, by, 0, matcher); at < by.length; at = expand(built, by, at, matcher)) {
+        if (mustStop(1)) yield
+      }
+    } else {
       const value =
         by instanceof Table
           ? getIndex(by, matcher.capture(0), vm.site)
