@@ -6,6 +6,7 @@ SENTINEL_PORT = 26379
 DATA = data
 MINUTES = 5
 SEEDS = 1-2000
+MODE = async
 
 BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
@@ -41,8 +42,8 @@ down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=da
 bench: $(INSTALLED) ## measure side by side with redis-server
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts
 
-sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000]; one seed shows its trace
-	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)"
+sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum]; one seed shows its trace
+	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/soak-snapshot.ts $(MINUTES)

@@ -1,7 +1,6 @@
 /* A thread of `make sim`: runs the seeds that it is sent, and answers with a summary of each. */
-import { parentPort } from 'node:worker_threads'
-import { planOf } from './scenarios/plan.ts'
-import { runPlan } from './scenarios/run.ts'
+import { parentPort, workerData } from 'node:worker_threads'
+import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 
 export interface Summary {
   readonly seed: number
@@ -9,10 +8,20 @@ export interface Summary {
   readonly virtualMs: number
   readonly healedAfterMs: number
   readonly acknowledged: number
+  readonly lossAccepted: boolean
 }
 
+const planOf = FAMILIES.get(workerData)!
+
 parentPort!.on('message', (seed: number) => {
-  const { violation, virtualMs, healedAfterMs, acknowledged } = runPlan(planOf(seed))
+  const { violation, virtualMs, healedAfterMs, acknowledged, lossAccepted } = runPlan(planOf(seed))
   const failure = violation && `${violation.rule}: ${violation.message.split('\n')[0]}`
-  parentPort!.postMessage({ seed, failure, virtualMs, healedAfterMs, acknowledged } satisfies Summary)
+  parentPort!.postMessage({
+    seed,
+    failure,
+    virtualMs,
+    healedAfterMs,
+    acknowledged,
+    lossAccepted,
+  } satisfies Summary)
 })

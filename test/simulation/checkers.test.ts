@@ -3,9 +3,12 @@ import { expect, test } from 'vitest'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { Args } from '../../shared/resp/args.ts'
 import type { Fault, Plan } from './scenarios/plan.ts'
-import { runPlan, type Sabotage } from './scenarios/run.ts'
+import type { Hooks } from './scenarios/run.ts'
+import { runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
 import type { Machine } from './world/machine.ts'
+
+type Sabotage = NonNullable<Hooks['ready']>
 
 const ALWAYS = ['appendonly yes', 'appendfsync always']
 
@@ -143,7 +146,7 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
 
 test.each(CASES)('%s breaks the rule %s', (_, rule, plan, sabotage) => {
   expect(runPlan(plan).violation).toBe(null)
-  const outcome = runPlan(plan, sabotage)
+  const outcome = runPlan(plan, { ready: sabotage })
   expect(outcome.violation?.rule, report(plan, outcome, 40)).toBe(rule)
 })
 
@@ -155,10 +158,10 @@ test('a failing plan shrinks to the fault and the directives that matter, and it
     ['delay', 0],
     ['reset', 0],
   )
-  const small = shrink(plan, 'durability', repliesBeforeTheDisk)
+  const small = shrink(plan, 'durability', { ready: repliesBeforeTheDisk })
   expect(small.faults.map(({ kind }) => kind)).toEqual(['power loss'])
   expect(small.setup.directives).toEqual(ALWAYS)
-  expect(report(small, runPlan(small, repliesBeforeTheDisk))).toMatch(
+  expect(report(small, runPlan(small, { ready: repliesBeforeTheDisk }))).toMatch(
     /FAULT power loss: 10\.0\.1\.1 .* 10\.0\.1\.1 starts.*"durability" is broken: 10\.0\.1\.1 lost /s,
   )
 })

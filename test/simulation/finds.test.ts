@@ -1,7 +1,7 @@
 /* Plans with which the simulation has found a fault, as `make sim` printed them after shrinking. */
 import { expect, test } from 'vitest'
 import type { Plan } from './scenarios/plan.ts'
-import { runPlan } from './scenarios/run.ts'
+import { runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
 /** What must hold; a line of the trace that shows that the run still gets there; the plan. */

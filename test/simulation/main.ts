@@ -7,12 +7,13 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { SingleBar } from 'cli-progress'
 import type { Summary } from './batch.ts'
-import { planOf } from './scenarios/plan.ts'
-import { runPlan } from './scenarios/run.ts'
+import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
 
+const [, , seeds = '', mode = 'async'] = process.argv
+
 function replay(seed: number): boolean {
-  const whole = planOf(seed)
+  const whole = FAMILIES.get(mode)!(seed)
   const { violation } = runPlan(whole)
   const plan = violation === null ? whole : shrink(whole, violation.rule)
   console.log(report(plan, runPlan(plan), Number.POSITIVE_INFINITY))
@@ -27,6 +28,7 @@ async function sweep(first: number, last: number): Promise<boolean> {
   let failed = 0
   const work = async (): Promise<void> => {
     const worker = new Worker(new URL('./batch.ts', import.meta.url), {
+      workerData: mode,
       resourceLimits: { maxYoungGenerationSizeMb: 192 },
     })
     while (next <= last) {
@@ -42,25 +44,33 @@ async function sweep(first: number, last: number): Promise<boolean> {
   await Promise.all(Array.from({ length: Number(process.env.JOBS) || availableParallelism() }, work))
   bar.stop()
   console.log(totals(all, failed))
-  if (failed > 0) console.log('make sim SEEDS=<seed> shrinks a failing run and prints its trace.')
+  if (failed > 0)
+    console.log(`make sim MODE=${mode} SEEDS=<seed> shrinks a failing run and prints its trace.`)
   return failed === 0
 }
 
 function totals(all: readonly Summary[], failed: number): string {
   const sum = (field: 'virtualMs' | 'acknowledged'): number => all.reduce((n, each) => n + each[field], 0)
   const { user, system } = process.cpuUsage()
+  const seconds = (user + system) / 1e6
+  const excused = all.filter(({ lossAccepted }) => lossAccepted).length
   const healed = all.map(({ healedAfterMs }) => healedAfterMs / 1000).sort((a, b) => a - b)
   return (
-    `${all.length} seeds, ${failed} failed; ${sum('acknowledged')} writes acknowledged in ` +
+    `${all.length} seeds, ${failed} failed${excused > 0 ? `, ${excused} needed QUORUM ACCEPT-LOSS` : ''}; ` +
+    `${sum('acknowledged')} writes acknowledged in ` +
     `${(sum('virtualMs') / 3_600_000).toFixed(1)} simulated hours, ` +
-    `${Math.round(sum('virtualMs') / ((user + system) / 1000))} times the processor time. Healed after ` +
+    `${Math.round(sum('virtualMs') / 1000 / seconds)} times the processor time ` +
+    `(${(all.length / seconds).toFixed(1)} seeds a second). Healed after ` +
     `${healed[healed.length >> 1]!.toFixed(1)} s (median), ${healed.at(-1)!.toFixed(1)} s at most.`
   )
 }
 
-const [, first, last] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(process.argv[2] ?? '') ?? []
+const [, first, last] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(seeds) ?? []
 if (first === undefined || Number(last) < Number(first)) {
   console.error('SEEDS must be a number, or a range such as 1-1000.')
+  process.exitCode = 2
+} else if (!FAMILIES.has(mode)) {
+  console.error(`MODE must be ${[...FAMILIES.keys()].join(' or ')}.`)
   process.exitCode = 2
 } else if (!(last === undefined ? replay(Number(first)) : await sweep(Number(first), Number(last)))) {
   process.exitCode = 1

@@ -6,7 +6,7 @@ import { Life } from '../world/life.ts'
 import { Machine } from '../world/machine.ts'
 import { SENTINEL_PORT, SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
-import type { Plan, Setup } from './plan.ts'
+import type { Setup } from './plan.ts'
 
 export const SERVER_PORT = 6379
 const OPERATOR_TIMEOUT_MS = 10_000
@@ -14,20 +14,23 @@ const OPERATOR_TIMEOUT_MS = 10_000
 export class Appliance {
   readonly world: World
   readonly setup: Setup
-  readonly servers: Machine[]
+  readonly servers: Machine[] = []
   readonly sentinels: SentinelMachine[]
+  /** The lines that a server's new disk has after those of the setup; `index` counts the servers from 0. */
+  moreDirectives: (index: number) => string[] = () => []
   /** Called before a host gets an empty disk. */
   onWipe: (host: Host) => void = () => {}
+  /** The number of servers that there have been, and where each of those that are left came in. */
+  private built = 0
+  private readonly indexes = new Map<Machine, number>()
   private readonly operator: Life
 
-  constructor({ seed, setup }: Plan) {
+  constructor(seed: number, setup: Setup) {
     const world = new World(seed)
     this.world = world
     this.setup = setup
     this.operator = new Life(world.time, 'operator')
-    this.servers = Array.from({ length: setup.servers }, (_, i) => {
-      return new Machine(world, serverHost(i), this.serverConfig(i))
-    })
+    for (let i = 0; i < setup.servers; i++) this.addServer()
     this.sentinels = Array.from({ length: setup.sentinels }, (_, i) => {
       return new SentinelMachine(world, sentinelHost(i), this.sentinelConfig())
     })
@@ -42,10 +45,25 @@ export class Appliance {
     return this.servers.filter(({ isReady, node }) => isReady && !node.replication.isReplica())
   }
 
+  /** A new host, which is not started yet. */
+  addServer(): Machine {
+    const index = this.built++
+    const server = new Machine(this.world, serverHost(index), this.serverConfig(index))
+    this.indexes.set(server, index)
+    this.servers.push(server)
+    return server
+  }
+
+  /** No process is started on this host any more. */
+  removeServer(server: Machine): void {
+    this.indexes.delete(server)
+    this.servers.splice(this.servers.indexOf(server), 1)
+  }
+
   /** Starts a process on a host in `ms`, unless one runs there by then. */
   bootIn(host: Host, ms: number): void {
     this.world.time.after(ms, () => {
-      if (host.isRunning) return
+      if (host.isRunning || !this.hosts.includes(host)) return
       this.world.note('*', `${host.host} starts`)
       host.boot()
     })
@@ -54,20 +72,26 @@ export class Appliance {
   /** Gives a host, whose process has ended, the disk that it had on the first day. */
   wipe(host: Host): void {
     this.onWipe(host)
-    if (host instanceof Machine) host.replaceDisk(this.serverConfig(this.servers.indexOf(host)))
+    if (host instanceof Machine) host.replaceDisk(this.serverConfig(this.indexes.get(host)!))
     else if (host instanceof SentinelMachine) host.replaceDisk(this.sentinelConfig())
   }
 
   /** An operator runs a command on a server or a sentinel. */
   command(host: Host, line: string): void {
+    this.commands(host, [line], OPERATOR_TIMEOUT_MS, () => {})
+  }
+
+  /** `done` gets the replies, as far as they have come in time. */
+  commands(host: Host, lines: string[], timeoutMs: number, done: (replies: string[]) => void): void {
     const { world, operator } = this
     const port = host instanceof Machine ? SERVER_PORT : SENTINEL_PORT
     const caller = new Caller(world.network, operator, host.host, port)
     runTask(
       (function* () {
-        const [reply = 'no reply'] = yield* caller.ask([line], OPERATOR_TIMEOUT_MS)
-        world.note('operator', `${host.host} ${line}: ${reply}`)
+        const replies = yield* caller.ask(lines, timeoutMs)
+        world.note('operator', `${host.host} ${lines.join('; ')}: ${replies.join('; ') || 'no reply'}`)
         caller.close()
+        done(replies)
       })(),
     )
   }
@@ -77,15 +101,15 @@ export class Appliance {
     const lines = ['repl-diskless-sync-delay 0', ...directives]
     if (index > 0) lines.push(`replicaof ${serverHost(0)} ${SERVER_PORT}`)
     if (lastNeverPromoted && index === servers - 1) lines.push('replica-priority 0')
-    return `${lines.join('\n')}\n`
+    return [...lines, ...this.moreDirectives(index), ''].join('\n')
   }
 
-  private sentinelConfig(): string {
-    const { sentinels, downAfterMs } = this.setup
+  sentinelConfig(): string {
+    const { sentinels, downAfterMs, failoverTimeoutMs = 6000 } = this.setup
     return [
       `sentinel monitor m ${serverHost(0)} ${SERVER_PORT} ${Math.floor(sentinels / 2) + 1}`,
       `sentinel down-after-milliseconds m ${downAfterMs}`,
-      'sentinel failover-timeout m 6000',
+      `sentinel failover-timeout m ${failoverTimeoutMs}`,
       '',
     ].join('\n')
   }

@@ -16,7 +16,7 @@ const accident = (begin: Begin): Kind => ({ planned: false, begin })
 const planned = (begin: Begin): Kind => ({ planned: true, begin })
 
 /** The primary, half of the time. */
-function aServer({ primaries, servers }: Appliance, dice: SeededRandom): Machine {
+export function aServer({ primaries, servers }: Appliance, dice: SeededRandom): Machine {
   return dice.pick(dice.chance(0.5) && primaries.length > 0 ? primaries : servers)
 }
 

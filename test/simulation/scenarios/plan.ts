@@ -9,16 +9,17 @@ export interface Setup {
   readonly servers: number
   readonly sentinels: number
   readonly downAfterMs: number
+  readonly failoverTimeoutMs?: number
   /** Lines of every server's configuration file. */
   readonly directives: readonly string[]
   /** Whether the last server has `replica-priority 0`. */
   readonly lastNeverPromoted: boolean
 }
 
-export interface Fault {
+export interface Fault<Kind extends string = FaultKind> {
   /** Counted from the moment at which the appliance is healthy. */
   readonly atMs: number
-  readonly kind: FaultKind
+  readonly kind: Kind
   /** How long it lasts. */
   readonly ms: number
   /** Seeds the fault's own choices, such as its victims. */

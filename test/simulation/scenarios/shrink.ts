@@ -1,6 +1,6 @@
 /* Makes a failing plan as small as possible while it still breaks the same rule, and describes it. */
-import type { Plan } from './plan.ts'
-import { type Outcome, runPlan, type Sabotage } from './run.ts'
+import type { Hooks, Outcome } from './run.ts'
+import { type AnyPlan, runPlan } from './run-plan.ts'
 
 /** Lines of a trace that a report shows, from its end. */
 const TRACE_LINES = 150
@@ -17,9 +17,9 @@ const NOISE = [
   'Snapshot of ',
 ]
 
-export function shrink(plan: Plan, rule: string, sabotage?: Sabotage): Plan {
+export function shrink<P extends AnyPlan>(plan: P, rule: string, hooks?: Hooks): P {
   for (let progress = true; progress; ) {
-    const smaller = simpler(plan).find(each => runPlan(each, sabotage).violation?.rule === rule)
+    const smaller = simpler(plan).find(each => runPlan(each, hooks).violation?.rule === rule)
     progress = smaller !== undefined
     plan = smaller ?? plan
   }
@@ -27,7 +27,7 @@ export function shrink(plan: Plan, rule: string, sabotage?: Sabotage): Plan {
 }
 
 /** The plans that are one step simpler, the greatest steps first. */
-function* simpler(plan: Plan): Generator<Plan> {
+function* simpler<P extends AnyPlan>(plan: P): Generator<P> {
   const { faults, setup } = plan
   for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let at = 0; at < faults.length; at += size) yield { ...plan, faults: faults.toSpliced(at, size) }
@@ -40,7 +40,7 @@ function* simpler(plan: Plan): Generator<Plan> {
 }
 
 /** What went wrong, the end of the trace, and the plan in the form in which a test keeps it. */
-export function report(plan: Plan, { violation, trace }: Outcome, lines = TRACE_LINES): string {
+export function report(plan: AnyPlan, { violation, trace }: Outcome, lines = TRACE_LINES): string {
   const seen = new Map<string, number>()
   const told = trace.filter(line => {
     if (line.includes(' * ')) seen.clear()

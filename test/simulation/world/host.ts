@@ -47,6 +47,8 @@ export abstract class Host {
   log: string[] = []
   /** How far the wall clock is ahead. */
   skewMs = 0
+  /** What the monotonic clock of the next process shows at the start of the run. */
+  uptimeMs = 0
   /** How often a process was stopped here. */
   pauses = 0
   protected readonly world: Surroundings
@@ -101,7 +103,7 @@ export abstract class Host {
   }
 
   protected commonPorts(life: Life): { clock: Clock; timers: Life; random: SeededRandom; log: Log } {
-    const { world } = this
+    const { world, uptimeMs } = this
     let lastUs = 0
     const note = (text: string): void => {
       if (!life.alive) return
@@ -112,7 +114,7 @@ export abstract class Host {
       clock: {
         wallMs: () => Math.floor(this.wallUs() / 1000),
         wallUs: () => this.wallUs(),
-        monotonicUs: () => (lastUs = Math.max(world.time.now * 1000, lastUs + US_PER_READING)),
+        monotonicUs: () => (lastUs = Math.max((uptimeMs + world.time.now) * 1000, lastUs + US_PER_READING)),
       },
       timers: life,
       random: new SeededRandom(world.random.below(2 ** 31)),

@@ -22,9 +22,13 @@ export class Machine extends Host {
   bootId = `${this.host}-0`
   /** Null while it runs, and if it was killed. */
   exitCode: number | null = null
-  /** A process has loaded its data; it has ended by itself. */
+  /** A process has its node, which has not started yet; it has loaded its data; it has ended by itself. */
+  onCreate: (node: Node) => void = () => {}
   onReady: () => void = () => {}
   onExit: (code: number) => void = () => {}
+  /** A process ends in any way, and `isReady` is still what it was; the power has gone. */
+  onEnd: () => void = () => {}
+  onPowerLoss: () => void = () => {}
   private powerLosses = 0
   private onSignal: ((signal: ShutdownSignal) => void) | null = null
 
@@ -41,13 +45,17 @@ export class Machine extends Host {
 
   boot(): void {
     const life = this.beginLife()
-    life.atEnd.add(() => (this.isReady = false))
+    life.atEnd.add(() => {
+      this.onEnd()
+      this.isReady = false
+    })
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
     const config = { ...defaultConfig(), chunkMib: 1 }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     this.node = createNode(config, ports)
+    this.onCreate(this.node)
     this.node.start({
       ready: () => {
         this.isReady = life.alive
@@ -65,6 +73,7 @@ export class Machine extends Host {
     super.losePower()
     this.disk.losePower()
     this.bootId = `${this.host}-${++this.powerLosses}`
+    this.onPowerLoss()
   }
 
   private ports(life: Life): NodePorts {

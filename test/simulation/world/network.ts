@@ -25,6 +25,8 @@ export class VirtualNetwork {
   /** The longest time that a packet takes, and how many of a thousand are lost. */
   slowestMs = 0.5
   lostPerMille = 0
+  /** Clients that a partition treats like the host that they stand beside. */
+  readonly beside = new Map<string, string>()
   private readonly listening = new Map<string, { life: Life; accept: (connection: Accepted) => void }>()
   /** `from>to` for each direction that loses everything. */
   private readonly lossy = new Set<string>()
@@ -57,8 +59,8 @@ export class VirtualNetwork {
 
   /** Calls `arrive` when a packet has got through, unless its sender has given up by then. */
   carry(from: string, to: string, arrive: () => void, wanted: () => boolean): void {
-    const { random, time } = this
-    const cut = this.lossy.size > 0 && this.lossy.has(`${from}>${to}`)
+    const { beside, lossy, random, time } = this
+    const cut = lossy.size > 0 && lossy.has(`${beside.get(from) ?? from}>${beside.get(to) ?? to}`)
     if (cut || this.unplugged.has(to) || (this.lostPerMille > 0 && random.below(1000) < this.lostPerMille)) {
       time.after(RETRANSMIT_MS, () => wanted() && this.carry(from, to, arrive, wanted))
     } else time.after(0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)

@@ -1,6 +1,7 @@
 /* A host on which one real sentinel runs at a time. Its configuration file is replaced as a whole, or not. */
 import { SentinelConfig } from '../../../sentinel/config/sentinel-config.ts'
 import type { Action } from '../../../sentinel/core/events.ts'
+import type { Periods } from '../../../sentinel/core/periods.ts'
 import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { coreTime } from '../../../sentinel/engine/sentinel.ts'
@@ -17,6 +18,8 @@ export class SentinelMachine extends Host {
   state!: SentinelState
   /** The longest time that a save takes. */
   slowestDiskMs = 4
+  /** Those that differ from Redis's. */
+  periods: Partial<Periods> = { tiltPeriod: TILT_PERIOD_MS }
   /** Its disk never refuses; the simulation of the core has those that do. */
   readonly forgetful = false
   readonly forgot = false
@@ -56,7 +59,7 @@ export class SentinelMachine extends Host {
         sign: (password, text) => `${password.length}.${text.length}`,
       },
     })
-    this.state.periods.tiltPeriod = TILT_PERIOD_MS
+    Object.assign(this.state.periods, this.periods)
     config.apply(this.state, now)
     const node = createSentinel({ store: config.store, state: this.state, loglevel: null }, ports)
     this.world.network.listen(life, SENTINEL_PORT, connection => node.sessions.accept(connection, null))

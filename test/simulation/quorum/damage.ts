@@ -1,0 +1,83 @@
+/*
+ * Which servers may have lost what they had confirmed, judged by the faults and not by what the servers say.
+ * Only when these, with the members whose disks are gone, leave no majority may a set wait for its operator.
+ */
+import type { VirtualDisk } from '../world/disk.ts'
+import type { Machine } from '../world/machine.ts'
+import type { Deployment } from './deployment.ts'
+import { statusOf } from './status.ts'
+
+/** The time that a server gets to put on its disk what it has, and to note that it has caught up. */
+const SETTLE_MS = 500
+
+export class Damage {
+  private readonly deployment: Deployment
+  /** The damaged disks, and since when the server of each has kept up with a primary that takes writes. */
+  private readonly damaged = new Map<VirtualDisk, number | null>()
+  private readonly lastTrouble = new Map<VirtualDisk, number>()
+  private readonly used = new Set<VirtualDisk>()
+  /** Where the stream of the last acknowledging primary was at the previous look. */
+  private mark: { id: string; offset: number } | null = null
+
+  constructor(deployment: Deployment) {
+    this.deployment = deployment
+  }
+
+  watch(server: Machine): void {
+    server.onEnd = () => {
+      if (!server.isReady) return
+      const hasFile = server.node.persistence.aof.state === 'on'
+      if (!hasFile || (!this.confirmsOnlySynced() && this.mayLag(server.disk)))
+        this.damaged.set(server.disk, null)
+    }
+    server.onPowerLoss = () => {
+      if (!this.confirmsOnlySynced()) this.damaged.set(server.disk, null)
+    }
+  }
+
+  /** A server has loaded its data. Its file may say `appendonly no` although the last process had one. */
+  started({ disk, node }: Machine): void {
+    const ignoresFile = this.used.has(disk) && !node.server.store.bool('appendonly')
+    if (ignoresFile || this.damaged.has(disk)) this.damaged.set(disk, null)
+    this.used.add(disk)
+  }
+
+  /** Called at each step, with the server that has lately acknowledged a write, if any. */
+  look(primary: Machine | null): void {
+    const { servers, world } = this.deployment
+    const { now } = world.time
+    for (const server of servers) {
+      const { disk } = server
+      if (!disk.isSound) this.lastTrouble.set(disk, now)
+      if (!this.damaged.has(disk)) continue
+      const since = this.keepsUp(server) ? (this.damaged.get(disk) ?? now) : null
+      if (since !== null && now - since >= SETTLE_MS) this.damaged.delete(disk)
+      else this.damaged.set(disk, since)
+    }
+    this.mark = primary?.isReady ? primary.node.replication.place() : null
+  }
+
+  /** The servers only tell who the members are. */
+  hasNoMajority(): boolean {
+    const ready = this.deployment.servers.filter(({ isReady }) => isReady)
+    const intact = ready.filter(({ disk }) => !this.damaged.has(disk)).map(server => statusOf(server).id)
+    const sets = ready.map(server => statusOf(server).members).filter(members => members.length > 0)
+    return sets.some(members => members.filter(id => intact.includes(id)).length <= members.length / 2)
+  }
+
+  private keepsUp({ disk, isPaused, isReady, node }: Machine): boolean {
+    const place = isReady && !isPaused && !this.mayLag(disk) ? node.replication.place() : null
+    return place !== null && place.id === this.mark?.id && place.offset >= this.mark.offset
+  }
+
+  private confirmsOnlySynced(): boolean {
+    const { mode, modeSince, world } = this.deployment
+    return mode === 'fsync' && modeSince !== null && world.time.now - modeSince >= SETTLE_MS
+  }
+
+  /** Whether the append only file may lack what the server has received. */
+  private mayLag(disk: VirtualDisk): boolean {
+    const troubleAt = this.lastTrouble.get(disk) ?? Number.NEGATIVE_INFINITY
+    return !disk.isSound || this.deployment.world.time.now - troubleAt < SETTLE_MS
+  }
+}

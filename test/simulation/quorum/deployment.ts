@@ -1,0 +1,122 @@
+/* An appliance with quorum writes, whose operator can change its mode and its size. */
+import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
+import type { Setup } from '../scenarios/plan.ts'
+import type { VirtualDisk } from '../world/disk.ts'
+import type { Machine } from '../world/machine.ts'
+import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
+
+export type Mode = 'receipt' | 'fsync'
+
+export interface QuorumSetup {
+  /** With `no`, the servers are told nothing of quorum writes, and are held to the promise all the same. */
+  readonly mode: Mode | 'no'
+  /** They start without the mode, and an operator sets it while they serve. */
+  readonly late: boolean
+  readonly leaseMs: number
+  readonly timeoutMs: number
+  /** `replica-priority` of the first servers. */
+  readonly priorities: readonly number[]
+}
+
+/** Shorter than Redis's, in proportion to down-after. */
+const SENTINEL_PERIODS = { publish: 500, tiltPeriod: 300, electionTimeout: 1000, slaveReconfTimeout: 1000 }
+const COMMAND_TIMEOUT_MS = 1000
+const RETRY_MS = 100
+
+export class Deployment extends Appliance {
+  /** What the operator wants all servers to have. */
+  mode: Mode | 'no'
+  /** Since when all have it, also in their files; null while some have not. */
+  modeSince: number | null = Number.NEGATIVE_INFINITY
+  /** Until when a fault goes on that has begun later than the plan could know. */
+  troubledUntil = 0
+  /** Each is called once, when the next server is chosen to become the primary. */
+  readonly onElection = new Set<(candidate: Machine) => void>()
+  onNewServer: (server: Machine) => void = () => {}
+  private readonly quorum: QuorumSetup
+  /** The disks whose configuration has `mode`. */
+  private switched = new Set<VirtualDisk>()
+
+  constructor(seed: number, setup: Setup, quorum: QuorumSetup) {
+    super(seed, setup)
+    this.quorum = quorum
+    this.mode = quorum.late ? 'no' : quorum.mode
+    this.moreDirectives = index => this.directivesOf(index)
+    for (const server of this.servers) {
+      this.wipe(server)
+      server.uptimeMs = this.world.random.below(10_000_000)
+    }
+    this.introduceSentinels()
+  }
+
+  /** The operator keeps trying each server until all have the mode. */
+  switchTo(mode: Mode): void {
+    this.mode = mode
+    this.modeSince = null
+    this.switched = new Set()
+    this.switchNext(this.switched)
+  }
+
+  scaleUp(): Machine {
+    const server = this.addServer()
+    this.onNewServer(server)
+    this.bootIn(server, 0)
+    return server
+  }
+
+  /** Tells those who wait for an election. */
+  elects(candidate: Machine): void {
+    const waiting = [...this.onElection]
+    this.onElection.clear()
+    for (const call of waiting) call(candidate)
+  }
+
+  private switchNext(switched: Set<VirtualDisk>): void {
+    if (switched !== this.switched) return
+    const { random, time } = this.world
+    const left = this.servers.filter(({ disk }) => !switched.has(disk))
+    if (left.length === 0) {
+      this.modeSince = time.now
+      return
+    }
+    const server = random.pick(left)
+    const { disk } = server
+    const lines = [...this.modeDirectives().map(line => `CONFIG SET ${line}`), 'CONFIG REWRITE']
+    this.commands(server, lines, COMMAND_TIMEOUT_MS, replies => {
+      const done = replies.filter(reply => reply === '+OK').length === lines.length && server.disk === disk
+      if (done) switched.add(disk)
+      // A command of an earlier change may have overtaken those of the current one.
+      if (switched !== this.switched) this.switched.delete(disk)
+      time.after(done ? random.between(0, 20) : RETRY_MS, () => this.switchNext(switched))
+    })
+  }
+
+  private modeDirectives(): string[] {
+    if (this.mode === 'no') return []
+    return [...(this.mode === 'fsync' ? ['appendonly yes'] : []), `quorum-writes ${this.mode}`]
+  }
+
+  private directivesOf(index: number): string[] {
+    const { mode, leaseMs, timeoutMs, priorities } = this.quorum
+    const lines = [`replica-priority ${priorities[index] ?? 100}`, ...this.modeDirectives()]
+    if (mode !== 'no') lines.push(`quorum-lease ${leaseMs}`, `quorum-timeout ${timeoutMs}`)
+    const named = index < this.setup.servers ? undefined : this.sentinels[0]!.state.masters.get('m')!.primary
+    if (named !== undefined) lines.push(`replicaof ${named.host} ${SERVER_PORT}`)
+    return lines
+  }
+
+  /** They start as if they had run before, which saves each run the seconds in which they find each other. */
+  private introduceSentinels(): void {
+    const { sentinels, servers, world } = this
+    const ids = sentinels.map(() => world.random.hex(40))
+    const replicas = servers.slice(1).map(({ host }) => `sentinel known-replica m ${host} ${SERVER_PORT}\n`)
+    const peers = sentinels.map(
+      ({ host }, i) => `sentinel known-sentinel m ${host} ${SENTINEL_PORT} ${ids[i]}\n`,
+    )
+    for (const [i, sentinel] of sentinels.entries()) {
+      const known = [`sentinel myid ${ids[i]}\n`, ...replicas, ...peers.toSpliced(i, 1)]
+      sentinel.replaceDisk(this.sentinelConfig() + known.join(''))
+      sentinel.periods = SENTINEL_PERIODS
+    }
+  }
+}

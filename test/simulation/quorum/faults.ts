@@ -1,0 +1,127 @@
+/* What happens only in quorum runs, in addition to the faults of all runs. */
+import { aServer, FAULTS, type FaultKind } from '../scenarios/faults.ts'
+import type { Machine } from '../world/machine.ts'
+import type { SeededRandom } from '../world/random.ts'
+import type { Deployment } from './deployment.ts'
+
+type Begin = (deployment: Deployment, dice: SeededRandom, ms: number) => string
+type Strike = (deployment: Deployment, server: Machine, ms: number) => void
+
+const SERVERS_MIN = 3
+const SERVERS_MAX = 5
+/** How long after down-after an election may still begin and be struck. */
+const ELECTION_WAIT_MS = 500
+
+function isolate(outgoing: boolean, incoming: boolean): Strike {
+  return ({ hosts, world }, server, ms) => {
+    for (const { host } of hosts.filter(other => other !== server)) {
+      if (outgoing) world.network.cut(server.host, host)
+      if (incoming) world.network.cut(host, server.host)
+    }
+    world.time.after(ms, () => world.network.heal())
+  }
+}
+
+const STRIKES = {
+  kill(deployment, server, ms) {
+    server.kill()
+    deployment.bootIn(server, ms)
+  },
+  'power loss'(deployment, server, ms) {
+    server.losePower()
+    deployment.bootIn(server, ms)
+  },
+  pause: (_, server, ms) => server.pause(ms),
+  isolation: isolate(true, true),
+  'nothing leaves': isolate(true, false),
+  'nothing arrives': isolate(false, true),
+  reset({ world }, server) {
+    for (const socket of [...world.network.sockets]) if (socket.life.host === server.host) socket.reset()
+  },
+  'REPLICAOF NO ONE': (deployment, server) => deployment.command(server, 'REPLICAOF NO ONE'),
+} satisfies Record<string, Strike>
+
+const STRIKE_NAMES = Object.keys(STRIKES) as (keyof typeof STRIKES)[]
+
+function aReplica({ primaries, servers }: Deployment, dice: SeededRandom): Machine {
+  const replicas = servers.filter(server => !primaries.includes(server))
+  return dice.pick(replicas.length > 0 ? replicas : servers)
+}
+
+function promote(deployment: Deployment, dice: SeededRandom): string {
+  const server = aReplica(deployment, dice)
+  deployment.command(server, 'REPLICAOF NO ONE')
+  deployment.elects(server)
+  return `REPLICAOF NO ONE at ${server.host}`
+}
+
+/** Strikes the candidate or another server, in the first milliseconds of the next election. */
+function ambush(deployment: Deployment, dice: SeededRandom, ms: number): void {
+  const { world, setup } = deployment
+  const prolong = (byMs: number): void => {
+    deployment.troubledUntil = Math.max(deployment.troubledUntil, world.time.now + byMs)
+  }
+  const spring = (candidate: Machine): void => {
+    // The longest delay reaches the end of an election that has waited for a lease.
+    const delayMs = dice.unit() * dice.pick([3, 8, 8, 20, 300])
+    prolong(delayMs + ms)
+    world.time.after(delayMs, () => {
+      const server = dice.chance(0.5) ? candidate : dice.pick(deployment.servers)
+      const name = dice.pick(STRIKE_NAMES)
+      world.note('*', `FAULT in the election of ${candidate.host}: ${name} at ${server.host} (${ms} ms)`)
+      STRIKES[name](deployment, server, ms)
+    })
+  }
+  deployment.onElection.add(spring)
+  world.time.after(setup.downAfterMs + ELECTION_WAIT_MS, () => deployment.onElection.delete(spring))
+}
+
+export const QUORUM_FAULTS = {
+  promotion: promote,
+  election(deployment, dice, ms) {
+    ambush(deployment, dice, ms)
+    const cause = dice.pick(['promotion', 'failover', 'kill', 'power loss', 'pause', 'isolation'] as const)
+    const [primary] = deployment.primaries
+    if (cause === 'promotion' || primary === undefined) return promote(deployment, dice)
+    if (cause === 'failover') return `failover ${FAULTS.failover.begin(deployment, dice, ms)}`
+    // The old primary returns at about the time of the election.
+    const awayMs = deployment.setup.downAfterMs + dice.between(0, ELECTION_WAIT_MS)
+    deployment.troubledUntil = Math.max(deployment.troubledUntil, deployment.world.time.now + awayMs)
+    STRIKES[cause](deployment, primary, awayMs)
+    return `${cause} of ${primary.host} for ${awayMs} ms`
+  },
+  /** Unlike a partition, this leaves servers that reach both sides, and sentinels that reach all. */
+  'cut links'({ servers, world }, dice, ms) {
+    const links = servers.flatMap(from => servers.filter(to => to !== from).map(to => [from.host, to.host]))
+    const cut = links.filter(() => dice.chance(0.4))
+    for (const [from, to] of cut) world.network.cut(from!, to!)
+    world.time.after(ms, () => world.network.heal())
+    return cut.map(link => link.join('>')).join(' ') || 'none'
+  },
+  'scale up': deployment => (deployment.servers.length < SERVERS_MAX ? deployment.scaleUp().host : 'nobody'),
+  'scale down'(deployment, dice, ms) {
+    if (deployment.servers.length <= SERVERS_MIN) return 'nobody'
+    const server = dice.chance(0.5) ? aServer(deployment, dice) : deployment.servers.at(-1)!
+    deployment.removeServer(server)
+    server.signal('SIGTERM')
+    deployment.world.time.after(ms, () => server.kill())
+    return server.host
+  },
+  'other mode'(deployment) {
+    if (deployment.mode === 'no') return 'none'
+    deployment.switchTo(deployment.mode === 'fsync' ? 'receipt' : 'fsync')
+    return deployment.mode
+  },
+} satisfies Record<string, Begin>
+
+export type QuorumFaultKind = FaultKind | keyof typeof QUORUM_FAULTS
+
+export function beginFault(
+  deployment: Deployment,
+  kind: QuorumFaultKind,
+  dice: SeededRandom,
+  ms: number,
+): string {
+  if (Object.hasOwn(FAULTS, kind)) return FAULTS[kind as FaultKind].begin(deployment, dice, ms)
+  return QUORUM_FAULTS[kind as keyof typeof QUORUM_FAULTS](deployment, dice, ms)
+}

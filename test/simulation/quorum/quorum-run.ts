@@ -1,0 +1,169 @@
+/* A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has healed. */
+import type { Action } from '../../../sentinel/core/types.ts'
+import { difference, illness } from '../checkers/health.ts'
+import { type AcceptedLoss, checkLists } from '../checkers/lists.ts'
+import { demand, type Violation } from '../checkers/violation.ts'
+import { checkWriters } from '../checkers/writers.ts'
+import { type Hooks, Run } from '../scenarios/run.ts'
+import { VirtualClient } from '../world/client.ts'
+import type { Machine } from '../world/machine.ts'
+import { Damage } from './damage.ts'
+import { Deployment } from './deployment.ts'
+import { beginFault } from './faults.ts'
+import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
+import type { QuorumPlan } from './plan.ts'
+import { setIllness } from './status.ts'
+
+const STEP_MS = 25
+/** How long the operator watches a set that takes no write before each QUORUM ACCEPT-LOSS. */
+const PATIENCE_MS = 1500
+/** A primary that has acknowledged a write this recently counts as serving. */
+const SERVING_MS = 200
+
+const CLIENTS: Record<string, Habits> = {
+  a: { finds: 'sentinels', appends: 0.8, pauseMs: 100 },
+  b: { finds: 'sticky', appends: 0.8, pauseMs: 150 },
+  c: { finds: 'sticky', appends: 0, pauseMs: 150 },
+  d: { finds: 'any', appends: 0.3, pauseMs: 150 },
+}
+/** In one run of four. */
+const OPTED_OUT: Habits = { finds: 'sticky', appends: 1, pauseMs: 150, optsOut: true }
+
+export class QuorumRun extends Run {
+  private readonly plan: QuorumPlan
+  private readonly deployment: Deployment
+  private readonly damage: Damage
+  private readonly history = new History()
+  /** When the first QUORUM ACCEPT-LOSS was sent that was not refused. */
+  private lossAcceptedAt: number | null = null
+  private lastAcceptAt = 0
+
+  constructor(plan: QuorumPlan, hooks: Hooks) {
+    const deployment = new Deployment(plan.seed, plan.setup, plan.quorum)
+    super(deployment, hooks)
+    this.plan = plan
+    this.deployment = deployment
+    this.damage = new Damage(deployment)
+    for (const server of deployment.servers) this.damage.watch(server)
+    deployment.onNewServer = server => {
+      this.supervise(server)
+      this.damage.watch(server)
+    }
+    for (const sentinel of deployment.sentinels) {
+      sentinel.onStep = actions => {
+        this.votes.stepped(sentinel, actions)
+        if (deployment.onElection.size > 0) this.noticeElection(actions)
+      }
+    }
+  }
+
+  protected toTheEnd(): Violation[] {
+    const { deployment, history, plan } = this
+    const { world } = deployment
+    const clients = this.start()
+    const end = this.schedule(plan.faults, (kind, dice, ms) => beginFault(deployment, kind, dice, ms))
+    while (world.time.now <= Math.max(end, deployment.troubledUntil)) this.step()
+    deployment.onElection.clear()
+    world.note('*', 'the faults have ended')
+    const loss = this.heal()
+    for (const client of clients) client.stop()
+    this.await(() => this.illness() ?? difference(deployment))
+    return [...checkLists(history.operations, this.finalLists(), loss), ...checkWriters(history.operations)]
+  }
+
+  protected totals() {
+    const { operations } = this.history
+    const acknowledged = operations.filter(each => each.kind === 'append' && each.outcome === 'acknowledged')
+    return { acknowledged: acknowledged.length, lossAccepted: this.lossAcceptedAt !== null }
+  }
+
+  protected started(server: Machine): void {
+    this.damage.started(server)
+  }
+
+  protected step(): void {
+    const { deployment, history } = this
+    const { world } = deployment
+    world.run(STEP_MS)
+    const { latest } = history
+    const serving = latest !== null && world.time.now - latest.completedAt < SERVING_MS ? latest.server : null
+    this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
+    const isOn = deployment.mode !== 'no' || !this.plan.quorum.late
+    if (history.isPromised || !isOn || this.illness() !== null) return
+    history.isPromised = true
+    world.note('*', 'the promise holds from here on')
+  }
+
+  private start(): ListClient[] {
+    const { deployment, history } = this
+    const { random } = deployment.world
+    const { late, mode } = this.plan.quorum
+    for (const [i, server] of deployment.servers.entries())
+      deployment.bootIn(server, i && random.between(0, 20))
+    for (const sentinel of deployment.sentinels) deployment.bootIn(sentinel, random.between(25, 50))
+    this.await(() => this.illness())
+    if (late && mode !== 'no') deployment.switchTo(mode)
+    const habits = Object.entries(random.chance(0.25) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
+    const clients = habits.map(([name, each]) => new ListClient(deployment, name, each, history))
+    // Otherwise the faults meet the change of mode.
+    if (random.chance(0.5)) this.await(() => (history.isPromised ? null : this.illness()))
+    return clients
+  }
+
+  /** Returns the time for which the operator has excused losses, if any. */
+  private heal(): AcceptedLoss | null {
+    const { time } = this.deployment.world
+    const start = time.now
+    this.lastAcceptAt = start
+    this.await(() => {
+      const wrong = this.illness() ?? this.silenceSince(start)
+      if (wrong !== null) this.considerLoss()
+      return wrong
+    })
+    const until = time.now
+    this.healedAfterMs = until - start
+    if (this.lossAcceptedAt === null) return null
+    this.await(() => this.silenceSince(until))
+    return { from: this.lossAcceptedAt, until }
+  }
+
+  private considerLoss(): void {
+    const { deployment, history } = this
+    const { random, time } = deployment.world
+    const { now } = time
+    if (now - Math.max(this.lastAcceptAt, history.latest?.completedAt ?? 0) < PATIENCE_MS) return
+    this.lastAcceptAt = now
+    if (!this.damage.hasNoMajority()) return
+    deployment.commands(random.pick(deployment.servers), ['QUORUM ACCEPT-LOSS'], PATIENCE_MS, ([reply]) => {
+      if (!reply?.startsWith('-')) this.lossAcceptedAt ??= now
+    })
+  }
+
+  private illness(): string | null {
+    return illness(this.deployment) ?? setIllness(this.deployment)
+  }
+
+  private silenceSince(moment: number): string | null {
+    return (this.history.latest?.invokedAt ?? -1) >= moment ? null : 'no write is acknowledged'
+  }
+
+  private noticeElection(actions: readonly Action[]): void {
+    const { deployment } = this
+    for (const action of actions) {
+      if (action.type !== 'publish' || action.name !== '+selected-slave') continue
+      const candidate = deployment.servers.find(({ host }) => host === action.payload.split(' ')[2])
+      if (candidate !== undefined) deployment.elects(candidate)
+    }
+  }
+
+  private finalLists(): Map<string, string[]> {
+    const { primaries, world } = this.deployment
+    const client = new VirtualClient(world, primaries[0]!.host)
+    const read = (list: string): [string, string[]] => {
+      const reply = client.ask(`LRANGE ${list} 0 -1`) ?? 'a closed connection'
+      demand(reply.startsWith('*'), 'healing', () => `the last read of ${list} gets ${reply}`)
+      return [list, elementsOf(reply)]
+    }
+    return new Map(LISTS.map(read))
+  }
+}

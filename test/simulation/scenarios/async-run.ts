@@ -1,0 +1,73 @@
+/* A run with asynchronous replication: two clients write, and the checkers look into the servers. */
+import { difference, illness } from '../checkers/health.ts'
+import { HistoryChecker } from '../checkers/histories.ts'
+import { journalOf } from '../checkers/journal.ts'
+import { PromiseChecker } from '../checkers/promises.ts'
+import type { Violation } from '../checkers/violation.ts'
+import type { Machine } from '../world/machine.ts'
+import { Appliance } from './appliance.ts'
+import { Application } from './application.ts'
+import { FAULTS } from './faults.ts'
+import { isPlanned, type Plan } from './plan.ts'
+import { type Hooks, Run } from './run.ts'
+
+const STEP_MS = 100
+const STEPS_PER_DIGEST = 10
+
+export class AsyncRun extends Run {
+  private readonly plan: Plan
+  private readonly promises = new PromiseChecker(this.appliance)
+  private readonly histories = new HistoryChecker()
+  private steps = 0
+
+  constructor(plan: Plan, hooks: Hooks) {
+    super(new Appliance(plan.seed, plan.setup), hooks)
+    this.plan = plan
+  }
+
+  protected toTheEnd(): Violation[] {
+    const { appliance, plan, promises } = this
+    const { world } = appliance
+    for (const server of appliance.servers) appliance.bootIn(server, world.random.between(0, 20))
+    for (const sentinel of appliance.sentinels) appliance.bootIn(sentinel, world.random.between(200, 250))
+    this.await(() => illness(appliance))
+    const applications = ['a', 'b'].map(name => new Application(appliance, name, promises))
+    const end = this.schedule(plan.faults, (kind, dice, ms) => FAULTS[kind].begin(appliance, dice, ms))
+    while (world.time.now <= end) this.step()
+    world.note('*', 'the faults have ended')
+    const before = promises.writes.length
+    const served = (): boolean =>
+      promises.writes.slice(before).some(({ outcome }) => outcome === 'acknowledged')
+    this.await(() => illness(appliance) ?? (served() ? null : 'no write is acknowledged'))
+    this.healedAfterMs = world.time.now - end
+    for (const application of applications) application.stopping = true
+    const busy = (): string | null => (applications.every(({ stopped }) => stopped) ? null : 'a client hangs')
+    this.await(() => busy() ?? illness(appliance) ?? difference(appliance))
+    promises.finish(journalOf(appliance.primaries[0]!), isPlanned(plan))
+    return []
+  }
+
+  protected totals() {
+    const acknowledged = this.promises.writes.filter(({ outcome }) => outcome === 'acknowledged').length
+    return { acknowledged, lossAccepted: false }
+  }
+
+  protected started(server: Machine): void {
+    const { replication } = server.node
+    const { store } = server.node.server
+    this.promises.started(server)
+    replication.onRole.push(() => {
+      if (!replication.isReplica())
+        this.votes.promoted({ host: server.host, priority: store.number('replica-priority') })
+    })
+  }
+
+  protected step(): void {
+    this.appliance.world.run(STEP_MS)
+    const thorough = ++this.steps % STEPS_PER_DIGEST === 0
+    for (const server of this.appliance.servers) {
+      this.histories.look(server, thorough)
+      this.promises.look(server)
+    }
+  }
+}
