@@ -1,5 +1,5 @@
 /* A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has healed. */
-import type { Action } from '../../../sentinel/core/types.ts'
+import type { Action } from '../../../sentinel/core/events.ts'
 import { difference, illness } from '../checkers/health.ts'
 import { type AcceptedLoss, checkLists } from '../checkers/lists.ts'
 import { demand, type Violation } from '../checkers/violation.ts'

@@ -122,9 +122,9 @@ class Socket implements Accepted, Keeper {
   private events: ConnectionEvents | null = null
   private paused = false
   /** Sent and not read yet, as Latin-1. The first `WINDOW` bytes are the system's, and outlive the process. */
-  private unread = ''
+  private underWay = ''
   private carrying = false
-  /** Whether the end of the stream follows `unread`. */
+  /** Whether the end of the stream follows `underWay`. */
   private ended = false
   private readonly kept: Buffer[] = []
   private readonly onDrained: (() => void)[] = []
@@ -169,7 +169,7 @@ class Socket implements Accepted, Keeper {
 
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     if (this.ended) return true
-    this.unread += latin1(buf, start, end - start)
+    this.underWay += latin1(buf, start, end - start)
     this.transmit()
     if (taken === undefined || this.pending() === 0) return true
     this.onDrained.push(taken)
@@ -177,7 +177,7 @@ class Socket implements Accepted, Keeper {
   }
 
   pending(): number {
-    return Math.max(0, this.unread.length - WINDOW) + this.kept.reduce((sum, { length }) => sum + length, 0)
+    return Math.max(0, this.underWay.length - WINDOW) + this.kept.reduce((sum, { length }) => sum + length, 0)
   }
 
   drained(callback: () => void): void {
@@ -206,7 +206,7 @@ class Socket implements Accepted, Keeper {
     this.events = null
     this.kept.length = 0
     this.onDrained.length = 0
-    this.unread = this.unread.slice(0, WINDOW)
+    this.underWay = this.underWay.slice(0, WINDOW)
     this.life.atEnd.delete(this.destroy)
     this.network.sockets.delete(this)
     this.transmit()
@@ -245,7 +245,7 @@ class Socket implements Accepted, Keeper {
   }
 
   private readonly transmit = (): void => {
-    if (this.carrying || this.vanished || this.peer === null || (this.unread.length === 0 && !this.ended))
+    if (this.carrying || this.vanished || this.peer === null || (this.underWay.length === 0 && !this.ended))
       return
     this.carrying = true
     this.network.carry(this.life.host, this.remoteHost, this.arrive, this.wantsToSend)
@@ -262,12 +262,12 @@ class Socket implements Accepted, Keeper {
     }
     if (peer.isClosed || peer.paused || peer.events === null) return
     if (peer.life.isPaused) return peer.life.now(this.transmit)
-    if (this.unread.length === 0) return peer.destroy()
+    if (this.underWay.length === 0) return peer.destroy()
     const { random } = this.network
-    const most = Math.min(this.unread.length, WINDOW)
+    const most = Math.min(this.underWay.length, WINDOW)
     const n = random.below(4) === 0 ? 1 + random.below(most) : most
-    READ_BUFFER.latin1Write(this.unread, 0, n)
-    this.unread = this.unread.slice(n)
+    READ_BUFFER.latin1Write(this.underWay, 0, n)
+    this.underWay = this.underWay.slice(n)
     this.transmit()
     peer.events.data(READ_BUFFER, n)
     if (this.onDrained.length === 0 || this.pending() > 0) return
