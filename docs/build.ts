@@ -87,11 +87,12 @@ ${chapters.join('\n\n')}
 ## Sentinel
 
 \`sentinel monitor <name> <host> <port> <quorum>\` and all other \`sentinel ...\` lines are those of Redis Sentinel, also
-in Valkey's spelling. Two are Holdfast's own:
+in Valkey's spelling. Three are Holdfast's own:
 
 | line | default | |
 |---|---|---|
-| \`sentinel refused-after-milliseconds <name> <ms>\` | \`0\` | a server that refuses connections is down after this time; 0: after \`down-after-milliseconds\` |
+| \`sentinel fast-detection <name> <yes or no>\` | \`yes\` | whether a primary that has crashed is [replaced at once](operations.md#failovers), without waiting for \`down-after-milliseconds\` |
+| \`sentinel refused-after-milliseconds <name> <ms>\` | \`0\` | a server that refuses connections is down after this time, which takes the place of \`fast-detection\`; 0: not set |
 | \`sentinel reboot-guard <name> <yes or no>\` | \`yes\` | whether a primary that restarted with less data than its replicas is replaced |
 
 A sentinel uses the directives below. Other directives of a server's file are accepted, too, and do nothing.

@@ -171,6 +171,15 @@ function time(field: 'masterRebootDownAfterPeriod' | 'refusedAfter'): LoadMaster
   }
 }
 
+function masterFlag(field: 'fastDetection' | 'rebootGuard', option: string): LoadMaster {
+  return (_state, master, [value]) => {
+    const word = lowerCase(value!)
+    if (word !== 'yes' && word !== 'no') return `Please specify yes or no for the ${option} option.`
+    master[field] = word === 'yes'
+    return null
+  }
+}
+
 function script(field: 'notificationScript' | 'clientReconfigScript', what: string): LoadMaster {
   return (state, master, [path]) => {
     if (!state.environment.canExecute(path!)) return `${what} script seems non existing or non executable.`
@@ -216,19 +225,13 @@ const PER_MASTER: Readonly<Record<string, readonly [readonly number[], LoadMaste
   ],
   'master-reboot-down-after-period': [[2], time('masterRebootDownAfterPeriod')],
   'refused-after-milliseconds': [[2], time('refusedAfter')],
-  'reboot-guard': [[2], loadRebootGuard],
+  'fast-detection': [[2], masterFlag('fastDetection', 'fast-detection')],
+  'reboot-guard': [[2], masterFlag('rebootGuard', 'reboot-guard')],
   'config-epoch': [[2], epoch('configEpoch')],
   'leader-epoch': [[2], epoch('leaderEpoch')],
   'rename-command': [[3], loadRename],
   'known-replica': [[3], loadKnownReplica],
   'known-sentinel': [[3, 4], loadKnownSentinel],
-}
-
-function loadRebootGuard(_state: SentinelState, master: Master, [value]: readonly string[]): string | null {
-  const word = lowerCase(value!)
-  if (word !== 'yes' && word !== 'no') return 'Please specify yes or no for the reboot-guard option.'
-  master.rebootGuard = word === 'yes'
-  return null
 }
 
 function loadRename(_state: SentinelState, master: Master, [from, to]: readonly string[]): string | null {

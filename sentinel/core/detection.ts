@@ -4,18 +4,20 @@
  * Redis asks its peers once a second. Here they are asked as soon as SDOWN is reached and then every 150 ms
  * until the quorum is complete; and when a peer asks about a primary that does not respond to us either, we
  * ask that peer in return. PINGs are sent ten times per down-after (at least once a second, as in Redis), so
- * a frozen server is noticed within 1.1 times down-after.
+ * a frozen server is noticed within 1.1 times down-after. crash.ts notices a dead one sooner.
  */
 
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
+import { hasCrashed } from './crash.ts'
 import type { Reply } from './events.ts'
 import type { Instance, Master } from './types.ts'
 
 const PING_MIN_MS = 50
 /** The interval of questions while waiting for the quorum. */
 const ASK_EAGER_MS = 150
-const ASK_BACK_MS = 20
+/** With this many pending requests we do not ask back, so that a flood cannot displace our PINGs. */
+const ASK_BACK_PENDING_MAX = 8
 /** A peer's reply "down" is valid for this many ask periods. */
 const DOWN_REPLY_VALID_PERIODS = 5
 
@@ -53,7 +55,8 @@ function silence(inst: Instance, now: number): number {
   return inst.command.connected ? 0 : now - inst.lastAvailTime
 }
 
-function looksDown(step: Step, master: Master, inst: Instance): boolean {
+/** Whether the peer is down by any rule but that of a crash. */
+export function looksDown(step: Step, master: Master, inst: Instance): boolean {
   const { now, state } = step
   if (silence(inst, now) > master.downAfter) return true
   if (master.refusedAfter > 0 && inst.refusedSince !== 0 && now - inst.refusedSince > master.refusedAfter)
@@ -67,7 +70,7 @@ function looksDown(step: Step, master: Master, inst: Instance): boolean {
 
 /** Enters or leaves SDOWN. Returns whether it was entered now. */
 export function checkSdown(step: Step, master: Master, inst: Instance): boolean {
-  const down = looksDown(step, master, inst)
+  const down = looksDown(step, master, inst) || (inst === master.primary && hasCrashed(step, master))
   if (down === inst.sdown) return false
   inst.sdown = down
   if (down) inst.sdownSince = step.now
@@ -126,7 +129,7 @@ export function askPeers(step: Step, master: Master): void {
 export function askBack(step: Step, master: Master): void {
   if (!master.primary.sdown || master.odown || step.state.tilt) return
   for (const peer of master.sentinels.values()) {
-    if (step.now - peer.lastAskSent >= ASK_BACK_MS) ask(step, master, peer, '*')
+    if (!peer.masterDown && peer.pending < ASK_BACK_PENDING_MAX) ask(step, master, peer, '*')
   }
 }
 

@@ -3,7 +3,8 @@
  * asks, and its vote is on disk before any other process learns of it (saving.ts explains what happens when
  * the disk refuses). A candidate needs a majority of all known sentinels, and at least the quorum.
  *
- * Departures from Redis: candidates start within 80 ms of ODOWN instead of within a second, and one that was
+ * Departures from Redis: instead of waiting for a random time, the sentinels stand in a fixed order, the
+ * first at once, so that they do not split the vote when all reach ODOWN at the same instant. One that was
  * not elected tries again within two seconds in a new epoch, while Redis waits twice failover-timeout (six
  * minutes by default). To compensate, a sentinel that has voted for another does not stand itself for a
  * limited time, which is longer while that leader's hellos arrive; and an elected leader at work replies with
@@ -19,8 +20,8 @@ import { abstains, mayHaveVoted } from './saving.ts'
 import { votesNeeded } from './state.ts'
 import type { Instance, Master } from './types.ts'
 
-/** The maximum random delay between ODOWN and candidacy, so that not all sentinels start at once. */
-const DESYNC_MS = 80
+/** The time that a sentinel has to save its vote and ask for ours, before the next in the order stands. */
+const TURN_MS = 75
 /** The maximum duration of a candidacy; see `doublings`. */
 const CANDIDACY_MS = 1000
 const DOUBLINGS_MAX = 3
@@ -86,9 +87,20 @@ export function failoverIsDue(step: Step, master: Master): boolean {
     master.failoverScheduledAt = 0
     return false
   }
-  if (master.failoverScheduledAt === 0)
-    master.failoverScheduledAt = step.now + randomBelow(step.state, DESYNC_MS)
-  return step.now >= master.failoverScheduledAt
+  if (master.failoverScheduledAt === 0) master.failoverScheduledAt = step.now
+  return step.now >= master.failoverScheduledAt + TURN_MS * sentinelsAhead(step, master)
+}
+
+/**
+ * How many reachable sentinels stand before us. The order is that of the run IDs; it begins one later in each
+ * epoch, so that a sentinel that cannot win is not always the first.
+ */
+function sentinelsAhead({ state }: Step, { sentinels }: Master): number {
+  const ids = [state.myid, ...sentinels.keys()].sort()
+  const first = state.currentEpoch % ids.length
+  const order = [...ids.slice(first), ...ids.slice(0, first)]
+  const ahead = order.slice(0, order.indexOf(state.myid)).map(id => sentinels.get(id)!)
+  return ahead.filter(peer => peer.command.connected && !peer.sdown).length
 }
 
 /** Whether our own vote is still for ourselves: we may have voted for another candidate in a later epoch. */

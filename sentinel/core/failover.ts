@@ -10,11 +10,13 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
-import { isError } from './detection.ts'
+import { heirOf } from './crash.ts'
+import { isError, looksDown } from './detection.ts'
 import { askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
 import type { Reply } from './events.ts'
 import { askToHandOver, endPause, refusalOf, settleHandover } from './handover.ts'
 import { sendHello } from './hello.ts'
+import { openLinks } from './links.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
@@ -23,6 +25,10 @@ import type { FailoverState, Instance, Master } from './types.ts'
 
 /** How long the leader waits for INFO newer than its candidacy, in order to compare current offsets, ms. */
 const FRESH_OFFSETS_MS = 150
+/** How long the leader waits for the evidence of a crash to be complete again, ms. */
+const EVIDENCE_MS = 1000
+/** An older refusal does not allow a promotion, ms. */
+const REFUSAL_VALID_MS = 250
 const PROMOTION_MAX_MS = 5000
 const PROMOTION_RESEND_MS = 1000
 /** A Holdfast server reports a change of role itself; others have to be polled. */
@@ -105,13 +111,19 @@ function crash(step: Step): void {
 
 function select(step: Step, master: Master): void {
   const { state, now } = step
+  const early = !master.failoverForced && !looksDown(step, master, master.primary)
+  if (early && !isStillDead(step, master)) return
   if (now - master.failoverStateTime < FRESH_OFFSETS_MS) {
     for (const replica of master.replicas.values()) {
       const stale = replica.infoPending && replica.infoRefresh < master.failoverStartTime
       if (stale && !replica.sdown && replica.priority !== 0) return
     }
   }
-  const chosen = selectReplica(state, master, now, master.successor)
+  const chosen = early ? heirOf(step, master) : selectReplica(state, master, now, master.successor)
+  if (chosen === null && early) {
+    if (now - master.failoverStateTime < EVIDENCE_MS) return
+    master.primary.crash = null
+  }
   if (chosen === null) {
     const wait = Math.min(
       NO_REPLICA_RETRY_MAX_MS,
@@ -128,6 +140,22 @@ function select(step: Step, master: Master): void {
   step.event('notice', '+failover-state-send-slaveof-noone', master, chosen)
 }
 
+/**
+ * Whether the primary has refused a connection since the election. If it is back, or does not refuse, the
+ * failover ends: nothing has been changed yet.
+ */
+function isStillDead(step: Step, master: Master): boolean {
+  const { primary, failoverStateTime } = master
+  const { crash } = primary
+  if (crash?.proven && step.now - Math.max(crash.refusedAt, failoverStateTime) < EVIDENCE_MS) {
+    const recent = crash.refusedAt >= Math.max(failoverStateTime, step.now - REFUSAL_VALID_MS)
+    if (recent && primary.command.id === null) return true
+    primary.command.retryAt = step.now
+    openLinks(step, master, primary)
+  } else abort(step, master, '-failover-abort-master-is-back', retryDelay(step, master))
+  return false
+}
+
 /** Makes our primary a primary again. Redis leaves the set without one until an operator does that. */
 function reinstate(step: Step, master: Master): void {
   const { primary } = master
@@ -136,7 +164,7 @@ function reinstate(step: Step, master: Master): void {
   requestInfo(step, master, primary)
 }
 
-function promotionPatience(master: Master): number {
+export function promotionPatience(master: Master): number {
   return Math.min(PROMOTION_MAX_MS, master.failoverTimeout)
 }
 
@@ -170,7 +198,7 @@ function waitForPromotion(step: Step, master: Master): void {
   const { now } = step
   const chosen = master.promoted!
   if (now - master.failoverStateTime > promotionPatience(master)) {
-    if (master.handover !== 'no') endPause(step, master)
+    if (master.handover !== 'no' || master.primaryPaused) endPause(step, master)
     abort(step, master, '-failover-abort-slave-timeout', retryDelay(step, master))
     return
   }
@@ -235,4 +263,5 @@ function announcePromotion(step: Step, master: Master, inst: Instance): void {
   for (const peer of master.sentinels.values()) sendHello(step, master, peer)
   if (master.handover === 'no') demotePredecessor(step, master, inst)
   else settleHandover(step, master, inst)
+  if (master.primaryPaused) endPause(step, master)
 }

@@ -56,7 +56,8 @@ function asListed(step: Step, primary: Instance, { host, port }: Instance): List
 
 /** Whether writes are paused there: a hello would have to wait, and so would everything we send after it. */
 export function holdsWrites(master: Master, inst: Instance): boolean {
-  return inst === master.primary && master.handover !== 'no' && master.failoverState === 'wait_promotion'
+  if (inst !== master.primary || master.failoverState !== 'wait_promotion') return false
+  return master.handover !== 'no' || master.primaryPaused
 }
 
 /** Why the primary does not hand over; null: it has begun. */

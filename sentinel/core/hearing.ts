@@ -8,9 +8,10 @@
  *
  * Departs from Redis, which believes every hello.
  */
-import { ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import { ROLE_CHANGED, SHUTTING_DOWN } from '../../shared/replication/hello.ts'
 import { followHearsay, followPeer, raiseEpoch } from './configuration.ts'
 import type { Step } from './context.ts'
+import { noteShutdown } from './crash.ts'
 import { leaderGreeted } from './election.ts'
 import type { LinkId } from './events.ts'
 import { type Hello, parseHello } from './hello.ts'
@@ -49,6 +50,7 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   instance.pubsub.lastActivity = step.now
   if (text.length > MESSAGE_MAX) return
   if (text === ROLE_CHANGED) roleChanged(step, master, instance)
+  else if (text === SHUTTING_DOWN) noteShutdown(step, instance)
   else if (text.startsWith(CHALLENGE)) answerChallenge(step, master, instance, text)
   else if (text.startsWith(PROOF)) {
     const hello = provenHello(step, master, text)

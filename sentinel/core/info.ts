@@ -68,6 +68,7 @@ function noteField(inst: Instance, name: string, value: string): void {
 function noteRunId(step: Step, master: Master, inst: Instance, runId: string): void {
   if (inst.runId !== '' && inst.runId !== runId) {
     step.event('notice', '+reboot', master, inst)
+    inst.shutdownAt = 0
     if (inst.kind === 'master' && master.masterRebootDownAfterPeriod !== 0) inst.rebootSince = step.now
     if (inst.kind === 'master') {
       primaryRebooted(step, master)

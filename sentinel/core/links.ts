@@ -7,7 +7,9 @@
  */
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
+import { isExpectedBack, noteAttempt, noteConnection, noteLoss } from './crash.ts'
 import type { LinkKind } from './events.ts'
+import { TICK_PERIOD_MS } from './events.ts'
 import { peerPassword } from './state.ts'
 import type { Instance, LinkOwner, Master } from './types.ts'
 
@@ -60,17 +62,24 @@ export function linkUp(step: Step, id: number, localAddress: string): LinkOwner 
   link.failures = 0
   link.lastActivity = step.now
   instance.refusedSince = 0
-  if (kind === 'command') instance.localAddress = localAddress
+  if (kind === 'pubsub') return owner
+  instance.localAddress = localAddress
+  instance.pubsub.retryAt = step.now
+  noteConnection(instance)
   return owner
 }
 
-/** Records that the link ended by itself, and when to try again. */
-export function linkDown(step: Step, id: number, reason: string, refused: boolean): void {
+/** Records that the link ended by itself, and tries again now or later. Returns its owner, like linkUp. */
+export function linkDown(step: Step, id: number, reason: string, refused: boolean): LinkOwner | null {
   const { state, now } = step
   const owner = state.links.get(id)
-  if (owner === undefined) return
+  if (owner === undefined) return null
   const { master, instance, kind } = owner
   const link = instance[kind]
+  // A peer that closes each connection right away must not make us spin.
+  const lasted = link.connected && now - link.since >= TICK_PERIOD_MS
+  if (kind === 'command' && link.connected) noteLoss(step, master, instance)
+  else if (kind === 'command') noteAttempt(step, instance, refused)
   if (!link.connected) {
     step.event(
       'debug',
@@ -83,9 +92,13 @@ export function linkDown(step: Step, id: number, reason: string, refused: boolea
     if (!refused) instance.refusedSince = 0
   }
   forget(step, owner, id)
-  link.retryAt =
-    link.failures === 0 ? now : now + Math.min(RETRY_MAX_MS, RETRY_FIRST_MS << Math.min(link.failures, 8))
+  const watched = kind === 'command' && isExpectedBack(master, instance, now)
+  const wait = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS << Math.min(link.failures, 8))
+  link.retryAt = link.failures === 0 || watched ? now : now + wait
   link.failures++
+  const undecided = watched && instance.crash?.refusedAt === 0 && link.failures === 2
+  if (lasted || undecided) open(step, master, instance, kind)
+  return owner
 }
 
 /** Removes the state of a link that has ended: its requests will get no reply. */

@@ -3,6 +3,7 @@
  * period.
  */
 import type { Step } from './context.ts'
+import { awaitsReport } from './crash.ts'
 import { pingPeriod, sendPing } from './detection.ts'
 import { requestInfo } from './failover.ts'
 import { holdsWrites } from './handover.ts'
@@ -33,7 +34,8 @@ export function converse(step: Step, master: Master, inst: Instance): void {
   if (inst.kind !== 'sentinel' && now - inst.lastInfoSent >= infoPeriod(step, master, inst)) {
     requestInfo(step, master, inst)
   }
-  if (now - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
+  const starting = inst.crash !== null && inst.actPingTime === 0
+  if (starting || now - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
   const greets = inst.lastHelloSent === 0 || now - inst.lastHelloSent >= state.periods.publish
   if (greets && !holdsWrites(master, inst)) sendHello(step, master, inst)
 }
@@ -47,7 +49,10 @@ function infoPeriod(step: Step, master: Master, inst: Instance): number {
     const fresh = step.now - inst.command.since < NEW_PRIMARY_MS
     return eager || fresh ? Math.min(INFO_EAGER_MS, usual) : usual
   }
-  if (inst.reconf === 'sent' || inst.reconf === 'inprog') return Math.min(INFO_FAILOVER_MS, usual)
+  if (awaitsReport(master, inst, step.now)) return 0
+  // Some clients wait for the end of the failover, and a replica usually continues within milliseconds.
+  if (inst.reconf === 'sent' || inst.reconf === 'inprog')
+    return Math.min(INFO_FAILOVER_MS, usual, inst.infoPending ? usual : (step.now - inst.reconfSentTime) / 2)
   // A primary that has just returned may lack data that its replicas have: they find out within seconds.
   const returned = step.now - master.primary.command.since < NEW_PRIMARY_MS
   if (returned && !inst.masterLinkUp) return Math.min(INFO_FAILOVER_MS, usual)

@@ -211,6 +211,7 @@ function masterFields(found: Master, now: number): [string, string | number][] {
     ['parallel-syncs', found.parallelSyncs],
   ]
   // Our own fields are omitted at their defaults, because clients may compare the list with Redis's.
+  if (!found.fastDetection) fields.push(['fast-detection', 'no'])
   if (!found.rebootGuard) fields.push(['reboot-guard', 'no'])
   if (found.rebootBehindSince !== 0) fields.push(['reboot-behind-time', now - found.rebootBehindSince])
   if (found.notificationScript !== null) fields.push(['notification-script', found.notificationScript])

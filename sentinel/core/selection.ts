@@ -30,14 +30,24 @@ export function selectReplica(
   now: number,
   only: Instance | null = null,
 ): Instance | null {
+  return candidates(state, master, now, only)[0] ?? null
+}
+
+/** The replicas that may be promoted, the best first. */
+export function candidates(
+  state: SentinelState,
+  master: Master,
+  now: number,
+  only: Instance | null = null,
+): Instance[] {
   const fit = [...master.replicas.values()].filter(replica => {
     if (only !== null && replica !== only) return false
     return isFit(state, master, replica, now) && !isBlank(master, replica, now)
   })
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))
-  if (keepers.length > 0) return keepers.toSorted((a, b) => compare(a, b, heldOffset))[0]!
-  if (master.rebootBehindSince !== 0) return null
-  return fit.toSorted((a, b) => compare(a, b, replica => replica.replOffset))[0] ?? null
+  if (keepers.length > 0) return keepers.toSorted((a, b) => compare(a, b, heldOffset))
+  if (master.rebootBehindSince !== 0) return []
+  return fit.toSorted((a, b) => compare(a, b, replica => replica.replOffset))
 }
 
 /**

@@ -68,6 +68,14 @@ function periodOption(field: 'masterRebootDownAfterPeriod' | 'refusedAfter'): Ma
   }
 }
 
+function switchOption(field: 'fastDetection' | 'rebootGuard'): MasterOption {
+  return (_step, master, value) => {
+    const flag = yesNo(value)
+    if (flag !== null) master[field] = flag
+    return flag !== null
+  }
+}
+
 function credentialOption(field: 'authPass' | 'authUser'): MasterOption {
   return (step, master, value) => {
     master[field] = value === '' ? null : value
@@ -87,11 +95,8 @@ const MASTER_OPTIONS: Readonly<Record<string, MasterOption>> = {
   'auth-user': credentialOption('authUser'),
   'master-reboot-down-after-period': periodOption('masterRebootDownAfterPeriod'),
   'refused-after-milliseconds': periodOption('refusedAfter'),
-  'reboot-guard': (_step, master, value) => {
-    const flag = yesNo(value)
-    if (flag !== null) master.rebootGuard = flag
-    return flag !== null
-  },
+  'fast-detection': switchOption('fastDetection'),
+  'reboot-guard': switchOption('rebootGuard'),
 }
 
 export function setMaster(step: Step, args: readonly string[]): Answer {

@@ -94,6 +94,8 @@ export function createInstance(
     lastAvailTime: now,
     lastHelloSent: 0,
     refusedSince: 0,
+    crash: null,
+    shutdownAt: 0,
     sdown: false,
     sdownSince: 0,
     scriptKillSent: false,
@@ -151,6 +153,8 @@ export function resetInstance(inst: Instance, kind: InstanceKind, name: string, 
   inst.lastPongTime = now
   inst.lastAvailTime = now
   inst.refusedSince = 0
+  // A primary that was replaced after its crash is still expected back.
+  if (kind === 'master') inst.crash = null
   inst.sdown = false
   inst.sdownSince = 0
   inst.scriptKillSent = false
@@ -179,6 +183,7 @@ function createMaster(
     quorum,
     downAfter: state.periods.defaultDownAfter,
     refusedAfter: 0,
+    fastDetection: true,
     failoverTimeout: state.periods.defaultFailoverTimeout,
     parallelSyncs: 1,
     masterRebootDownAfterPeriod: 0,
@@ -216,6 +221,7 @@ function createMaster(
     failoverAttempts: 0,
     foreignVoteSince: 0,
     promoted: null,
+    primaryPaused: false,
     resetAsked: false,
   }
 }

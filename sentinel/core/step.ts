@@ -3,6 +3,7 @@
 import { runCommand } from './commands.ts'
 import { followPeersAgain } from './configuration.ts'
 import { Step } from './context.ts'
+import { awaitsReport, hasCrashed } from './crash.ts'
 import {
   askPeers,
   checkOdown,
@@ -20,6 +21,7 @@ import { converse, watch } from './monitor.ts'
 import { checkReboot } from './reboot.ts'
 import { repairReplicas } from './repairs.ts'
 import { resetAfterFailover } from './reset.ts'
+import { demoteReturned, holdReturned } from './return.ts'
 import { askAgain, saved, saveFailed } from './saving.ts'
 import { runScripts, scriptExited, scriptStarted } from './scripts.ts'
 import { allInstances } from './state.ts'
@@ -45,7 +47,7 @@ function dispatch(step: Step, event: Event): void {
       becameConnected(step, event.link, event.localAddress)
       break
     case 'linkDown':
-      linkDown(step, event.link, event.reason, event.refused)
+      becameDisconnected(step, event.link, event.reason, event.refused)
       break
     case 'reply':
       receiveReply(step, event.request, event.reply)
@@ -94,11 +96,30 @@ function becameConnected(step: Step, link: LinkId, localAddress: string): void {
     if (master.sentinels.size === 0) instance.lastHelloSent = 0
     return
   }
+  holdReturned(step, master, instance)
   if (instance.kind !== 'sentinel') requestInfo(step, master, instance)
   instance.lastPingTime = 0
   instance.lastHelloSent = 0
   converse(step, master, instance)
+  if (instance.crash !== null) reconsider(step, master)
   advanceFailover(step, master)
+}
+
+function becameDisconnected(step: Step, link: LinkId, reason: string, refused: boolean): void {
+  const owner = linkDown(step, link, reason, refused)
+  if (owner === null || owner.kind !== 'command' || owner.instance.crash === null) return
+  const { master } = owner
+  for (const replica of master.replicas.values()) {
+    if (awaitsReport(master, replica, step.now)) requestInfo(step, master, replica)
+  }
+  reconsider(step, master)
+}
+
+/** The evidence of a crash may have changed. Silence is judged only in ticks, which notice our own stalls. */
+function reconsider(step: Step, master: Master): void {
+  if (step.state.tilt || master.primary.crash === null) return
+  if (master.primary.sdown || hasCrashed(step, master)) checkSdown(step, master, master.primary)
+  judge(step, master)
 }
 
 function tick(step: Step): void {
@@ -155,10 +176,12 @@ function receiveReply(step: Step, id: RequestId, reply: Reply): void {
     case 'ping':
       receivePong(step, master, instance, reply)
       if (instance.sdown && !state.tilt) checkSdown(step, master, instance)
+      demoteReturned(step, master, instance, reply)
       break
     case 'info':
       receiveInfo(step, master, instance, reply)
       followPeersAgain(step, master)
+      reconsider(step, master)
       break
     case 'role':
       receiveRole(step, master, instance, reply)

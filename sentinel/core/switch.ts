@@ -19,6 +19,7 @@ export function clearFailover(step: Step, master: Master): void {
   master.successor = null
   master.failoverScheduledAt = 0
   master.promoted = null
+  master.primaryPaused = false
   for (const replica of master.replicas.values()) replica.reconf = 'none'
 }
 

@@ -20,6 +20,17 @@ export interface Link {
   lastActivity: number
 }
 
+/** What we have seen since the connection to a primary ended (crash.ts). */
+export interface Crash {
+  readonly lostAt: number
+  /** When the last attempt that was refused began; 0: none was. */
+  refusedAt: number
+  /** When we last tried it and were refused, or answered with LOADING. */
+  idleAt: number
+  /** A replica has borne it out. */
+  proven: boolean
+}
+
 export type InstanceKind = 'master' | 'slave' | 'sentinel'
 
 /** A peer that we monitor. Times are `now` values; 0 means never, unless stated otherwise. */
@@ -48,6 +59,10 @@ export interface Instance {
   lastHelloSent: number
   /** Since when its host has refused all connection attempts; 0: it does not. */
   refusedSince: number
+  /** A primary, or a former one: from the end of its connection until it serves again; otherwise null. */
+  crash: Crash | null
+  /** When its process announced a shutdown. */
+  shutdownAt: number
 
   sdown: boolean
   sdownSince: number
@@ -133,8 +148,10 @@ export interface Master {
   name: string
   quorum: number
   downAfter: number
-  /** Not in Redis: SDOWN after this long if the peer refuses connections; 0: same as downAfter. */
+  /** Not in Redis: SDOWN after this long if the peer refuses connections; 0: not set. */
   refusedAfter: number
+  /** Not in Redis: a primary that has crashed is SDOWN at once, unless refusedAfter is set. */
+  fastDetection: boolean
   failoverTimeout: number
   parallelSyncs: number
   masterRebootDownAfterPeriod: number
@@ -185,13 +202,15 @@ export interface Master {
   failoverStateTime: number
   /** No automatic failover starts before this time. */
   failoverNotBefore: number
-  /** When the next automatic failover starts (after a short random delay); 0: none is scheduled. */
+  /** Since when an automatic failover has been waiting for our turn; 0: none is. */
   failoverScheduledAt: number
   /** Number of consecutive failovers that did not succeed. */
   failoverAttempts: number
   /** When we first voted for another leader in the current outage; 0: we have not. */
   foreignVoteSince: number
   promoted: Instance | null
+  /** We have paused the writes of a primary that came back during the promotion. */
+  primaryPaused: boolean
   /** SENTINEL RESET came when the failover could no longer be cancelled. */
   resetAsked: boolean
 }

@@ -12,11 +12,14 @@ import { utf8 } from '../../shared/config/split-args.ts'
 import type { Resolver } from '../node/ports.ts'
 
 const FRESH_MS = 5000
+/** A crashed primary is tried with every tick; its name is resolved again only this often. */
+const DISTRUST_MS = 250
 
 interface Entry {
   address: string | null
   /** Time of the last success, from performance.now(). */
   learnedAt: number
+  distrustedAt: number
   /** The current lookup, if any. */
   asking: Promise<string | null> | null
 }
@@ -65,13 +68,16 @@ export class Names implements Resolver {
   /** There was no response at the known address: resolves the name again for the next attempt. */
   distrust(host: string): void {
     const entry = this.entries.get(host)
-    if (entry !== undefined && entry.address !== null) void this.refresh(host, entry)
+    if (entry === undefined || entry.address === null) return
+    if (performance.now() - entry.distrustedAt < DISTRUST_MS) return
+    entry.distrustedAt = performance.now()
+    void this.refresh(host, entry)
   }
 
   private entry(host: string): Entry {
     let entry = this.entries.get(host)
     if (entry === undefined) {
-      entry = { address: null, learnedAt: 0, asking: null }
+      entry = { address: null, learnedAt: 0, distrustedAt: -DISTRUST_MS, asking: null }
       this.entries.set(host, entry)
     }
     return entry

@@ -6,3 +6,6 @@ export const HELLO_CHANNEL = '__sentinel__:hello'
  * at once, not with their next INFO. Redis's sentinels ignore messages without the eight fields of a hello.
  */
 export const ROLE_CHANGED = 'role-changed'
+
+/** Published there by a server that begins an orderly shutdown, so that its end is not taken for a crash. */
+export const SHUTTING_DOWN = 'shutting-down'

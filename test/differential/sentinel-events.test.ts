@@ -55,6 +55,7 @@ class World {
       `sentinel notification-script ${masterName} ${this.script('notified')}`,
       `sentinel client-reconfig-script ${masterName} ${this.script('reconfigured')}`,
     ]
+    if (!this.real) lines.push(`sentinel fast-detection ${masterName} no`)
     const port = await this.port(name)
     const file = join(this.cluster.directory, `${name}.conf`)
     writeFileSync(file, `${[`port ${port}`, `bind ${host}`, ...lines].join('\n')}\n`)

@@ -51,6 +51,7 @@ const WORDS: Record<string, Words> = {
   '+failover-end-for-timeout': () => ['The failover timed out; some replicas do not follow yet', 'bad'],
   '-failover-abort-no-good-slave': () => ['The failover was aborted: no replica is fit to take over', 'bad'],
   '-failover-abort-not-elected': () => ['The failover was aborted: this sentinel was not elected', 'neutral'],
+  '-failover-abort-master-is-back': () => ['The failover was called off: the primary is back', 'good'],
   '-failover-abort-master-timeout': () => ['The failover was aborted: the primary did not hand over', 'bad'],
   '-failover-abort-slave-timeout': () => ['The failover was aborted: the replica did not take over', 'bad'],
 }

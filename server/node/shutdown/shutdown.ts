@@ -5,9 +5,11 @@
  */
 
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
+import { HELLO_CHANNEL, SHUTTING_DOWN } from '../../../shared/replication/hello.ts'
 import type { Server } from '../../engine/server.ts'
 import type { ShutdownControl, ShutdownOptions } from '../../subsystems.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
@@ -58,6 +60,8 @@ export class Shutdown implements ShutdownControl {
     this.attempt = attempt
     this.server.shuttingDown = true
     this.log.notice('User requested shutdown...')
+    this.turns.begin()
+    this.server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(SHUTTING_DOWN))
     // The replies of this turn must leave first.
     this.turns.timers.soon(() => runTask(this.run(attempt, options)))
   }

@@ -19,6 +19,8 @@ import { counter, info, linked, serversOfEachTest } from './replication-fixture.
 
 const KEYS = 1000
 const DOWN_AFTER = `sentinel down-after-milliseconds ${masterName} 30000`
+/** Otherwise the primary is replaced before it is back. */
+const PATIENT = `sentinel fast-detection ${masterName} no`
 
 describe('three servers and three sentinels with down-after 30 s', () => {
   let cluster: Cluster
@@ -32,7 +34,7 @@ describe('three servers and three sentinels with down-after 30 s', () => {
     for (const server of servers) await server.start()
     for (const replica of servers.slice(1)) await linked(replica)
     const sentinelPorts = await Promise.all([0, 1, 2].map(() => freePort()))
-    sentinels = sentinelPorts.map(port => cluster.sentinel(port, ports[0]!, [DOWN_AFTER]))
+    sentinels = sentinelPorts.map(port => cluster.sentinel(port, ports[0]!, [DOWN_AFTER, PATIENT]))
     await Promise.all(sentinels.map(sentinel => sentinel.start()))
     await settled(sentinels, 2)
   })

@@ -176,7 +176,8 @@ describe.each([
       await sentinel.ask('PUBLISH', '__sentinel__:hello', hello)
       await primary?.ask('PUBLISH', '__sentinel__:hello', hello)
     }
-    const liar = createServer(socket => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(base + 6, host)
+    const liar = createServer(socket => socket.on('error', () => {}).end('HTTP/1.1 400 Bad Request\r\n\r\n'))
+    liar.listen(base + 6, host)
     clients.push({ close: () => liar.close() })
     expect(await sentinel.ask('SENTINEL', 'MONITOR', 'liar', host, base + 6, 1)).toBe('OK')
     await until(

@@ -57,6 +57,7 @@ export class Network {
   private readonly clock: VirtualClock
   private readonly random: SeededRandom
   private readonly blocked = new Set<string>()
+  private readonly rejected = new Set<string>()
   private readonly processes = new Map<string, Process>()
   private readonly connections = new Set<Connection>()
 
@@ -77,7 +78,17 @@ export class Network {
     this.blocked.add(`${from}>${to}`)
   }
 
+  /** A firewall resets the connections from one host to another, and refuses new ones. */
+  reject(from: string, to: string): void {
+    this.rejected.add(`${from}>${to}`)
+    for (const connection of [...this.connections]) {
+      if (connection.from.host !== from || connection.to.host !== to) continue
+      this.reset(connection, 'Connection reset by peer')
+    }
+  }
+
   heal(): void {
+    this.rejected.clear()
     this.blocked.clear()
   }
 
@@ -143,8 +154,8 @@ export class Network {
     if (to === undefined) return connection
     this.connections.add(connection)
     this.carry(connection, true, () => {
-      if (to.alive) to.accepted(connection)
-      const refused = !to.alive
+      const refused = !to.alive || this.rejected.has(`${from.host}>${host}`)
+      if (!refused) to.accepted(connection)
       this.carry(connection, false, () => {
         settled = true
         if (!refused) {

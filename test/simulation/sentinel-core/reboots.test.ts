@@ -9,6 +9,7 @@ import {
   acknowledgedByAll,
   DECIDED_MAX_MS,
   failovers,
+  PATIENT,
   reboot,
   runHarmless,
   runLoss,
@@ -17,6 +18,7 @@ import {
 
 const RUNS = process.env.HOLDFAST_SEED === undefined ? 60 : 1
 const FIRST = Number(process.env.HOLDFAST_SEED ?? 1)
+const GUARDED = { downAfter: 30_000, directives: [PATIENT] }
 const SEEDS = Array.from({ length: RUNS }, (_, i) => FIRST + i)
 
 /**
@@ -29,7 +31,7 @@ function decided({ cluster, old }: ReturnType<typeof reboot>): number | null {
 
 describe('a primary that is back at once without its data', () => {
   test('is replaced within seconds, though down-after is 30 s, and told in this order', () => {
-    const cluster = settledCluster(1, { downAfter: 30_000 })
+    const cluster = settledCluster(1, GUARDED)
     const rebooted = reboot(cluster, 'empty')
     expect(decided(rebooted)).toBeLessThanOrEqual(5000)
     cluster.run(1000)
@@ -44,14 +46,14 @@ describe('a primary that is back at once without its data', () => {
   })
 
   test.each([1, 2, 3])('also when %i of three sentinels restart with it', count => {
-    const rebooted = reboot(settledCluster(2, { downAfter: 30_000 }), 'empty', count)
+    const rebooted = reboot(settledCluster(2, GUARDED), 'empty', count)
     expect(decided(rebooted)).toBeLessThanOrEqual(8000)
     rebooted.cluster.run(1000)
     for (const { data } of rebooted.cluster.servers) expect(holds(data, rebooted.acknowledged)).toBe(true)
   })
 
   test('or with an old file', () => {
-    const cluster = settledCluster(3, { downAfter: 30_000 })
+    const cluster = settledCluster(3, GUARDED)
     cluster.servers[0]!.save()
     cluster.run(2000)
     const rebooted = reboot(cluster, 'saved')
@@ -61,7 +63,7 @@ describe('a primary that is back at once without its data', () => {
   })
 
   test('stays the primary, and empties the others, where both guards are off, as with Redis', () => {
-    const cluster = settledCluster(4, { downAfter: 30_000, directives: ['reboot-guard m no'] })
+    const cluster = settledCluster(4, { downAfter: 30_000, directives: [PATIENT, 'reboot-guard m no'] })
     for (const server of cluster.servers) server.guardSeconds = 0
     const { acknowledged, old } = reboot(cluster, 'empty')
     cluster.run(10_000)
@@ -71,7 +73,7 @@ describe('a primary that is back at once without its data', () => {
   })
 
   test('is followed in the end where the sentinels’ guard is off, or there are none', () => {
-    const cluster = settledCluster(5, { downAfter: 30_000, directives: ['reboot-guard m no'] })
+    const cluster = settledCluster(5, { downAfter: 30_000, directives: [PATIENT, 'reboot-guard m no'] })
     const { acknowledged, old } = reboot(cluster, 'empty')
     cluster.run(18_000)
     expect(cluster.servers.filter(({ data }) => holds(data, acknowledged))).toHaveLength(2)
@@ -81,7 +83,7 @@ describe('a primary that is back at once without its data', () => {
   })
 
   test('is not replaced by a minority', () => {
-    const cluster = settledCluster(6, { downAfter: 30_000 })
+    const cluster = settledCluster(6, GUARDED)
     cluster.isolate([cluster.sentinels[0]!.host, ...cluster.servers.map(({ host }) => host)])
     const { old } = reboot(cluster, 'empty')
     cluster.run(10_000)

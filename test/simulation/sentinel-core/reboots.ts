@@ -15,6 +15,9 @@ const SETTLED_MAX_MS = 15_000
  */
 export const DECIDED_MAX_MS = 12_000
 
+/** Leaves the decision to the guards: otherwise the primary is replaced before it is back. */
+export const PATIENT = 'fast-detection m no'
+
 export interface Reboot {
   cluster: Cluster
   /** The server that was the primary. */
@@ -114,6 +117,7 @@ function lossCluster(seed: number): Cluster {
     sentinels: seed % 4 === 0 ? 5 : 3,
     servers: 3 + (seed % 2),
     downAfter: seed % 3 === 0 ? 1000 : 30_000,
+    directives: seed % 7 === 0 ? [] : [PATIENT],
     priorities: seed % 5 === 0 ? [100, 50, 100, 0] : [100, 100, 100, 100],
   })
   cluster.network.latencyMax = cluster.random.pick([2, 5, 40])
@@ -125,7 +129,7 @@ function lossCluster(seed: number): Cluster {
  * data.
  */
 export function runHarmless(seed: number): void {
-  const cluster = settledCluster(seed, { downAfter: 30_000, servers: 3 + (seed % 2) })
+  const cluster = settledCluster(seed, { downAfter: 30_000, servers: 3 + (seed % 2), directives: [PATIENT] })
   const { random } = cluster
   const [primary, ...replicas] = cluster.servers as [ServerModel, ...ServerModel[]]
   const since = cluster.clock.now

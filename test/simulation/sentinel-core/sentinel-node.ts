@@ -13,8 +13,6 @@ import type { SeededRandom } from '../world/random.ts'
 import type { Connection, Network, Process } from './network.ts'
 import { ServerModel } from './server-model.ts'
 
-const SIMULATED_TICK_MS = 50
-
 export type StepFunction = (state: SentinelState, event: Event, now: number) => Action[]
 
 /** Called before and after the node's steps; the checkers use it. */
@@ -30,6 +28,8 @@ export class SentinelNode implements Process {
   state: SentinelState
   alive = false
   diskLatencyMax = 6
+  /** Slower than a process's, which makes long runs cheaper. */
+  tickMs = 50
   diskBroken = false
   /** The number of writes before the disk fails. */
   diskWritesLeft = Number.POSITIVE_INFINITY
@@ -177,7 +177,7 @@ export class SentinelNode implements Process {
         this.deliver({ type: 'tick' })
       })
     }
-    this.clock.after(SIMULATED_TICK_MS, () => this.tick(life))
+    this.clock.after(this.tickMs, () => this.tick(life))
   }
 
   deliver(event: Event): void {

@@ -5,7 +5,7 @@
  * behaves like a redis-server.
  */
 import { LineageGuard } from '../../../server/replication/lineage-guard.ts'
-import { ROLE_CHANGED } from '../../../shared/replication/hello.ts'
+import { ROLE_CHANGED, SHUTTING_DOWN } from '../../../shared/replication/hello.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { SeededRandom } from '../world/random.ts'
 import type { Image, Write } from './data-model.ts'
@@ -126,6 +126,32 @@ export class ServerModel implements Process {
     this.handingOver = null
     this.subscribers = []
     this.network.processDied(this)
+    for (const replica of this.connectedReplicas()) replica.readToEnd(this)
+  }
+
+  /** Ends in an orderly way, which takes a moment. */
+  shutDown(): void {
+    if (this.isHoldfast) this.publish(SHUTTING_DOWN)
+    this.clock.after(this.network.latencyMax + 1, () => this.kill())
+  }
+
+  /** The system delivers what a dead primary has sent, and then the end of the connection. */
+  private readToEnd(primary: ServerModel): void {
+    const { image, runId } = primary
+    if (this.paused || this.linkedTo !== runId || !this.mayTalkTo(primary)) return
+    this.clock.after(this.random.between(this.network.latencyMin, this.network.latencyMax), () => {
+      if (!this.alive || !this.linkUp || this.linkedTo !== runId) return
+      this.image = { ...image }
+      this.lastContact = this.clock.now
+      this.loseLink()
+    })
+  }
+
+  /** Whether a client's write would be confirmed now. */
+  get takesWrites(): boolean {
+    const { now } = this.clock
+    const waits = this.handingOver !== null || now < this.writesPausedUntil || now < this.loadingUntil
+    return this.alive && !this.paused && this.masterHost === null && !waits
   }
 
   get offset(): number {
@@ -191,7 +217,7 @@ export class ServerModel implements Process {
     const loading = this.clock.now < this.loadingUntil
     const name = command[0]!.toUpperCase()
     if (name === 'INFO') return this.infoText(loading)
-    if (loading) return { error: 'LOADING Redis is loading the dataset in memory' }
+    if (loading && name !== 'CLIENT') return { error: 'LOADING Redis is loading the dataset in memory' }
     switch (name) {
       case 'PING':
         return 'PONG'
@@ -352,8 +378,7 @@ export class ServerModel implements Process {
 
   private takeWrites(): void {
     const bytes = this.random.between(0, 100)
-    const waits = this.handingOver !== null || this.clock.now < this.writesPausedUntil
-    if (bytes === 0 || !this.writing || waits) return
+    if (bytes === 0 || !this.writing || !this.takesWrites) return
     this.image = { ...this.image, data: write(this.data), offset: this.offset + bytes }
     this.written = this.data
   }

@@ -1,5 +1,5 @@
 /* Host names: resolved once, remembered, and kept when the resolver fails. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { Names } from '../../../../sentinel/io/names.ts'
 
 test('addresses are their own', async () => {
@@ -21,6 +21,8 @@ test('a name is asked for once, however many want it, and then known', async () 
 })
 
 test('after trouble there it is asked anew; a resolver that fails takes nothing away', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
   const answers = ['10.0.0.1', null, '10.0.0.2']
   const names = new Names(async () => {
     const answer = answers.shift()
@@ -32,6 +34,9 @@ test('after trouble there it is asked anew; a resolver that fails takes nothing 
   names.distrust('a')
   await settle()
   expect(names.known('a')).toBe('10.0.0.1')
+  names.distrust('a')
+  expect(answers).toHaveLength(1)
+  vi.advanceTimersByTime(250)
   names.distrust('a')
   await settle()
   expect(names.known('a')).toBe('10.0.0.2')
