@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
@@ -13,6 +14,8 @@ export interface Subsystems {
   readonly persistence: Persistence
   readonly scripting: Scripting
   readonly migrations: Migrations
+  /** Null without a cluster. */
+  readonly routing: Routing | null
   readonly shutdown: ShutdownControl
 }
 

@@ -19,6 +19,7 @@ import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
+import { nextRequest, type Router } from '../cluster/routing/router.ts'
 import type { Gates } from './admission/gates.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
@@ -60,6 +61,7 @@ export class Engine<Parts extends object = object> {
   readonly nested: Nested
   readonly closing: Closing
   private readonly gates: Gates
+  private readonly router: Router | null
   private readonly lookahead: Lookahead
   private readonly reply: ReplyWriter
   private readonly postponed: Postponed
@@ -81,6 +83,7 @@ export class Engine<Parts extends object = object> {
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
     this.nested = new Nested(this)
     this.gates = gates
+    this.router = gates.checks.router
     this.lookahead = new Lookahead(server.keyspace.arena)
     this.reply = server.reply
     this.clientEviction = new ClientEviction(server)
@@ -196,11 +199,13 @@ export class Engine<Parts extends object = object> {
     const state = client.state
     if ((state & SLOW_STATE) === 0 && entry !== null && (entry.flags & this.gates.closed) === 0) {
       const arity = entry.arity
-      if (arity > 0 ? args.argc === arity : args.argc >= -arity) {
+      const valid = arity > 0 ? args.argc === arity : args.argc >= -arity
+      if (valid && (this.router === null || this.router.serves(entry, args))) {
         this.call(client, entry, args)
         return
       }
     }
+    if (this.router !== null) nextRequest(client)
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
     const request = (state & clientState.debugging) === 0 ? args : this.server.debugRequest(client, args)
     this.executeGuarded(client, request === args ? entry : this.find(request), request)
@@ -254,7 +259,8 @@ export class Engine<Parts extends object = object> {
     if (verdict === 'run') {
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
-      this.call(client, entry, args)
+      if (this.router?.stats.enabled) this.measure(this.router, client, entry, args)
+      else this.call(client, entry, args)
       state.noTouch = false
       const { monitors } = this.server
       if (monitors.size > 0 && !again) monitors.feed(client, entry, args)
@@ -266,13 +272,17 @@ export class Engine<Parts extends object = object> {
     else this.refuse(client, entry, args, verdict.error)
   }
 
+  private measure({ stats, slot }: Router, client: Client, entry: CommandEntry, args: Args): void {
+    stats.measure(slot, args.extent() + client.parser.queued, () => this.call(client, entry, args))
+  }
+
   private refuse(client: Client, entry: CommandEntry | null, args: Args, error: string): void {
     const { monitors } = this.server
     if (entry?.name === 'exec') {
       if (monitors.size > 0) monitors.feed(client, entry, args)
       this.gates.discard(client)
-      // A client finds the way to the primary by the error's first word.
-      if (!error.startsWith('REDIRECT '))
+      // A client finds the way to the right server by the error's first word.
+      if (!/^(REDIRECT|MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /.test(error))
         error = `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`
     } else if (client.has(multi)) client.set(clientState.dirtyExec)
     if (entry !== null) entry.rejected++

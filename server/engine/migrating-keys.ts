@@ -2,22 +2,27 @@
  * Keys that MIGRATE is moving to another server. A write that names one, in any database, waits until the
  * move has succeeded or failed, and so does a write that names no key (FLUSHALL, SWAPDB): for writers the
  * move is atomic, although the server keeps serving. Reads see the key until it has left. A script can write
- * keys that it does not name, so it waits too, unless one of the _RO commands runs it.
+ * keys that it does not name, so it waits too, unless one of the _RO commands runs it or, in a cluster, its
+ * keys are in another slot.
  */
+import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { declaredSlot, NO_SLOT } from '../cluster/routing/request-keys.ts'
 
 const found = new FoundKeys()
 
 export class MigratingKeys {
-  /** As latin1 texts. */
-  private readonly keys: Set<string>
+  /** As latin1 texts, with their slots. */
+  private readonly keys: Map<string, number>
+  private readonly inCluster: boolean
 
-  constructor() {
-    this.keys = new Set()
+  constructor(inCluster: boolean) {
+    this.keys = new Map()
+    this.inCluster = inCluster
   }
 
   get size(): number {
@@ -25,7 +30,11 @@ export class MigratingKeys {
   }
 
   add(key: Uint8Array): void {
-    this.keys.add(latin1(key, 0, key.length))
+    this.keys.set(latin1(key, 0, key.length), keySlot(key, 0, key.length))
+  }
+
+  has(key: string): boolean {
+    return this.keys.has(key)
   }
 
   drop(key: Uint8Array): void {
@@ -39,7 +48,10 @@ export class MigratingKeys {
   }
 
   private names({ definition, flags, keys }: CommandEntry, args: Args): boolean {
-    if (definition.group === 'scripting' && (flags & flagBit.may_replicate) !== 0) return true
+    if (definition.group === 'scripting' && (flags & flagBit.may_replicate) !== 0) {
+      const slot = this.inCluster && keys.any ? declaredSlot(args) : NO_SLOT
+      return slot === NO_SLOT || this.keys.values().some(moving => moving === slot)
+    }
     if ((flags & flagBit.write) === 0) return false
     keys.find(args, found)
     for (let i = 0; i < found.count; i++) if (this.keys.has(args.text(found.at[i]!))) return true

@@ -175,7 +175,7 @@ export class Server implements ReplySink {
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)
     state.events.tracking = this.tracking
-    this.migratingKeys = new MigratingKeys()
+    this.migratingKeys = new MigratingKeys(inCluster)
     this.divergence = new Divergence(this)
     this.stats = new Stats()
     this.stats.onFlood = words => {

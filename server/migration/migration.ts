@@ -23,6 +23,8 @@ export type MigrationRequest = {
   timeoutMs: number
   copy: boolean
   replace: boolean
+  /** In a cluster the target takes the keys of a slot that it imports only by RESTORE-ASKING. */
+  asking: boolean
   /** Arguments of the AUTH to begin with, or null. */
   auth: Uint8Array[] | null
   parcels: Parcel[]
@@ -100,7 +102,7 @@ export class Migration implements TargetUser {
   }
 
   opened(): void {
-    const { auth, replace, targetDb, parcels } = this.request
+    const { asking, auth, replace, targetDb, parcels } = this.request
     const { target } = this
     if (auth !== null) this.ask(null, latin1Bytes('AUTH'), ...auth)
     if (target.db !== targetDb) this.ask(null, latin1Bytes('SELECT'), latin1Bytes(String(targetDb)))
@@ -109,7 +111,12 @@ export class Migration implements TargetUser {
     for (const parcel of parcels) {
       const { key, payload, expireAt } = parcel
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
-      const words = [latin1Bytes('RESTORE'), key, latin1Bytes(String(ttl)), payload]
+      const words = [
+        latin1Bytes(asking ? 'RESTORE-ASKING' : 'RESTORE'),
+        key,
+        latin1Bytes(String(ttl)),
+        payload,
+      ]
       if (replace) words.push(latin1Bytes('REPLACE'))
       this.ask(parcel, ...words)
     }

@@ -7,6 +7,9 @@
  */
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
+import { ClusterNode, NodeFlag } from '../cluster/cluster-node.ts'
+import { Routing } from '../cluster/routing/routing.ts'
+import { Topology } from '../cluster/topology.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
@@ -56,6 +59,9 @@ export function createNode(
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
   const server = new Server({ store, settings, clock, random, log, observe, world: worldOf(ports) })
+  if (store.bool('cluster-enabled')) {
+    server.topology = new Topology(new ClusterNode(random.hex(40), NodeFlag.primary | NodeFlag.myself))
+  }
   if (chunkMib !== undefined) server.keyspace.arena.pool.setChunkSize(chunkMib)
   const replication = new Replication(server)
   const upkeep = new Upkeep(server)
@@ -73,6 +79,8 @@ export function createNode(
   server.onBusy = links.hold
   server.passOn = () => replication.primary.feedAhead()
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
+  const { router } = gates.checks
+  const routing = router === null ? null : new Routing(engine, router)
   const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
   const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
   const { aof } = persistence
@@ -93,7 +101,7 @@ export function createNode(
     finalSave(persistence, replication, disks.saves, turns, ports.process),
     flushAof(aof, replication, turns, log),
   ])
-  const subsystems: Subsystems = { replication, persistence, scripting, migrations, shutdown }
+  const subsystems: Subsystems = { replication, persistence, scripting, migrations, routing, shutdown }
   engine.ctx.node = subsystems
   applyConfig({ engine, gates, upkeep, cron, files })
 

@@ -3,7 +3,7 @@ import type { Client } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ScriptTerms } from '../engine/admission/script-checks.ts'
 import type { Sandbox } from './debugging/sandbox.ts'
-import { scriptFlag } from './flags.ts'
+import { COMPATIBLE, scriptFlag } from './flags.ts'
 import type { Lua } from './lua/lua.ts'
 import type { LuaFunction } from './lua/runtime/values.ts'
 
@@ -35,6 +35,8 @@ export class Job implements ScriptTerms {
   readonly readOnly: boolean
   readonly allowsOom: boolean
   readonly full: boolean
+  readonly oneSlot: boolean
+  slot: number
   wrote: boolean
   debugging: Debugging | null
 
@@ -55,6 +57,8 @@ export class Job implements ScriptTerms {
     this.readOnly = readOnly || (what.flags & scriptFlag['no-writes']) !== 0
     this.allowsOom = (what.flags & scriptFlag['allow-oom']) !== 0
     this.full = full
+    this.oneSlot = (what.flags & (COMPATIBLE | scriptFlag['allow-cross-slot-keys'])) === 0
+    this.slot = -1
     this.wrote = false
     this.debugging = null
   }

@@ -161,6 +161,7 @@ function claimsOf(flags: number): ScriptClaims {
     noWrites: (flags & scriptFlag['no-writes']) !== 0,
     allowsOom: (flags & scriptFlag['allow-oom']) !== 0,
     allowsStale: (flags & scriptFlag['allow-stale']) !== 0,
+    noCluster: (flags & scriptFlag['no-cluster']) !== 0,
   }
 }
 

@@ -44,6 +44,9 @@ export const clientState = {
   debugging: 8388608,
   /** Under import-mode, the client sees keys that have expired (CLIENT IMPORT-SOURCE). */
   importSource: 4194304,
+  /** Its next request may use a slot that this node imports (ASKING), and its current one. */
+  asking: 16777216,
+  asked: 33554432,
 } as const
 
 /** The client is waiting, in a command or for the end of a pause; Redis counts both as blocked. */

@@ -108,7 +108,7 @@ const LETTERS: readonly (readonly [bit: number, letter: string])[] = [
 ]
 
 /** All letters that `clientFlags` may return. */
-export const FLAG_LETTERS: string = `${LETTERS.map(([, letter]) => letter).join('')}RBUeTIN`
+export const FLAG_LETTERS: string = `${LETTERS.map(([, letter]) => letter).join('')}RBUreTIN`
 
 /** All letters that `capabilities` may return. */
 export const CAPABILITIES = 'r'
@@ -126,6 +126,7 @@ export function clientFlags(client: Client): string {
   if (client.tracking?.broken) letters = letters.replace('t', 'tR')
   if (client.tracking?.broadcast) letters = letters.replace(/tR?/, '$&B')
   if (client.unixSocket) letters += 'U'
+  if (client.has(clientState.readsReplica)) letters += 'r'
   if (client.has(clientState.noEvict)) letters += 'e'
   if (client.has(clientState.noTouch)) letters += 'T'
   if (client.has(clientState.importSource)) letters += 'I'

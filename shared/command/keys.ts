@@ -10,6 +10,8 @@ import { type FoundKeys, keyBit, keyBits } from './found-keys.ts'
 export class KeyFinder {
   /** Whether requests of this command can have keys. */
   readonly any: boolean
+  /** The argument of the key, if every request has exactly one, always in the same place; else 0. */
+  readonly only: number
   private readonly getKeys: GetKeys | null
   private readonly rules: readonly KeyRule[]
 
@@ -20,6 +22,7 @@ export class KeyFinder {
     this.rules = ofKeys.flatMap(({ flags, begin, find }) => {
       return begin === 'unknown' || find === 'unknown' ? [] : [new KeyRule(keyBits(flags), begin, find)]
     })
+    this.only = specs.length === 1 ? (this.rules[0]?.only ?? 0) : 0
   }
 
   /**
@@ -63,6 +66,11 @@ class KeyRule {
     this.last = 'last' in find ? find.last : 0
     this.limit = 'last' in find ? find.limit : 0
     this.step = find.step
+  }
+
+  /** See `KeyFinder.only`. */
+  get only(): number {
+    return this.keyword === null && this.countAt === NONE && this.last === 0 ? this.index : 0
   }
 
   /** Adds this spec's keys; false when the request cannot have them. */

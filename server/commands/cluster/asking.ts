@@ -1,3 +1,4 @@
+import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { clusterDisabled } from './disabled.ts'
@@ -11,5 +12,9 @@ export const asking = command<ServerContext>({
   complexity: 'O(1)',
   flags: ['fast'],
   categories: ['@connection'],
-  run: clusterDisabled,
+  run(ctx) {
+    if (ctx.server.topology === null) return clusterDisabled(ctx)
+    if (!ctx.inTransaction) ctx.client.set(clientState.asking)
+    ctx.reply.ok()
+  },
 })

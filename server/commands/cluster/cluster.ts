@@ -4,17 +4,22 @@
  * of its own when it is implemented.
  */
 import { type Command, command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { countkeysinslot } from './countkeysinslot.ts'
 import { clusterDisabled } from './disabled.ts'
+import { flushslot } from './flushslot.ts'
+import { getkeysinslot } from './getkeysinslot.ts'
+import { keyslot } from './keyslot.ts'
+import { slotStats } from './slot-stats.ts'
 
 /** Adds what all subcommands have in common to `own`. */
-function sub(own: Omit<Command<ServerContext>, 'group' | 'run'>): Command<ServerContext> {
-  return command<ServerContext>({ group: 'cluster', run: clusterDisabled, ...own })
+function sub(own: Omit<Command<NodeContext>, 'group' | 'run'>): Command<NodeContext> {
+  return command<NodeContext>({ group: 'cluster', run: clusterDisabled, ...own })
 }
 
-const CHANGES: Command<ServerContext>['flags'] = ['admin', 'stale', 'no_async_loading']
+const CHANGES: Command<NodeContext>['flags'] = ['admin', 'stale', 'no_async_loading']
 
-const SUBCOMMANDS: Command<ServerContext>[] = [
+const SUBCOMMANDS: Command<NodeContext>[] = [
   sub({
     name: 'ADDSLOTS',
     since: '3.0.0',
@@ -53,15 +58,7 @@ const SUBCOMMANDS: Command<ServerContext>[] = [
     flags: ['admin', 'stale'],
     tips: ['nondeterministic_output'],
   }),
-  sub({
-    name: 'COUNTKEYSINSLOT',
-    since: '3.0.0',
-    arity: 3,
-    summary: 'Return the number of local keys in the specified hash slot',
-    complexity: 'O(1)',
-    syntax: 'slot:integer',
-    flags: ['stale'],
-  }),
+  countkeysinslot,
   sub({
     name: 'DELSLOTS',
     since: '3.0.0',
@@ -107,16 +104,7 @@ const SUBCOMMANDS: Command<ServerContext>[] = [
     syntax: 'node-id',
     flags: CHANGES,
   }),
-  sub({
-    name: 'GETKEYSINSLOT',
-    since: '3.0.0',
-    arity: 4,
-    summary: 'Return local key names in the specified hash slot',
-    complexity: 'O(log(N)) where N is the number of requested keys',
-    syntax: 'slot:integer count:integer',
-    flags: ['stale'],
-    tips: ['nondeterministic_output'],
-  }),
+  getkeysinslot,
   sub({
     name: 'HELP',
     since: '5.0.0',
@@ -134,15 +122,9 @@ const SUBCOMMANDS: Command<ServerContext>[] = [
     flags: ['stale'],
     tips: ['nondeterministic_output'],
   }),
-  sub({
-    name: 'KEYSLOT',
-    since: '3.0.0',
-    arity: 3,
-    summary: 'Returns the hash slot of the specified key',
-    complexity: 'O(N) where N is the number of bytes in the key',
-    syntax: 'key:string',
-    flags: ['stale'],
-  }),
+  keyslot,
+  flushslot,
+  slotStats,
   sub({
     name: 'LINKS',
     since: '7.0.0',
@@ -279,7 +261,7 @@ const SUBCOMMANDS: Command<ServerContext>[] = [
   }),
 ]
 
-export const cluster = command<ServerContext>({
+export const cluster = command<NodeContext>({
   name: 'CLUSTER',
   group: 'cluster',
   since: '3.0.0',

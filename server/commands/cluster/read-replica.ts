@@ -1,6 +1,6 @@
 /**
- * READONLY and READWRITE without a cluster: for clients that accept redirection (CLIENT CAPA), as in Valkey
- * 8. Other clients get Redis's error.
+ * READONLY and READWRITE. Without a cluster they are for clients that accept redirection (CLIENT CAPA), as in
+ * Valkey 8; other clients get Redis's error.
  */
 import { clientState } from '../../../shared/client/client.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -8,7 +8,7 @@ import { clusterDisabled } from './disabled.ts'
 
 export function readReplica(ctx: ServerContext, on: boolean): void {
   const { client, reply } = ctx
-  if (!client.has(clientState.redirects)) return clusterDisabled(ctx)
+  if (ctx.server.topology === null && !client.has(clientState.redirects)) return clusterDisabled(ctx)
   if (on) client.set(clientState.readsReplica)
   else client.clear(clientState.readsReplica)
   reply.ok()

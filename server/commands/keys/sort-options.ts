@@ -5,6 +5,7 @@
 import { clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { slotOfArgument } from '../../cluster/routing/request-keys.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { SortPattern } from './sort-pattern.ts'
 
@@ -51,10 +52,13 @@ export function readSortOptions(ctx: ServerContext, args: Args, readOnly: boolea
       options.by = new SortPattern(args.bytes(++i))
       // After a BY without `*`, a later pattern has no effect.
       if (!options.by.hasStar) options.unsorted = true
+      else if (leavesSlot(ctx, args, options.by)) return refuse(ctx, notInCluster('BY'))
       else if (!readsAllKeys(ctx, args)) return refuse(ctx, notPermitted('BY'))
     } else if (left >= 1 && args.is(i, 'GET')) {
+      const pattern = new SortPattern(args.bytes(++i))
+      if (leavesSlot(ctx, args, pattern)) return refuse(ctx, notInCluster('GET'))
       if (!readsAllKeys(ctx, args)) return refuse(ctx, notPermitted('GET'))
-      options.gets.push(new SortPattern(args.bytes(++i)))
+      options.gets.push(pattern)
     } else return refuse(ctx, errors.syntax)
   }
   return options
@@ -64,6 +68,16 @@ export function readSortOptions(ctx: ServerContext, args: Args, readOnly: boolea
 function readsAllKeys({ client, server }: ServerContext, args: Args): boolean {
   if (!client.has(clientState.limited)) return true
   return server.host.users.get(client.user)?.readsAllKeys(client.lastCommand!, args, client.db) ?? true
+}
+
+/** In a cluster a pattern must stay in the slot of the sorted key. A file may be from a standalone server. */
+function leavesSlot({ server }: ServerContext, args: Args, pattern: SortPattern): boolean {
+  return server.topology !== null && !server.loading && !pattern.staysIn(slotOfArgument(args, 1))
+}
+
+function notInCluster(option: string): string {
+  const why = 'when keys formed by the pattern may be in different slots'
+  return `ERR ${option} option of SORT denied in Cluster mode ${why}.`
 }
 
 function notPermitted(option: string): string {

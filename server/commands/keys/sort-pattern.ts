@@ -4,6 +4,7 @@
  * arrows after a zero byte do not count.
  */
 
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { isPast } from '../../keyspace/field-expiry.ts'
@@ -13,6 +14,8 @@ const STAR = 0x2a
 const HASH = 0x23
 const DASH = 0x2d
 const GREATER = 0x3e
+const OPEN = 0x7b
+const CLOSE = 0x7d
 
 export class SortPattern {
   /** The result of `find`. */
@@ -34,7 +37,7 @@ export class SortPattern {
     const arrow = findArrow(pattern, star + 1, end)
     this.hasStar = star >= 0
     this.isElement = pattern.length > 0 && pattern[0] === HASH && end === 1
-    this.before = pattern.subarray(0, star)
+    this.before = pattern.subarray(0, star < 0 ? end : star)
     this.after = pattern.subarray(star + 1, arrow < 0 ? pattern.length : arrow)
     this.field = arrow < 0 ? NOTHING : pattern.subarray(arrow + 2)
     this.key = new Args(1)
@@ -42,6 +45,15 @@ export class SortPattern {
     this.bytes = NOTHING
     this.off = 0
     this.len = 0
+  }
+
+  /** Whether every key that it makes is in this slot: a hash tag must be complete before the star. */
+  staysIn(slot: number): boolean {
+    if (this.isElement) return true
+    const { before } = this
+    const open = before.indexOf(OPEN)
+    const tagged = open >= 0 && before.indexOf(CLOSE, open) > open + 1
+    return tagged && keySlot(before, 0, before.length) === slot
   }
 
   /** Finds the value for an element; false when there is none. */

@@ -13,6 +13,7 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { Router } from '../../cluster/routing/router.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 
@@ -22,11 +23,14 @@ export class Checks {
    * began.
    */
   full: boolean
+  /** Null without a cluster. */
+  readonly router: Router | null
   private readonly server: Server
   private readonly admission: AdmissionState
 
   constructor(server: Server, admission: AdmissionState) {
     this.full = false
+    this.router = server.topology === null ? null : new Router(server, server.topology)
     this.server = server
     this.admission = admission
   }
@@ -59,12 +63,17 @@ export class Checks {
     return denied === null ? null : `NOPERM ${denialText(denied, client.user, entry)}`
   }
 
+  /** In a cluster: this node serves the slot of the request's keys. */
+  slot(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
+    return this.router === null ? null : this.router.route(client, entry, args, flags)
+  }
+
   /**
    * Redirects clients that support it (CLIENT CAPA) from a replica to its primary: for writes, and for reads
    * unless the client has said READONLY.
    */
   redirect(client: Client, flags: number): string | null {
-    if (!client.has(clientState.redirects) || !this.admission.isReplica()) return null
+    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.router !== null) return null
     const here = client.has(clientState.readsReplica) ? 0 : flagBit.readonly
     return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.admission.primary()}`
   }

@@ -91,6 +91,7 @@ export class Gates {
       checks.auth(client, flags) ??
       checks.transaction(client, flags) ??
       checks.permission(client, entry, args) ??
+      checks.slot(client, entry, args, flags) ??
       (pauses ? null : redirect) ??
       checks.memory(client, entry, flags) ??
       checks.disk(client, entry, flags) ??

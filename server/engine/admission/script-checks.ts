@@ -6,12 +6,13 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { type RoutedScript, routeCall } from '../../cluster/routing/script-routing.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import type { Checks } from './checks.ts'
 
 /** What a script may do. */
-export interface ScriptTerms {
+export interface ScriptTerms extends RoutedScript {
   /** The script may not write: it declared so, or EVAL_RO called it. */
   readonly readOnly: boolean
   /** The script may use memory although the limit is reached. */
@@ -27,6 +28,7 @@ export interface ScriptClaims {
   readonly noWrites: boolean
   readonly allowsOom: boolean
   readonly allowsStale: boolean
+  readonly noCluster: boolean
 }
 
 export class ScriptChecks {
@@ -49,6 +51,9 @@ export class ScriptChecks {
       return claims === null ? errors.masterDown : errors.masterDown.replace(/\.$/, why)
     }
     if (claims === null) return null
+    if (claims.noCluster && checks.router !== null) {
+      return "ERR Can not run script on cluster, 'no-cluster' flag is set."
+    }
     if (!claims.noWrites) {
       if (readOnly) return 'ERR Can not execute a script with write flag using *_ro command.'
       if (!obeyed && checks.noWrites() !== null) {
@@ -89,8 +94,19 @@ export class ScriptChecks {
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0
     if (full && !obeyed) return `-${errors.oom}`
+    const misplaced = this.checks.router === null ? null : this.slot(client, entry, args, terms)
+    if (misplaced !== null) return misplaced
     if ((flags & flagBit.write) !== 0) terms.wrote = true
     return null
+  }
+
+  /** In a cluster. A script has waited only for the moving keys of its own slot, and cannot wait now. */
+  private slot(client: Client, entry: CommandEntry, args: Args, terms: ScriptTerms): string | null {
+    const { checks, server } = this
+    if (server.loading) return null
+    const error = routeCall(checks.router!, client, entry, args, terms)
+    if (error !== null || !checks.held(client, entry, args)) return error
+    return '-TRYAGAIN Script attempted to write an undeclared key that is being migrated'
   }
 
   private stale(): boolean {

@@ -254,6 +254,19 @@ export class KeyWaits implements KeyWaiters {
     if (!client.has(blocked)) this.waiting.served(wait)
   }
 
+  /** Ends each wait for which `errorOf`, given one of its keys, returns an error. */
+  refuse(errorOf: (client: Client, entry: CommandEntry, key: string) => string | null): void {
+    for (const [name, waits] of this.byKey) {
+      for (const wait of waits) {
+        const error = errorOf(wait.client, wait.entry, name.slice(name.indexOf(':') + 1))
+        if (error === null) continue
+        // The replies that the client got earlier in this turn are sent first.
+        this.server.reply.spill()
+        this.waiting.fail(wait, error)
+      }
+    }
+  }
+
   /** Removes a wait that has ended. */
   forget(wait: KeyWait): void {
     this.listen(wait, -1)

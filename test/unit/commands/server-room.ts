@@ -76,7 +76,10 @@ export class ServerRoom {
       ...more,
     ]
     const config = defaultConfig(commands)
-    for (const [name, value] of Object.entries(options)) config.store.set([[name, value]])
+    for (const [name, value] of Object.entries(options)) {
+      if (name === 'cluster-enabled') config.store.put(name, [value])
+      else config.store.set([[name, value]])
+    }
     config.users.requirePassword(config.store.text('requirepass'))
     const ports = offlinePorts({
       ...SYSTEM,

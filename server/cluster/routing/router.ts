@@ -1,0 +1,152 @@
+/**
+ * Decides whether this node serves a request, or which error sends its client elsewhere. `serves` answers for
+ * the engine's short path; `route` makes the whole decision, in Redis's order, on the long one.
+ */
+import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Server } from '../../engine/server.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import type { Topology } from '../topology.ts'
+import {
+  CROSS_SLOT,
+  hasShardChannels,
+  NO_SLOT,
+  routedArguments,
+  slotOfArgument,
+  slotOfRequest,
+} from './request-keys.ts'
+import { SlotStats } from './slot-stats.ts'
+
+export const clusterErrors = {
+  crossSlot: "CROSSSLOT Keys in request don't hash to the same slot",
+  tryAgain: 'TRYAGAIN Multiple keys request during rehashing of slot',
+  down: 'CLUSTERDOWN The cluster is down',
+  downForWrites: 'CLUSTERDOWN The cluster is down and only accepts read commands',
+  notServed: 'CLUSTERDOWN Hash slot not served',
+} as const
+
+const { asking, asked, master, multi, readsReplica } = clientState
+
+/** A client's next request begins. ASKING counts for one request, or for the transaction that this opens. */
+export function nextRequest(client: Client): void {
+  if (client.has(multi)) return
+  if (client.has(asking)) client.set(asked)
+  else client.clear(asked)
+  client.clear(asking)
+}
+
+export class Router {
+  readonly topology: Topology
+  readonly stats: SlotStats
+  /** The slot of the request that `route` has looked at last, or `NO_SLOT`. */
+  slot: number
+  private readonly server: Server
+
+  constructor(server: Server, topology: Topology) {
+    this.server = server
+    this.topology = topology
+    this.stats = new SlotStats(server)
+    this.slot = NO_SLOT
+  }
+
+  /** Whether a request needs no further look: it has no keys, or their slot is ours and at rest. */
+  serves(entry: CommandEntry, args: Args): boolean {
+    const slot = slotOfRequest(entry, args)
+    if (slot < 0) return slot === NO_SLOT
+    const { topology } = this
+    this.server.keyspace.slots.expected = slot
+    return topology.settled[slot] === 1 && topology.isUp && !this.stats.enabled
+  }
+
+  /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
+  route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
+    this.slot = NO_SLOT
+    if (client.has(master)) return null
+    const requests = (entry.name === 'exec' ? client.queue : null) ?? [{ entry, args }]
+    const { topology } = this
+    let slot = NO_SLOT
+    for (const request of requests) {
+      const own = slotOfRequest(request.entry, request.args)
+      if (own === NO_SLOT || own === slot) continue
+      if (slot !== NO_SLOT) return clusterErrors.crossSlot
+      slot = own === CROSS_SLOT ? firstSlot(request) : own
+      if (topology.owner(slot) === null) return clusterErrors.notServed
+      if (own === CROSS_SLOT) return clusterErrors.crossSlot
+    }
+    if (slot === NO_SLOT) return null
+    this.slot = this.server.keyspace.slots.expected = slot
+    if (topology.isUp && topology.settled[slot] === 1) return null
+    const channels = hasShardChannels(entry)
+    const writes = (flags & flagBit.write) !== 0
+    const down = topology.isUp ? null : this.whileDown(channels, writes)
+    if (down !== null) return down
+
+    const owner = topology.owner(slot)!
+    const target = owner === topology.myself ? topology.migrating.get(slot) : undefined
+    const importing = target === undefined && topology.importing.has(slot)
+    // MIGRATE moves what is here, and can move keys back.
+    if ((importing || target !== undefined) && entry.name === 'migrate') return null
+    if (target !== undefined) {
+      const { present, missing } = this.census(requests)
+      if (!missing) return null
+      return present ? clusterErrors.tryAgain : this.redirect('ASK', slot, target, client)
+    }
+    if (importing && (client.has(asked) || (flags & flagBit.asking) !== 0)) {
+      const { missing, several } = this.census(requests)
+      return missing && several ? clusterErrors.tryAgain : null
+    }
+    const mayRead = (channels || client.has(readsReplica)) && !writes
+    const here = owner === topology.myself || (mayRead && topology.isOfOurShard(slot))
+    return here ? null : this.redirect('MOVED', slot, owner, client)
+  }
+
+  /** The error for a client that is blocked on a key of this slot, or null if it may go on waiting. */
+  routeBlocked(client: Client, entry: CommandEntry, slot: number): string | null {
+    const { topology } = this
+    if (!topology.isUp) return clusterErrors.down
+    const owner = topology.owner(slot)
+    if (owner === topology.myself || topology.importing.has(slot)) return null
+    const mayRead = client.has(readsReplica) && (entry.flags & flagBit.write) === 0
+    if (mayRead && topology.isOfOurShard(slot)) return null
+    return owner === null ? clusterErrors.notServed : this.redirect('MOVED', slot, owner, client)
+  }
+
+  private whileDown(channels: boolean, writes: boolean): string | null {
+    const directive = channels ? 'cluster-allow-pubsubshard-when-down' : 'cluster-allow-reads-when-down'
+    if (!this.server.store.bool(directive)) return clusterErrors.down
+    return writes ? clusterErrors.downForWrites : null
+  }
+
+  private redirect(kind: 'MOVED' | 'ASK', slot: number, node: ClusterNode, client: Client): string {
+    const tlsPort = this.server.store.number('tls-port')
+    const tls = tlsPort !== 0 && !client.unixSocket && client.laddr.endsWith(`:${tlsPort}`)
+    return `${kind} ${slot} ${this.topology.address(node, tls)}`
+  }
+
+  /**
+   * Whether any of the keys are here, any are not, and any differ. A key that MIGRATE is sending counts as
+   * here even if it has expired since: its copy would overwrite what a client writes at the target.
+   */
+  private census(requests: readonly Queued[]): { present: boolean; missing: boolean; several: boolean } {
+    const { keyspace, migratingKeys } = this.server
+    const census = { present: false, missing: false, several: false }
+    let first: string | null = null
+    for (const { entry, args } of requests) {
+      if (hasShardChannels(entry)) continue
+      const { count, at } = routedArguments(entry, args)
+      for (let i = 0; i < count; i++) {
+        const name = args.text(at[i]!)
+        first ??= name
+        census.several ||= name !== first
+        const live = keyspace.databases[0]!.presence(args.view(at[i]!)) === 'live'
+        census[live || migratingKeys.has(name) ? 'present' : 'missing'] = true
+      }
+    }
+    return census
+  }
+}
+
+function firstSlot({ entry, args }: Queued): number {
+  return slotOfArgument(args, routedArguments(entry, args).at[0]!)
+}

@@ -1,0 +1,24 @@
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { command } from '../../../shared/command/command.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import { clusterDisabled } from './disabled.ts'
+
+export const countkeysinslot = command<ServerContext>({
+  name: 'COUNTKEYSINSLOT',
+  group: 'cluster',
+  since: '3.0.0',
+  arity: 3,
+  summary: 'Return the number of local keys in the specified hash slot',
+  complexity: 'O(1)',
+  syntax: 'slot:integer',
+  flags: ['stale'],
+  run(ctx, args) {
+    const { reply, server } = ctx
+    if (server.topology === null) return clusterDisabled(ctx)
+    const slot = args.int64(2)
+    if (slot === null) reply.error(errors.notInteger)
+    else if (slot < 0 || slot >= SLOT_COUNT) reply.error('ERR Invalid slot')
+    else reply.integer(server.keyspace.keysInSlot(Number(slot)))
+  },
+})

@@ -1,0 +1,33 @@
+/** CLUSTER GETKEYSINSLOT: like the count, it includes keys that have expired but are not deleted yet. */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { command } from '../../../shared/command/command.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import { clusterDisabled } from './disabled.ts'
+
+export const getkeysinslot = command<ServerContext>({
+  name: 'GETKEYSINSLOT',
+  group: 'cluster',
+  since: '3.0.0',
+  arity: 4,
+  summary: 'Return local key names in the specified hash slot',
+  complexity: 'O(log(N)) where N is the number of requested keys',
+  syntax: 'slot:integer count:integer',
+  flags: ['stale'],
+  tips: ['nondeterministic_output'],
+  run(ctx, args) {
+    const { reply, server } = ctx
+    if (server.topology === null) return clusterDisabled(ctx)
+    const slot = args.int64(2)
+    const count = args.int64(3)
+    if (slot === null || count === null) return reply.error(errors.notInteger)
+    if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
+    const { slots, records } = server.keyspace
+    const refs = slots.recordsOf(Number(slot), Number(count))
+    reply.array(refs.length)
+    for (const ref of refs) {
+      records.load(ref)
+      reply.bulk(records.bytes, records.keyAt, records.keyLength)
+    }
+  },
+})
