@@ -1,4 +1,4 @@
-# Ten verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
+# Eleven verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
 # that runs everything comes with it, so the host needs only make, npm and any Node from 20 on.
 
 PORT = 6379
@@ -12,7 +12,7 @@ BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
 export PATH := $(BIN):$(PATH)
 
-.PHONY: help check test up down bench sim dist soak-snapshot peer-tests
+.PHONY: help check test up down bench sim lab dist soak-snapshot peer-tests
 .DEFAULT_GOAL := help
 
 help: ## list the verbs
@@ -44,6 +44,10 @@ bench: $(INSTALLED) ## measure side by side with redis-server
 
 sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum]; one seed shows its trace
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
+
+lab: dist ## real faults, beside Valkey: make lab [FAULTS=16] [SYSTEMS="quorum:200 async valkey"]; see docs/contributing.md
+	@exec $(BIN)/node test/lab/main.ts --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
+	  --down-after="$(DOWN_AFTER)" --jobs="$(JOBS)" --rounds="$(ROUNDS)" --logs="$(LOGS)"
 
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/soak-snapshot.ts $(MINUTES)

@@ -1,0 +1,81 @@
+// What the lab does to the primary, and how it undoes it.
+import { type Appliance, masterName } from './appliance/appliance.ts'
+import type { Daemon } from './appliance/daemon.ts'
+import { now, until } from './clock.ts'
+import type { Direction, Host, Network } from './network.ts'
+
+export interface Scene {
+  appliance: Appliance
+  network: Network
+  victim: Daemon
+  /** The victim's host, with its sentinel, and the host of the clients that stay with it in a partition. */
+  minority: readonly Host[]
+  majority: readonly Host[]
+}
+
+export interface Fault {
+  /** @returns the time at which the fault began, if that is later than the call */
+  inject(scene: Scene): Promise<number | undefined> | Promise<void>
+  /** Runs when the clients of the majority write again. */
+  repair?(scene: Scene): Promise<void> | void
+  /** The victim starts again at once, so it may end the outage itself. */
+  restarts?: true
+  /** The victim keeps running, cut off from the majority. */
+  isolates?: true
+}
+
+function partition(directions: (scene: Scene) => Direction[]): Fault {
+  return {
+    isolates: true,
+    inject: scene => scene.network.drop(...directions(scene)),
+    async repair({ network, minority, majority }) {
+      await network.heal()
+      const told = [...minority, ...majority].find(host => host.counter('Icmp', 'InMsgs') !== 0)
+      if (told !== undefined) throw new Error(`the partition was not silent: ${told.address} received ICMP`)
+    },
+  }
+}
+
+/** A sentinel may refuse for a while after a failover; the outage counts from the request that it accepts. */
+async function handOver({ appliance }: Scene): Promise<number> {
+  const { connection } = appliance.sentinels[Math.floor(Math.random() * appliance.sentinels.length)]!
+  let asked = 0
+  await until(async () => {
+    asked = now()
+    const reply = await connection.ask('SENTINEL', 'FAILOVER', masterName, ...appliance.system.handover)
+    return reply === 'OK' ? undefined : `SENTINEL FAILOVER still gets ${reply}`
+  })
+  return asked
+}
+
+export const faults = {
+  kill: { inject: ({ victim }) => victim.kill(), repair: ({ victim }) => victim.start() },
+  freeze: {
+    inject: async ({ victim }) => victim.signal('SIGSTOP'),
+    repair: ({ victim }) => victim.signal('SIGCONT'),
+  },
+  partition: partition(({ minority, majority }) => [
+    [minority, majority],
+    [majority, minority],
+  ]),
+  handover: { inject: handOver },
+  'drop-outgoing': partition(({ minority, majority }) => [[minority, majority]]),
+  'drop-incoming': partition(({ minority, majority }) => [[majority, minority]]),
+  restart: {
+    restarts: true,
+    async inject({ victim }) {
+      await victim.kill()
+      victim.start()
+    },
+  },
+  'lost-disk': {
+    restarts: true,
+    async inject({ victim }) {
+      await victim.kill()
+      victim.loseDisk()
+      victim.start()
+    },
+  },
+} satisfies Record<string, Fault>
+
+export type FaultName = keyof typeof faults

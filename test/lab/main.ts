@@ -1,0 +1,98 @@
+/*
+ * `make lab`: takes real appliances in network namespaces through faults, then compares their throughput.
+ * Exits with 1 if quorum writes lost a write or had two primaries, or if Holdfast did not recover; with 2 if
+ * the lab cannot run. docs/contributing.md describes the variables and the results.
+ */
+import { spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { availableParallelism, loadavg, tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { SingleBar } from 'cli-progress'
+import { type Result, runCampaign } from './campaign.ts'
+import { python } from './clients/client.ts'
+import { connections, pipeline, valueBytes } from './load.ts'
+import { type Options, parseOptions } from './options.ts'
+import { complaint, faultReport, passed, throughputReport } from './report.ts'
+import { obstacle } from './sandbox.ts'
+import { systems } from './systems.ts'
+import { compareThroughput, contestants } from './throughput.ts'
+
+function missingProgram({ counts }: Options): string | undefined {
+  if (counts.has('valkey') && !existsSync(systems.valkey.server[0])) {
+    return 'Valkey 9.1 is not installed. Run .ci/prepare, or leave it out: SYSTEMS="quorum async".'
+  }
+  if (spawnSync(python, ['-c', 'import redis']).status !== 0) {
+    return `The lab needs redis-py for ${python}: install the package python3-redis.`
+  }
+  return undefined
+}
+
+function optionsOrExit(): Options {
+  try {
+    const options = parseOptions(process.argv.slice(2))
+    const missing = obstacle() ?? missingProgram(options)
+    if (missing !== undefined) throw new Error(missing)
+    if (options.logs !== undefined) mkdirSync(options.logs, { recursive: true })
+    return options
+  } catch (error) {
+    console.error((error as Error).message)
+    process.exit(2)
+  }
+}
+
+async function withProgress<T>(
+  unit: string,
+  total: number,
+  work: (step: () => void) => Promise<T>,
+): Promise<T> {
+  const format = `{bar} {value}/{total} ${unit}, {duration_formatted}`
+  const bar = new SingleBar({ format, noTTYOutput: true, notTTYSchedule: 60_000 })
+  bar.start(total, 0)
+  return work(() => bar.increment()).finally(() => bar.stop())
+}
+
+const options = optionsOrExit()
+const directory = mkdtempSync(join(resolve(options.logs ?? tmpdir()), 'holdfast-lab-'))
+const results: Result[] = []
+const machine = () => `${availableParallelism()} processors, load average ${loadavg()[0]!.toFixed(1)}`
+
+let keep = options.logs !== undefined
+process.on('uncaughtExceptionMonitor', () => {
+  keep = true
+})
+process.on('exit', () => {
+  if (keep) console.error(`Logs and journals: ${directory}`)
+  else rmSync(directory, { recursive: true, force: true, maxRetries: 10 })
+})
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(130))
+
+const total = [...options.counts.values()].reduce((a, b) => a + b, 0)
+if (total > 0) {
+  await withProgress('faults', total, step =>
+    runCampaign({ ...options, directory }, result => {
+      results.push(result)
+      step()
+      if (complaint(result) === undefined) return
+      keep = true
+      console.error(`\n${complaint(result)} (${result.directory})`)
+    }),
+  )
+  console.log(
+    `\ndown-after ${options.downAfterMs} ms, up to ${options.jobs} appliances at a time, ${machine()}\n`,
+  )
+  console.log(faultReport(results))
+  for (const result of results) if (complaint(result) !== undefined) console.log(`\n${complaint(result)}`)
+}
+
+if (options.rounds > 0) {
+  const chosen = contestants.filter(({ system }) => options.counts.has(system))
+  const series = await withProgress('rounds of throughput', options.rounds + 1, step =>
+    compareThroughput(chosen, options.rounds, directory, step),
+  )
+  console.log(
+    `\nTwo replicas, ${connections} connections, pipeline ${pipeline}, ${valueBytes} B values, ${machine()}\n`,
+  )
+  console.log(throughputReport(series))
+}
+
+process.exitCode = passed(results) ? 0 : 1

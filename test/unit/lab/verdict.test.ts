@@ -1,0 +1,56 @@
+// The lab's options, its tables, and what makes a run fail.
+import { expect, test } from 'vitest'
+import type { Result } from '../../lab/campaign.ts'
+import type { Outcome } from '../../lab/experiment.ts'
+import { parseOptions } from '../../lab/options.ts'
+import { faultReport, passed } from '../../lab/report.ts'
+import type { SystemName } from '../../lab/systems.ts'
+
+function result(system: SystemName, changes: Partial<Outcome> = {}): Result {
+  const outageMs = { ioredis: 300, 'node-redis': 400, 'redis-py': 200 }
+  const counts = { acknowledged: 1000, lost: 0, lostDirect: 0, duplicated: 0, twoPrimariesMs: 0 }
+  return { system, directory: '', fault: 'kill', outageMs, directOutageMs: 100, ...counts, ...changes }
+}
+
+test.each([{ lost: 1 }, { lostDirect: 1 }, { twoPrimariesMs: 1 }])('%o fails only quorum writes', damage => {
+  expect(passed([result('quorum'), result('quorum', damage)])).toBe(false)
+  expect(passed([result('quorum'), result('async', damage), result('valkey', damage)])).toBe(true)
+})
+
+test('an appliance that does not recover fails the run if it is ours', () => {
+  const stuck = (system: SystemName) =>
+    passed([{ system, directory: '', fault: 'kill', error: 'no primary' }])
+  expect([stuck('quorum'), stuck('async'), stuck('valkey')]).toEqual([false, false, true])
+})
+
+test('the tables have medians, worst cases and totals', () => {
+  const slow = {
+    outageMs: { ioredis: 1500, 'node-redis': 2500, 'redis-py': 1800 },
+    lost: 7,
+    twoPrimariesMs: 40,
+  }
+  const report = faultReport([result('async'), result('async', slow), result('async', { lost: 1 })])
+  expect(report.replace(/ +/g, ' ').match(/^\| Holdfast.*/gm)).toEqual([
+    '| Holdfast, async | kill | 3 | 200 / 1,500 | 300 / 1,500 | 400 / 2,500 | 200 / 1,800 | 100 / 100 |',
+    '| Holdfast, async | kill | 3 | 3,000 | 8 | 0 | 0 | 40 |',
+  ])
+})
+
+test('a system may have its own number of faults', () => {
+  const { counts, downAfterMs } = parseOptions([
+    '--systems=quorum:200 valkey',
+    '--faults=25',
+    '--down-after=',
+  ])
+  expect(Object.fromEntries(counts)).toEqual({ quorum: 200, valkey: 25 })
+  expect(downAfterMs).toBe(1000)
+})
+
+test.each([
+  ['--systems=redis', "SYSTEMS has no 'redis'. Choose from: quorum async valkey."],
+  ['--systems=quorum:many', "SYSTEMS (quorum) needs a whole number from 0 to 100000, not 'many'."],
+  ['--kinds=kill,flood', "KINDS has no 'flood'"],
+  ['--jobs=0', 'JOBS needs a whole number from 1'],
+])('%s is refused', (option, message) => {
+  expect(() => parseOptions([option])).toThrow(message)
+})
