@@ -63,7 +63,7 @@ export class Experiment {
     return new Experiment(appliance, network, near, far, settings.directory)
   }
 
-  async run(name: FaultName): Promise<Outcome> {
+  async run(name: FaultName, attemptsLeft = 5): Promise<Outcome> {
     const fault: Fault = faults[name]
     await sleep(Math.random() * jitterMs)
     await this.untilHealthy()
@@ -82,9 +82,12 @@ export class Experiment {
       const waiting = this.far.find(client => outage(client) === Infinity)
       return waiting && `${waiting.name} has not written again`
     })
-    if (fault.isolates && !this.appliance.system.quorum) await this.untilTried(scene, injected)
+    const missed =
+      fault.isolates && !this.appliance.system.quorum && !(await this.acknowledges(scene, injected))
     this.log('repair')
     await fault.repair?.(scene)
+    // On a busy machine the sentinels may have replaced the victim just before the fault.
+    if (missed && attemptsLeft > 1) return this.run(name, attemptsLeft - 1)
     await this.untilHealthy()
 
     const outageMs = Object.fromEntries(this.far.map(client => [client.library, outage(client)]))
@@ -123,11 +126,14 @@ export class Experiment {
     })
   }
 
-  /** Waits until the isolated server has answered a write, so that a loss does not depend on timing. */
-  private untilTried({ victim }: Scene, since: number): Promise<void> {
+  /** Waits for the isolated server's answer to a write, so that a loss does not depend on timing. */
+  private async acknowledges({ victim }: Scene, since: number): Promise<boolean> {
     const probe = this.probes.find(({ server }) => server === victim)!
-    const answered = () => Math.max(probe.read().at(-1)?.sent ?? 0, probe.lastReadOnly) > since
-    return until(() => (answered() ? undefined : 'the isolated server answers no write'))
+    const accepted = () => (probe.read().at(-1)?.sent ?? 0) > since
+    await until(() =>
+      accepted() || probe.lastReadOnly > since ? undefined : 'the isolated server answers no write',
+    )
+    return accepted()
   }
 
   /** Compares the journals with the primary's list. */

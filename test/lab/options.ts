@@ -41,7 +41,7 @@ export function parseOptions(args: string[]): Options {
     counts: new Map(counts),
     kinds: words(given.kinds, faults).map(word => oneOf('KINDS', word, faults)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
-    jobs: integer('JOBS', given.jobs || '3', 1, 64),
+    jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer('ROUNDS', given.rounds || '5', 0, 1000),
     logs: given.logs || undefined,
   }

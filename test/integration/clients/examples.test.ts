@@ -19,6 +19,7 @@ import { ReadThrough } from '../../../examples/read-through.ts'
 import { endAll, open, use } from '../../../examples/session.ts'
 import { cached } from '../../../examples/stampede.ts'
 import { flush, writeBehind } from '../../../examples/write-behind.ts'
+import { addOnce } from '../../../examples/write-once.ts'
 import { readThroughCache, writeThrough } from '../../../examples/write-through.ts'
 import { type Appliance, masterName, sentinelAddresses, startAppliance } from '../../support/appliance.ts'
 import { node } from '../../support/programs.ts'
@@ -177,6 +178,13 @@ test('a rate limit: of many at once so many go on, the others hear how long to w
   expect(waits.filter(wait => wait === 0)).toHaveLength(5)
   for (const wait of waits) expect(wait).toBeLessThanOrEqual(60_000)
   expect(await takePlace(redis, 'you', 5, 60_000)).toBe(0)
+})
+
+test('a write that is sent again counts once, and gets its first result', async () => {
+  const totals = []
+  for (const id of ['a', 'a', 'b', 'a']) totals.push(await addOnce(redis, 'balance', 5, id))
+  expect(totals).toEqual([5, 5, 10, 5])
+  expect(await redis.get('balance')).toBe('10')
 })
 
 test('a leaderboard: the best score counts', async () => {
