@@ -11,17 +11,17 @@
  *
  * The clients of `primary-port` are dismissed after every demotion, because that port promises a primary.
  */
+
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { isBlockingPop } from '../engine/waiting/consumers.ts'
+import { isSentinel } from './known-sentinels.ts'
 import type { Wiring } from './wiring.ts'
 
 /** How long after its pop a consumer is waited for: it may be busy with a long job. */
 const DRAIN_MS = 1000
 const SETTLE_MS = 500
 
-/** The name that the sentinels of Holdfast, Redis and Valkey give their connections. */
-const SENTINEL_NAME = /^sentinel-.{1,8}-(?:cmd|pubsub)$/
 const CONTROL_PLANE = 'control-plane:0'
 
 interface Role {
@@ -65,8 +65,8 @@ export class Handover {
   }
 
   /** Whether this client's FAILOVER is a handover: the control plane's, or a sentinel's in its pause. */
-  isAskedBy({ addr, name }: Client): boolean {
-    return addr === CONTROL_PLANE || (SENTINEL_NAME.test(name) && this.wiring.server.pauses.has('client'))
+  isAskedBy(client: Client): boolean {
+    return client.addr === CONTROL_PLANE || (isSentinel(client) && this.wiring.server.pauses.has('client'))
   }
 
   /**
@@ -182,5 +182,5 @@ function isOrdinary(client: Client): boolean {
 }
 
 function isApplication(client: Client): boolean {
-  return isOrdinary(client) && client.addr !== CONTROL_PLANE && !SENTINEL_NAME.test(client.name)
+  return isOrdinary(client) && client.addr !== CONTROL_PLANE && !isSentinel(client)
 }

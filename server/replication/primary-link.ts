@@ -6,7 +6,6 @@
  * there.
  */
 
-import { latin1 } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
@@ -14,6 +13,7 @@ import type { Lineage } from '../../shared/replication/lineage.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { Handshake, request, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
+import { LineReader } from './line-reader.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
 import { LinkRecord } from './link-record.ts'
 import { guarded } from './our-lineage.ts'
@@ -35,6 +35,7 @@ interface LinkSurroundings {
 }
 
 const TOO_MUCH_HELD = 'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
+const ENDLESS_LINE = 'Bad protocol from MASTER: a line without end that begins with'
 const LINE_MAX = 1024
 
 export class PrimaryLink {
@@ -69,7 +70,7 @@ export class PrimaryLink {
   /** Logged when the next attempt begins; `%` stands for the address. */
   private announcement: string
   private handshake: Handshake | null
-  private line: string
+  private lines: LineReader
   private sync: IncomingSync | null
   private applier: StreamApplier | null
   private ackWanted: boolean
@@ -98,7 +99,7 @@ export class PrimaryLink {
     this.failures = 0
     this.announcement = ANNOUNCED.first
     this.handshake = null
-    this.line = ''
+    this.lines = new LineReader(LINE_MAX)
     this.sync = null
     this.applier = null
     this.ackWanted = false
@@ -196,7 +197,7 @@ export class PrimaryLink {
     this.laddr = laddr
     this.phase = 'handshake'
     this.lastIo = this.wiring.now()
-    this.line = ''
+    this.lines = new LineReader(LINE_MAX)
     const options = {
       user: store.text('masteruser'),
       password: store.text('masterauth'),
@@ -303,20 +304,12 @@ export class PrimaryLink {
 
   /** Takes bytes up to the end of a line; returns the position after them. */
   private takeLine(chunk: Uint8Array, at: number, n: number): number {
-    const newline = chunk.indexOf(10, at)
-    const end = newline < 0 || newline >= n ? n : newline
-    if (this.line.length + end - at > LINE_MAX) {
-      const start = shown(this.line + latin1(chunk, at, Math.min(64, end - at)))
-      this.fail(`Bad protocol from MASTER: a line without end that begins with '${start}'`)
-      return n
-    }
-    this.line += latin1(chunk, at, end - at)
-    if (end === n) return n
-    const line = this.line.replace(/\r$/, '')
-    this.line = ''
-    if (this.phase === 'transfer') this.payloadHeader(line)
-    else this.react(this.handshake!.line(line))
-    return end + 1
+    const next = this.lines.take(chunk, at, n)
+    const { line, overlong } = this.lines
+    if (overlong !== null) this.fail(`${ENDLESS_LINE} '${shown(overlong)}'`)
+    else if (line !== null && this.phase === 'transfer') this.payloadHeader(line)
+    else if (line !== null) this.react(this.handshake!.line(line))
+    return next
   }
 
   private react(verdict: Verdict): void {
