@@ -6,11 +6,13 @@ import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
+import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
 
 export interface Subsystems {
   readonly replication: Replication
+  readonly quorum: Quorum
   readonly persistence: Persistence
   readonly scripting: Scripting
   readonly migrations: Migrations

@@ -47,6 +47,7 @@ cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled
 cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
 rdb-dialect repl-dialect skip-unsupported-keys
+quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file
 `
 
 const serving = `

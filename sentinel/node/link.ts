@@ -7,7 +7,7 @@
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
+import { HELLO_CHANNEL, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { OpenLink, Reply, Send } from '../core/events.ts'
 import type { SentinelPorts } from './ports.ts'
 import { encodeRequest, ReplyParser, ReplyProtocolError } from './reply-parser.ts'
@@ -117,7 +117,8 @@ export class Link {
       this.greeting.push('auth')
       requests.push(user === null ? [authCommand, pass] : [authCommand, user, pass])
     }
-    this.greeting.push('setname')
+    this.greeting.push('setname', 'setname')
+    requests.push([clientCommand, 'SETINFO', 'LIB-NAME', SENTINEL_LIBRARY])
     requests.push([clientCommand, 'SETNAME', clientName])
     if (kind === 'pubsub') {
       this.greeting.push('subscribe')

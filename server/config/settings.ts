@@ -19,6 +19,9 @@ interface SavePoint {
   readonly changes: number
 }
 
+export const QUORUM_MODES = ['no', 'optional', 'receipt', 'fsync'] as const
+export type QuorumMode = (typeof QUORUM_MODES)[number]
+
 const UNLIMITED: OutputBufferLimit = { hardBytes: 0, softBytes: 0, softSeconds: 0 }
 
 export class Settings {
@@ -61,6 +64,8 @@ export class Settings {
   replPingReplicaPeriodSeconds = 0
   replBacklogSizeBytes = 0
   replBacklogTtlSeconds = 0
+  quorumWrites: QuorumMode = 'no'
+  quorumTimeoutMillis = 0
   // Persistence
   savePoints: readonly SavePoint[] = []
   stopWritesOnBgsaveError = false
@@ -152,6 +157,8 @@ export class Settings {
     this.replPingReplicaPeriodSeconds = store.number('repl-ping-replica-period')
     this.replBacklogSizeBytes = store.number('repl-backlog-size')
     this.replBacklogTtlSeconds = store.number('repl-backlog-ttl')
+    this.quorumWrites = store.text('quorum-writes') as QuorumMode
+    this.quorumTimeoutMillis = store.number('quorum-timeout')
   }
 
   #persistence(store: ConfigStore): void {

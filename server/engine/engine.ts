@@ -154,7 +154,8 @@ export class Engine<Parts extends object = object> {
 
   /** Logs the running command for the replicas although it changed no data (PUBLISH). */
   replicate(args: Args): void {
-    if (this.server.replicationLog.backlog && !this.ctx.client.has(master))
+    const { pauses, replicationLog } = this.server
+    if (replicationLog.backlog && !pauses.frozen && !this.ctx.client.has(master))
       this.propagation.write(this.ctx.db.index, args)
   }
 

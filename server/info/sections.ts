@@ -1,4 +1,5 @@
 /** All INFO fields of the server, in the sections and the order of INFO. */
+
 import { field, type InfoField } from '../../shared/info/field.ts'
 import type { Section } from '../../shared/info/info.ts'
 import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
@@ -7,6 +8,7 @@ import { CLIENTS } from './clients.ts'
 import { MEMORY } from './memory.ts'
 import { PERSISTENCE } from './persistence.ts'
 import { CPU, SERVER } from './process.ts'
+import { QUORUM } from './quorum.ts'
 import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
 import { DEBUG, STATS } from './stats.ts'
@@ -24,6 +26,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Persistence', usual: true, fields: PERSISTENCE },
   { title: 'Stats', usual: true, fields: STATS },
   { title: 'Replication', usual: true, fields: REPLICATION },
+  { title: 'Quorum', usual: true, fields: QUORUM },
   { title: 'CPU', usual: true, fields: CPU },
   { title: 'Modules', usual: true, fields: [] },
   { title: 'Commandstats', usual: false, fields: COMMANDS },

@@ -13,11 +13,13 @@
  * connections are closed; other clients, whose writes are refused, get their replies as usual. Redis, unless
  * it syncs each write, confirms what it could not write.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Keeper, ReplyBarrier } from '../../shared/ports/transport.ts'
 import type { CommandLog } from './command-log.ts'
+import { Commit, type CommitWaiter } from './commit.ts'
 
 /** The append only file, as far as confirmations depend on it. */
 export interface LogFile {
@@ -78,6 +80,12 @@ export class Confirmation {
   synced: number
   readonly replicas: Set<ReplicaProgress>
   readonly waiters: Set<OffsetWaiter>
+  /** With quorum writes, replies first wait there. */
+  readonly commit: Commit
+  /** Whether they need every write synced, whatever `appendfsync` says. */
+  quorumSyncs: boolean
+  /** Called after progress of the file; set while they are on. */
+  onProgress: (() => void) | null
   /** Since when the disk fails; infinite while it does not. */
   private failingSince: number
   private readonly log: CommandLog
@@ -91,6 +99,9 @@ export class Confirmation {
     this.synced = -1
     this.replicas = new Set()
     this.waiters = new Set()
+    this.commit = new Commit(log)
+    this.quorumSyncs = false
+    this.onProgress = null
     this.failingSince = Number.POSITIVE_INFINITY
     this.log = log
     this.settings = settings
@@ -112,6 +123,7 @@ export class Confirmation {
       (file.suspect || this.synced <= written) && written <= this.log.end,
       'what is synced is written, and logged',
     )
+    this.onProgress?.()
     return this.synced !== synced || (!file.enabled && this.waiters.size > 0)
   }
 
@@ -184,6 +196,14 @@ export class Confirmation {
     this.held.push({ keeper, offset, logged })
   }
 
+  /** A piece has waited for the quorum; the file has rarely been slower. */
+  committed(keeper: Keeper, logged: number): void {
+    const offset = this.syncsEach ? Math.min(this.commit.offset, this.log.committed) : logged
+    const follows = this.held.some(reply => reply.keeper === keeper)
+    if (Math.max(offset, logged) <= this.confirmed && !follows) keeper.release()
+    else this.held.push({ keeper, offset: Math.max(offset, logged), logged })
+  }
+
   /** Must be called a few times a second: gives up held replies when the disk has failed for too long. */
   tick(now: number): void {
     if (!this.failing) this.failingSince = Number.POSITIVE_INFINITY
@@ -207,7 +227,10 @@ export class Confirmation {
   }
 }
 
-class ClientBarrier implements ReplyBarrier {
+class ClientBarrier implements ReplyBarrier, CommitWaiter {
+  uncommitted = 0
+  /** Whether `holds` has just found that the next piece needs a quorum; null if it was not asked. */
+  private needsCommit: boolean | null = null
   private readonly confirmation: Confirmation
   private readonly client: Client
 
@@ -217,10 +240,23 @@ class ClientBarrier implements ReplyBarrier {
   }
 
   holds(): boolean {
-    return this.confirmation.holds(this.client.logged)
+    const { client, confirmation } = this
+    if (confirmation.commit.rule === null) return confirmation.holds(client.logged)
+    const holds = confirmation.commit.holds(client)
+    if (!holds && !confirmation.holds(client.logged)) return false
+    this.needsCommit = holds
+    return true
   }
 
   keep(keeper: Keeper): void {
-    this.confirmation.keep(keeper, this.client.logged)
+    const { client, confirmation } = this
+    const needsCommit = this.needsCommit ?? confirmation.commit.holds(client)
+    this.needsCommit = null
+    if (needsCommit || this.uncommitted > 0) confirmation.commit.keep(this, keeper, client.logged)
+    else confirmation.keep(keeper, client.logged)
+  }
+
+  committed(keeper: Keeper, logged: number): void {
+    this.confirmation.committed(keeper, logged)
   }
 }

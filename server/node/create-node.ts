@@ -15,6 +15,8 @@ import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
 import { Upkeep } from '../engine/upkeep.ts'
 import { Migrations } from '../migration/migrations.ts'
+import { watchDirectives } from '../quorum/directives.ts'
+import { Quorum } from '../quorum/quorum.ts'
 import { Replication } from '../replication/replication.ts'
 import { Scripting } from '../scripting/scripting.ts'
 import type { Subsystems } from '../subsystems.ts'
@@ -84,6 +86,9 @@ export function createNode(
   const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
   const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
   const { aof } = persistence
+  const after = (ms: number, work: () => void): void => void turns.after(ms, work)
+  const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after })
+  watchDirectives(quorum)
   cron.listeners.push(
     () => replication.cron(),
     now => migrations.cron(now),
@@ -93,15 +98,24 @@ export function createNode(
   )
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
+  sessions.onClosed = client => quorum.follower.disconnected(client)
   const listeners = network.listeners(sessions, replication)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
     handOver(replication, turns, listeners, network),
     waitForReplicas(replication, turns),
     awaitFirstBase(aof, turns, log),
     finalSave(persistence, replication, disks.saves, turns, ports.process),
-    flushAof(aof, replication, turns, log),
+    flushAof(aof, replication, quorum, turns, log),
   ])
-  const subsystems: Subsystems = { replication, persistence, scripting, migrations, routing, shutdown }
+  const subsystems: Subsystems = {
+    replication,
+    quorum,
+    persistence,
+    scripting,
+    migrations,
+    routing,
+    shutdown,
+  }
   engine.ctx.node = subsystems
   applyConfig({ engine, gates, upkeep, cron, files })
 

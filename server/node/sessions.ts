@@ -1,4 +1,5 @@
 /** Turns accepted connections into clients, and passes their bytes to the engine. */
+import type { Client } from '../../shared/client/client.ts'
 import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
 import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
 import type { Engine } from '../engine/engine.ts'
@@ -29,6 +30,8 @@ interface Early {
 
 export class Sessions {
   readonly policy: AcceptPolicy
+  /** Called before the engine forgets a closed connection. */
+  onClosed: (client: Client) => void = () => {}
   private readonly engine: Engine
   private readonly turns: Turns
   private readonly replication: Replication
@@ -78,6 +81,7 @@ export class Sessions {
       data: (chunk, n) => turns.receive(client, chunk, n),
       closed: () => {
         this.replication.disconnected(client)
+        this.onClosed(client)
         engine.disconnected(client)
         turns.recheck()
       },

@@ -109,7 +109,9 @@ export class Failover {
   }
 
   private ready(): ReplicaPeer | undefined {
-    const { end } = this.wiring.server.replicationLog
+    const { confirmation, replicationLog } = this.wiring.server
+    const { end } = replicationLog
+    if (confirmation.commit.waiting > 0) return undefined
     const { target } = this
     return [...this.primary.peers].find(peer => {
       if (peer.state !== 'online' || peer.ackOffset < end) return false
@@ -119,6 +121,7 @@ export class Failover {
 
   private handOver({ host, port }: { host: string; port: number }): void {
     this.state = 'failover-in-progress'
+    if (this.wiring.consensus.governs) return this.wiring.consensus.handOver({ host, port })
     this.link.failover = true
     this.stepDown(host, port)
   }
@@ -130,13 +133,19 @@ export class Failover {
     else this.undo('Failover target rejected psync request')
   }
 
+  /** Another server was elected. */
+  superseded(): void {
+    if (this.running) this.end()
+  }
+
   private undo(reason: string): void {
     this.wiring.server.logger.notice(`FAILOVER to ${this.targetName} aborted: ${reason}`)
     const inProgress = this.state === 'failover-in-progress'
     this.link.failover = false
     this.end()
     this.handover.end()
-    if (inProgress) this.stepUp()
+    if (inProgress && this.wiring.consensus.governs) this.wiring.consensus.stand()
+    else if (inProgress) this.stepUp()
   }
 
   private end(): void {

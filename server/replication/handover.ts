@@ -93,6 +93,11 @@ export class Handover {
     this.wiring.server.pauses.enforce()
   }
 
+  /** This primary is about to follow an elected one: its clients are dismissed as after a handover. */
+  depose(): void {
+    if (this.phase !== 'draining') this.phase = 'switching'
+  }
+
   /** This server becomes a replica. */
   demoted(): void {
     this.strays = this.primaryPort !== null

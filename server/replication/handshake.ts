@@ -151,7 +151,7 @@ export class Handshake {
     }
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
-    words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast']])
+    words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast', 'capa', 'quorum']])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
     if (options.accepts !== null) words.push(['info', ['INFO']])
     return words

@@ -52,6 +52,7 @@ export class IncomingSync {
     this.events.emptied()
     history.renew()
     history.known = false
+    this.wiring.consensus.dataReplaced()
     server.replicationLog.reset(0)
     gates.refresh()
   }
@@ -64,6 +65,7 @@ export class IncomingSync {
     loader.commit()
     server.divergence.end()
     history.adopt(this.offer.replid)
+    this.wiring.consensus.dataReplaced()
     replicationLog.reset(this.offer.offset)
     parts.observe.fullSync((this.wiring.now() - this.startedAt) / 1000, read)
     logger.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)

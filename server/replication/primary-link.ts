@@ -15,6 +15,7 @@ import { Handshake, request, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
 import { LineReader } from './line-reader.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
+import { BULK_TIMEOUT, ENDLESS_LINE, NOT_THE_LEADER, TOO_MUCH_HELD } from './link-failures.ts'
 import { LinkRecord } from './link-record.ts'
 import { guarded } from './our-lineage.ts'
 import { type Payload, readFraming } from './payload.ts'
@@ -34,8 +35,6 @@ interface LinkSurroundings {
   paused(): boolean
 }
 
-const TOO_MUCH_HELD = 'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
-const ENDLESS_LINE = 'Bad protocol from MASTER: a line without end that begins with'
 const LINE_MAX = 1024
 
 export class PrimaryLink {
@@ -140,6 +139,11 @@ export class PrimaryLink {
     if (this.guard.active || diverged) this.follow(this.host, this.port)
   }
 
+  /** Cuts the stream; the link is opened again when the consensus allows it. */
+  suspend(): void {
+    if (this.phase !== 'none') this.follow(this.host, this.port)
+  }
+
   /** Stops following a primary. */
   leave(): void {
     this.hangUp()
@@ -155,7 +159,8 @@ export class PrimaryLink {
 
   /** At the end of a turn: connects when it is time and the data is loaded, or goes on after a pause. */
   work(): void {
-    const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt
+    const due =
+      this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.consensus.mayConnect()
     if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
     else if (this.applier?.heldBytes) this.stream(Buffer.alloc(0), 0, 0)
   }
@@ -175,6 +180,7 @@ export class PrimaryLink {
       closed: reason => mine() && this.closed(reason),
     }
     this.attempt = attempt
+    if (this.wiring.consensus.governs) this.guard.released()
     this.record.attempted()
     this.phase = 'connecting'
     this.lastIo = this.wiring.now()
@@ -313,6 +319,9 @@ export class PrimaryLink {
   }
 
   private react(verdict: Verdict): void {
+    if ('replid' in verdict && !this.wiring.consensus.accepts(verdict.replid)) {
+      return this.fail(NOT_THE_LEADER, RETRY.first)
+    }
     switch (verdict.is) {
       case 'more':
         if (verdict.send !== null) this.send(verdict.send)
@@ -458,7 +467,8 @@ export class PrimaryLink {
     if (this.client === null) return
     const { confirmation, replicationLog } = this.wiring.server
     const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
-    this.send(request('REPLCONF', 'ACK', String(replicationLog.end), ...safe))
+    const quorum = this.wiring.consensus.confirmation()
+    this.send(request('REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum))
   }
 
   // Time ----------------------------------------------------------------------------------------------------
@@ -475,12 +485,8 @@ export class PrimaryLink {
         this.announcement = ANNOUNCED.failed
         return
       case 'transfer':
-        if (silent) {
-          this.fail(
-            'Timeout receiving bulk data from MASTER... If the problem persists try to set the ' +
-              "'repl-timeout' parameter in redis.conf to a larger value.",
-          )
-        } else this.send(NEWLINE)
+        if (silent) this.fail(BULK_TIMEOUT)
+        else this.send(NEWLINE)
         return
       case 'connected':
         if (silent) this.fail('MASTER timeout: no data nor PING received...')

@@ -261,7 +261,7 @@ export class Primary {
 
   /** Adds a command of our own to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
-    if (this.around.isReplica() || this.peers.size === 0) return
+    if (this.around.isReplica() || this.peers.size === 0 || this.wiring.server.pauses.frozen) return
     this.wiring.server.replicationLog.append(bytes, 0, bytes.length)
     this.wiring.wake()
   }
@@ -310,7 +310,7 @@ export class Primary {
   private retireLog(now: number): void {
     const { server, history } = this.wiring
     const ttl = server.settings.replBacklogTtlSeconds
-    if (!server.replicationLog.backlog || this.around.isReplica()) return
+    if (!server.replicationLog.backlog || this.around.isReplica() || this.wiring.consensus.governs) return
     if (this.aloneSince === 0) this.aloneSince = now
     if (ttl === 0 || now - this.aloneSince <= ttl * 1000) return
     history.renew()

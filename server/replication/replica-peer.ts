@@ -42,6 +42,8 @@ export class ReplicaPeer implements LogReader {
   isHoldfast: boolean
   isRedis8: boolean
   majorVersion: number
+  /** It can be a member of a sync set. */
+  knowsQuorum: boolean
   /** The features whose lack has been logged. */
   readonly warnedOf: Set<string>
   /** It wants only the payload (redis-cli --rdb). */
@@ -81,6 +83,7 @@ export class ReplicaPeer implements LogReader {
     this.isHoldfast = false
     this.isRedis8 = false
     this.majorVersion = 0
+    this.knowsQuorum = false
     this.warnedOf = new Set()
     this.rdbOnly = false
     this.noData = false
@@ -107,9 +110,7 @@ export class ReplicaPeer implements LogReader {
   }
 
   get ip(): string {
-    if (this.announcedIp !== '') return this.announcedIp
-    const { addr } = this.client
-    return addr.slice(0, addr.lastIndexOf(':')).replace(/^\[|\]$/g, '')
+    return this.announcedIp || hostOf(this.client)
   }
 
   /** Its name in the log. */
@@ -145,4 +146,9 @@ export class ReplicaPeer implements LogReader {
     }
     return chunk.bytes
   }
+}
+
+/** The host that a connection comes from. */
+export function hostOf({ addr }: Client): string {
+  return addr.slice(0, addr.lastIndexOf(':')).replace(/^\[|\]$/g, '')
 }

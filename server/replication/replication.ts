@@ -190,6 +190,8 @@ export class Replication {
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
     const { handover, replicationLog, server } = this
+    // What a primary could not commit may be undone by the next one.
+    if (!this.isReplica()) server.confirmation.commit.giveUp()
     handover.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))
     if (!this.isReplica()) {
@@ -201,6 +203,7 @@ export class Replication {
     }
     server.store.put('replicaof', [host, String(port)])
     this.enterReplica(host, port)
+    if (this.wiring.consensus.governs) this.failover.superseded()
   }
 
   private enterReplica(host: string, port: number): void {
@@ -241,7 +244,18 @@ export class Replication {
     this.tellRole()
   }
 
+  /** A primary begins a new history here, unless it has just done so and `used` is not its ID. */
+  branch(used: string): void {
+    const { history, replicationLog } = this
+    if (history.id === used || history.secondOffset !== replicationLog.end + 1)
+      history.branch(replicationLog.end)
+    this.primary.dropAll()
+    replicationLog.selected = -1
+    replicationLog.mode({ backlog: true })
+  }
+
   private tellRole(): void {
+    this.wiring.consensus.roleChanged()
     for (const hear of this.onRole) hear()
     this.server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }

@@ -3,6 +3,7 @@
  * outside world. The engine and the gates are created after replication (they depend on it), so
  * `Replication.attach` sets them.
  */
+
 import { portForPeers } from '../../shared/config/tls.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Gates } from '../engine/admission/gates.ts'
@@ -10,6 +11,7 @@ import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
+import { type Consensus, NO_CONSENSUS } from './consensus.ts'
 import { History } from './history.ts'
 
 /** Events of a connection to the primary; none follows `closed`. */
@@ -56,6 +58,7 @@ export class Wiring {
   engine!: Engine
   gates!: Gates
   world!: ReplicationWorld
+  consensus: Consensus = NO_CONSENSUS
 
   constructor(server: Server) {
     this.server = server
@@ -65,6 +68,11 @@ export class Wiring {
   /** The turn's time, ms; see `KeyspaceState.steadyNow`. All times of replication are by this clock. */
   now(): number {
     return this.server.keyspace.state.steadyNow
+  }
+
+  /** The time of leases, ms: it never jumps, and is read anew each time. */
+  monotonicMs(): number {
+    return this.server.parts.clock.monotonicUs() / 1000
   }
 
   /** The port on which other servers reach this one. */

@@ -118,6 +118,10 @@ export class Client {
   commandsRun: number
   /** Log offset after the client's last change. */
   logged: number
+  /** Whether its replies wait for a quorum (CLIENT QUORUM); null: as the server's mode says. */
+  quorumWrites: boolean | null
+  /** Whether the replies that have not been sent yet have to wait for one. */
+  showsData: boolean
 
   constructor(
     id: number,
@@ -159,6 +163,8 @@ export class Client {
     this.bytesOut = 0
     this.commandsRun = 0
     this.logged = 0
+    this.quorumWrites = null
+    this.showsData = false
   }
 
   has(bits: number): boolean {

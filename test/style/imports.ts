@@ -29,6 +29,7 @@ const floors: Record<string, string[][]> = {
     ['scripting', 'migration'],
     ['persistence'],
     ['replication'],
+    ['quorum'],
     ['info'],
     ['commands'],
     ['node'],

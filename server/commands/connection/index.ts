@@ -1,11 +1,12 @@
 /** Connection commands that only a server has. */
 import type { Command } from '../../../shared/command/command.ts'
 import { client } from '../../../shared/commands/connection/client.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { clientQuorum } from '../replication/quorum.ts'
 import { clientImportSource } from './client-import-source.ts'
 import { select } from './select.ts'
 
-export const connectionCommands: Command<ServerContext>[] = [
+export const connectionCommands: Command<NodeContext>[] = [
   select,
-  { ...client, subcommands: [...client.subcommands!, clientImportSource] },
+  { ...client, subcommands: [...client.subcommands!, clientImportSource, clientQuorum] },
 ]

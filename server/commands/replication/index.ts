@@ -1,8 +1,10 @@
 /** The replication commands, by name. */
+
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { failover } from './failover.ts'
 import { psync, sync } from './psync.ts'
+import { quorum } from './quorum.ts'
 import { replconf } from './replconf.ts'
 import { replicaof, slaveof } from './replicaof.ts'
 import { role } from './role.ts'
@@ -18,4 +20,5 @@ export const replicationCommands: Command<NodeContext>[] = [
   wait,
   waitaof,
   failover,
+  quorum,
 ]

@@ -1,10 +1,12 @@
 /** PSYNC and SYNC: the connection becomes one of our replicas. */
+
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { describeClient } from '../../../shared/client/describe.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { isForeign } from '../../quorum/founding.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -62,6 +64,10 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error("ERR PSYNC FAILOVER can't be sent to a master.")
     return false
   }
+  if (ctx.node.quorum.governs) {
+    reply.error("ERR PSYNC FAILOVER can't be sent to a member of a sync set.")
+    return false
+  }
   if (lowerCase(args.text(1)) !== replication.history.id) {
     reply.error('ERR PSYNC FAILOVER replid must match my replid.')
     return false
@@ -78,11 +84,18 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
 
 /** Whether this server has a stream to send; false after an error reply. */
 function ready(replication: Replication, ctx: NodeContext): boolean {
-  if (replication.failover.running) {
+  const { quorum } = ctx.node
+  if (quorum.enforced && isForeign(ReplicaPeer.of(ctx.client))) {
+    ctx.reply.error('ERR quorum writes are on, and this replica could not keep their promise (quorum-writes)')
+    return false
+  }
+  // A candidate copies the data of the member that has most.
+  const donates = quorum.follower.backsCandidate && quorum.parts.holdings.intact
+  if (replication.failover.running && !donates) {
     ctx.reply.error("NOMASTERLINK Can't SYNC while failing over")
     return false
   }
-  if (replication.isReplica() && !replication.linkUp()) {
+  if (replication.isReplica() && !replication.linkUp() && !donates) {
     ctx.reply.error("NOMASTERLINK Can't SYNC while not connected with my master")
     return false
   }

@@ -1,10 +1,14 @@
 /**
  * REPLCONF: what a replica announces before PSYNC, and its offset afterwards; also GETACK from our primary.
  */
+
 import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { answer } from '../../quorum/answers.ts'
+import { MESSAGE_MAX, readRequest } from '../../quorum/messages.ts'
+import type { Level } from '../../quorum/state-file.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -27,6 +31,7 @@ export const replconf = command<NodeContext>({
       ctx.reply.error(errors.syntax)
       return
     }
+    if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
     for (let i = 1; i < args.argc; i += 2) {
       if (args.is(i, 'ACK')) {
         acknowledge(replication, ctx, args, i)
@@ -46,13 +51,27 @@ export const replconf = command<NodeContext>({
   },
 })
 
-/** `ACK offset [FACK offset]`: has no reply. */
+/** `QUORUM request`: see server/quorum/messages.ts. */
+function answerMember({ client, node, reply, server }: NodeContext, args: Args): void {
+  if (server.busy !== null) return reply.error(server.busy)
+  const request = args.len[2]! > MESSAGE_MAX ? null : readRequest(args.text(2))
+  if (request === null) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
+  reply.status(JSON.stringify(answer(node.quorum, request, client)))
+}
+
+/** `ACK offset [FACK offset] [QUORUM id epoch offset level waiting]`: has no reply. */
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
   if (Number.isNaN(offset)) return
   const aof = i + 3 < args.argc && args.is(i + 2, 'FACK') ? args.integer(i + 3) : 0
   replication.primary.acknowledge(ReplicaPeer.of(ctx.client), offset, Number.isNaN(aof) ? 0 : aof)
+  const { leader } = ctx.node.quorum
+  const at = args.argc - 6
+  if (leader === null || at < i + 2 || !args.is(at, 'QUORUM')) return
+  const [confirmed, level] = [args.integer(at + 3), args.integer(at + 4) as Level]
+  if (args.integer(at + 2) !== leader.tenure.epoch || !(confirmed >= 0)) return
+  leader.confirmed(args.text(at + 1, 40), ReplicaPeer.of(ctx.client), confirmed, level, args.is(at + 5, '1'))
 }
 
 /** Applies one announcement; returns an error text, or null. */
@@ -71,6 +90,7 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
     if (args.is(i + 1, 'EOF')) peer.eof = true
     else if (args.is(i + 1, 'PSYNC2')) peer.psync2 = true
     else if (args.is(i + 1, 'HOLDFAST')) peer.isHoldfast = true
+    else if (args.is(i + 1, 'QUORUM')) peer.knowsQuorum = true
     else if (args.is(i + 1, 'RDB-CHANNEL-REPL')) peer.isRedis8 = true
   } else if (args.is(i, 'RDB-NO-COMPRESS') || args.is(i, 'RDB-NO-CHECKSUM')) {
     // Hints that would save the primary work: the replica reads the payload either way.

@@ -43,7 +43,9 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
   if (args.is(1, 'NO') && args.is(2, 'ONE')) {
     const refusal = server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
-    if (replication.isReplica()) {
+    if (replication.wiring.consensus.governs) {
+      if (replication.isReplica()) replication.wiring.consensus.stand()
+    } else if (replication.isReplica()) {
       replication.promote()
       logger.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)
     }

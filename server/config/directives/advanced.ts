@@ -1,8 +1,9 @@
 /** The frequency of background work, threads, and Holdfast's own directives. */
 
 import { type Directive, type DirectiveFlag, directive } from '../../../shared/config/directive.ts'
-import { bool, integer, memory, text } from '../../../shared/config/kinds.ts'
-import { addresses } from '../kinds.ts'
+import { bool, integer, memory, oneOf, text } from '../../../shared/config/kinds.ts'
+import { addresses, baseName } from '../kinds.ts'
+import { QUORUM_MODES } from '../settings.ts'
 
 const NO_IO_THREADS = 'one thread reads, runs and writes; files are written by others in any case'
 
@@ -162,6 +163,39 @@ export const holdfast = [
     kind: integer(0),
     default: '20',
     about: 'how long a replica keeps its data if its primary restarts without any; 0: as in Redis',
+  }),
+  directive({
+    name: 'quorum-writes',
+    kind: oneOf([...QUORUM_MODES]),
+    default: 'no',
+    about:
+      'replies wait until a majority has the write (`receipt`) or has synced it (`fsync`); `optional`: ' +
+      'only after CLIENT QUORUM ON',
+  }),
+  directive({
+    name: 'quorum-min-servers',
+    kind: integer(1, 9),
+    default: '3',
+    about: 'a sync set is founded with at least this many servers, and does not shrink below it',
+  }),
+  directive({
+    name: 'quorum-lease',
+    kind: integer(100, 60_000),
+    default: '1000',
+    about: 'milliseconds for which a primary serves after it has heard from a majority',
+  }),
+  directive({
+    name: 'quorum-timeout',
+    kind: integer(100, 3_600_000),
+    default: '2000',
+    about: 'milliseconds for which requests wait for a quorum before they are refused',
+  }),
+  directive({
+    name: 'quorum-state-file',
+    kind: baseName('quorum-state-file', 'filename'),
+    default: 'quorum.state',
+    flags: ['immutable'],
+    about: 'the file in `dir` in which a member keeps its ID, its sync set and its promises',
   }),
   directive({
     name: 'replica-promote-diverged',

@@ -23,6 +23,16 @@ const MEMORY_MARGIN = 4 << 20
 
 export type Verdict = 'run' | 'queue' | 'postpone' | { error: string }
 
+/** The check of quorum writes (server/quorum/admission.ts). */
+export interface QuorumCheck {
+  /** Flags of the commands that it has to see. */
+  readonly flags: number
+  turn(): void
+  /** Null if the request may go on. */
+  check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null
+  writesRefused(): string | null
+}
+
 export class Gates {
   /** Flags of commands that must be checked; -1 for all commands. */
   closed: number
@@ -33,6 +43,8 @@ export class Gates {
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
   ownDemands: OwnDemands
   readonly admission: AdmissionState
+  /** Null without quorum writes. */
+  quorum: QuorumCheck | null
   private readonly server: Server
 
   constructor(server: Server, admission: AdmissionState) {
@@ -43,6 +55,7 @@ export class Gates {
     this.ownDemands = entry => entry.flags
     this.server = server
     this.admission = admission
+    this.quorum = null
     server.pauses.changed = () => this.refresh()
   }
 
@@ -59,6 +72,7 @@ export class Gates {
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
     if (admission.isReplica() || server.pauses.deferring) closed |= -1
+    if (this.quorum !== null) closed |= this.quorum.flags
     if (server.busy !== null) closed |= -1
     if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
     this.closed = closed
@@ -67,6 +81,7 @@ export class Gates {
   /** Begins a turn: memory may have come closer to maxmemory, or moved away from it, since the last one. */
   turn(): void {
     if (this.server.settings.maxmemoryBytes > 0) this.refresh()
+    this.quorum?.turn()
   }
 
   private findMemoryMark(): number {
@@ -105,6 +120,8 @@ export class Gates {
       checks.replicaConnection(client, flags)
     if (error !== null) return { error }
     if (pauses) return 'postpone'
+    const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
+    if (withoutQuorum !== null) return withoutQuorum
     if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name)) return 'queue'
     return checks.held(client, entry, args) ? 'postpone' : 'run'
   }
@@ -115,7 +132,14 @@ export class Gates {
     const { maxmemoryBytes } = server.settings
     const full =
       maxmemoryBytes > 0 && evictionPolicy(server) === 'noeviction' && server.countedMemory() > maxmemoryBytes
-    return full ? errors.oom : (admission.diskError() ?? checks.noReplicas() ?? checks.noWrites())
+    if (full) return errors.oom
+    return (
+      admission.diskError() ??
+      checks.noReplicas() ??
+      checks.noWrites() ??
+      this.quorum?.writesRefused() ??
+      null
+    )
   }
 
   /** Ends a transaction without running it. */

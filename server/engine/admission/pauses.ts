@@ -38,6 +38,8 @@ export class Pauses {
   holds: (client: Client, entry: CommandEntry, flags: number) => boolean
   /** True between `defer` and `enforce`. */
   deferring: boolean
+  /** The server itself must add nothing to the log, although requests are not paused. */
+  frozen: boolean
   private readonly state: Pausable
   private readonly running: Map<PauseReason, Pause>
 
@@ -47,6 +49,7 @@ export class Pauses {
     this.changed = () => {}
     this.holds = () => false
     this.deferring = false
+    this.frozen = false
     this.state = state
     this.running = new Map()
   }
@@ -82,6 +85,12 @@ export class Pauses {
     if (this.running.delete(reason)) this.sum()
   }
 
+  freeze(frozen: boolean): void {
+    if (frozen === this.frozen) return
+    this.frozen = frozen
+    this.sum()
+  }
+
   has(reason: PauseReason): boolean {
     return this.running.has(reason)
   }
@@ -102,7 +111,7 @@ export class Pauses {
     const pauses = [...this.running.values()].filter(({ deferred }) => !deferred)
     this.until = Math.max(0, ...pauses.map(({ until }) => until))
     this.all = pauses.some(({ all }) => all)
-    this.state.paused = this.until > 0
+    this.state.paused = this.until > 0 || this.frozen
     this.changed()
   }
 }

@@ -3,6 +3,7 @@
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { SUPERSEDED } from '../../persistence/aof/append-disk.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
@@ -23,7 +24,13 @@ export function awaitFirstBase(aof: Aof, turns: Turns, log: Log): ShutdownStep {
 }
 
 /** The last step: between it and the exit no client is served. */
-export function flushAof(aof: Aof, replication: Replication, turns: Turns, log: Log): ShutdownStep {
+export function flushAof(
+  aof: Aof,
+  replication: Replication,
+  quorum: Quorum,
+  turns: Turns,
+  log: Log,
+): ShutdownStep {
   const hasBase = awaitFirstBase(aof, turns, log)
   return function* (options, abandoned) {
     let error: string | null = SUPERSEDED
@@ -38,6 +45,7 @@ export function flushAof(aof: Aof, replication: Replication, turns: Turns, log: 
     }
     if (error === null) {
       aof.close(replication.place())
+      quorum.parts.holdings.close()
       return true
     }
     log.warning(`Fail to fsync the AOF file: ${error}.`)

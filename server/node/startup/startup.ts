@@ -2,8 +2,10 @@
  * The start of a node: users, role, listening sockets, the data set, and then replication. Log lines and exit
  * codes are those of redis-server.
  */
+
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Sessions } from '../sessions.ts'
@@ -24,6 +26,7 @@ export interface StartHooks {
 }
 
 interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
+  readonly quorum: Quorum
   readonly sessions: Sessions
   readonly listeners: Listeners
   readonly shutdown: Shutdown
@@ -46,6 +49,8 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     if (reason !== null) logger.warning(reason)
     return ports.process.exit(1)
   }
+  parts.turns.begin()
+  parts.quorum.start()
   sessions.welcome()
   replication.start()
   if (store.number('port') > 0) logger.notice('Ready to accept connections tcp')
@@ -54,11 +59,12 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   hooks.ready?.()
 }
 
-function* listen({ server, gates, replication, listeners, shutdown }: Parts, ports: NodePorts): Task {
+function* listen({ server, gates, replication, quorum, listeners, shutdown }: Parts, ports: NodePorts): Task {
   check(loadUsers(server.host, server.store, server.logger))
   // Clients must neither see nor change incomplete data.
   server.setLoading(true)
   replication.takeRole()
+  check(quorum.load())
   gates.refresh()
   check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.

@@ -155,7 +155,7 @@ export class AofWriter implements LogReader {
   }
 
   private get always(): boolean {
-    return this.server.settings.appendfsync === 'always'
+    return this.server.settings.appendfsync === 'always' || this.server.confirmation.quorumSyncs
   }
 
   /** Switches to another file at a log offset that has not been written yet. */

@@ -279,8 +279,8 @@ export class Aof implements LogFile {
   }
 
   syncsPaused(): boolean {
-    const { keyspace, store } = this.server
-    return keyspace.snapshotRunning && store.bool('no-appendfsync-on-rewrite')
+    const { confirmation, keyspace, store } = this.server
+    return keyspace.snapshotRunning && !confirmation.quorumSyncs && store.bool('no-appendfsync-on-rewrite')
   }
 
   /** After progress or a failure of the writer: informs everything that depends on it. */

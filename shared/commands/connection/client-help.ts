@@ -90,4 +90,6 @@ const HELP = [
   '    Will not touch LRU/LFU stats when this mode is on.',
   'IMPORT-SOURCE (ON|OFF)',
   '    On a server in import mode, let this connection see keys that have expired.',
+  'QUORUM (ON|OFF|DEFAULT)',
+  '    On a server with quorum writes, choose whether the replies wait for a majority.',
 ]

@@ -26,6 +26,7 @@ export const reset = command<CommandContext>({
     client.db = 0
     client.name = ''
     client.resp3 = false
+    client.quorumWrites = null
     client.clear(UNDONE)
     reply.resp3 = false
     // CLIENT REPLY SKIP also applies to this reply.

@@ -12,8 +12,6 @@ export interface QuorumPlan {
   readonly faults: readonly Fault<QuorumFaultKind>[]
 }
 
-const SERVERS_HAVE_QUORUM_WRITES = false
-
 const FAULTS_END_MS = 1500
 const DURATIONS_MS = [5, 50, 200, 500, 900]
 /** Three empty servers may form a set of their own, and cannot know that there was another. */
@@ -66,8 +64,7 @@ export function quorumPlanOf(seed: number): QuorumPlan {
     timeoutMs: random.pick([200, 600]),
     priorities: prioritiesOf(setup.servers, random),
   }
-  const plan = { seed, setup, quorum, faults: faultsOf(random) }
-  return SERVERS_HAVE_QUORUM_WRITES ? plan : asynchronous(plan)
+  return { seed, setup, quorum, faults: faultsOf(random) }
 }
 
 /** The same clients and faults without quorum writes. */

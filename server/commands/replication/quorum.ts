@@ -1,0 +1,96 @@
+/** QUORUM: what only an operator may decide about a sync set. CLIENT QUORUM: one connection's choice. */
+import { onOffArg } from '../../../shared/client/filter.ts'
+import { command } from '../../../shared/command/command.ts'
+import { replyHelp } from '../../../shared/command/help.ts'
+import { failureOf } from '../../../shared/disk/attempt.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const OFF = 'ERR quorum writes are off on this server (quorum-writes)'
+
+const acceptLoss = command<NodeContext>({
+  name: 'ACCEPT-LOSS',
+  group: 'server',
+  since: '7.2.4',
+  arity: 2,
+  summary: 'Makes this server the primary without a quorum. Writes that it lacks are lost.',
+  complexity: 'O(1)',
+  flags: ['admin', 'noscript', 'stale', 'no_multi'],
+  run({ node: { quorum }, reply, server }) {
+    if (!quorum.enforced) return reply.error(OFF)
+    if (quorum.state === 'leader' || quorum.follower.leader !== null) {
+      return reply.error('ERR the sync set has a leader, so there is no loss to accept')
+    }
+    const refusal = server.divergence.promotionRefused()
+    if (refusal !== null) return reply.error(refusal)
+    quorum.leadership.acceptLoss()
+    reply.ok()
+  },
+})
+
+const leave = command<NodeContext>({
+  name: 'LEAVE',
+  group: 'server',
+  since: '7.2.4',
+  arity: 2,
+  summary: 'Makes this server forget its sync set, so that it can serve elsewhere.',
+  complexity: 'O(1)',
+  flags: ['admin', 'noscript', 'stale', 'no_multi'],
+  run({ node: { quorum, replication }, reply }) {
+    if (quorum.set === null) return reply.error('ERR this server has no sync set')
+    if (!replication.isReplica()) {
+      return reply.error("ERR a primary can't leave its sync set: hand over first, or set quorum-writes no")
+    }
+    const failure = failureOf(() => quorum.leave())
+    if (failure === null) reply.ok()
+    else reply.error(`ERR can't remove the quorum state file: ${failure}`)
+  },
+})
+
+const help = command<NodeContext>({
+  name: 'HELP',
+  group: 'server',
+  since: '7.2.4',
+  arity: 2,
+  summary: 'Show helpful text about the different subcommands',
+  complexity: 'O(1)',
+  flags: ['loading', 'stale'],
+  run({ reply }) {
+    replyHelp(reply, 'QUORUM', [
+      'ACCEPT-LOSS',
+      '    Make this server the primary without a quorum. Writes that it lacks are lost.',
+      'LEAVE',
+      '    Make this replica forget its sync set, so that it can serve elsewhere.',
+    ])
+  },
+})
+
+export const quorum = command<NodeContext>({
+  name: 'QUORUM',
+  group: 'server',
+  since: '7.2.4',
+  arity: -2,
+  summary: 'A container for commands about the sync set of quorum writes.',
+  complexity: 'Depends on subcommand.',
+  flags: [],
+  subcommands: [acceptLoss, help, leave],
+})
+
+export const clientQuorum = command<NodeContext>({
+  name: 'QUORUM',
+  group: 'connection',
+  since: '7.2.4',
+  arity: 3,
+  summary: "Chooses whether this connection's replies wait for a quorum.",
+  complexity: 'O(1)',
+  syntax: 'enabled=(ON|OFF|DEFAULT)',
+  flags: ['noscript', 'loading', 'stale', 'no_multi'],
+  run({ client, node, reply }, args) {
+    const follows = args.is(2, 'DEFAULT')
+    const on = follows ? null : onOffArg(args, 2, reply)
+    if (on === null && !follows) return
+    if (on && !node.quorum.enforced)
+      return reply.error(`${OFF}; with the value 'optional' connections can choose`)
+    client.quorumWrites = on
+    reply.ok()
+  },
+})

@@ -1,0 +1,157 @@
+/** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
+import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { governs, type Member, majority, type SyncSet } from '../quorum/sync-set.ts'
+import { troubleOf } from '../quorum/trouble.ts'
+import type { Subject } from './subject.ts'
+
+/** A member of the sync set. Only the leader knows more than the address. */
+interface MemberInfo extends Member {
+  readonly state: 'leader' | 'online' | 'syncing' | 'down' | 'unknown'
+  /** The offset that it has confirmed, or -1. */
+  readonly offset: number
+}
+
+function membersOf({ leader, parts, set }: Quorum): MemberInfo[] {
+  if (!governs(set)) return []
+  return set.members.map(member => {
+    if (leader === null) return { ...member, state: 'unknown', offset: -1 }
+    const offset = leader.confirmedBy(member.id)
+    if (member.id === parts.file.state.id) return { ...member, state: 'leader', offset }
+    const contact = leader.contact(member.id)
+    if (!leader.isHeard(contact) || contact.link!.failure !== null)
+      return { ...member, state: 'down', offset }
+    const confirms = offset >= 0 && parts.replication.primary.peers.has(contact.peer!)
+    return { ...member, state: confirms ? 'online' : 'syncing', offset }
+  })
+}
+
+function modeOf({ parts, set }: Quorum): string {
+  return governs(set) ? set.mode : parts.server.settings.quorumWrites
+}
+
+/** A field that exists unless quorum writes are off. */
+function ofQuorum<Value>(read: (quorum: Quorum, subject: Subject) => Value | null) {
+  return (subject: Subject): Value | null => {
+    const { quorum } = subject.context.node
+    return quorum.state === 'off' ? null : read(quorum, subject)
+  }
+}
+
+/** A number that is 0 without a sync set. */
+function ofSet(read: (set: SyncSet, quorum: Quorum) => number): (subject: Subject) => number | null {
+  return ofQuorum(quorum => (governs(quorum.set) ? read(quorum.set, quorum) : 0))
+}
+
+const isUp = ({ state }: MemberInfo): boolean => state === 'leader' || state === 'online'
+
+export const QUORUM: readonly InfoField<Subject>[] = [
+  field('quorum_mode', s => modeOf(s.context.node.quorum)),
+  field(
+    'quorum_state',
+    ofQuorum(({ state }) => state),
+  ),
+  information('holdfast_quorum_info', 'The mode of quorum writes, and the state of this server.', s => {
+    const { quorum } = s.context.node
+    return { mode: modeOf(quorum), state: quorum.state }
+  }),
+  field('quorum_trouble', ofQuorum(troubleOf)),
+  field(
+    'quorum_member_id',
+    ofQuorum(({ parts }) => parts.file.state.id),
+  ),
+  field(
+    'quorum_generation',
+    ofSet(({ generation }) => generation),
+    gauge('holdfast_quorum_generation', 'Rises when a loss is accepted, or the mode is switched on again.'),
+  ),
+  field(
+    'quorum_epoch',
+    ofSet((_, { parts }) => parts.file.state.epoch),
+    gauge('holdfast_quorum_epoch', 'The latest epoch that this server has promised.'),
+  ),
+  field(
+    'quorum_data_epoch',
+    ofSet((_, { parts }) => parts.file.state.dataEpoch),
+  ),
+  field(
+    'quorum_intact',
+    ofQuorum(({ parts }) => parts.holdings.intact),
+    gauge(
+      'holdfast_quorum_intact',
+      '1 while this server has all that it confirmed, and counts in elections.',
+    ),
+  ),
+  field(
+    'quorum_set_version',
+    ofSet(({ version }) => version),
+  ),
+  field(
+    'quorum_members',
+    ofSet(({ members }) => members.length),
+    gauge('holdfast_quorum_members', 'Servers in the sync set.'),
+  ),
+  field(
+    'quorum_members_needed',
+    ofSet(majority),
+    gauge('holdfast_quorum_members_needed', 'Members that must have a write.'),
+  ),
+  field(
+    'quorum_members_online',
+    ofQuorum(quorum => (quorum.leader === null ? null : membersOf(quorum).filter(isUp).length)),
+    gauge('holdfast_quorum_members_online', 'On the leader: members that answer and confirm its writes.'),
+  ),
+  rows<Subject, MemberInfo>({
+    read: s => membersOf(s.context.node.quorum),
+    line: ({ id, host, port, state, offset }, index) =>
+      `quorum_member${index}:id=${id},ip=${host},port=${port},state=${state},offset=${offset}`,
+    labels: ({ id }) => ({ id }),
+    metrics: [],
+  }),
+  field(
+    'quorum_commit_offset',
+    ofQuorum((_, { server }) => server.confirmation.commit.offset),
+    gauge('holdfast_quorum_commit_offset_bytes', 'The replication offset that a majority has; -1: unknown.'),
+  ),
+  field(
+    'quorum_lease_ms',
+    ofQuorum(({ leader, parts }) => {
+      const left = leader === null ? 0 : leader.leaseUntil - parts.now()
+      return Math.max(0, Math.min(Math.floor(left), parts.file.state.set?.leaseMs ?? 0))
+    }),
+    gauge(
+      'holdfast_quorum_lease_seconds',
+      'What is left of the lease; 0 unless it leads.',
+      (ms: number) => ms / 1000,
+    ),
+  ),
+  field(
+    'quorum_waiting_replies',
+    ofQuorum((_, { server }) => server.confirmation.commit.waiting),
+    gauge('holdfast_quorum_waiting_replies', 'Batches of replies that wait for a majority.'),
+  ),
+  field(
+    'quorum_waits',
+    ofQuorum((_, { server }) => server.confirmation.commit.waits),
+    counter('holdfast_quorum_waits_total', 'Batches of replies that have waited for a majority.'),
+  ),
+  field(
+    'quorum_wait_usec',
+    ofQuorum((_, { server }) => Math.round(server.confirmation.commit.waitedMs * 1000)),
+    counter(
+      'holdfast_quorum_wait_seconds_total',
+      'Time that they have waited.',
+      (usec: number) => usec / 1e6,
+    ),
+  ),
+  field(
+    'quorum_refused_requests',
+    ofQuorum(({ admission }) => admission.refused),
+    counter('holdfast_quorum_refused_requests_total', 'Requests that got NOREPLICAS for lack of a quorum.'),
+  ),
+  field(
+    'quorum_closed_connections',
+    ofQuorum((_, { server }) => server.confirmation.commit.givenUp),
+    counter('holdfast_quorum_closed_connections_total', 'Connections closed with unconfirmed requests.'),
+  ),
+]

@@ -1,0 +1,242 @@
+/**
+ * One attempt of this server to become the leader.
+ *
+ *   probe   Asks the members for their state. Nothing changes unless a majority can answer for their data.
+ *   fence   They promise a new epoch, cut the old stream, and report what they have. Any majority contains a
+ *           member with every committed write, and it is the one with the greatest epoch and offset.
+ *   pull    If that is another server, this one copies its data.
+ *
+ * It has won when it has that data, and the lease of the old leader has surely ended.
+ */
+import type { Follower } from './follower.ts'
+import type { MemberLink } from './member-links.ts'
+import { type Report, type Request, readReport } from './messages.ts'
+import { followMember, type Parts, self } from './parts.ts'
+import {
+  type Address,
+  governs,
+  majority,
+  mostMembers,
+  nameOf,
+  type SyncSet,
+  sameAddress,
+} from './sync-set.ts'
+
+interface ElectionEvents {
+  won(epoch: number): void
+  /** Another server leads. */
+  found(leader: Address): void
+}
+
+interface Answer {
+  readonly report: Report
+  /** Null for this server. */
+  readonly link: MemberLink | null
+  readonly at: number
+}
+
+/** A candidate that has met another waits at random for up to this share of the lease time. */
+const BACK_OFF = 0.25
+
+export class Election {
+  /** Somebody has chosen this server. Otherwise it stands only while no member knows another. */
+  readonly ordered: boolean
+  /** The member whose data is being copied. */
+  donor: Answer | null = null
+  /** Why it has not won yet. */
+  obstacle = 'asking the members'
+  /** 0 while probing. */
+  private epoch = 0
+  private notBefore = 0
+  private over = false
+  /** Answers to requests of an earlier round are ignored. */
+  private answers = new Map<string, Answer>()
+  private readonly parts: Parts
+  private readonly follower: Follower
+  private readonly events: ElectionEvents
+
+  constructor(parts: Parts, follower: Follower, ordered: boolean, events: ElectionEvents) {
+    this.parts = parts
+    this.follower = follower
+    this.ordered = ordered
+    this.events = events
+  }
+
+  private get set(): SyncSet {
+    return this.parts.file.state.set!
+  }
+
+  /** Whether members have been asked for their promise. */
+  get fencing(): boolean {
+    return this.epoch > 0
+  }
+
+  pullsFrom(address: Address): boolean {
+    return this.donor !== null && sameAddress(this.donor.link!.address, address)
+  }
+
+  end(): void {
+    this.over = true
+  }
+
+  /** Asks every member again, which also shows them that we are still at work. */
+  tick(): void {
+    const { donor, parts } = this
+    const now = parts.now()
+    const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
+    if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.restart()
+    if (now < this.notBefore) return
+    if (this.fencing) this.follower.back(parts.file.state.id)
+    else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
+    for (const link of this.links()) if (link.idle) this.ask(link)
+    this.decide()
+  }
+
+  private links(): Set<MemberLink> {
+    const { callers, file, links } = this.parts
+    const others = this.set.members.filter(({ id }) => id !== file.state.id)
+    // A member's address may have changed.
+    return new Set([...others, ...callers.members()].map(address => links.to(address)))
+  }
+
+  private ask(link: MemberLink): void {
+    const { answers, epoch, parts, set } = this
+    const from = self(parts)
+    const request: Request = this.fencing ? { kind: 'fence', from, set, epoch } : { kind: 'probe', from, set }
+    link.ask(request, text => {
+      if (this.over || answers !== this.answers) return
+      const report = text === null ? null : readReport(text)
+      if (report !== null && report.id !== from.id) this.hear({ report, link, at: parts.now() })
+      this.decide()
+    })
+  }
+
+  private hear(answer: Answer): void {
+    const { report } = answer
+    // A later generation has to invite us: this may be the server of another deployment.
+    if (report.set?.id !== this.set.id) return
+    this.follower.learn(report.set)
+    const earlier = this.answers.get(report.id)
+    // A promise stays valid, but the data of a server that has restarted or gone on may be gone.
+    const changed = earlier?.report.accepted && (!report.accepted || report.replid !== earlier.report.replid)
+    const outbid = this.fencing && report.epoch > this.epoch
+    if (changed || outbid) this.restart()
+    else this.answers.set(report.id, answer)
+  }
+
+  private restart(): void {
+    this.epoch = 0
+    this.donor = null
+    this.answers = new Map()
+    this.notBefore = this.parts.now() + this.parts.server.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
+  }
+
+  /** Goes on as far as possible. */
+  decide(): void {
+    if (this.over || !governs(this.set) || this.parts.now() < this.notBefore) return
+    if (!this.fencing && this.mayStand()) this.fence()
+    if (!this.fencing || this.over) return
+    const promised = [...this.answers.values()].filter(({ report }) => report.accepted)
+    const voters = this.intactMembers(promised)
+    if (voters.length >= majority(this.set)) {
+      if (this.hasDataOf(voters.reduce(moreAdvanced)) && this.leaseIsOver(promised)) this.win()
+    } else if (
+      [...this.answers.values()].some(({ report }) => !report.accepted && report.epoch >= this.epoch)
+    ) {
+      this.restart()
+    } else this.obstacle = this.lackOf(voters)
+  }
+
+  private intactMembers(answers: Answer[]): Answer[] {
+    return answers.filter(
+      ({ report }) => report.intact && this.set.members.some(({ id }) => id === report.id),
+    )
+  }
+
+  private lackOf(voters: Answer[]): string {
+    const { set } = this
+    const reachable = mostMembers(set, id => this.answers.has(id))
+    return (
+      `${voters.length} of ${set.members.length} members can answer for their data, ${majority(set)} are ` +
+      `needed; the others ${reachable ? 'are down or may have lost writes' : 'do not answer'}`
+    )
+  }
+
+  private mayStand(): boolean {
+    const { id } = this.parts.file.state
+    this.answers.set(id, this.own(false))
+    const answers = [...this.answers.values()]
+    const rival = answers.find(({ report }) => report.leading || (report.backs !== '' && report.backs !== id))
+    if (rival !== undefined && !this.ordered) {
+      const leader = rival.report.leading ? rival.link!.address : rival.report.leader
+      this.obstacle = 'another server leads or stands for election'
+      if (leader !== null) this.events.found(leader)
+      return false
+    }
+    const voters = this.intactMembers(answers)
+    this.obstacle = this.lackOf(voters)
+    return voters.length >= majority(this.set) && this.parts.file.failure === null
+  }
+
+  private own(accepted: boolean): Answer {
+    return { report: this.follower.report(accepted, ''), link: null, at: this.parts.now() }
+  }
+
+  private fence(): void {
+    const { file, server } = this.parts
+    this.epoch = 1 + Math.max(...[...this.answers.values()].map(({ report }) => report.epoch))
+    this.answers = new Map()
+    server.logger.notice(`Quorum: standing for election in epoch ${this.epoch}.`)
+    // The others save their promises while we save ours.
+    for (const link of this.links()) this.ask(link)
+    this.follower.promise(this.epoch, file.state.id)
+    if (file.failure === null) this.answers.set(file.state.id, this.own(true))
+    else this.restart()
+  }
+
+  private hasDataOf(best: Answer): boolean {
+    const { parts } = this
+    const own = this.answers.get(parts.file.state.id)!
+    const source = this.donor ?? (own.report.intact ? own : null)
+    if (source === null || moreAdvanced(source, best) !== source) {
+      this.donor = best
+      this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
+      parts.server.logger.notice(`Quorum: ${this.obstacle}, which has more than this server.`)
+      followMember(parts, best.link!.address)
+      return false
+    }
+    const { history } = parts.replication
+    const { replid, offset } = source.report
+    return history.known && history.id === replid && parts.server.replicationLog.committed >= offset
+  }
+
+  private leaseIsOver(promised: Answer[]): boolean {
+    const ends = promised.map(({ report, at }) => (this.hasStopped(report) ? 0 : at + report.leaseLeftMs))
+    const left = Math.max(...ends) - this.parts.now()
+    if (left <= 0) return true
+    this.obstacle = 'waiting for the end of the old lease'
+    this.parts.after(left, () => this.decide())
+    return false
+  }
+
+  /**
+   * Whether the holder of that member's lease has said that it does not lead, or is dead. A firewall may
+   * refuse connections too, so the holder must also have closed the one on which it got the lease.
+   */
+  private hasStopped({ leaseHolder, leaseLeftMs, holderGone }: Report): boolean {
+    if (leaseLeftMs === 0 || this.answers.get(leaseHolder)?.report.leading === false) return true
+    const holder = this.set.members.find(({ id }) => id === leaseHolder)
+    return holderGone && holder !== undefined && this.parts.links.to(holder).refused
+  }
+
+  private win(): void {
+    this.over = true
+    this.events.won(this.epoch)
+  }
+}
+
+/** The one with the later data; `a` if they are equal. */
+function moreAdvanced(a: Answer, b: Answer): Answer {
+  const order = b.report.dataEpoch - a.report.dataEpoch || b.report.offset - a.report.offset
+  return order > 0 ? b : a
+}

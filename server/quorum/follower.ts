@@ -1,0 +1,215 @@
+/**
+ * This server as others ask it: it makes promises to candidates, grants the lease to a leader, and takes only
+ * the stream of the epoch that it has promised.
+ */
+import { type Client, clientState } from '../../shared/client/client.ts'
+import type { Tenure } from './holdings.ts'
+import type { Fence, Heartbeat, Receipt, Report } from './messages.ts'
+import { followMember, type Parts } from './parts.ts'
+import { BLANK } from './state-file.ts'
+import { type Address, governs, nameOf, replaces, type SyncSet, sameAddress } from './sync-set.ts'
+
+export class Follower {
+  /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
+  tenure: (Tenure & { readonly leader: Address }) | null = null
+  /** The leader or candidate that we last heard from, and until when that counts. */
+  private backed = { id: '', until: 0 }
+  /** Who has our promise for the current epoch; '' if we do not remember. */
+  private promisedTo = ''
+  /** The ID of the set that we have left, until the next REPLICAOF. */
+  private left = ''
+  /** The last lease that we granted, and the connection on which we did. */
+  private lease: { holder: string; until: number; client: Client | null; hungUp: boolean }
+  private readonly parts: Parts
+  /** Another server has our promise, or leads: we must neither lead nor stand. */
+  private readonly superseded: () => void
+
+  constructor(parts: Parts, superseded: () => void) {
+    this.parts = parts
+    this.superseded = superseded
+    this.lease = { holder: '', until: 0, client: null, hungUp: false }
+  }
+
+  /** The state file is read. Our previous process may have granted a lease just before its end. */
+  restore(): void {
+    const { set } = this.parts.file.state
+    if (!governs(set)) return
+    this.lease = { holder: set.leader, until: this.parts.now() + set.leaseMs, client: null, hungUp: false }
+  }
+
+  get backs(): string {
+    return this.parts.now() < this.backed.until ? this.backed.id : ''
+  }
+
+  /** The leader, if it was heard within the lease time. */
+  get leader(): Address | null {
+    return this.backs === '' ? null : (this.tenure?.leader ?? null)
+  }
+
+  /** The link has a new target. If it is not the leader, the next heartbeat corrects that. */
+  pointedAt(address: Address): void {
+    this.left = ''
+    if (this.tenure !== null && !sameAddress(this.tenure.leader, address)) this.tenure = null
+  }
+
+  /** Whether a candidate that has our promise is at work. */
+  get backsCandidate(): boolean {
+    return this.backs !== '' && this.tenure === null
+  }
+
+  /** Takes a version of the set that replaces ours. Returns whether ours is on disk. */
+  learn(set: SyncSet | null): boolean {
+    const { file } = this.parts
+    const ours = file.state.set
+    if (set !== null && ours !== null && replaces(set, ours)) this.adopt(set)
+    return file.failure === null
+  }
+
+  /** Makes this our set. Promises and data of another one mean nothing in it. */
+  adopt(set: SyncSet, epoch = 0): void {
+    const { file, server } = this.parts
+    const before = file.state.set
+    const same = before?.id === set.id
+    if (!same || set.mode === 'no') this.release()
+    if (!same) server.confirmation.commit.forget()
+    const directive = before?.mode === set.mode ? server.settings.quorumWrites : set.mode
+    const state = same ? file.state : BLANK
+    file.save({ ...(same ? {} : BLANK), set, directive, epoch: Math.max(state.epoch, epoch) })
+    if (directive !== server.settings.quorumWrites) server.store.put('quorum-writes', [directive])
+    this.parts.changed()
+  }
+
+  /** @throws FileError */
+  leave(): void {
+    const { file } = this.parts
+    const { id } = file.state.set!
+    file.remove()
+    this.left = id
+    this.release()
+  }
+
+  /** We neither back nor follow anybody. */
+  release(): void {
+    this.tenure = null
+    this.promisedTo = ''
+    this.backed = { id: '', until: 0 }
+    this.superseded()
+  }
+
+  // Elections -----------------------------------------------------------------------------------------------
+
+  /** Returns whether the candidate has our promise. */
+  fence({ from, set, epoch }: Fence): boolean {
+    const { file, server } = this.parts
+    if (server.loading || set.id !== file.state.set?.id) return false
+    this.learn(set)
+    if (!governs(file.state.set)) return false
+    if (epoch > file.state.epoch) {
+      server.logger.notice(`Quorum: fenced by ${nameOf(from)}, candidate for epoch ${epoch}.`)
+      this.superseded()
+      this.promise(epoch, from.id)
+    }
+    if (epoch !== file.state.epoch || this.promisedTo !== from.id) return false
+    this.back(from.id)
+    return file.failure === null
+  }
+
+  /** Cuts the stream and saves the promise, so that what we report afterwards stays true. */
+  promise(epoch: number, candidate: string): void {
+    this.tenure = null
+    this.promisedTo = candidate
+    this.parts.replication.link.suspend()
+    this.parts.file.save({ epoch })
+    this.back(candidate)
+  }
+
+  back(id: string): void {
+    this.backed = { id, until: this.parts.now() + this.parts.file.state.set!.leaseMs }
+  }
+
+  // The leader ----------------------------------------------------------------------------------------------
+
+  /** Returns whether the leader has the lease from us. */
+  heartbeat(beat: Heartbeat, client: Client): boolean {
+    const { file, server } = this.parts
+    const { from, set } = beat
+    if (set.mode === 'no') {
+      if (set.id === file.state.set?.id) this.learn(set)
+      return false
+    }
+    if (server.loading || from.id === file.state.id || !this.accepts(beat)) return false
+    const ours = file.state.set
+    const fresh = ours?.id !== set.id || this.tenure?.replid !== beat.replid
+    if (fresh) this.superseded()
+    if (ours?.id !== set.id || replaces(set, ours) || set.epoch > file.state.epoch) this.adopt(set, set.epoch)
+    if (fresh) this.enter(beat)
+    else if (this.strays(from)) followMember(this.parts, from)
+    this.back(from.id)
+    if (this.parts.replication.history.id === beat.replid) server.confirmation.commit.advance(beat.commit)
+    if (file.failure !== null) return false
+    const until = Math.max(this.lease.until, this.parts.now() + set.leaseMs)
+    this.lease = { holder: from.id, until, client, hungUp: false }
+    return true
+  }
+
+  private accepts({ set, to, replid }: Heartbeat): boolean {
+    const { file, replication, server } = this.parts
+    const { set: ours, epoch, id } = file.state
+    if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch
+    // An address may have passed to a server that has nothing to do with the sender.
+    if (governs(ours)) return set.generation > ours.generation && to === id
+    if (set.id === this.left) return false
+    return replication.history.id === replid && replication.linkUp() && server.store.bool('replica-announced')
+  }
+
+  /** The first heartbeat of a leader, or the first since REPLICAOF. */
+  private enter({ from, set, replid, mark, end }: Heartbeat): void {
+    const { file, replication, server } = this.parts
+    this.tenure = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
+    this.promisedTo = ''
+    server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
+    if (!replication.linkUp() || replication.history.id !== replid) followMember(this.parts, from)
+    this.parts.changed()
+  }
+
+  /** Whether the link leads elsewhere and is down. One that works may use another name of the leader. */
+  private strays(leader: Address): boolean {
+    const { replication } = this.parts
+    return !replication.linkUp() && !sameAddress(replication.link, leader)
+  }
+
+  /** A connection has ended, and not because we closed it. */
+  disconnected(client: Client): void {
+    if (client !== this.lease.client) return
+    this.lease.client = null
+    this.lease.hungUp = !client.has(clientState.closed | clientState.closeAfterReply)
+  }
+
+  // Answers -------------------------------------------------------------------------------------------------
+
+  receipt(accepted: boolean, seen: string): Receipt {
+    const { file, server } = this.parts
+    const { id, epoch } = file.state
+    return { id, accepted, epoch, backs: this.backs, waiting: server.confirmation.commit.waiting > 0, seen }
+  }
+
+  /** As a server that does not lead. */
+  report(accepted: boolean, seen: string): Report {
+    const { file, holdings, replication, server } = this.parts
+    const { holder, until, hungUp } = this.lease
+    return {
+      ...this.receipt(accepted, seen),
+      set: file.state.set,
+      leader: this.leader,
+      leading: false,
+      asynchronous: false,
+      intact: holdings.intact,
+      dataEpoch: file.state.dataEpoch,
+      replid: replication.history.id,
+      offset: server.replicationLog.committed,
+      leaseHolder: holder,
+      leaseLeftMs: Math.max(0, Math.ceil(until - this.parts.now())),
+      holderGone: hungUp,
+    }
+  }
+}

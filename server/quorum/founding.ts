@@ -1,0 +1,35 @@
+/** What keeps a primary from founding a sync set: servers and sentinels that cannot keep its promise. */
+import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
+import type { QuorumMode } from '../config/settings.ts'
+import { isSentinel } from '../replication/known-sentinels.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import type { Parts } from './parts.ts'
+
+const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
+
+/** Whether a sentinel could promote it without an election. Tools that read the stream announce no port. */
+export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean {
+  return !knowsQuorum && port !== 0 && !rdbOnly
+}
+
+/** What is wrong with one of the sentinels that watch this server, or null. */
+export function foreignSentinel({ server }: Parts): string | null {
+  for (const client of server.clients.byId.values()) {
+    if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY)
+      return `the sentinel at ${client.addr} ${FOREIGN}`
+  }
+  return null
+}
+
+/** Null if nothing does. */
+export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null {
+  const { replication, server } = parts
+  const peers = [...replication.primary.peers]
+  const foreign = peers.find(isForeign)
+  if (foreign !== undefined) return `the replica ${foreign.name} ${FOREIGN}`
+  if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
+  const least = server.store.number('quorum-min-servers')
+  const servers = 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
+  if (servers < least) return `${servers} of ${least} servers (quorum-min-servers) are in sync`
+  return foreignSentinel(parts)
+}

@@ -1,0 +1,128 @@
+/**
+ * What this server holds for its sync set: how much of the leader's stream it may confirm, and whether after
+ * a restart it still has all that it confirmed.
+ *
+ * The state file never claims more than is true. A higher level is saved when everything confirmed so far has
+ * it; a lower one is saved before anything is confirmed at it.
+ */
+import type { Server } from '../engine/server.ts'
+import type { History } from '../replication/history.ts'
+import { Level, type MemberState, type StateFile } from './state-file.ts'
+
+/** The stream of one epoch. */
+export interface Tenure {
+  readonly epoch: number
+  readonly replid: string
+  /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
+  readonly from: number
+}
+
+export class Holdings {
+  /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
+  private confirmed = -1
+  private closed = false
+  private readonly server: Server
+  private readonly history: History
+  private readonly file: StateFile
+  private readonly bootId: string
+
+  constructor(server: Server, history: History, file: StateFile, bootId: string) {
+    this.server = server
+    this.history = history
+    this.file = file
+    this.bootId = bootId
+  }
+
+  /** Whether this server may answer for its data in an election. */
+  get intact(): boolean {
+    return this.file.state.intact && this.history.known && !this.server.loading
+  }
+
+  /** The data is loaded: finds out what has survived. */
+  restore(): void {
+    const { file, history, server } = this
+    const intact = file.state.intact && this.survived(file.state)
+    // Without a place in another history the data is the start of a new one, which others can copy.
+    if (intact) history.known = true
+    else if (file.state.intact) {
+      server.logger.warning(
+        'Quorum: this server may have lost writes that it had confirmed. It does not count in elections ' +
+          'until it has caught up with a primary.',
+      )
+    }
+    file.save({ intact, bootId: this.bootId, closedAt: null, level: this.wanted() })
+  }
+
+  private survived({ closedAt, level, bootId, dataOffset }: MemberState): boolean {
+    const { confirmation, divergence, replicationLog, skippedKeys } = this.server
+    const { end } = replicationLog
+    if (divergence.command !== null || skippedKeys > 0) return false
+    if (closedAt?.offset === end && this.history.shares(closedAt.replid, end + 1)) return true
+    if (!confirmation.file.enabled || end < dataOffset) return false
+    // What was written survives the process, but not the operating system.
+    return level === Level.synced || (level === Level.written && bootId !== '' && bootId === this.bootId)
+  }
+
+  /** The process ends, and its files are complete. */
+  close(): void {
+    this.closed = true
+    const closedAt = { replid: this.history.id, offset: this.server.replicationLog.end }
+    if (this.intact) this.file.save({ closedAt })
+  }
+
+  /** A full sync has replaced the data, and with it the meaning of offsets. */
+  replaced(): void {
+    this.confirmed = -1
+  }
+
+  /** The level of what is confirmed now. */
+  get level(): Level {
+    return Math.max(this.wanted(), this.file.state.level) as Level
+  }
+
+  private wanted(): Level {
+    const { file } = this.server.confirmation
+    const { set, level } = this.file.state
+    if (!file.enabled) return Level.memory
+    if (set?.mode === 'fsync') return Level.synced
+    // A file that was just switched on has no base yet; writes do not wait for that.
+    const beginning = file.progress === null && level === Level.memory && this.confirmed >= 0
+    return beginning || file.suspect ? Level.memory : Level.written
+  }
+
+  private offsetAt(level: Level): number {
+    const { confirmation, replicationLog } = this.server
+    if (level === Level.synced) return confirmation.synced
+    return level === Level.written ? (confirmation.file.progress?.written ?? -1) : replicationLog.committed
+  }
+
+  /** Saves what has to be saved before `confirm` can go on. Not to be called while a command runs. */
+  settle(tenure: Tenure): void {
+    const { file } = this
+    if (!this.follows(tenure) || file.failure !== null) return
+    const level = this.wanted()
+    const held = this.offsetAt(level)
+    const { state } = file
+    const counts = state.intact && state.dataEpoch === tenure.epoch
+    if (!counts && held >= tenure.from) {
+      file.save({ intact: true, dataEpoch: tenure.epoch, dataOffset: tenure.from, level })
+    } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
+      file.save({ level })
+    }
+  }
+
+  /** The offset up to which we have that stream, at `level`; -1 while we do not count. */
+  confirm(tenure: Tenure): number {
+    const { state, failure } = this.file
+    if (!this.follows(tenure) || failure !== null) return -1
+    if (!state.intact || state.dataEpoch !== tenure.epoch) return -1
+    const offset = this.offsetAt(this.level)
+    this.confirmed = Math.max(this.confirmed, offset)
+    return offset
+  }
+
+  private follows({ epoch, replid }: Tenure): boolean {
+    const { history } = this
+    return !this.closed && this.file.state.epoch === epoch && history.known && history.id === replid
+  }
+}

@@ -1,0 +1,314 @@
+/**
+ * This server as the leader of one epoch: it renews its lease with heartbeats, finds the commit offset from
+ * what the members confirm, and changes the sync set.
+ */
+
+import { PING } from '../replication/keepalives.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import type { Tenure } from './holdings.ts'
+import type { MemberLink } from './member-links.ts'
+import { nextMembers, type Standing } from './membership.ts'
+import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
+import { type Parts, self } from './parts.ts'
+import { Level } from './state-file.ts'
+import {
+  type Address,
+  MEMBERS_MAX,
+  mostMembers,
+  nameOf,
+  reachedByMajority,
+  type SyncSet,
+  sameAddress,
+} from './sync-set.ts'
+
+/** The share of the lease time that the leader uses: clocks run at slightly different speeds. */
+const LEASE_USED = 0.95
+/** A member is removed when it has not answered for this many lease times. */
+const GONE_LEASES = 10
+
+/** What the leader knows of another server. */
+interface Contact {
+  /** The link on which it last accepted a heartbeat, and when. */
+  link: MemberLink | null
+  heardAt: number
+  /** Until when we have the lease from it. */
+  grantedUntil: number
+  /** The version of the set that it has saved; 0 for none of this epoch. */
+  version: number
+  /** The offset that it has confirmed, at which level, and on which connection. */
+  peer: ReplicaPeer | null
+  confirmed: number
+  level: Level
+  /** It has replies that wait for the commit offset; and the offset that it was last told. */
+  waiting: boolean
+  told: number
+  /** Another server answers at its address. */
+  displaced: boolean
+}
+
+export class Leader {
+  readonly tenure: Tenure
+  readonly contacts = new Map<string, Contact>()
+  /** Monotonic ms. */
+  leaseUntil = 0
+  hadLease = false
+  private readonly parts: Parts
+  /** A member has promised a later epoch to a candidate that is no longer at work. */
+  private readonly outdated: () => void
+  private readonly since: number
+  /** The host by which the members know us, if we announce none. */
+  private seenAs = ''
+  private over = false
+
+  /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
+  constructor(parts: Parts, outdated: () => void) {
+    const { replicationLog } = parts.server
+    this.parts = parts
+    this.outdated = outdated
+    this.since = parts.now()
+    // What earlier leaders left uncommitted is committed with this entry, and never by counting its copies:
+    // a member with data of a later epoch could still be elected without it (Raft, section 5.4.2).
+    replicationLog.append(PING, 0, PING.length)
+    this.tenure = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
+  }
+
+  private get set(): SyncSet {
+    return this.parts.file.state.set!
+  }
+
+  get hasLease(): boolean {
+    return this.parts.now() < this.leaseUntil
+  }
+
+  end(): void {
+    this.over = true
+  }
+
+  contact(id: string): Contact {
+    return this.contacts.getOrInsertComputed(id, () => ({
+      link: null,
+      heardAt: this.since,
+      grantedUntil: 0,
+      version: 0,
+      peer: null,
+      confirmed: -1,
+      level: Level.memory,
+      waiting: false,
+      told: -1,
+      displaced: false,
+    }))
+  }
+
+  // Heartbeats ----------------------------------------------------------------------------------------------
+
+  tick(): void {
+    this.sendHeartbeats(false)
+    this.renew()
+    this.reconfigure()
+  }
+
+  /** `anyway`: also where an earlier one is unanswered. */
+  sendHeartbeats(anyway: boolean): void {
+    const { file, links, replication } = this.parts
+    const targets = new Map<MemberLink, string>()
+    for (const peer of replication.primary.peers) {
+      if (peer.knowsQuorum && peer.port !== 0) targets.set(links.to({ host: peer.ip, port: peer.port }), '')
+    }
+    for (const member of [...this.set.members, ...this.parts.callers.members()]) {
+      if (member.id !== file.state.id) targets.set(links.to(member), member.id)
+    }
+    for (const [link, id] of targets) if (anyway || link.idle) this.beat(link, id)
+  }
+
+  private beat(link: MemberLink, to: string): void {
+    const { parts, set, tenure } = this
+    const { confirmation, replicationLog } = parts.server
+    const commit = confirmation.commit.offset
+    const { replid, from: mark } = tenure
+    const from = self(parts)
+    const beat: Heartbeat = {
+      kind: 'heartbeat',
+      from,
+      set,
+      to,
+      replid,
+      mark,
+      commit,
+      end: replicationLog.committed,
+    }
+    const sentAt = parts.now()
+    link.ask(beat, text => {
+      const receipt = text === null ? null : readReceipt(text)
+      if (receipt !== null && !this.over) this.answered(link, beat, receipt, sentAt)
+    })
+  }
+
+  private answered(link: MemberLink, { set, commit }: Heartbeat, receipt: Receipt, sentAt: number): void {
+    const { id, accepted, epoch, backs } = receipt
+    const { file } = this.parts
+    const there = this.set.members.find(member => sameAddress(member, link.address))
+    if (there !== undefined && there.id !== id) this.contact(there.id).displaced = true
+    if (!accepted) {
+      const isMember = this.set.members.some(member => member.id === id)
+      if (isMember && epoch > set.epoch && (backs === '' || backs === file.state.id)) this.outdated()
+      return
+    }
+    const contact = this.contact(id)
+    // Two addresses may lead to one server, and two servers may have copies of one state file.
+    if (
+      contact.link !== link &&
+      contact.link?.failure === null &&
+      this.isHeard(contact) &&
+      !contact.displaced
+    ) {
+      return
+    }
+    contact.link = link
+    contact.heardAt = this.parts.now()
+    contact.displaced = false
+    contact.version = set.version
+    contact.waiting = receipt.waiting
+    contact.told = commit
+    if (!set.founding) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
+    this.seenAs ||= receipt.seen
+    this.renew()
+    this.tellCommit(id, contact)
+    this.reconfigure()
+  }
+
+  isHeard({ link, heardAt }: Contact): boolean {
+    return link !== null && this.parts.now() - heardAt < this.set.leaseMs
+  }
+
+  /** That member may now tell a candidate that we are dead, so its grant no longer counts. */
+  lost(link: MemberLink): void {
+    for (const [id, contact] of this.contacts) {
+      if (contact.link !== link) continue
+      contact.grantedUntil = 0
+      this.beat(link, id)
+    }
+    this.renew()
+  }
+
+  private renew(): void {
+    const { file } = this.parts
+    const own = file.failure === null && !this.set.founding ? Number.POSITIVE_INFINITY : 0
+    this.leaseUntil = reachedByMajority(this.set, id => {
+      return id === file.state.id ? own : this.contact(id).grantedUntil
+    })
+    this.hadLease ||= this.hasLease
+    this.parts.changed()
+  }
+
+  // Committing ----------------------------------------------------------------------------------------------
+
+  /** A member's REPLCONF ACK. */
+  confirmed(id: string, peer: ReplicaPeer, offset: number, level: Level, waiting: boolean): void {
+    const contact = this.contact(id)
+    const first = contact.confirmed < 0
+    contact.confirmed = Math.min(offset, this.parts.server.replicationLog.end)
+    contact.peer = peer
+    contact.level = level
+    contact.waiting = waiting
+    this.advance()
+    this.tellCommit(id, contact)
+    if (first) this.parts.after(0, () => this.reconfigure())
+  }
+
+  /** The offset that a server has confirmed as safely as the mode demands, or -1. */
+  confirmedBy(id: string): number {
+    const { file, holdings } = this.parts
+    const needed = this.set.mode === 'fsync' ? Level.synced : Level.memory
+    if (id === file.state.id) return holdings.level >= needed ? holdings.confirm(this.tenure) : -1
+    const { confirmed, level } = this.contact(id)
+    return level >= needed ? confirmed : -1
+  }
+
+  /** After progress of a member, or of our own file. */
+  advance(): void {
+    const { commit } = this.parts.server.confirmation
+    const offset = reachedByMajority(this.set, id => this.confirmedBy(id))
+    if (offset <= commit.offset || offset < this.tenure.from || this.set.founding) return
+    commit.advance(offset)
+    for (const [id, contact] of this.contacts) this.tellCommit(id, contact)
+  }
+
+  private tellCommit(id: string, { link, waiting, told }: Contact): void {
+    if (waiting && link?.idle && told < this.parts.server.confirmation.commit.offset) this.beat(link, id)
+  }
+
+  // The set -------------------------------------------------------------------------------------------------
+
+  /** Makes the next version of the set, if one is due. */
+  reconfigure(): void {
+    if (this.over) return
+    const { file, server } = this.parts
+    const { set } = this
+    const standings = this.standings()
+    const current = new Map(standings.map(({ member }) => [member.id, member]))
+    const least = server.store.number('quorum-min-servers')
+    const mode = server.settings.quorumWrites
+    const leaseMs = server.store.number('quorum-lease')
+    if (set.founding) {
+      const members = standings.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
+      const ready = members.length >= least && members.some(({ id }) => id === file.state.id)
+      if (ready || mode === 'no') {
+        this.change({ founding: false, mode, members: ready ? members.slice(0, MEMBERS_MAX) : set.members })
+      }
+      return
+    }
+    if (!this.hasLease) return
+    const members = this.mayChangeMembers() ? nextMembers(set, standings, least) : null
+    const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
+    if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return
+    this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
+  }
+
+  /** Whether a majority has saved the current version, and has what was committed under the earlier ones. */
+  private mayChangeMembers(): boolean {
+    const { file, server } = this.parts
+    const { set } = this
+    const { offset } = server.confirmation.commit
+    const saved = (id: string): boolean =>
+      id === file.state.id ? file.failure === null : this.contact(id).version === set.version
+    return (
+      offset >= this.tenure.from &&
+      mostMembers(set, saved) &&
+      mostMembers(set, id => this.confirmedBy(id) >= offset)
+    )
+  }
+
+  private standings(): Standing[] {
+    const { parts, set } = this
+    const me = self(parts)
+    const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
+    const host = me.host || this.seenAs || (listed(me.id)?.host ?? '')
+    const { commit } = parts.server.confirmation
+    // A replica under load is always a moment behind.
+    const target = Math.max(this.tenure.from, commit.recentOffset)
+    const standings = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
+    for (const id of new Set([...set.members.map(member => member.id), ...this.contacts.keys()])) {
+      if (id === me.id) continue
+      const contact = this.contact(id)
+      const heard = this.isHeard(contact)
+      const address = heard ? contact.link!.address : listed(id)
+      const gone = contact.displaced || parts.now() - contact.heardAt > GONE_LEASES * set.leaseMs
+      const caughtUp = heard && !gone && this.confirmedBy(id) >= target
+      if (address !== undefined) {
+        standings.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
+      } else if (gone) this.contacts.delete(id)
+    }
+    return standings
+  }
+
+  private change(changes: Partial<SyncSet>): void {
+    const { file, server } = this.parts
+    const set = { ...this.set, ...changes, version: this.set.version + 1 }
+    file.save({ set, directive: set.mode })
+    const members = set.members.map(nameOf).join(', ')
+    server.logger.notice(`Quorum: version ${set.version} of the sync set, mode ${set.mode}: ${members}.`)
+    this.sendHeartbeats(true)
+    this.renew()
+    if (!this.over) this.advance()
+  }
+}

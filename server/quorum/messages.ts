@@ -1,0 +1,124 @@
+/**
+ * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
+ * REPLCONF is a command that the user of a replica may already run.
+ */
+import { address, count, flag, id, member, oneOf, orNull, parsed, record, syncSet, word } from './shapes.ts'
+import type { Address, Member, SyncSet } from './sync-set.ts'
+
+/** Asks for the server's state. A `join` also asks a primary to contact the sender. */
+export interface Probe {
+  readonly kind: 'probe' | 'join'
+  /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */
+  readonly from: Member
+  readonly set: SyncSet | null
+}
+
+/** Asks for the promise to take no stream and grant no lease of an earlier epoch. */
+export interface Fence {
+  readonly kind: 'fence'
+  readonly from: Member
+  readonly set: SyncSet
+  readonly epoch: number
+}
+
+/** From the leader of `set.epoch`. Whoever accepts it grants the lease. */
+export interface Heartbeat {
+  readonly kind: 'heartbeat'
+  readonly from: Member
+  readonly set: SyncSet
+  /** The ID of the receiver, if it was a member of an earlier generation or has asked to join; or ''. */
+  readonly to: string
+  /** The replication ID of the epoch, and the offsets after its first entry, committed, and logged. */
+  readonly replid: string
+  readonly mark: number
+  readonly commit: number
+  readonly end: number
+}
+
+/** From a leader that has resigned: the receiver should stand for election. */
+interface TakeOver {
+  readonly kind: 'take-over'
+  readonly from: Member
+  readonly set: SyncSet
+}
+
+export type Request = Probe | Fence | Heartbeat | TakeOver
+
+/** The answer to a heartbeat. */
+export interface Receipt {
+  readonly id: string
+  readonly accepted: boolean
+  /** The latest epoch that it has promised. */
+  readonly epoch: number
+  /** The leader or candidate that it has heard from within the lease time; '' for none. */
+  readonly backs: string
+  /** It has replies that wait for the commit offset. */
+  readonly waiting: boolean
+  /** The host that the request came from. */
+  readonly seen: string
+}
+
+/** The answer to the other requests. */
+export interface Report extends Receipt {
+  readonly set: SyncSet | null
+  /** The address of `backs`, if that is a leader. */
+  readonly leader: Address | null
+  readonly leading: boolean
+  /** It takes writes without a quorum. */
+  readonly asynchronous: boolean
+  /** It has everything that it ever confirmed, and this data. */
+  readonly intact: boolean
+  readonly dataEpoch: number
+  readonly replid: string
+  readonly offset: number
+  /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
+  readonly leaseHolder: string
+  readonly leaseLeftMs: number
+  readonly holderGone: boolean
+}
+
+const PROBE = record({ kind: oneOf(['probe', 'join']), from: member, set: orNull(syncSet) })
+const FENCE = record({ kind: oneOf(['fence']), from: member, set: syncSet, epoch: count })
+const TAKE_OVER = record({ kind: oneOf(['take-over']), from: member, set: syncSet })
+const HEARTBEAT = record({
+  kind: oneOf(['heartbeat']),
+  from: member,
+  set: syncSet,
+  to: id,
+  replid: id,
+  mark: count,
+  commit: count,
+  end: count,
+})
+
+const RECEIPT_FIELDS = { id, accepted: flag, epoch: count, backs: id, waiting: flag, seen: word }
+const RECEIPT = record(RECEIPT_FIELDS)
+const REPORT = record({
+  ...RECEIPT_FIELDS,
+  set: orNull(syncSet),
+  leader: orNull(address),
+  leading: flag,
+  asynchronous: flag,
+  intact: flag,
+  dataEpoch: count,
+  replid: id,
+  offset: count,
+  leaseHolder: id,
+  leaseLeftMs: count,
+  holderGone: flag,
+})
+
+/** In bytes. */
+export const MESSAGE_MAX = 16 * 1024
+
+export function readRequest(text: string): Request | null {
+  return parsed(text, value => HEARTBEAT(value) || PROBE(value) || FENCE(value) || TAKE_OVER(value))
+}
+
+export function readReceipt(text: string): Receipt | null {
+  return parsed(text, RECEIPT)
+}
+
+export function readReport(text: string): Report | null {
+  return parsed(text, REPORT)
+}

@@ -1,0 +1,36 @@
+/** What the parts of the quorum share, and the few things that all of them do. */
+
+import type { Server } from '../engine/server.ts'
+import type { Replication } from '../replication/replication.ts'
+import type { Callers } from './callers.ts'
+import type { Holdings } from './holdings.ts'
+import type { MemberLinks } from './member-links.ts'
+import type { StateFile } from './state-file.ts'
+import type { Address, Member } from './sync-set.ts'
+
+export interface Parts {
+  readonly server: Server
+  readonly replication: Replication
+  readonly file: StateFile
+  readonly holdings: Holdings
+  readonly links: MemberLinks
+  readonly callers: Callers
+  /** Monotonic ms. */
+  now(): number
+  /** Runs `work` in a turn in `ms`, or after the script that is suspended then. */
+  after(ms: number, work: () => void): void
+  /** Draws the consequences of a change of the set, the role or the lease. */
+  changed(): void
+}
+
+/** This server as the sender of a request. */
+export function self({ file, replication, server }: Parts): Member {
+  const host = server.store.text('replica-announce-ip')
+  return { id: file.state.id, host, port: replication.wiring.ownPort() }
+}
+
+/** Follows a server without REPLICAOF. The clients of a primary have to look for the new one. */
+export function followMember({ replication }: Parts, { host, port }: Address): void {
+  if (!replication.isReplica()) replication.handover.depose()
+  replication.follow(host, port)
+}

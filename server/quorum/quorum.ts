@@ -1,0 +1,237 @@
+/**
+ * Quorum writes as a whole (docs/internals/quorum.md): this server's state, and what it means for requests.
+ * Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
+ */
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Files } from '../../shared/ports/files.ts'
+import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import type { Replication } from '../replication/replication.ts'
+import { QuorumAdmission } from './admission.ts'
+import { Callers } from './callers.ts'
+import { Follower } from './follower.ts'
+import { foundingObstacle } from './founding.ts'
+import { Holdings } from './holdings.ts'
+import type { Leader } from './leader.ts'
+import { Leadership } from './leadership.ts'
+import { MemberLinks } from './member-links.ts'
+import type { Parts } from './parts.ts'
+import { StateFile } from './state-file.ts'
+import { QuorumStream } from './stream.ts'
+import { governs, type SyncSet } from './sync-set.ts'
+import { type QuorumState, troubleOf } from './trouble.ts'
+
+interface QuorumWorld {
+  readonly files: Files
+  readonly bootId: string
+  /** Runs `work` in a turn in `ms`. */
+  after(ms: number, work: () => void): void
+}
+
+const TICKS_PER_LEASE = 8
+const TICK_MAX_MS = 250
+
+export class Quorum {
+  readonly parts: Parts
+  readonly admission: QuorumAdmission
+  readonly follower: Follower
+  readonly leadership: Leadership
+  readonly stream: QuorumStream
+  state: QuorumState = 'off'
+  private started = false
+  private ticking = false
+
+  constructor(replication: Replication, world: QuorumWorld) {
+    const { history, server, wiring } = replication
+    const file = new StateFile(server, world.files)
+    const now = (): number => wiring.monotonicMs()
+    this.parts = {
+      server,
+      replication,
+      file,
+      holdings: new Holdings(server, history, file, world.bootId),
+      links: new MemberLinks(wiring, link => this.leader?.lost(link)),
+      callers: new Callers(now),
+      now,
+      after: (ms, work) => world.after(ms, () => server.outsideScript(work)),
+      changed: () => this.refresh(),
+    }
+    this.follower = new Follower(this.parts, () => this.leadership.withdraw())
+    this.leadership = new Leadership(this.parts, this.follower)
+    this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
+    this.admission = new QuorumAdmission(this.parts, {
+      leaseUntil: () => this.leader?.leaseUntil ?? 0,
+      trouble: () => troubleOf(this) ?? 'the members have not confirmed the last writes',
+    })
+    wiring.consensus = this.stream
+    wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
+  }
+
+  get leader(): Leader | null {
+    return this.leadership.leader
+  }
+
+  get set(): SyncSet | null {
+    return this.parts.file.state.set
+  }
+
+  get governs(): boolean {
+    return governs(this.set)
+  }
+
+  /** Whether requests and replies depend on a quorum. */
+  get enforced(): boolean {
+    return this.state !== 'off' && this.state !== 'pending'
+  }
+
+  // Start and end -------------------------------------------------------------------------------------------
+
+  /**
+   * Reads the state file, before the data; returns null, or why the server must not start.
+   * @throws FileError
+   */
+  load(): string | null {
+    const { file, server } = this.parts
+    const configured = server.settings.quorumWrites
+    const failure = file.load()
+    const directive = file.state.configured === configured ? file.state.directive : configured
+    file.state = { ...file.state, configured, directive }
+    if (directive !== configured) server.store.put('quorum-writes', [directive])
+    this.follower.restore()
+    this.refresh()
+    return failure
+  }
+
+  /** The data is loaded. */
+  start(): void {
+    const { holdings, replication, server } = this.parts
+    this.started = true
+    holdings.restore()
+    if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
+    this.refresh()
+    if (this.state !== 'off') this.act()
+  }
+
+  /** Stores the value of `quorum-writes` after CONFIG SET, and acts on it. */
+  directiveChanged(): void {
+    const { file, replication, server } = this.parts
+    file.save({ directive: server.settings.quorumWrites })
+    if (!replication.isReplica()) this.stream.asynchronous = false
+    this.refresh()
+    this.leader?.reconfigure()
+    this.foundIfDue()
+  }
+
+  /**
+   * QUORUM LEAVE.
+   * @throws FileError
+   */
+  leave(): void {
+    this.follower.leave()
+    this.parts.server.store.put('quorum-writes', ['no'])
+    this.directiveChanged()
+  }
+
+  // State ---------------------------------------------------------------------------------------------------
+
+  private currentState(): QuorumState {
+    const { replication, server } = this.parts
+    if (!this.governs) {
+      if (server.settings.quorumWrites === 'no') return 'off'
+      if (this.stream.asynchronous || replication.isReplica()) return 'pending'
+      const lost = this.parts.callers.list().some(({ set }) => governs(set) && set.id !== this.set?.id)
+      return lost ? 'outsider' : 'forming'
+    }
+    if (this.leader?.hasLease) return 'leader'
+    if (this.leader?.hadLease) return 'isolated'
+    if (this.leader !== null && this.set!.epoch === 1) return 'forming'
+    return this.leadership.election !== null || !replication.isReplica() ? 'candidate' : 'follower'
+  }
+
+  /** Draws the consequences of any change. */
+  refresh(): void {
+    const { admission, parts, set } = this
+    const { replication, server } = parts
+    const { confirmation, pauses } = server
+    if (set?.mode === 'no') this.leadership.withdraw()
+    const before = this.state
+    this.state = this.currentState()
+    const mode = governs(set) ? set.mode : server.settings.quorumWrites
+    admission.byDefault = mode !== 'optional'
+    confirmation.quorumSyncs = set?.mode === 'fsync'
+    // The log of a primary that does not lead must not grow: others may have more under its epoch.
+    pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
+    if (this.enforced) confirmation.commit.rule = admission
+    else confirmation.commit.end()
+    admission.turn()
+    confirmation.commit.release()
+    if (this.state === before) return
+    confirmation.onProgress = this.state === 'off' ? null : () => this.stream.progressed()
+    replication.wiring.gates.quorum = this.enforced ? admission : null
+    replication.wiring.gates.refresh()
+    replication.wake()
+    this.tell(before)
+    this.keepTicking()
+  }
+
+  private tell(before: QuorumState): void {
+    const { logger, pubsub, loading } = this.parts.server
+    if (loading) return
+    const trouble = troubleOf(this)
+    const text = `Quorum: state ${this.state}${trouble === null ? '' : `: ${trouble}`}.`
+    if (before === 'leader' && this.state === 'isolated') logger.warning(text)
+    else logger.notice(text)
+    pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
+  }
+
+  // Time ----------------------------------------------------------------------------------------------------
+
+  private get leaseMs(): number {
+    const { set } = this
+    return governs(set) ? set.leaseMs : this.parts.server.store.number('quorum-lease')
+  }
+
+  private keepTicking(): void {
+    if (this.ticking || !this.started || (this.state === 'off' && this.parts.links.size === 0)) return
+    const ms = Math.min(TICK_MAX_MS, this.leaseMs / TICKS_PER_LEASE)
+    this.ticking = true
+    this.parts.after(ms, () => {
+      this.ticking = false
+      this.parts.links.tick(this.parts.now(), 2 * this.leaseMs)
+      if (this.parts.file.failure !== null) this.parts.file.save()
+      this.refresh()
+      if (this.enforced) this.admission.tick(ms)
+      if (this.state !== 'off') this.act()
+      this.keepTicking()
+    })
+  }
+
+  private act(): void {
+    const { leadership } = this
+    this.keepTicking()
+    if (this.parts.replication.isReplica() && leadership.election === null) this.stream.tick()
+    else leadership.tick()
+    this.foundIfDue()
+    this.work()
+  }
+
+  private foundIfDue(): void {
+    const { replication, server } = this.parts
+    const wanted = (this.state === 'pending' || this.state === 'forming') && !replication.isReplica()
+    if (!wanted || this.leader !== null) return
+    if (foundingObstacle(this.parts, server.settings.quorumWrites) !== null) return
+    this.stream.asynchronous = false
+    this.leadership.found()
+  }
+
+  /** At the end of a turn in which the log has grown, or after `Replication.wake`. */
+  private work(): void {
+    const { holdings, server } = this.parts
+    if (server.busy !== null) return
+    const tenure = this.leader?.tenure ?? this.follower.tenure
+    if (tenure !== null) holdings.settle(tenure)
+    server.confirmation.commit.settle()
+    this.stream.progressed()
+    const { election } = this.leadership
+    if (election?.donor) election.decide()
+  }
+}

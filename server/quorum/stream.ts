@@ -1,0 +1,113 @@
+/** What the sync set means for replication: whose stream this server takes, and how much it confirms. */
+import type { Consensus } from '../replication/consensus.ts'
+import type { Follower } from './follower.ts'
+import type { Leadership } from './leadership.ts'
+import { readReport } from './messages.ts'
+import { type Parts, self } from './parts.ts'
+import { type Address, governs } from './sync-set.ts'
+
+export class QuorumStream implements Consensus {
+  /**
+   * Whether the primary that we follow, or followed until we became one, takes writes without a quorum. Then
+   * so do we, until a sync set can be founded: a rolling change of `quorum-writes` does not stop them.
+   */
+  asynchronous = false
+  /** The offset in the last REPLCONF ACK. */
+  private acknowledged = -1
+  private readonly parts: Parts
+  private readonly follower: Follower
+  private readonly leadership: Leadership
+
+  constructor(parts: Parts, follower: Follower, leadership: Leadership) {
+    this.parts = parts
+    this.follower = follower
+    this.leadership = leadership
+  }
+
+  get governs(): boolean {
+    return governs(this.parts.file.state.set)
+  }
+
+  /** On a replica that does not stand for election. */
+  tick(): void {
+    if (this.governs ? this.follower.leader === null : !this.asynchronous) this.join()
+  }
+
+  /** Asks our primary to contact us, and learns whether it has a sync set. */
+  private join(): void {
+    const { parts } = this
+    const { file, replication } = parts
+    const link = parts.links.to(replication.link)
+    if (!link.idle) return
+    link.ask({ kind: 'join', from: self(parts), set: file.state.set }, text => {
+      const report = text === null ? null : readReport(text)
+      if (!replication.isReplica()) return
+      if (report !== null && report.set?.id === file.state.set?.id) this.follower.learn(report.set)
+      const isOlder = link.failure?.startsWith('-ERR') === true
+      if (!this.governs) this.asynchronous ||= report?.asynchronous ?? isOlder
+    })
+  }
+
+  /** More of the log may be ours to confirm. */
+  progressed(): void {
+    const { leader } = this.leadership
+    const { tenure } = this.follower
+    if (leader !== null) leader.advance()
+    else if (tenure !== null && this.parts.holdings.confirm(tenure) > this.acknowledged) {
+      this.parts.replication.link.acknowledge()
+    }
+  }
+
+  mayConnect(): boolean {
+    return !this.governs || this.expected !== undefined
+  }
+
+  /** The replication ID of the leader, or of the member whose data we copy as a candidate. */
+  private get expected(): string | undefined {
+    return this.leadership.election?.donor?.report.replid ?? this.follower.tenure?.replid
+  }
+
+  accepts(replid: string): boolean {
+    const { file } = this.parts
+    if (replid === this.expected) return true
+    if (this.governs) return false
+    if (file.state.intact) file.save({ intact: false })
+    return true
+  }
+
+  confirmation(): string[] {
+    const { file, holdings, server } = this.parts
+    const { tenure } = this.follower
+    this.acknowledged = tenure === null ? -1 : holdings.confirm(tenure)
+    if (tenure === null || this.acknowledged < 0) return []
+    const waiting = server.confirmation.commit.waiting > 0 ? '1' : '0'
+    const position = [tenure.epoch, this.acknowledged, holdings.level].map(String)
+    return ['QUORUM', file.state.id, ...position, waiting]
+  }
+
+  roleChanged(): void {
+    const { follower, leadership, parts } = this
+    const { replication, server } = parts
+    const { link } = replication
+    if (replication.isReplica()) {
+      if (!leadership.election?.pullsFrom(link)) leadership.withdraw()
+      follower.pointedAt(link)
+      if (!this.mayConnect() && !server.loading) this.join()
+    }
+    parts.changed()
+  }
+
+  dataReplaced(): void {
+    this.acknowledged = -1
+    this.parts.holdings.replaced()
+    this.parts.server.confirmation.commit.forget()
+  }
+
+  handOver(successor: Address): void {
+    this.leadership.handOver(successor)
+  }
+
+  stand(): void {
+    this.leadership.stand(true)
+  }
+}

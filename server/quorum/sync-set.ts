@@ -1,0 +1,66 @@
+/** The sync set: the servers of which a majority must have a write, and elects the primary. */
+import type { QuorumMode } from '../config/settings.ts'
+
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+export interface Member extends Address {
+  /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
+  readonly id: string
+}
+
+export interface SyncSet {
+  /** Random, and the same in all versions. */
+  readonly id: string
+  /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
+  readonly generation: number
+  /** The epoch and the ID of the leader that made this version. */
+  readonly epoch: number
+  readonly leader: string
+  readonly version: number
+  /** `no`: the set was dissolved, and is kept to tell members that have not heard of it. */
+  readonly mode: QuorumMode
+  /** Its first members are still catching up: it has promised nothing, and elects nobody. */
+  readonly founding: boolean
+  readonly leaseMs: number
+  readonly members: readonly Member[]
+}
+
+/** Further replicas follow without counting. */
+export const MEMBERS_MAX = 9
+
+/** Whether the set decides who is the primary. */
+export function governs(set: SyncSet | null): set is SyncSet {
+  return set !== null && set.mode !== 'no' && !set.founding
+}
+
+export function majority({ members }: SyncSet): number {
+  return (members.length >> 1) + 1
+}
+
+/** Whether a majority of the members pass a test. */
+export function mostMembers(set: SyncSet, passes: (id: string) => boolean): boolean {
+  return set.members.filter(({ id }) => passes(id)).length >= majority(set)
+}
+
+/** The greatest value that a majority of the members have reached. */
+export function reachedByMajority(set: SyncSet, reached: (id: string) => number): number {
+  return set.members.map(({ id }) => reached(id)).sort((a, b) => b - a)[majority(set) - 1]!
+}
+
+/** Whether `a` replaces `b`. Nothing replaces a dissolved set but a later generation. */
+export function replaces(a: SyncSet, b: SyncSet): boolean {
+  if (a.id !== b.id) return a.generation > b.generation
+  if (a.mode === 'no' || b.mode === 'no') return b.mode !== 'no'
+  return a.epoch === b.epoch ? a.version > b.version : a.epoch > b.epoch
+}
+
+export function sameAddress(a: Address, b: Address): boolean {
+  return a.host === b.host && a.port === b.port
+}
+
+export function nameOf({ host, port }: Address): string {
+  return `${host}:${port}`
+}

@@ -1,0 +1,30 @@
+/** What replication asks of quorum writes (server/quorum), which decide about roles and streams. */
+
+export interface Consensus {
+  /** Whether only an election can make this server a primary. */
+  readonly governs: boolean
+  /** Whether the link to our primary may be opened. */
+  mayConnect(): boolean
+  /** Whether we may take the stream of this history. */
+  accepts(replid: string): boolean
+  /** What to add to REPLCONF ACK. */
+  confirmation(): string[]
+  /** The role or the primary has changed, or the data was replaced. */
+  roleChanged(): void
+  dataReplaced(): void
+  /** Resigns, and asks that replica to stand for election. */
+  handOver(successor: { host: string; port: number }): void
+  /** Stands for election. */
+  stand(): void
+}
+
+export const NO_CONSENSUS: Consensus = {
+  governs: false,
+  mayConnect: () => true,
+  accepts: () => true,
+  confirmation: () => [],
+  roleChanged() {},
+  dataReplaced() {},
+  handOver() {},
+  stand() {},
+}
