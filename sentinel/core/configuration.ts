@@ -16,6 +16,7 @@ import {
   findReplica,
   hasCurrentInfo,
   sameAddress,
+  serversOf,
 } from './state.ts'
 import { clearFailover, switchMaster } from './switch.ts'
 import type { Instance, Master } from './types.ts'
@@ -37,7 +38,7 @@ export function followPeer(step: Step, master: Master, peer: Instance): void {
   const { helloMasterHost: host, helloMasterPort: port, helloConfigEpoch: epoch } = peer
   if (!replacesOurs(step, master, host, port, epoch)) return
   // All servers that we know may have been replaced while we were away: then only our peers can tell.
-  if (isOfTheSet(step, master, host, port) || servers(master).every(({ sdown }) => sdown)) {
+  if (isOfTheSet(step, master, host, port) || serversOf(master).every(({ sdown }) => sdown)) {
     adopt(step, master, peer, host, port, epoch)
     return
   }
@@ -77,13 +78,9 @@ function replacesOurs(step: Step, master: Master, host: string, port: number, ep
   return key(theirs) < key(currentAddress(master))
 }
 
-function servers({ primary, replicas }: Master): Instance[] {
-  return [primary, ...replicas.values()]
-}
-
 /** Whether we know a server at this address, or one that we know follows it. */
 function isOfTheSet(step: Step, master: Master, host: string, port: number): boolean {
-  return servers(master).some(server => {
+  return serversOf(master).some(server => {
     return sameAddress(step.state, server.host, server.port, host, port) || follows(step, server, host, port)
   })
 }
@@ -104,16 +101,16 @@ function hasTakenOver(step: Step, master: Master, host: string, port: number): b
   const named = findReplica(step.state, master, host, port)
   if (named === undefined) {
     const fallen = primary.sdown || primary.roleReported === 'slave'
-    return fallen && servers(master).some(each => each.masterLinkUp && follows(step, each, host, port))
+    return fallen && serversOf(master).some(each => each.masterLinkUp && follows(step, each, host, port))
   }
   // An old primary that returns also reports that role, but it was not promoted.
   const promoted = named.runId !== '' && named.replicaRunId === named.runId
-  const followed = servers(master).some(each => follows(step, each, host, port))
+  const followed = serversOf(master).some(each => follows(step, each, host, port))
   return actsAsPrimary(named) && (promoted || followed)
 }
 
 function askServers(step: Step, master: Master): void {
-  for (const server of servers(master)) {
+  for (const server of serversOf(master)) {
     if (!server.infoPending && step.now - server.lastInfoSent >= ASK_AGAIN_MS)
       requestInfo(step, master, server)
   }

@@ -14,6 +14,7 @@ import { sharedOffset } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
 import { candidates } from './selection.ts'
 import { hasCurrentInfo, sameAddress } from './state.ts'
+import { generationOf } from './sync-set.ts'
 import type { Crash, Instance, Master } from './types.ts'
 
 /** The first refusal must follow the end of the connection within this time, ms. */
@@ -91,17 +92,24 @@ export function heirOf(step: Step, master: Master): Instance | null {
   const ranked = candidates(step.state, master, step.now)
   const [best] = ranked
   if (crash === null || best === undefined) return null
+  // A member of a sync set fetches what it lacks from the others.
+  if (generationOf(master) > 0)
+    return ranked.find(each => each.priority === best.priority && hasNoLink(each, crash)) ?? null
   const equals = ranked.filter(each => each.priority === best.priority && each.replOffset === best.replOffset)
   return equals.find(each => isWitness(step, master.primary, each, crash)) ?? null
 }
 
+function hasNoLink(replica: Instance, { lostAt }: Crash): boolean {
+  if (!hasCurrentInfo(replica) || replica.infoRefresh < lostAt) return false
+  return replica.roleReported === 'slave' && !replica.masterLinkUp && !replica.loading
+}
+
 /** Whether the replica was in sync with the primary until the crash, and has no link now. */
-function isWitness({ state }: Step, primary: Instance, replica: Instance, { lostAt }: Crash): boolean {
+function isWitness({ state }: Step, primary: Instance, replica: Instance, crash: Crash): boolean {
   const { masterHost, masterPort, masterLinkDownMs, infoRefresh, lineage } = replica
-  if (!hasCurrentInfo(replica) || infoRefresh < lostAt || replica.roleReported !== 'slave') return false
-  if (replica.masterLinkUp || replica.loading) return false
+  if (!hasNoLink(replica, crash)) return false
   if (!sameAddress(state, masterHost, masterPort, primary.host, primary.port)) return false
-  if (masterLinkDownMs < 0 || masterLinkDownMs > infoRefresh - lostAt + NOTICE_MS) return false
+  if (masterLinkDownMs < 0 || masterLinkDownMs > infoRefresh - crash.lostAt + NOTICE_MS) return false
   const sameHistory = sharedOffset(primary.lineage, lineage) === Number.POSITIVE_INFINITY
   return sameHistory && replica.replOffset >= primary.lineage.offset
 }

@@ -11,6 +11,7 @@ import type { Step } from './context.ts'
 import { commandName } from './context.ts'
 import { hasCrashed } from './crash.ts'
 import type { Reply } from './events.ts'
+import { hasLostTheLead } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 const PING_MIN_MS = 50
@@ -63,7 +64,7 @@ export function looksDown(step: Step, master: Master, inst: Instance): boolean {
     return true
   if (inst.kind !== 'master') return false
   const roleIsWrongFor = inst.roleReported === 'slave' ? now - inst.roleReportedTime : 0
-  if (master.rebootBehindSince !== 0) return true
+  if (master.rebootBehindSince !== 0 || hasLostTheLead(master, now)) return true
   if (roleIsWrongFor > master.downAfter + state.periods.info * 2) return true
   return inst.rebootSince !== 0 && now - inst.rebootSince > master.masterRebootDownAfterPeriod
 }

@@ -21,6 +21,7 @@ import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
 import { clearFailover, greetAtOnce } from './switch.ts'
+import { leads, rivalLeader } from './sync-set.ts'
 import type { FailoverState, Instance, Master } from './types.ts'
 
 /** How long the leader waits for INFO newer than its candidacy, in order to compare current offsets, ms. */
@@ -133,7 +134,7 @@ function select(step: Step, master: Master): void {
     abort(step, master, '-failover-abort-no-good-slave', wait)
     return
   }
-  assert(chosen.priority !== 0 && chosen !== master.primary, 'only a replica with a priority is promoted')
+  assert(chosen.priority !== 0 || leads(master, chosen, now), 'only a replica with a priority is promoted')
   master.promoted = chosen
   step.event('warning', '+selected-slave', master, chosen)
   enter(step, master, 'send_slaveof_noone')
@@ -183,21 +184,29 @@ function promote(step: Step, master: Master): void {
 }
 
 function sendPromotion(step: Step, master: Master, chosen: Instance): boolean {
-  if (!step.send(chosen, 'promote', slaveofTransaction(step.state, master, chosen, null, 0))) return false
+  // The leader of a sync set has the role already, and keeps its clients.
+  if (!leads(master, chosen, step.now)) {
+    const commands = slaveofTransaction(step.state, master, chosen, null, 0)
+    if (!step.send(chosen, 'promote', commands)) return false
+  }
   chosen.reconfSentTime = step.now
   askRole(step, master, chosen)
   return true
 }
 
+/** ROLE is the cheapest question, but does not show whether a member of a sync set has the lease. */
 export function askRole(step: Step, master: Master, inst: Instance): void {
-  step.send(inst, 'role', [[commandName(master, inst, 'ROLE')]])
+  if (inst.quorum !== null) requestInfo(step, master, inst)
+  else step.send(inst, 'role', [[commandName(master, inst, 'ROLE')]])
   inst.lastInfoSent = step.now
 }
 
 function waitForPromotion(step: Step, master: Master): void {
   const { now } = step
   const chosen = master.promoted!
+  if (yieldsToLeader(step, master)) return
   if (now - master.failoverStateTime > promotionPatience(master)) {
+    chosen.failedPromotions++
     if (master.handover !== 'no' || master.primaryPaused) endPause(step, master)
     abort(step, master, '-failover-abort-slave-timeout', retryDelay(step, master))
     return
@@ -205,6 +214,21 @@ function waitForPromotion(step: Step, master: Master): void {
   const again = master.handover === 'no' && now - chosen.reconfSentTime >= PROMOTION_RESEND_MS
   if (again) sendPromotion(step, master, chosen)
   else if (now - chosen.lastInfoSent >= ROLE_POLL_MS) askRole(step, master, chosen)
+}
+
+/** Whether another member of the sync set has won the servers' election; ours is not asked to stand again. */
+function yieldsToLeader(step: Step, master: Master): boolean {
+  if (master.failoverForced) return false
+  const { primary } = master
+  const rival = rivalLeader(master, step.now)
+  if (rival !== null && rival !== master.promoted) {
+    master.promoted = null
+    enter(step, master, 'select_slave')
+    return true
+  }
+  if (primary.sdown || !leads(master, primary, step.now)) return false
+  abort(step, master, '-failover-abort-master-is-back', retryDelay(step, master))
+  return true
 }
 
 /**
@@ -263,5 +287,8 @@ function announcePromotion(step: Step, master: Master, inst: Instance): void {
   for (const peer of master.sentinels.values()) sendHello(step, master, peer)
   if (master.handover === 'no') demotePredecessor(step, master, inst)
   else settleHandover(step, master, inst)
+  // A member of a sync set was still a replica when the transaction rewrote its file.
+  if (inst.quorum !== null && master.handover === 'no')
+    step.send(inst, 'slaveof', [[commandName(master, inst, 'CONFIG'), 'REWRITE']])
   if (master.primaryPaused) endPause(step, master)
 }

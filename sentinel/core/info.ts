@@ -1,6 +1,5 @@
 /* What a server reports in INFO (and in ROLE while a promotion is awaited), and the consequences. */
-import { trimEnd } from '../../shared/bytes/ascii.ts'
-import { isDatabase, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
+import { isDatabase, LINEAGE_FIELDS, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
 import type { Reply } from './events.ts'
 import { askRole, confirmPromotion, requestInfo } from './failover.ts'
@@ -9,7 +8,17 @@ import { noteReturn, primaryRebooted } from './reboot.ts'
 import { noteReconfProgress } from './reconf.ts'
 import { findReplica, sameAddress } from './state.ts'
 import { addReplica } from './switch.ts'
+import { isMember, lacksLease, quorumReport } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
+
+const QUORUM = 'quorum_'
+/** The lines that matter, about one in eight. */
+const FIELD = new RegExp(
+  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|holdfast_replica)_\\w+):(.*)`,
+  'gm',
+)
+/** With this many pending requests a change of role is left to the next INFO, so that PINGs find room. */
+const PENDING_MAX = 16
 
 export function receiveInfo(step: Step, master: Master, inst: Instance, reply: Reply): void {
   inst.infoPending = false
@@ -25,19 +34,20 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   const lineage = unknownLineage()
   let role: Instance['roleReported'] | null = null
   const following = { host: inst.masterHost, port: inst.masterPort }
-  for (const line of reply.split('\n')) {
-    const colon = line.indexOf(':')
-    if (colon < 0) continue
-    const name = line.slice(0, colon)
-    const value = trimEnd(line.slice(colon + 1))
+  const quorum = new Map<string, string>()
+  for (const field of reply.matchAll(FIELD)) {
+    const name = field[1]!
+    const value = field[2]!
     noteLineage(lineage, name, value)
     if (name === 'role') role = value === 'master' ? 'master' : value === 'slave' ? 'slave' : role
     else if (name === 'run_id') noteRunId(step, master, inst, value)
     else if (name === 'master_host') following.host = value
     else if (name === 'master_port') following.port = Number(value)
+    else if (name.startsWith(QUORUM)) quorum.set(name.slice(QUORUM.length), value)
     else noteField(inst, name, value)
   }
   inst.lineage = lineage
+  inst.quorum = quorumReport(quorum, inst.quorum, now)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
   if (role === 'slave') {
@@ -47,6 +57,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
   if (role === 'master' && inst.kind === 'master') discoverReplicas(step, master, reply)
+  if (role === 'slave' && inst.kind === 'master') discoverLeader(step, master)
   noteRole(step, master, inst, role)
   if (step.state.tilt) return
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)
@@ -86,13 +97,22 @@ function noteFollowing(step: Step, inst: Instance, host: string, port: number): 
 }
 
 function discoverReplicas(step: Step, master: Master, info: string): void {
-  for (const { host, port } of listedReplicas(info)) {
-    if (findReplica(step.state, master, host, port) !== undefined) continue
-    if (sameAddress(step.state, master.primary.host, master.primary.port, host, port)) continue
-    const replica = addReplica(step, master, host, port)
-    step.persist()
-    step.event('notice', '+slave', master, replica)
-  }
+  for (const { host, port } of listedReplicas(info)) discover(step, master, host, port)
+}
+
+/** The members of a sync set may have elected a server that we have never heard of. */
+function discoverLeader(step: Step, master: Master): void {
+  const { primary } = master
+  if (primary.masterLinkUp && isMember(master, primary))
+    discover(step, master, primary.masterHost, primary.masterPort)
+}
+
+function discover(step: Step, master: Master, host: string, port: number): void {
+  if (findReplica(step.state, master, host, port) !== undefined) return
+  if (sameAddress(step.state, master.primary.host, master.primary.port, host, port)) return
+  const replica = addReplica(step, master, host, port)
+  step.persist()
+  step.event('notice', '+slave', master, replica)
 }
 
 function noteRole(step: Step, master: Master, inst: Instance, role: Instance['roleReported']): void {
@@ -109,12 +129,14 @@ function noteRole(step: Step, master: Master, inst: Instance, role: Instance['ro
       `new reported role is ${role}`,
     )
   }
-  if (!step.state.tilt && role === 'master' && inst.kind === 'slave') confirmPromotion(step, master, inst)
+  if (step.state.tilt || role !== 'master' || inst.kind !== 'slave' || lacksLease(inst)) return
+  confirmPromotion(step, master, inst)
 }
 
-/** A server has published that its role or its primary has changed. */
+/** A server has published that its role, its primary or its state in the sync set has changed. */
 export function roleChanged(step: Step, master: Master, inst: Instance): void {
   if (inst === master.promoted) askRole(step, master, inst)
+  else if (inst.pending < PENDING_MAX) requestInfo(step, master, inst)
 }
 
 /** ROLE: ['master', offset, replicas] or ['slave', host, port, link state, offset]. */

@@ -10,6 +10,7 @@ import { holdsWrites } from './handover.ts'
 import { sendHello } from './hello.ts'
 import { checkSilence, openLinks } from './links.ts'
 import { allInstances } from './state.ts'
+import { lacksLease } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 const INFO_EAGER_MS = 1000
@@ -44,6 +45,7 @@ function infoPeriod(step: Step, master: Master, inst: Instance): number {
   const usual = step.state.periods.info
   if (inst.infoRefresh === 0) return Math.min(INFO_EAGER_MS, usual)
   if (inst.kind === 'master') {
+    if (lacksLease(inst)) return Math.min(INFO_FAILOVER_MS, usual)
     const eager =
       master.replicas.size === 0 || inst.roleReported !== 'master' || inst.rebootSince !== 0 || inst.loading
     const fresh = step.now - inst.command.since < NEW_PRIMARY_MS

@@ -14,6 +14,7 @@
 import { isBehind } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
 import { hasCurrentInfo, sameAddress } from './state.ts'
+import { isMember } from './sync-set.ts'
 import type { Instance, Master, SentinelState } from './types.ts'
 
 /** A report of a replica older than this, ms, is no reason to replace the primary. */
@@ -67,6 +68,8 @@ function isWitness(state: SentinelState, master: Master, replica: Instance, now:
 
 function findWitness({ state, now }: Step, master: Master): Instance | null {
   if (!master.rebootGuard || !hasCurrentInfo(master.primary)) return null
+  // A member of a sync set catches up before it serves.
+  if (isMember(master, master.primary)) return null
   for (const replica of master.replicas.values()) if (isWitness(state, master, replica, now)) return replica
   return null
 }

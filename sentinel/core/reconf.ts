@@ -8,6 +8,7 @@ import { slaveofTransaction } from './context.ts'
 import { clientsHaveMoved } from './handover.ts'
 import { sameAddress } from './state.ts'
 import { switchMaster } from './switch.ts'
+import { lacksLease, rivalLeader } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 /** A replica that has not obeyed is told again after this time, ms. */
@@ -32,6 +33,12 @@ export function pointAt(step: Step, master: Master, server: Instance, primary: I
 
 export function reconfigureReplicas(step: Step, master: Master): void {
   const promoted = master.promoted!
+  // The members have turned to another server, and must not be called back.
+  if (lacksLease(promoted) || rivalLeader(master, step.now) !== null) {
+    step.event('warning', '+failover-end', master, master.primary)
+    switchMaster(step, master, promoted.host, promoted.port)
+    return
+  }
   if (!clientsHaveMoved(step, master, promoted)) return
   let inProgress = 0
   for (const replica of master.replicas.values()) {

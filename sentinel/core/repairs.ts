@@ -18,6 +18,7 @@ import type { Step } from './context.ts'
 import { requestInfo } from './failover.ts'
 import { pointAt } from './reconf.ts'
 import { hasCurrentInfo, sameAddress } from './state.ts'
+import { lacksLease, leads } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 const REPAIR_INTERVAL_MS = 1000
@@ -38,7 +39,7 @@ export function repairReplicas(step: Step, master: Master): void {
   for (const replica of master.replicas.values()) {
     if (replica.sdown || !hasCurrentInfo(replica) || step.now - replica.infoRefresh > INFO_AGE_MAX_MS)
       continue
-    if (step.now - replica.lastRepairTime < REPAIR_INTERVAL_MS) continue
+    if (step.now - replica.lastRepairTime < REPAIR_INTERVAL_MS || leads(master, replica, step.now)) continue
     if (replica.roleReported === 'master') repairRogue(step, master, replica)
     else repairStray(step, master, replica)
   }
@@ -46,7 +47,7 @@ export function repairReplicas(step: Step, master: Master): void {
 
 function primaryLooksSane(step: Step, master: Master): boolean {
   const { primary } = master
-  if (primary.sdown || master.odown || primary.roleReported !== 'master') return false
+  if (primary.sdown || master.odown || primary.roleReported !== 'master' || lacksLease(primary)) return false
   return hasCurrentInfo(primary) && step.now - primary.infoRefresh < step.state.periods.info * 2
 }
 

@@ -13,6 +13,7 @@ import type { Reply } from './events.ts'
 import { promotionPatience, requestInfo } from './failover.ts'
 import { pointAt } from './reconf.ts'
 import { currentAddress, hasCurrentInfo } from './state.ts'
+import { generationOf, leads } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 /** A process that served nothing this long ago has just begun to, ms. */
@@ -23,7 +24,7 @@ const JUST_STARTED_MS = 1000
  * keeps its role, and its writes wait for the outcome.
  */
 export function holdReturned(step: Step, master: Master, inst: Instance): void {
-  if (inst !== master.primary || inst.crash === null) return
+  if (inst !== master.primary || inst.crash === null || generationOf(master) > 0) return
   if (master.failoverState !== 'wait_promotion' || master.handover !== 'no') return
   const pause = [commandName(master, inst, 'CLIENT'), 'PAUSE', String(promotionPatience(master)), 'WRITE']
   master.primaryPaused = step.send(inst, 'slaveof', [pause])
@@ -41,7 +42,7 @@ export function demoteReturned(step: Step, master: Master, inst: Instance, reply
   const successor = currentAddress(master)
   if (successor === inst || step.state.tilt || step.now - crash.idleAt > JUST_STARTED_MS) return
   if (!hasCurrentInfo(inst) || inst.roleReported !== 'master' || !serves(successor)) return
-  if (!pointAt(step, master, inst, successor)) return
+  if (leads(master, inst, step.now) || !pointAt(step, master, inst, successor)) return
   requestInfo(step, master, inst)
   if (inst.kind === 'slave') step.event('notice', '+convert-to-slave', master, inst)
 }

@@ -7,10 +7,13 @@
  * back empty and waits for its first sync, Redis may promote that server, and all others then delete their
  * data. The same happens when all servers restart at once and one has lost its disk: it has nothing to load,
  * so it is up first.
+ *
+ * The members of a sync set need none of the rules about data, because they catch up before they serve.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { holdsWhatWasLost } from './reboot.ts'
 import { hasCurrentInfo } from './state.ts'
+import { compareMembers, generationOf, isMember, leads } from './sync-set.ts'
 import type { Instance, Master, SentinelState } from './types.ts'
 
 /**
@@ -40,10 +43,15 @@ export function candidates(
   now: number,
   only: Instance | null = null,
 ): Instance[] {
-  const fit = [...master.replicas.values()].filter(replica => {
-    if (only !== null && replica !== only) return false
-    return isFit(state, master, replica, now) && !isBlank(master, replica, now)
-  })
+  const considered = only === null ? [...master.replicas.values()] : [only]
+  const available = considered.filter(replica => isAvailable(state, master, replica, now))
+  if (generationOf(master) > 0) {
+    const leader = considered.find(replica => leads(master, replica, now))
+    if (leader !== undefined) return [leader]
+    const members = available.filter(replica => isMember(master, replica) && !replica.loading)
+    return members.sort((a, b) => compareMembers(a, b) || compare(a, b, replica => replica.replOffset))
+  }
+  const fit = available.filter(replica => hasData(master, replica, now))
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))
   if (keepers.length > 0) return keepers.toSorted((a, b) => compare(a, b, heldOffset))
   if (master.rebootBehindSince !== 0) return []
@@ -55,9 +63,11 @@ export function candidates(
  * replica of a server that it cannot follow, for example because it could not rewrite its configuration. It
  * must not replace the data of others by nothing.
  */
-export function mayBeReinstated({ primary, replicas, failoverForced }: Master): boolean {
+export function mayBeReinstated(master: Master): boolean {
+  const { primary, replicas, failoverForced } = master
   if (failoverForced || primary.roleReported !== 'slave' || !hasCurrentInfo(primary)) return false
   if (primary.masterLinkUp || primary.loading || primary.priority === 0) return false
+  if (generationOf(master) > 0) return isMember(master, primary)
   return primary.holdsKeys || [...replicas.values()].every(({ holdsKeys, sdown }) => !holdsKeys && !sdown)
 }
 
@@ -68,16 +78,20 @@ function heldOffset(replica: Instance): number {
   return Math.max(replica.replOffset, replica.lineage.offset)
 }
 
-function isFit(state: SentinelState, master: Master, replica: Instance, now: number): boolean {
+function isAvailable(state: SentinelState, master: Master, replica: Instance, now: number): boolean {
   const { primary } = master
   if (replica.sdown || !replica.command.connected) return false
   if (replica.priority === 0 || replica.infoRefresh === 0) return false
-  if (lacksData(primary, replica)) return false
   if (now - replica.lastAvailTime > state.periods.ping * FRESH_PING_PERIODS) return false
   const infoAge = primary.sdown
     ? state.periods.ping * FRESH_PING_PERIODS
     : state.periods.info * FRESH_INFO_PERIODS
-  if (now - replica.infoRefresh > infoAge) return false
+  return now - replica.infoRefresh <= infoAge
+}
+
+function hasData(master: Master, replica: Instance, now: number): boolean {
+  const { primary } = master
+  if (lacksData(primary, replica) || isBlank(master, replica, now)) return false
   return replica.masterLinkDownMs <= unservedFor(primary, now) + master.downAfter * LINK_DOWN_FACTOR
 }
 

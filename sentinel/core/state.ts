@@ -119,6 +119,8 @@ export function createInstance(
     lineage: unknownLineage(),
     guards: false,
     guardsAgainst: '',
+    quorum: null,
+    failedPromotions: 0,
     reconf: 'none',
     reconfSentTime: 0,
     lastRepairTime: 0,
@@ -162,6 +164,7 @@ export function resetInstance(inst: Instance, kind: InstanceKind, name: string, 
   inst.roleReportedTime = now
   inst.replicaRunId = ''
   inst.guards = false
+  if (inst.quorum !== null) inst.quorum.unledSince = 0
   inst.confChangeTime = now
   inst.reconf = 'none'
   inst.rebootSince = 0
@@ -294,6 +297,10 @@ export function currentAddress(master: Master): Instance {
   return master.failoverState === 'reconf_slaves' && master.promoted !== null
     ? master.promoted
     : master.primary
+}
+
+export function serversOf({ primary, replicas }: Master): Instance[] {
+  return [primary, ...replicas.values()]
 }
 
 /** All peers of a master, in a fixed order: primary, replicas, sentinels. */

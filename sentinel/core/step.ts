@@ -15,7 +15,7 @@ import {
 import type { Action, Event, LinkId, Reply, RequestId } from './events.ts'
 import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
 import { hearOnPort, hearOnServer } from './hearing.ts'
-import { receiveInfo, receiveRole } from './info.ts'
+import { receiveInfo, receiveRole, roleChanged } from './info.ts'
 import { linkDown, linkUp } from './links.ts'
 import { converse, watch } from './monitor.ts'
 import { checkReboot } from './reboot.ts'
@@ -94,6 +94,8 @@ function becameConnected(step: Step, link: LinkId, localAddress: string): void {
   if (owner.kind === 'pubsub') {
     // We may have missed the challenges that our first hello caused.
     if (master.sentinels.size === 0) instance.lastHelloSent = 0
+    // We may also have missed a change of its state.
+    if (instance.quorum !== null) roleChanged(step, master, instance)
     return
   }
   holdReturned(step, master, instance)

@@ -30,6 +30,7 @@ export function forgetOutage(step: Step, master: Master): void {
   master.failoverAttempts = 0
   master.foreignVoteSince = 0
   forgetReboot(master)
+  for (const replica of master.replicas.values()) replica.failedPromotions = 0
   for (const peer of master.sentinels.values()) peer.masterDown = false
 }
 

@@ -31,6 +31,18 @@ export interface Crash {
   proven: boolean
 }
 
+/** What a server with quorum writes reports in INFO (sync-set.ts). Its epochs are not the sentinels'. */
+export interface QuorumReport {
+  readonly state: string
+  /** 0: it has no sync set. */
+  readonly generation: number
+  readonly epoch: number
+  readonly dataEpoch: number
+  readonly intact: boolean
+  /** Since when it has had a sync set and not the lease; otherwise 0. */
+  unledSince: number
+}
+
 export type InstanceKind = 'master' | 'slave' | 'sentinel'
 
 /** A peer that we monitor. Times are `now` values; 0 means never, unless stated otherwise. */
@@ -99,6 +111,10 @@ export interface Instance {
    */
   guards: boolean
   guardsAgainst: string
+  /** null: its last INFO showed no quorum writes. */
+  quorum: QuorumReport | null
+  /** How often our promotion of it has timed out in this outage. */
+  failedPromotions: number
   reconf: 'none' | 'sent' | 'inprog' | 'done'
   reconfSentTime: number
   /** When it was last told to follow a primary. */

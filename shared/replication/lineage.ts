@@ -49,6 +49,11 @@ export function unknownLineage(): Lineage {
   }
 }
 
+/** The names that `noteLineage` needs, as a regular expression. */
+export const LINEAGE_FIELDS =
+  'role|run_id|uptime_in_seconds|loading|aof_enabled|rdb_last_load_keys_loaded|master_repl\\w+|' +
+  'second_repl_offset|db\\d+'
+
 /** Processes one `name:value` line of INFO. */
 export function noteLineage(lineage: Lineage, name: string, value: string): void {
   switch (name) {

@@ -112,7 +112,7 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
     'a shutdown goes on when a full sync replaces the file that it is flushing',
     '10.0.1.1 MASTER <-> REPLICA sync: Finished',
     {
-      seed: 1091,
+      seed: 1095,
       setup: {
         servers: 2,
         sentinels: 3,

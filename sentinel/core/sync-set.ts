@@ -1,0 +1,125 @@
+/*
+ * The sentinel beside quorum writes. The servers of a sync set elect their leader themselves: REPLICAOF NO
+ * ONE only makes one of them a candidate, and a restarted primary stands without being asked. So the data is
+ * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
+ * up naming the one that does. All of it follows from INFO; nothing is stored.
+ */
+import { currentAddress, hasCurrentInfo, serversOf } from './state.ts'
+import type { Instance, Master, QuorumReport } from './types.ts'
+
+/** A primary has at least this long to win its lease back, ms. */
+const UNLED_MIN_MS = 1000
+/** An older report of being the leader does not count, ms. */
+const CLAIM_MS = 3000
+/** After a handover, the hello of the sentinel that led it has this long to arrive, ms. */
+const HELLO_MS = 250
+const UNLED_STATES = ['isolated', 'candidate', 'follower']
+
+/** The `quorum_` fields of an INFO, without that prefix; null if the server replicates asynchronously. */
+export function quorumReport(
+  fields: ReadonlyMap<string, string>,
+  before: QuorumReport | null,
+  now: number,
+): QuorumReport | null {
+  const state = fields.get('state') ?? 'pending'
+  if (state === 'pending' || fields.get('mode') === 'no') return null
+  const number = (name: string) => Number(fields.get(name)) || 0
+  return {
+    state,
+    generation: number('generation'),
+    epoch: number('epoch'),
+    dataEpoch: number('data_epoch'),
+    intact: fields.get('intact') === '1',
+    unledSince: UNLED_STATES.includes(state) ? before?.unledSince || now : 0,
+  }
+}
+
+/** The highest generation of a sync set among the servers; 0: they have none. */
+export function generationOf(master: Master): number {
+  const { primary } = master
+  let generation = primary.quorum?.generation ?? 0
+  for (const replica of master.replicas.values()) {
+    if (replica.quorum === null) continue
+    // The mode was switched off after we last heard of this server, which may never come back.
+    const outdated = primary.quorum === null && primary.infoRefresh > replica.infoRefresh
+    if (!outdated || hasCurrentInfo(replica)) generation = Math.max(generation, replica.quorum.generation)
+  }
+  return generation
+}
+
+/** Whether the server has a sync set, and no other server has a later one. */
+export function isMember(master: Master, { quorum }: Instance): boolean {
+  return quorum !== null && quorum.generation > 0 && quorum.generation >= generationOf(master)
+}
+
+/** Whether the server reports that it holds the lease, and none reports a later leader. */
+export function leads(master: Master, server: Instance, now: number): boolean {
+  const { quorum } = server
+  if (quorum?.state !== 'leader' || server.roleReported !== 'master' || !hasCurrentInfo(server)) return false
+  // The primary is asked less often, but we watch its channel.
+  if (server !== master.primary && (server.sdown || now - server.infoRefresh > CLAIM_MS)) return false
+  if (!isMember(master, server)) return false
+  // The epoch of a candidate, or of those who answered it, does not show that it has won.
+  return serversOf(master).every(({ quorum: other }) => {
+    if (other === null || other.generation !== quorum.generation) return true
+    const elected = other.state === 'leader' || other.state === 'isolated'
+    return (elected ? other.epoch : other.dataEpoch) <= quorum.epoch
+  })
+}
+
+/** The leader, if it is not the server that we name. It may be that server under another address. */
+export function rivalLeader(master: Master, now: number): Instance | null {
+  const named = currentAddress(master)
+  if (named !== master.primary && named.runId !== master.primary.runId && leads(master, master.primary, now))
+    return master.primary
+  for (const replica of master.replicas.values()) {
+    if (replica.runId !== named.runId && leads(master, replica, now)) return replica
+  }
+  return null
+}
+
+/** Whether the primary answers, but does not lead its sync set, and is not about to. */
+export function hasLostTheLead(master: Master, now: number): boolean {
+  const { primary } = master
+  const rival = rivalLeader(master, now)
+  if (rival !== null && rival !== primary) {
+    const handedOver = primary.command.connected && rival.replicaRunId === rival.runId
+    if (!handedOver || now - rival.roleReportedTime >= HELLO_MS) return true
+  }
+  if (!hasCurrentInfo(primary)) return false
+  const { quorum, infoRefresh } = primary
+  if (quorum === null || quorum.state === 'forming') return isShunned(master)
+  if (quorum.unledSince === 0) return quorum.state === 'outsider'
+  return infoRefresh - quorum.unledSince >= Math.max(UNLED_MIN_MS, master.downAfter)
+}
+
+/**
+ * Whether a replica has a sync set and does not follow the primary, which has none: it has lost its disk.
+ * While the mode is being switched on or off, they differ too, but stay linked.
+ */
+function isShunned(master: Master): boolean {
+  for (const replica of master.replicas.values()) {
+    if (replica.masterLinkUp || replica.sdown || !hasCurrentInfo(replica)) continue
+    if (isMember(master, replica)) return true
+  }
+  return false
+}
+
+/** Whether a server may have the role of primary and still not serve: it has a sync set, but no lease. */
+export function lacksLease({ quorum }: Instance): boolean {
+  return quorum !== null && quorum.state !== 'leader' && quorum.state !== 'forming'
+}
+
+/**
+ * Orders the members for a promotion; 0 leaves it to priority and offset. Any of them can win, because it
+ * catches up first; the one with the latest data wins soonest. One that has failed to may be cut off from the
+ * other servers.
+ */
+export function compareMembers(a: Instance, b: Instance): number {
+  const [first, second] = [a.quorum!, b.quorum!]
+  return (
+    a.failedPromotions - b.failedPromotions ||
+    Number(second.intact) - Number(first.intact) ||
+    second.dataEpoch - first.dataEpoch
+  )
+}
