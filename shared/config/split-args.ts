@@ -128,14 +128,14 @@ export function quoteIfNeeded(arg: string): string {
 }
 
 const DECODER = new TextDecoder()
+const NOT_ASCII = /[\u0080-\uffff]/
 
 /** Decodes UTF-8 bytes that are stored as a latin1 string: for paths and host names. */
 export function utf8(latin1: string): string {
-  return DECODER.decode(latin1Bytes(latin1))
+  return NOT_ASCII.test(latin1) ? DECODER.decode(latin1Bytes(latin1)) : latin1
 }
 
 /** Encodes a JavaScript string in UTF-8, as a latin1 string. */
 export function fromUtf8(text: string): string {
-  const bytes = new TextEncoder().encode(text)
-  return latin1(bytes)
+  return NOT_ASCII.test(text) ? latin1(new TextEncoder().encode(text)) : text
 }

@@ -74,13 +74,21 @@ function shownAs<Shown>(format: (value: Shown) => string) {
     fieldName: string,
     read: (subject: Subject) => Value | null,
     ...metrics: readonly Metric<Value>[]
-  ): InfoField<Subject> => ({
-    tell: (subject, lines) => {
-      const value = read(subject)
-      if (value !== null) lines.push(`${fieldName}:${format(value)}`)
-    },
-    families: metrics.map(metric => family(metric, read)),
-  })
+  ): InfoField<Subject> => {
+    // Most values are the same as at the last INFO, and making a line costs more than reading its value.
+    let last: Value | null = null
+    let line = ''
+    return {
+      tell: (subject, lines) => {
+        const value = read(subject)
+        if (value === null) return
+        if (!Object.is(value, last)) line = `${fieldName}:${format(value)}`
+        last = value
+        lines.push(line)
+      },
+      families: metrics.map(metric => family(metric, read)),
+    }
+  }
 }
 
 /** Numbers and texts unchanged, true and false as 1 and 0. */
@@ -100,16 +108,15 @@ export const percent = shownAs((share: number) => `${formatHundredths(share)}%`)
 /** Six decimals. */
 export const cpuSeconds = shownAs((seconds: number) => seconds.toFixed(6))
 
+const humanSize = shownAs(formatMemorySize)
+
 /** A number of bytes, and a second field `..._human` with a unit. */
 export function size<Subject>(
   fieldName: string,
   read: (subject: Subject) => number,
   ...metrics: readonly Metric<number>[]
 ): InfoField<Subject>[] {
-  return [
-    field(fieldName, read, ...metrics),
-    field(`${fieldName}_human`, subject => formatMemorySize(read(subject))),
-  ]
+  return [field(fieldName, read, ...metrics), humanSize(`${fieldName}_human`, read)]
 }
 
 /** A field that only the metrics have. */

@@ -29,8 +29,9 @@ export function infoText<Subject>(
   const parts: string[] = []
   for (const { title, usual: isUsual, fields } of sections) {
     const shown = isUsual === 'byName' ? false : all || (usual && isUsual)
-    if (!shown && !asked.has(lowerCase(title))) continue
-    parts.push([`# ${title}`, ...infoLines(fields, subject), ''].join('\r\n'))
+    if (!shown && (asked.size === 0 || !asked.has(lowerCase(title)))) continue
+    const lines = infoLines(fields, subject)
+    parts.push(lines.length === 0 ? `# ${title}\r\n` : `# ${title}\r\n${lines.join('\r\n')}\r\n`)
   }
   return parts.join('\r\n')
 }
