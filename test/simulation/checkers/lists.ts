@@ -43,6 +43,7 @@ function shown(operation: Operation): readonly string[] {
 function* lost(operations: readonly Operation[], final: readonly string[]): Generator<Violation> {
   const accounted = new Set(final)
   for (const operation of operations) {
+    if (operation.kind === 'read' && departure(operation, final) < 0) continue
     for (const element of shown(operation)) {
       if (accounted.has(element)) continue
       accounted.add(element)

@@ -1,4 +1,6 @@
 /* An appliance with quorum writes, whose operator can change its mode and its size. */
+import { DEFAULT_PERIODS } from '../../../sentinel/core/periods.ts'
+import { allCommands } from '../../../server/commands/all.ts'
 import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
 import type { Setup } from '../scenarios/plan.ts'
 import type { VirtualDisk } from '../world/disk.ts'
@@ -20,8 +22,11 @@ export interface QuorumSetup {
 
 /** Shorter than Redis's, in proportion to down-after. */
 const SENTINEL_PERIODS = { publish: 500, tiltPeriod: 300, electionTimeout: 1000, slaveReconfTimeout: 1000 }
+const UNUSED_GROUPS = ['hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo', 'cluster']
+const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 const COMMAND_TIMEOUT_MS = 1000
 const RETRY_MS = 100
+const DISCOVERY_MS = 200
 
 export class Deployment extends Appliance {
   /** What the operator wants all servers to have. */
@@ -44,7 +49,7 @@ export class Deployment extends Appliance {
     this.moreDirectives = index => this.directivesOf(index)
     for (const server of this.servers) {
       this.wipe(server)
-      server.uptimeMs = this.world.random.below(10_000_000)
+      this.equip(server)
     }
     this.introduceSentinels()
   }
@@ -59,8 +64,16 @@ export class Deployment extends Appliance {
 
   scaleUp(): Machine {
     const server = this.addServer()
+    this.equip(server)
     this.onNewServer(server)
     this.bootIn(server, 0)
+    // The sentinels' next INFO, from which they learn of the server, would come after the run.
+    this.world.time.after(DISCOVERY_MS, () => {
+      for (const { state } of this.sentinels) state.periods.info = DISCOVERY_MS
+      this.world.time.after(DISCOVERY_MS, () => {
+        for (const { state } of this.sentinels) state.periods.info = DEFAULT_PERIODS.info
+      })
+    })
     return server
   }
 
@@ -69,6 +82,11 @@ export class Deployment extends Appliance {
     const waiting = [...this.onElection]
     this.onElection.clear()
     for (const call of waiting) call(candidate)
+  }
+
+  private equip(server: Machine): void {
+    server.commands = COMMANDS
+    server.uptimeMs = this.world.random.below(10_000_000)
   }
 
   private switchNext(switched: Set<VirtualDisk>): void {

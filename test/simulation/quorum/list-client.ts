@@ -36,11 +36,20 @@ const SENTINEL_TIMEOUT_MS = 100
 const TIMEOUTS_MS = [150, 800]
 const IS_PRIMARY = '*3\r\n$6\r\nmaster'
 
+/** The strings in an array reply; none of them may contain a dollar sign. */
 export function elementsOf(reply: string): string[] {
-  return reply.split('\r\n').filter((_, line) => line > 0 && line % 2 === 0)
+  const elements: string[] = []
+  for (let header = reply.indexOf('$'); header >= 0; ) {
+    const start = reply.indexOf('\n', header) + 1
+    header = reply.indexOf('$', start)
+    elements.push(reply.slice(start, header < 0 ? reply.length : header - 2))
+  }
+  return elements
 }
 
 export class ListClient {
+  /** Makes its pauses that many times longer. */
+  slowdown = 1
   private readonly appliance: Appliance
   private readonly habits: Habits
   private readonly history: History
@@ -178,7 +187,7 @@ export class ListClient {
   /** Often the next request follows at once, into what the last one has left unfinished. */
   private sleep(): Task {
     const ms = this.random.chance(0.2) ? 1 : this.random.between(1, this.habits.pauseMs)
-    return waitFor(resume => this.life.after(ms, resume))
+    return waitFor(resume => this.life.in(ms * this.slowdown, resume))
   }
 }
 

@@ -65,7 +65,7 @@ export class QuorumRun extends Run {
     while (world.time.now <= Math.max(end, deployment.troubledUntil)) this.step()
     deployment.onElection.clear()
     world.note('*', 'the faults have ended')
-    const loss = this.heal()
+    const loss = this.heal(clients)
     for (const client of clients) client.stop()
     this.await(() => this.illness() ?? difference(deployment))
     return [...checkLists(history.operations, this.finalLists(), loss), ...checkWriters(history.operations)]
@@ -79,6 +79,10 @@ export class QuorumRun extends Run {
 
   protected started(server: Machine): void {
     this.damage.started(server)
+  }
+
+  protected override isOperatorsTurn(waitedMs: number): boolean {
+    return waitedMs > PATIENCE_MS && waitedMs % PATIENCE_MS < STEP_MS
   }
 
   protected step(): void {
@@ -111,13 +115,16 @@ export class QuorumRun extends Run {
   }
 
   /** Returns the time for which the operator has excused losses, if any. */
-  private heal(): AcceptedLoss | null {
+  private heal(clients: readonly ListClient[]): AcceptedLoss | null {
     const { time } = this.deployment.world
     const start = time.now
     this.lastAcceptAt = start
     this.await(() => {
       const wrong = this.illness() ?? this.silenceSince(start)
       if (wrong !== null) this.considerLoss()
+      // A long wait is no reason for a long history. The first client is the one that notices its end.
+      if (time.now - start > PATIENCE_MS)
+        for (const [i, client] of clients.entries()) client.slowdown = i === 0 ? 2 : 10
       return wrong
     })
     const until = time.now

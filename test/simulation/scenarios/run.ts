@@ -85,6 +85,11 @@ export abstract class Run {
   /** Lets a little time pass. */
   protected abstract step(): void
 
+  /** Whether the operator looks for a reason to step in, at a step after a problem has lasted this long. */
+  protected isOperatorsTurn(waitedMs: number): boolean {
+    return waitedMs > HEALING_MAX_MS / 2
+  }
+
   protected supervise(server: Machine): void {
     const { appliance, hooks } = this
     server.onCreate = node => hooks.created?.(node, server)
@@ -115,7 +120,7 @@ export abstract class Run {
     const start = time.now
     for (let wrong = problem(); wrong !== null; wrong = problem()) {
       demand(time.now < start + HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (time.now - start > HEALING_MAX_MS / 2) intervene(this.appliance)
+      if (this.isOperatorsTurn(time.now - start)) intervene(this.appliance)
       this.step()
     }
   }

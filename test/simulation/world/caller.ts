@@ -2,7 +2,7 @@
 import { type Task, waitFor } from '../../../server/node/scheduler/task.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
-import { endOfReply, request } from './client.ts'
+import { endOfReply, requests } from './client.ts'
 import type { Life } from './life.ts'
 import type { VirtualNetwork } from './network.ts'
 
@@ -34,7 +34,7 @@ export class Caller {
   *ask(lines: readonly string[], timeoutMs: number): Task<string[]> {
     const timer = this.life.after(timeoutMs, () => this.close())
     yield* this.until(() => this.isOpen)
-    const bytes = Buffer.concat(lines.map(request))
+    const bytes = requests(lines)
     if (!this.isClosed) this.socket.send(bytes, 0, bytes.length)
     yield* this.until(() => this.replies.length >= lines.length)
     timer.cancel()

@@ -26,7 +26,7 @@ export class VirtualClient {
 
   /** Sends a request whose words are separated by blanks, without waiting. */
   send(line: string): void {
-    const bytes = request(line)
+    const bytes = requests([line])
     this.socket.send(bytes, 0, bytes.length)
   }
 
@@ -50,22 +50,30 @@ export class VirtualClient {
   }
 }
 
-/** The bytes of a request whose words are separated by blanks. */
-export function request(line: string): Buffer {
-  const words = line.split(' ')
-  return Buffer.from(
-    `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`,
-    'latin1',
-  )
+/** The bytes of a pipeline of requests whose words are separated by blanks. */
+export function requests(lines: readonly string[]): Buffer {
+  let text = ''
+  for (const line of lines) {
+    const words = line.split(' ')
+    text += `*${words.length}\r\n`
+    for (const word of words) text += `$${word.length}\r\n${word}\r\n`
+  }
+  return Buffer.from(text, 'latin1')
 }
 
 /** Where the RESP2 reply that begins at `start` ends; -1 while it is incomplete. */
 export function endOfReply(text: string, start: number): number {
-  const lineEnd = text.indexOf('\r\n', start)
-  if (lineEnd < 0) return -1
-  const count = Number(text.slice(start + 1, lineEnd))
-  let end = lineEnd + 2
-  if (text[start] === '$' && count >= 0) end += count + 2
-  if (text[start] === '*') for (let i = 0; i < count && end > 0; i++) end = endOfReply(text, end)
+  let end = start
+  for (let missing = 1; missing > 0; missing--) {
+    const type = text[end]
+    const lineEnd = text.indexOf('\r', end)
+    if (lineEnd < 0) return -1
+    const hasCount = (type === '$' || type === '*') && text[end + 1] !== '-'
+    let count = 0
+    if (hasCount) for (let at = end + 1; at < lineEnd; at++) count = count * 10 + text.charCodeAt(at) - 48
+    end = lineEnd + 2
+    if (type === '*') missing += count
+    else if (hasCount) end += count + 2
+  }
   return end > text.length ? -1 : end
 }

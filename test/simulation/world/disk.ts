@@ -31,7 +31,7 @@ function fail(code: keyof typeof REASONS): never {
   throw new FileError(code, REASONS[code])
 }
 
-/** Its buffers are never changed in place. */
+/** The bytes of `content` and `synced` are never changed in place. */
 class Inode {
   content: Buffer = Buffer.alloc(0)
   synced: Buffer = this.content
@@ -39,6 +39,21 @@ class Inode {
   dropped: [start: number, end: number][] = []
   modifiedMs = 0
   links = 1
+  /** The result of the last `extended`, and its memory, which has room behind it. */
+  private extension: Buffer | null = null
+  private memory: Buffer = this.content
+
+  /** The content with these bytes after it. */
+  extended(bytes: Uint8Array): Buffer {
+    const { content } = this
+    const length = content.length + bytes.length
+    if (content !== this.extension || length > this.memory.length) {
+      this.memory = Buffer.allocUnsafe(2 * length)
+      this.memory.set(content)
+    }
+    this.memory.set(bytes, content.length)
+    return (this.extension = this.memory.subarray(0, length))
+  }
 }
 
 class Directory {
@@ -302,7 +317,7 @@ class VirtualFile implements OpenFile {
     const { disk } = this.files
     const n = Math.min(end - start, disk.room)
     if (n === 0 && end > start) fail('ENOSPC')
-    this.change(Buffer.concat([this.inode.content, bytes.subarray(start, start + n)]))
+    this.change(this.inode.extended(bytes.subarray(start, start + n)))
     disk.room -= n
     return n
   }

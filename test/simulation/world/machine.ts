@@ -1,4 +1,5 @@
 /* A host with a disk, on which one real node runs at a time. */
+import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
@@ -18,6 +19,8 @@ export class Machine extends Host {
   /** The node of the current or last process. */
   node!: Node
   isReady = false
+  /** Those that the next process knows. Its start takes less time with fewer. */
+  commands = allCommands
   /** Changes with each loss of power. */
   bootId = `${this.host}-0`
   /** Null while it runs, and if it was killed. */
@@ -52,7 +55,7 @@ export class Machine extends Host {
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
-    const config = { ...defaultConfig(), chunkMib: 1 }
+    const config = { ...defaultConfig(this.commands), chunkMib: 1 }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     this.node = createNode(config, ports)
     this.onCreate(this.node)
