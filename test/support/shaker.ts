@@ -5,7 +5,7 @@
 import type { Keyspace } from '../../server/keyspace/keyspace.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../server/memory/arena.ts'
 import { SMALL_MAX } from '../../server/memory/size-classes.ts'
-import { SeededRandom } from '../unit/replication/network.ts'
+import { SeededRandom } from '../simulation/world/random.ts'
 
 const RUBBISH = 0xdb
 
@@ -18,7 +18,7 @@ export class Shaker {
 
   constructor(keyspace: Keyspace, seed: number) {
     this.keyspace = keyspace
-    this.random = new SeededRandom(seed)
+    this.random = SeededRandom.fromState(seed)
     const { arena } = keyspace
     const { mover } = keyspace.compaction
     const [alloc, free, move] = [arena.alloc.bind(arena), arena.free.bind(arena), mover.move.bind(mover)]

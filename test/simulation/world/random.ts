@@ -1,4 +1,4 @@
-/* The simulator's random numbers: one generator per run, so the seed determines the whole run. */
+/* The random numbers of simulations and tests: the seed determines the whole run. */
 import type { Random } from '../../../shared/ports/random.ts'
 
 export class SeededRandom implements Random {
@@ -6,6 +6,13 @@ export class SeededRandom implements Random {
 
   constructor(seed: number) {
     this.state = (Math.imul(seed + 1, 0x9e3779b1) ^ 0x5bf03635) >>> 0
+  }
+
+  /** Begins at this state, where the constructor scrambles its seed first. */
+  static fromState(state: number): SeededRandom {
+    const random = new SeededRandom(0)
+    random.state = state >>> 0
+    return random
   }
 
   /** Uniform in [0, 1). */

@@ -22,8 +22,8 @@ import { StreamId } from '../../../server/values/stream/stream-id.ts'
 import { type } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { SeededRandom } from '../../simulation/world/random.ts'
 import { ServerRoom } from '../commands/server-room.ts'
-import { SeededRandom } from '../replication/network.ts'
 
 export const PIECE = 64 * 1024
 const TYPES = ['list', 'set', 'hash', 'zset', 'string', 'stream']
@@ -36,7 +36,7 @@ export class Subject {
   private readonly fields: FieldExpireCycle
 
   constructor(seed: number) {
-    this.random = new SeededRandom(seed)
+    this.random = SeededRandom.fromState(seed)
     this.room = new ServerRoom({
       'set-max-listpack-entries': '16',
       'hash-max-listpack-entries': '16',

@@ -6,8 +6,8 @@ import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import { SeededRandom } from '../../simulation/world/random.ts'
 import { read } from '../rdb/recorder.ts'
-import { SeededRandom } from '../replication/network.ts'
 
 const KEYS = 4000
 
@@ -16,7 +16,7 @@ class Subject {
   readonly random: SeededRandom
 
   constructor(seed: number) {
-    this.random = new SeededRandom(seed)
+    this.random = SeededRandom.fromState(seed)
     this.keyspace = new Keyspace(4, this.random)
     this.keyspace.state.setNow(1000)
   }

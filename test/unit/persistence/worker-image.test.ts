@@ -8,8 +8,8 @@ import { RecordCopies } from '../../../server/keyspace/record-copies.ts'
 import { WorkerImage } from '../../../server/persistence/worker-image.ts'
 import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { SeededRandom } from '../../simulation/world/random.ts'
 import { put, read } from '../rdb/recorder.ts'
-import { SeededRandom } from '../replication/network.ts'
 
 /** A copy of the record that holds `value` under `key`. */
 function copyOfRecord(db: number, key: string, value: string): RecordCopies {
@@ -35,7 +35,7 @@ function entries(rdb: Uint8Array): string[] {
 
 describe('an image of two threads', () => {
   test.each([1, 2, 3, 4, 5, 6, 7, 8])('has every entry whole, in its database (seed %i)', seed => {
-    const random = new SeededRandom(seed)
+    const random = SeededRandom.fromState(seed)
     const chunks: Buffer[] = []
     const order = { rdb: {}, policy: 'noeviction', now: 0, lfuDecayMinutes: 1 }
     const image = new WorkerImage(order, (chunk, length) => {

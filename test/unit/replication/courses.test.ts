@@ -3,7 +3,8 @@
  * that follow the same primary have the same data at the same offset and with the same replication ID.
  */
 import { expect, test } from 'vitest'
-import { Network, type SeededRandom, type SimNode } from './network.ts'
+import type { SeededRandom } from '../../simulation/world/random.ts'
+import { Network, type SimNode } from './network.ts'
 
 const KEYS = 2000
 

@@ -1,9 +1,10 @@
 // Which servers share a history with us: PSYNC2's two IDs.
 import { expect, test } from 'vitest'
 import { History, NO_ID } from '../../../server/replication/history.ts'
-import { Network, SeededRandom } from './network.ts'
+import { SeededRandom } from '../../simulation/world/random.ts'
+import { Network } from './network.ts'
 
-const random = new SeededRandom(1)
+const random = SeededRandom.fromState(1)
 
 test('a fresh history is shared by whoever names it', () => {
   const history = new History(random)

@@ -14,32 +14,12 @@ import type { Replication } from '../../../server/replication/replication.ts'
 import type { Subsystems } from '../../../server/subsystems.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { DialEvents } from '../../../shared/ports/dial.ts'
-import type { Random } from '../../../shared/ports/random.ts'
 import type { Timer } from '../../../shared/ports/timers.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
+import { SeededRandom } from '../../simulation/world/random.ts'
 
 /** How many bytes the simulated kernel accepts before a sender has to wait. */
 const WINDOW = 2000
-
-export class SeededRandom implements Random {
-  private state: number
-
-  constructor(seed: number) {
-    this.state = seed >>> 0
-  }
-
-  below(bound: number): number {
-    this.state = (this.state + 0x6d2b79f5) >>> 0
-    let t = this.state
-    t = Math.imul(t ^ (t >>> 15), t | 1)
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
-    return Math.floor((((t ^ (t >>> 14)) >>> 0) / 2 ** 32) * bound)
-  }
-
-  hex(count: number): string {
-    return Array.from({ length: count }, () => this.below(16).toString(16)).join('')
-  }
-}
 
 /** One end of a connection; the bytes that it sends arrive at `peer`. */
 class End implements Transport {
@@ -93,7 +73,7 @@ export class Network {
   private readonly timers: { at: number; run: () => void }[]
 
   constructor(seed: number, count: number, directives: Record<string, string> = {}) {
-    this.random = new SeededRandom(seed)
+    this.random = SeededRandom.fromState(seed)
     this.pipes = []
     this.timers = []
     this.nodes = []
@@ -236,7 +216,7 @@ export class SimNode {
         wallUs: () => network.now * 1000,
         monotonicUs: () => network.microseconds(),
       },
-      random: new SeededRandom(network.random.below(2 ** 32)),
+      random: SeededRandom.fromState(network.random.below(2 ** 32)),
     })
     const note = (text: string) => this.log.push(text)
     return {

@@ -2,7 +2,7 @@
  * An append only file on a simulated disk loses power at any moment: everything acknowledged is still there.
  */
 import { describe, expect, test } from 'vitest'
-import { SeededRandom } from '../../replication/network.ts'
+import { SeededRandom } from '../../../simulation/world/random.ts'
 import { AofRoom, loaded } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
@@ -18,7 +18,7 @@ describe('crashes', () => {
     killed = false,
     more: Record<string, string> = {},
   ): void {
-    const random = new SeededRandom(seed)
+    const random = SeededRandom.fromState(seed)
     const disk = new ModelDisk(random)
     const it = AofRoom.started(disk, { appendfsync: fsync, ...more })
     const { replicationLog } = it.room.server
@@ -95,7 +95,7 @@ describe('crashes', () => {
 
   test('switched on and off at any moment, it is always the data as it was at one moment', () => {
     for (let seed = 201; seed <= 240; seed++) {
-      const random = new SeededRandom(seed)
+      const random = SeededRandom.fromState(seed)
       const disk = new ModelDisk(random)
       const it = new AofRoom(disk)
       const states = new Set([it.digest])

@@ -3,7 +3,7 @@
  * off.
  */
 import { describe, expect, test } from 'vitest'
-import { SeededRandom } from '../../replication/network.ts'
+import { SeededRandom } from '../../../simulation/world/random.ts'
 import { AofRoom, DIRECTORY, loaded } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
@@ -144,7 +144,7 @@ describe('on and off', () => {
     const old = before.digest
     for (const asked of ['appendonly', 'bgrewriteaof', 'appendonly without a manifest']) {
       const files = new Map([...disk.files].map(([name, { content }]) => [name, Buffer.from(content)]))
-      const copy = new ModelDisk(new SeededRandom(1))
+      const copy = new ModelDisk(SeededRandom.fromState(1))
       for (const [name, content] of files)
         if (!asked.includes('without') || !name.includes('manifest')) copy.put(name, content)
       const it = new AofRoom(copy)

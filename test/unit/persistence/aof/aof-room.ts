@@ -9,9 +9,9 @@ import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { EMPTY_MANIFEST, type Manifest, parseManifest } from '../../../../server/persistence/aof/manifest.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import type { Keeper, ReplyBarrier, Transport } from '../../../../shared/ports/transport.ts'
+import { SeededRandom } from '../../../simulation/world/random.ts'
 import { standIn } from '../../../support/stand-in.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
-import { SeededRandom } from '../../replication/network.ts'
 import { ModelDisk } from './model-disk.ts'
 
 export const DIRECTORY = 'appendonlydir'
@@ -59,7 +59,7 @@ export class AofRoom {
   origin: string | null = null
   private slicing = false
 
-  constructor(disk = new ModelDisk(new SeededRandom(1)), options: Record<string, string> = {}) {
+  constructor(disk = new ModelDisk(SeededRandom.fromState(1)), options: Record<string, string> = {}) {
     this.disk = disk
     this.room = new ServerRoom(options, scriptingCommands)
     const { engine, server, node } = this.room

@@ -3,7 +3,7 @@
  * timestamps.
  */
 import { describe, expect, test } from 'vitest'
-import { SeededRandom } from '../../replication/network.ts'
+import { SeededRandom } from '../../../simulation/world/random.ts'
 import { AofRoom, DIRECTORY, loaded, originOn } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
@@ -325,7 +325,7 @@ describe('times', () => {
   test('every command follows the line of its second, whatever the disk does and when it is rewritten', () => {
     let lines = 0
     for (let seed = 1; seed <= 60; seed++) {
-      const random = new SeededRandom(seed)
+      const random = SeededRandom.fromState(seed)
       const disk = new ModelDisk(random)
       const appendfsync = ['always', 'everysec', 'no'][seed % 3]!
       const it = AofRoom.started(disk, {

@@ -10,7 +10,7 @@ import {
   Refused,
 } from '../../../../server/persistence/aof/append-disk.ts'
 import type { Disk, NewFile } from '../../../../server/persistence/disk.ts'
-import type { SeededRandom } from '../../replication/network.ts'
+import type { SeededRandom } from '../../../simulation/world/random.ts'
 
 class Stored {
   content: Buffer = Buffer.alloc(0)
