@@ -42,8 +42,10 @@ down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=da
 bench: $(INSTALLED) ## measure side by side with redis-server
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts
 
+# Each run leaves some 25 MB of buffers, for which V8 would otherwise collect the whole heap every other run.
 sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum]; one seed shows its trace
-	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
+	@$(BIN)/node --external-memory-accounted-in-global-limit --initial-old-space-size=512 --single-threaded-gc \
+	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 
 lab: dist ## real faults, beside Valkey: make lab [FAULTS=16] [SYSTEMS="quorum:200 async valkey"]; see docs/contributing.md
 	@exec $(BIN)/node test/lab/main.ts --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
