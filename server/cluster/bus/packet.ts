@@ -1,0 +1,194 @@
+/**
+ * The packets of the cluster bus, and where their fields lie on the wire. Numbers are big-endian.
+ *
+ * The format is that of Redis 7.2, with Valkey's light header for messages of pub/sub. Holdfast adds only a
+ * mark and a byte of flags, in a part of the header that the others leave empty and do not read.
+ */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+
+/** By their numbers on the wire, with the names that CLUSTER INFO has for them. */
+export const PACKET_TYPES = [
+  'ping',
+  'pong',
+  'meet',
+  'fail',
+  'publish',
+  'auth-req',
+  'auth-ack',
+  'update',
+  'mfstart',
+  'module',
+  'publishshard',
+] as const
+export type PacketType = (typeof PACKET_TYPES)[number]
+
+export const MessageFlag = {
+  /** The sender has paused its writes for a manual failover: its offset is final. */
+  paused: 1,
+  /** Asks for a vote although the primary has not failed. */
+  forceAck: 2,
+  /** The sender reads extensions. */
+  extensions: 4,
+} as const
+
+/** What Valkey and Holdfast say of themselves in the header, beside the bits of `NodeFlag`. */
+export const Capability = { extensions: 1 << 10, lightPublish: 1 << 11 } as const
+
+export const HoldfastFlag = {
+  /** A replica knows that its primary has failed or lost its data: its offset is final. */
+  orphaned: 1,
+  /** A primary asks this replica to begin a manual failover. */
+  takeOver: 2,
+} as const
+
+export interface Header {
+  readonly sender: string
+  readonly currentEpoch: bigint
+  /** This and `slots` are those of its primary if the sender is a replica. */
+  readonly configEpoch: bigint
+  /** One bit per slot, the lowest first. */
+  readonly slots: Uint8Array
+  readonly offset: number
+  readonly primary: string | null
+  /** '' unless the sender announces one. */
+  readonly ip: string
+  /** The TLS port if the bus has TLS, else the plain one; and the other of the two. */
+  readonly port: number
+  readonly otherPort: number
+  readonly busPort: number
+  readonly flags: number
+  readonly isDown: boolean
+  readonly messageFlags: number
+  /** Null if the sender is not Holdfast. */
+  readonly holdfastFlags: number | null
+}
+
+/** What the sender knows of a third node. */
+export interface Gossip {
+  readonly id: string
+  /** Wall-clock seconds; 0 for none. */
+  readonly pingSent: number
+  readonly pongReceived: number
+  readonly ip: string
+  readonly port: number
+  readonly otherPort: number
+  readonly busPort: number
+  readonly flags: number
+}
+
+export interface Extensions {
+  hostname?: string
+  humanName?: string
+  forgotten?: { readonly id: string; readonly seconds: number }[]
+  shardId?: string
+  clientIpv4?: string
+  clientIpv6?: string
+  clientPort?: number
+  clientTlsPort?: number
+}
+
+export interface Heartbeat {
+  readonly type: 'ping' | 'pong' | 'meet'
+  readonly header: Header
+  readonly gossip: readonly Gossip[]
+  readonly extensions: Extensions
+}
+
+export interface Publication {
+  readonly type: 'publish' | 'publishshard'
+  /** Null: the light header. */
+  readonly header: Header | null
+  readonly channel: Uint8Array
+  readonly message: Uint8Array
+}
+
+/** A claim on slots at second hand, for a node that has made an older one. */
+interface Update {
+  readonly type: 'update'
+  readonly header: Header
+  readonly node: string
+  readonly configEpoch: bigint
+  readonly slots: Uint8Array
+}
+
+export type Packet =
+  | Heartbeat
+  | Publication
+  | Update
+  | { readonly type: 'fail'; readonly header: Header; readonly node: string }
+  | { readonly type: 'auth-req' | 'auth-ack' | 'mfstart'; readonly header: Header }
+
+export const SIGNATURE = 'RCmb'
+/** Begins the messages of `secret.ts`. */
+export const SECRET_SIGNATURE = 'HFau'
+export const VERSION = 1
+/** Set in the type of a packet with the light header. */
+export const LIGHT = 0x8000
+/** "HF" */
+export const HOLDFAST_MARK = 0x4846
+export const BITMAP_BYTES: number = SLOT_COUNT / 8
+export const IP_BYTES = 46
+/** The light header, which is also the beginning of the full one. */
+export const PREFIX_BYTES = 16
+export const HEADER_BYTES = 2256
+export const GOSSIP_BYTES = 104
+export const EXTENSION_HEADER_BYTES = 8
+
+export const HeaderAt = {
+  length: 4,
+  version: 8,
+  port: 10,
+  type: 12,
+  gossipCount: 14,
+  currentEpoch: 16,
+  configEpoch: 24,
+  offset: 32,
+  sender: 40,
+  slots: 80,
+  primary: 2128,
+  ip: 2168,
+  extensionCount: 2214,
+  holdfastMark: 2228,
+  holdfastFlags: 2230,
+  otherPort: 2246,
+  busPort: 2248,
+  flags: 2250,
+  state: 2252,
+  messageFlags: 2253,
+} as const
+
+export const GossipAt = {
+  pingSent: 40,
+  pongReceived: 44,
+  ip: 48,
+  port: 94,
+  busPort: 96,
+  flags: 98,
+  otherPort: 100,
+} as const
+
+/** Redis 8 has its internal secret where Valkey has `clientIpv4`. */
+export const ExtensionType = {
+  hostname: 0,
+  humanName: 1,
+  forgotten: 2,
+  shardId: 3,
+  clientIpv4: 4,
+  clientIpv6: 5,
+  clientPort: 6,
+  clientTlsPort: 7,
+} as const
+
+export function hasSlot(bitmap: Uint8Array, slot: number): boolean {
+  return (bitmap[slot >> 3]! & (1 << (slot & 7))) !== 0
+}
+
+/** In ascending order. */
+export function slotsIn(bitmap: Uint8Array): number[] {
+  const slots: number[] = []
+  for (let slot = 0; slot < SLOT_COUNT; slot++) {
+    if (bitmap[slot >> 3] === 0) slot += 7
+    else if (hasSlot(bitmap, slot)) slots.push(slot)
+  }
+  return slots
+}
