@@ -29,7 +29,7 @@ export const ABSENT_INFO: readonly Absent[] = [
     total_client_processing_events avg_pipeline_length avg_pipeline_length_sum avg_pipeline_length_cnt`,
   ),
   because(
-    'There is no cluster mode.',
+    'Of the atomic slot migrations of Redis and Valkey.',
     `mem_cluster_slot_import mem_cluster_slot_export mem_cluster_slot_migration_input_buffer
     mem_cluster_slot_migration_input_buffer_peak mem_cluster_slot_migration_output_buffer
     slot_migration_fork_in_progress total_net_cluster_slot_import_bytes total_net_cluster_slot_export_bytes`,

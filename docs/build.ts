@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { sentinelCommands } from '../sentinel/commands/list.ts'
 import { sentinelDirectives } from '../sentinel/config/directives.ts'
 import { allCommands } from '../server/commands/all.ts'
-import { clusterDisabled } from '../server/commands/cluster/disabled.ts'
 import { refuseModule } from '../server/commands/server/module/load-refused.ts'
 import { moduleUnload } from '../server/commands/server/module/module-unload.ts'
 import { advanced, holdfast } from '../server/config/directives/advanced.ts'
@@ -169,7 +168,6 @@ function absentTable(what: string, list: readonly Absent[]): string {
 
 /** The handlers that only refuse. */
 const DISABLED = new Map<unknown, string>([
-  [clusterDisabled, '**Disabled**: there is no cluster mode. '],
   [moduleUnload.run, '**Disabled**: there are no modules. '],
   [refuseModule, '**Disabled**: there are no modules. '],
 ])

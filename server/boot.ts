@@ -94,11 +94,12 @@ async function run(given: Given, build: Build): Promise<void> {
   const control = store.number('control-port') > 0 ? await import('./io/net/control-plane.ts') : null
   const events = control === null ? null : new control.EventLog(log)
   const metrics = control?.createServerMetrics(() => settings.maxmemoryPolicy)
+  const cluster = store.bool('cluster-enabled') ? await import('./node/cluster/cluster-mode.ts') : null
   role = () => 'M'
   const descriptors = makeClientRoom(store, log)
   announceMode(log, {
     ...build,
-    mode: 'standalone',
+    mode: cluster === null ? 'standalone' : 'cluster',
     port: store.number('port'),
     alwaysShowLogo: store.bool('always-show-logo'),
     syslogEnabled: store.bool('syslog-enabled'),
@@ -108,7 +109,8 @@ async function run(given: Given, build: Build): Promise<void> {
     log.warning('Failed to configure TLS. Check logs for more info.')
     process.exit(1)
   }
-  const node = createNode(config, {
+  const configured = cluster === null ? config : { ...config, ClusterMode: cluster.ClusterMode }
+  const node = createNode(configured, {
     clock: systemClock,
     timers: new SystemTimers(),
     random: systemRandom,
@@ -165,7 +167,7 @@ function attachProcess(node: Node, descriptors: Descriptors, configFile: string)
   workers.warn = text => log.warning(text)
   attachMemory(node)
   cron.listeners.push(limitYoungHeap())
-  showTitle(store, { program: 'redis-server', mode: '', configFile })
+  showTitle(store, { program: 'redis-server', mode: node.cluster === null ? '' : '[cluster]', configFile })
   const oomScore = new OomScore(store, log, () => replication.isReplica())
   replication.onRole.push(() => oomScore.apply())
   // A replica gets its score when it takes its role.

@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+import type { Cluster } from './cluster/cluster.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { Migrations } from './migration/migrations.ts'
@@ -18,6 +19,7 @@ export interface Subsystems {
   readonly migrations: Migrations
   /** Null without a cluster. */
   readonly routing: Routing | null
+  readonly cluster: Cluster | null
   readonly shutdown: ShutdownControl
 }
 
@@ -32,6 +34,8 @@ export interface ShutdownOptions {
    * itself.
    */
   failover: boolean
+  /** A primary of a cluster refuses to shut down while it has slots. */
+  safe?: boolean
 }
 
 export interface ShutdownControl {

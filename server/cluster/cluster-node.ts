@@ -32,9 +32,14 @@ export class ClusterNode {
   busPort = 0
   hostname = ''
   humanName = ''
+  /** Where clients reach it, if not where the other nodes do; '' and 0 otherwise. */
+  clientIpv4 = ''
+  clientIpv6 = ''
+  clientPort = 0
+  clientTlsPort = 0
   /** Null for a primary, and for a replica whose primary we do not know yet. */
   primary: ClusterNode | null = null
-  readonly replicas: ClusterNode[] = []
+  replicas: readonly ClusterNode[] = []
   /** Of two claims on a slot, that with the higher epoch wins. */
   configEpoch = 0n
   /** Number of slots that it owns; kept by `Topology`. */
@@ -60,6 +65,11 @@ export class ClusterNode {
 
   /** The port for a client with or without TLS. */
   port(tls: boolean): number {
-    return tls ? this.tlsPort : this.tcpPort
+    return tls ? this.clientTlsPort || this.tlsPort : this.clientPort || this.tcpPort
+  }
+
+  /** The IP address for a client that has come by IPv6 or by IPv4. */
+  clientIp(ipv6: boolean): string {
+    return (ipv6 ? this.clientIpv6 : this.clientIpv4) || this.ip
   }
 }

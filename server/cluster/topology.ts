@@ -43,14 +43,14 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   }
 
   /** Where clients find a node, without the port. '' tells them to use the host that they asked. */
-  endpoint(node: ClusterNode): string {
-    if (this.endpointType === 'ip') return node.ip
+  endpoint(node: ClusterNode, ipv6: boolean): string {
+    if (this.endpointType === 'ip') return node.clientIp(ipv6)
     return this.endpointType === 'hostname' ? node.hostname || '?' : ''
   }
 
   /** `host:port` for MOVED and ASK, to a client with or without TLS. */
-  address(node: ClusterNode, tls: boolean): string {
-    return `${this.endpoint(node)}:${node.port(tls)}`
+  address(node: ClusterNode, tls: boolean, ipv6 = false): string {
+    return `${this.endpoint(node, ipv6)}:${node.port(tls)}`
   }
 
   setOwner(slot: number, node: Node | null): void {

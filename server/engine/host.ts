@@ -32,7 +32,7 @@ export class ServerHost implements CommandHost {
   private readonly gates: Gates
 
   constructor(server: Server, engine: HostEngine, gates: Gates, users: Users) {
-    this.mode = 'standalone'
+    this.mode = server.topology === null ? 'standalone' : 'cluster'
     this.databases = server.keyspace.databases.length
     this.server = server
     this.engine = engine
@@ -77,7 +77,9 @@ export class ServerHost implements CommandHost {
     this.engine.stopMonitor(client)
   }
 
-  replicate(args: Args): void {
-    this.engine.replicate(args)
+  replicate(args: Args, message?: 'plain' | 'sharded'): void {
+    const { broadcast } = this.server
+    if (message === undefined || broadcast === null) this.engine.replicate(args)
+    else broadcast(message === 'sharded', args.view(1), args.view(2))
   }
 }

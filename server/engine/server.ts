@@ -100,6 +100,8 @@ export class Server implements ReplySink {
   readonly latency: LatencyMonitor
   /** Null unless `cluster-enabled`. Set by `createNode`, before the engine is created. */
   topology: Topology | null = null
+  /** Sends a message of pub/sub to the other nodes of the cluster; null without a bus. */
+  broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
   /** Set by scripting. */
   functions!: FunctionLibraries
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */

@@ -8,7 +8,7 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
     s => s.clients.connected,
     gauge('redis_connected_clients', 'Client connections, replicas not counted.'),
   ),
-  field('cluster_connections', () => 0),
+  field('cluster_connections', s => s.context.node.cluster?.bus.connectionCount ?? 0),
   field(
     'maxclients',
     s => s.server.settings.maxclients,

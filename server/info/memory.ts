@@ -142,7 +142,7 @@ export const MEMORY: readonly InfoField<Subject>[] = [
     s => s.memory.clients,
     gauge('redis_mem_clients_normal', 'Buffers of connections, bytes.'),
   ),
-  field('mem_cluster_links', () => 0),
+  field('mem_cluster_links', s => s.context.node.cluster?.bus.memory ?? 0),
   field(
     'mem_aof_buffer',
     s => s.memory.aofBuffer,

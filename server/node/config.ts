@@ -12,6 +12,7 @@ import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
 import type { NodeContext } from '../subsystems.ts'
+import type { ClusterMode } from './cluster/cluster-mode.ts'
 
 const DUPLICATE_USER = 'Duplicate user found. A user can only be defined once in config files'
 
@@ -22,6 +23,8 @@ export interface NodeConfig {
   readonly users: Users
   /** Size of the arena's chunks, in whole MiB. Only a node without `threads` may have another than 33. */
   readonly chunkMib?: number
+  /** The code of the cluster bus, which is loaded only for `cluster-enabled`. Without it there is no bus. */
+  readonly ClusterMode?: typeof ClusterMode
 }
 
 /** The defaults. */

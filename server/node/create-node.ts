@@ -56,7 +56,7 @@ export interface Node extends Subsystems {
 
 /** Until `start`, the node is an empty primary that serves only the clients that are added to it directly. */
 export function createNode(
-  { store, settings, commands, users, chunkMib }: NodeConfig,
+  { store, settings, commands, users, chunkMib, ClusterMode }: NodeConfig,
   ports: NodePorts,
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
@@ -99,9 +99,12 @@ export function createNode(
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
   sessions.onClosed = client => quorum.follower.disconnected(client)
-  const listeners = network.listeners(sessions, replication)
+  const clusterMode =
+    server.topology && ClusterMode ? new ClusterMode({ engine, replication, turns }, ports) : null
+  const cluster = clusterMode?.cluster ?? null
+  const listeners = network.listeners(sessions, replication, clusterMode)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
-    handOver(replication, turns, listeners, network),
+    clusterMode?.shutdownStep ?? handOver(replication, turns, listeners, network),
     waitForReplicas(replication, turns),
     awaitFirstBase(aof, turns, log),
     finalSave(persistence, replication, disks.saves, turns, ports.process),
@@ -114,6 +117,7 @@ export function createNode(
     scripting,
     migrations,
     routing,
+    cluster,
     shutdown,
   }
   engine.ctx.node = subsystems
@@ -122,12 +126,13 @@ export function createNode(
   const parts = { ...subsystems, server, engine, gates, turns, background, cron, sessions, disks }
   return {
     ...parts,
-    start: (hooks = {}) => runTask(startUp({ ...parts, shutdown, listeners }, ports, hooks)),
+    start: (hooks = {}) => runTask(startUp({ ...parts, shutdown, listeners, clusterMode }, ports, hooks)),
     close() {
       timers.close()
       files.close()
       network.close()
       sessions.close()
+      cluster?.bus.closeAll()
     },
   }
 }

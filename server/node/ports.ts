@@ -5,7 +5,7 @@
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import type { Network } from '../../shared/ports/network.ts'
+import type { Accepted, Network } from '../../shared/ports/network.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
 import type { Process } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
@@ -37,7 +37,15 @@ export interface NodePorts {
 
 export interface ServerNetwork extends Network {
   /** The sockets that the configuration asks for, not open yet; their connections go to `sessions`. */
-  listeners(sessions: Sessions, replication: Replication): Listeners
+  listeners(sessions: Sessions, replication: Replication, bus: BusPort | null): Listeners
+}
+
+/**
+ * Where the other nodes of a cluster connect: at each address of `bind`, with TLS if `tls-cluster` says so.
+ */
+export interface BusPort {
+  readonly port: number
+  accept(connection: Accepted): void
 }
 
 export interface Listeners {

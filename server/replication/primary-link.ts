@@ -159,8 +159,7 @@ export class PrimaryLink {
 
   /** At the end of a turn: connects when it is time and the data is loaded, or goes on after a pause. */
   work(): void {
-    const due =
-      this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.consensus.mayConnect()
+    const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.mayConnect()
     if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
     else if (this.applier?.heldBytes) this.stream(Buffer.alloc(0), 0, 0)
   }

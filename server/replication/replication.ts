@@ -297,7 +297,7 @@ export class Replication {
     if (now - this.secondAt < 1000) return
     this.secondAt = now
     this.link.second(now)
-    this.primary.second(now, !this.failover.running)
+    this.primary.second(now, !this.server.pauses.has('failover'))
     this.wiring.wake()
   }
 

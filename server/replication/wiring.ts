@@ -59,6 +59,8 @@ export class Wiring {
   gates!: Gates
   world!: ReplicationWorld
   consensus: Consensus = NO_CONSENSUS
+  /** Whether our primary is known to be at its address; set in cluster mode. */
+  isPrimaryConfirmed: () => boolean = () => true
 
   constructor(server: Server) {
     this.server = server
@@ -73,6 +75,10 @@ export class Wiring {
   /** The time of leases, ms: it never jumps, and is read anew each time. */
   monotonicMs(): number {
     return this.server.parts.clock.monotonicUs() / 1000
+  }
+
+  mayConnect(): boolean {
+    return this.consensus.mayConnect() && this.isPrimaryConfirmed()
   }
 
   /** The port on which other servers reach this one. */

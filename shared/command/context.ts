@@ -58,7 +58,7 @@ export interface CommandHost {
   reset(client: Client): void
   /**
    * Sends the running command to the replicas although it changed no data (PUBLISH); does nothing in a
-   * sentinel.
+   * sentinel. In a cluster a `message` of pub/sub goes over the bus instead.
    */
-  replicate(args: Args): void
+  replicate(args: Args, message?: 'plain' | 'sharded'): void
 }

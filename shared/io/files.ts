@@ -79,6 +79,7 @@ function infoOf(stats: Stats): FileInfo {
 export class SystemFiles implements Files {
   readonly opened = new Set<OpenFile>()
   private readonly lock = new FileLock()
+  private readonly clusterLock = new FileLock()
   private closed = false
 
   directory(): string {
@@ -137,8 +138,8 @@ export class SystemFiles implements Files {
     if (this.existsNow(path)) now(() => unlinkSync(path))
   }
 
-  lockNow(path: string): 'locked' | 'taken' | 'unsupported' {
-    return now(() => this.lock.take(path))
+  lockNow(path: string, of?: 'cluster'): 'locked' | 'taken' | 'unsupported' {
+    return now(() => (of === 'cluster' ? this.clusterLock : this.lock).take(path))
   }
 
   unlock(): void {
@@ -173,6 +174,7 @@ export class SystemFiles implements Files {
     this.closed = true
     for (const file of this.opened) file.close()
     this.unlock()
+    this.clusterLock.release()
   }
 
   report<T>(done: Result<T>, error: Failure, value: T): void {

@@ -36,8 +36,12 @@ export class Handshakes {
     this.surplus = 0
   }
 
-  /** Calls `done` with the encrypted socket, paused, or closes the connection. */
-  begin(raw: Socket, done: (socket: Socket) => void): void {
+  /**
+   * Calls `done` with the encrypted socket, paused, or closes the connection. `mustCertify`: the peer needs a
+   * certificate, whatever `tls-auth-clients` says.
+   */
+  begin(raw: Socket, done: (socket: Socket) => void, mustCertify = false): void {
+    const authentication = mustCertify ? 'yes' : this.store.text('tls-auth-clients')
     const release = this.placeFor(raw)
     if (release === null) {
       this.limit.onRejected()
@@ -46,7 +50,7 @@ export class Handshakes {
     }
     const addr = formatAddress(raw.remoteAddress, raw.remotePort)
     const laddr = formatAddress(raw.localAddress, raw.localPort)
-    const socket = this.tls.accept(raw)
+    const socket = this.tls.accept(raw, authentication)
     let pending = true
     const settle = (): boolean => {
       if (!pending) return false
@@ -72,7 +76,7 @@ export class Handshakes {
     for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
     socket.once('end', closed).once('close', closed)
     socket.once('secure', () => {
-      const refusal = refuseCertificate(socket, this.store.text('tls-auth-clients'))
+      const refusal = refuseCertificate(socket, authentication)
       if (refusal !== null) fail(refusal)
       else if (settle()) done(socket.pause())
     })

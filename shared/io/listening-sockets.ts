@@ -22,6 +22,8 @@ interface Parts {
   readonly handshakes: Handshakes
   /** `unixPath` is the path of the unix socket, or null for TCP. */
   accept(connection: Connection, unixPath: string | null): void
+  /** A further port, for the nodes of a cluster. */
+  readonly bus?: { readonly port: number; accept(connection: Connection): void } | null
   /** Called for each new TCP socket. */
   onListening?(server: Server, port: number): void
 }
@@ -43,7 +45,7 @@ interface Wanted extends Place {
   readonly name: string
 }
 
-const PORT_NAMES = ['port', 'tls-port', 'primary-port']
+const PORT_NAMES = ['port', 'tls-port', 'primary-port', 'cluster-port']
 
 export class ListeningSockets {
   private readonly parts: Parts
@@ -176,7 +178,7 @@ export class ListeningSockets {
     const { store } = this.parts
     const addresses = store.list('bind').filter(Boolean).map(readBindAddress)
     return PORT_NAMES.flatMap(name => {
-      const port = store.number(name)
+      const port = name === 'cluster-port' ? (this.parts.bus?.port ?? 0) : store.number(name)
       // A sentinel accepts `primary-port` without reading it as a number.
       if (!(port > 0)) return []
       return addresses.map(address => {
@@ -188,13 +190,16 @@ export class ListeningSockets {
   }
 
   private accept(socket: Socket, port: number): void {
-    const serve = (ready: Socket): void => this.parts.accept(new Connection(ready), null)
-    if (this.isSecure(port)) this.parts.handshakes.begin(socket, serve)
+    const bus = this.parts.bus?.port === port ? this.parts.bus : null
+    const serve = (ready: Socket): void =>
+      bus === null ? this.parts.accept(new Connection(ready), null) : bus.accept(new Connection(ready))
+    if (this.isSecure(port)) this.parts.handshakes.begin(socket, serve, bus !== null)
     else serve(socket)
   }
 
   private isSecure(port: number): boolean {
     const { store } = this.parts
+    if (port === this.parts.bus?.port) return store.bool('tls-cluster')
     // What `primary-port` relays arrives at the port that replication uses.
     if (port === store.number('primary-port')) return store.bool('tls-replication')
     return port === store.number('tls-port')

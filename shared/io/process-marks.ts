@@ -27,7 +27,7 @@ export function writePidFile(store: ConfigStore, log: Log): string {
 interface TitleInfo {
   /** `redis-server` or `redis-sentinel`. */
   readonly program: string
-  /** `[sentinel]`, or ''. */
+  /** `[sentinel]`, `[cluster]`, or ''. */
   readonly mode: string
   readonly configFile: string
 }

@@ -132,9 +132,8 @@ export class Tls {
     }
   }
 
-  /** Begins the handshake with a client. Whether its certificate is valid is up to the caller. */
-  accept(socket: Socket): TLSSocket {
-    const clients = this.store.text('tls-auth-clients')
+  /** Begins a handshake; `clients` is a value of `tls-auth-clients`. The caller checks the certificate. */
+  accept(socket: Socket, clients: string): TLSSocket {
     return new (process.getBuiltinModule('node:tls').TLSSocket)(socket, {
       isServer: true,
       secureContext: this.current().server,

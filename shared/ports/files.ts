@@ -85,9 +85,10 @@ export interface Files {
   removeNow(path: string): void
   /**
    * Locks a file of that absolute path, instead of the one locked before, until `unlock` or the end of the
-   * process. `taken`: another process has it. `unsupported`: the file system has no locks.
+   * process. `taken`: another process has it. `unsupported`: the file system has no locks. The
+   * lock of the `cluster` is a second one, which `unlock` leaves alone.
    */
-  lockNow(path: string): 'locked' | 'taken' | 'unsupported'
+  lockNow(path: string, of?: 'cluster'): 'locked' | 'taken' | 'unsupported'
   unlock(): void
   open(path: string, mode: OpenMode, done: Result<OpenFile>): void
   makeDirectory(path: string, done: Result<string | null>): void

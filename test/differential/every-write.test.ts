@@ -13,7 +13,7 @@ import { MISSING_COMMANDS } from './missing-commands.ts'
 import { WRITES } from './writes.ts'
 
 /** Commands that count as writes and that no line can run with success. */
-const NOT_RUN = ['migrate', ...Object.values(MISSING_COMMANDS).flat()]
+const NOT_RUN = ['migrate', 'cluster|flushslot', ...Object.values(MISSING_COMMANDS).flat()]
 
 /** The data in a form that does not depend on the maker: DEBUG DIGEST covers neither times nor groups. */
 async function contents(client: RawClient, fieldTimes: boolean): Promise<unknown[]> {

@@ -15,7 +15,7 @@ export const LATER_FIELDS = (
 
 const NO_CHILD = 'a snapshot has no child process'
 const NO_THREADS = 'there are no threads for connections'
-const NO_CLUSTER = 'cluster mode is to come'
+const NO_CLUSTER = 'these servers are not in cluster mode'
 const FIXED = 'of the process or its configuration'
 const HELD = 'a state that nothing here brings about: '
 

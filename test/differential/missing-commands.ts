@@ -10,7 +10,7 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   ).split(' '),
   'there are no vector sets':
     'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim'.split(' '),
-  'there is no cluster mode': [
+  'not built for cluster mode': [
     'cluster|cancelslotmigrations',
     'cluster|getslotmigrations',
     'cluster|migrateslots',
@@ -26,6 +26,6 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 
 /** Commands that accept fewer arguments here than at one of them. */
 export const NARROWER_COMMANDS: Readonly<Record<string, string>> = {
-  'cluster|replicate': 'there is no cluster mode',
+  'cluster|replicate': 'a replica leaves its primary by CLUSTER RESET',
   'script|debug': 'there is one engine for scripts',
 }

@@ -6,6 +6,7 @@ import { report } from './scenarios/shrink.ts'
 const RANGES: [mode: string, first: number, last: number][] = [
   ['async', 1, 90],
   ['async', 91, 180],
+  ['cluster', 1, 24],
 ]
 
 test.each(RANGES)('the %s seeds from %i to %i keep all rules', { timeout: 600_000 }, (mode, first, last) => {

@@ -1,13 +1,13 @@
 /*
  * Tests of Valkey that fail here (`peer-tests.ts`). A test may be listed for one of four kinds of reason: its
- * feature is not built; Redis behaves as we do; it looks at something that no client or operator depends on; or
- * we depart from both on purpose. Every other failure is a fault.
+ * feature is not built; Redis behaves as we do; it looks at something that no client or operator depends on;
+ * or we depart from both on purpose. Every other failure is a fault.
  */
 
 type Reasons = Record<string, readonly string[]>
 
 const notBuilt: Reasons = {
-  'there is no cluster mode yet': [
+  'not built for cluster mode, or not run in it': [
     'nstance has cluster support disabled',
     'Executing test client: key "pid" not known in dictionary.',
   ],

@@ -54,9 +54,7 @@ function errorOf(load: () => void): ConfigError | null {
 
 function noteIgnored(store: ConfigStore, place: string, findings: Findings): void {
   for (const { name, reason } of store.ignoredInUse()) {
-    if (name === 'cluster-enabled')
-      findings.add('blocker', 'directive', place, 'Holdfast has no cluster mode.')
-    else findings.add('note', 'directive', place, `${name} has no effect: ${told(reason)}`)
+    findings.add('note', 'directive', place, `${name} has no effect: ${told(reason)}`)
   }
 }
 

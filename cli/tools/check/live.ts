@@ -97,7 +97,7 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
     findings.add('blocker', 'data', where, `The data takes ${sizes}.`)
   }
   if (info.cluster_enabled === '1')
-    findings.add('blocker', 'directive', where, 'Holdfast has no cluster mode.')
+    findings.add('note', 'data', where, 'It is one node of a cluster: check each of the others too.')
   checkModules(parseRows(await read('the modules', 4, ['MODULE', 'LIST'])), where, findings)
   const words = (await read<Buffer[]>('the directives', 0, ['CONFIG', 'GET', '*'], true)) ?? []
   const texts = words.map(word => word.latin1Slice())

@@ -153,7 +153,9 @@ function readGossip(bytes: Buffer, at: number): Gossip {
   }
 }
 
-/** Leaves out what does not have the form that we know for its type: makers have used one type for two things. */
+/**
+ * Leaves out what does not have the form that we know for its type: makers have used one type for two things.
+ */
 function readExtension(into: Extensions, type: number, data: Buffer): void {
   const text = readText(data, 0, data.length)
   const id = latin1(data, 0, Math.min(ID_LENGTH, data.length))

@@ -6,6 +6,7 @@ import { type Client, clientState, type Queued } from '../../../shared/client/cl
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Server } from '../../engine/server.ts'
+import { usesIpv6, usesTls } from '../client-network.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { Topology } from '../topology.ts'
 import {
@@ -119,9 +120,8 @@ export class Router {
   }
 
   private redirect(kind: 'MOVED' | 'ASK', slot: number, node: ClusterNode, client: Client): string {
-    const tlsPort = this.server.store.number('tls-port')
-    const tls = tlsPort !== 0 && !client.unixSocket && client.laddr.endsWith(`:${tlsPort}`)
-    return `${kind} ${slot} ${this.topology.address(node, tls)}`
+    const tls = usesTls(this.server.store, client)
+    return `${kind} ${slot} ${this.topology.address(node, tls, usesIpv6(client))}`
   }
 
   /**

@@ -1,7 +1,4 @@
-/**
- * The commands of cluster mode, which is not implemented: each checks its arity and replies that it is
- * disabled.
- */
+/** The commands of cluster mode. */
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { asking } from './asking.ts'

@@ -19,6 +19,11 @@ export const failover = command<NodeContext>({
   flags: ['admin', 'noscript', 'stale'],
   run(ctx, args) {
     const { replication } = ctx.node
+    if (ctx.server.topology !== null) {
+      return ctx.reply.error(
+        'ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.',
+      )
+    }
     const options = parse(ctx, args)
     if (options === null) return
     const refusal = options.abort ? abort(replication) : begin(replication, ctx.client, options)

@@ -56,8 +56,8 @@ function readOptions(args: Args): ShutdownOptions | null {
     else if (args.is(i, 'SAVE') && options.save !== false) options.save = true
     else if (args.is(i, 'NOSAVE') && options.save !== true) options.save = false
     else if (args.is(i, 'FAILOVER')) options.failover = true
-    // SAFE protects the slots of a cluster.
-    else if (!args.is(i, 'SAFE')) return null
+    else if (args.is(i, 'SAFE')) options.safe = true
+    else return null
   }
   return options
 }

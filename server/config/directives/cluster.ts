@@ -1,4 +1,4 @@
-/** Directives of cluster mode, which is not implemented: kept for CONFIG GET and REWRITE. */
+/** Directives of cluster mode. */
 
 import { type Directive, type DirectiveFlag, directive, type Kind } from '../../../shared/config/directive.ts'
 import {
@@ -13,20 +13,29 @@ import {
 } from '../../../shared/config/kinds.ts'
 import { announcedHostName, memoryOrUnlimited } from '../kinds.ts'
 
-const NO_CLUSTER = 'there is no cluster mode yet'
-
 interface Extra {
   readonly alias?: string
   readonly flags?: readonly DirectiveFlag[]
+  readonly ignored?: string
+  readonly about?: string
 }
 
 function ofCluster(name: string, kind: Kind, initial: string, extra: Extra = {}): Directive {
-  return directive({ name, kind, default: initial, ...extra, ignored: NO_CLUSTER })
+  return directive({ name, kind, default: initial, ...extra })
 }
 
 const IMMUTABLE: Extra = { flags: ['immutable'] }
 const HIDDEN: Extra = { flags: ['hidden'] }
+const NO_ATOMIC_MIGRATION = 'slots move key by key only'
 const port = integer(0, 65535)
+
+const SECRET_MIN = 16
+
+function checkSecret(value: string): string | null {
+  return value === '' || value.length >= SECRET_MIN
+    ? null
+    : `The secret must have at least ${SECRET_MIN} characters`
+}
 
 export const cluster = [
   ofCluster('cluster-enabled', bool(), 'no', IMMUTABLE),
@@ -36,6 +45,15 @@ export const cluster = [
   ofCluster('cluster-ping-interval', integer(0, LONG_MAX), '0', HIDDEN),
   ofCluster('cluster-replica-validity-factor', integer(0), '10', { alias: 'cluster-slave-validity-factor' }),
   ofCluster('cluster-replica-no-failover', bool(), 'no', { alias: 'cluster-slave-no-failover' }),
+  ofCluster('cluster-fast-failover', bool(), 'yes', {
+    about:
+      'where all nodes are Holdfast, a primary whose process is gone is replaced ' +
+      'without waiting for `cluster-node-timeout`',
+  }),
+  ofCluster('cluster-secret', text({ check: checkSecret }), '', {
+    flags: ['sensitive'],
+    about: 'nodes must prove that they know it before they may use the cluster bus; Redis and Valkey cannot',
+  }),
   ofCluster('cluster-migration-barrier', integer(0), '1'),
   ofCluster('cluster-allow-replica-migration', bool(), 'yes'),
   ofCluster('cluster-require-full-coverage', bool(), 'yes'),
@@ -67,13 +85,31 @@ export const cluster = [
     ...IMMUTABLE,
     ignored: 'a cluster has one database',
   }),
-  ofCluster('cluster-compatibility-sample-ratio', integer(0, 100), '0'),
-  ofCluster('cluster-config-save-behavior', oneOf(['sync', 'best-effort']), 'sync'),
+  ofCluster('cluster-compatibility-sample-ratio', integer(0, 100), '0', {
+    ignored: 'requests are not sampled for their slots',
+  }),
+  ofCluster('cluster-config-save-behavior', oneOf(['sync', 'best-effort']), 'sync', {
+    ignored: 'a node that cannot save goes on, without voting',
+  }),
   ofCluster('cluster-message-gossip-perc', integer(1, 100), '10', HIDDEN),
-  ofCluster('cluster-slot-migration-log-max-len', integer(0, LONG_MAX), '1000'),
-  ofCluster('cluster-slot-migration-handoff-max-lag-bytes', memory(), '1mb'),
-  ofCluster('cluster-slot-migration-max-archived-tasks', integer(1), '32', HIDDEN),
-  ofCluster('cluster-slot-migration-sync-buffer-drain-timeout', integer(0, LONG_MAX), '60000', HIDDEN),
-  ofCluster('cluster-slot-migration-write-pause-timeout', integer(0, LONG_MAX), '10000'),
-  ofCluster('slot-migration-max-failover-repl-bytes', memoryOrUnlimited(), '0'),
+  ofCluster('cluster-slot-migration-log-max-len', integer(0, LONG_MAX), '1000', {
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
+  ofCluster('cluster-slot-migration-handoff-max-lag-bytes', memory(), '1mb', {
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
+  ofCluster('cluster-slot-migration-max-archived-tasks', integer(1), '32', {
+    ...HIDDEN,
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
+  ofCluster('cluster-slot-migration-sync-buffer-drain-timeout', integer(0, LONG_MAX), '60000', {
+    ...HIDDEN,
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
+  ofCluster('cluster-slot-migration-write-pause-timeout', integer(0, LONG_MAX), '10000', {
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
+  ofCluster('slot-migration-max-failover-repl-bytes', memoryOrUnlimited(), '0', {
+    ignored: NO_ATOMIC_MIGRATION,
+  }),
 ]

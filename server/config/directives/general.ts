@@ -18,7 +18,9 @@ function onSignal(name: string): Directive {
     name,
     kind: someOf('default', ['save', 'nosave', 'now', 'force'], saveOrNot, ['safe', 'failover']),
     default: 'default',
-    about: '`failover`: a primary first hands over to a replica; `safe` concerns cluster mode only',
+    about:
+      '`failover`: a primary first hands over to a replica; ' +
+      '`safe`: a primary of a cluster does not shut down while it has slots',
   })
 }
 

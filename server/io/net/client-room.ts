@@ -37,7 +37,8 @@ export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
 /** Descriptors that will be opened after the start, except for clients. */
 function planned(store: ConfigStore): number {
   const ports = ['port', 'tls-port', 'primary-port'].filter(name => store.number(name) > 0)
-  const listening = ports.length * store.list('bind').length
+  const bus = store.bool('cluster-enabled') ? 1 : 0
+  const listening = (ports.length + bus) * store.list('bind').length
   const unix = store.path('unixsocket') === '' ? 0 : 1
   const control = store.number('control-port') > 0 ? store.list('control-bind').length : 0
   const log = store.bool('appendonly') ? 1 : 0

@@ -3,7 +3,7 @@ import { descriptorOf } from '../../../shared/io/connection.ts'
 import { Handshakes } from '../../../shared/io/handshakes.ts'
 import { ListeningSockets } from '../../../shared/io/listening-sockets.ts'
 import type { Tls } from '../../../shared/io/tls.ts'
-import type { Listeners } from '../../node/ports.ts'
+import type { BusPort, Listeners } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { PrimaryPort } from './primary-port.ts'
@@ -12,7 +12,7 @@ export class SystemListeners implements Listeners {
   private readonly primaryPort: PrimaryPort
   private readonly sockets: ListeningSockets
 
-  constructor(tls: Tls, sessions: Sessions, replication: Replication) {
+  constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null) {
     const { store, logger } = replication.server
     const { policy } = sessions
     const primaryPort = new PrimaryPort(
@@ -26,6 +26,7 @@ export class SystemListeners implements Listeners {
       log: logger,
       handshakes: new Handshakes(store, logger, tls, policy.limit),
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
+      bus,
       onListening: (server, port) => {
         if (port === primaryPort.port) primaryPort.intercept(server)
       },

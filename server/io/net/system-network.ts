@@ -4,7 +4,7 @@ import { tlsDirectives } from '../../../shared/config/tls.ts'
 import type { Descriptors } from '../../../shared/io/descriptors.ts'
 import { SystemNetwork } from '../../../shared/io/network.ts'
 import type { Tls } from '../../../shared/io/tls.ts'
-import type { Listeners, ServerNetwork } from '../../node/ports.ts'
+import type { BusPort, Listeners, ServerNetwork } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { SystemListeners } from './listeners.ts'
@@ -20,8 +20,8 @@ export class SystemServerNetwork extends SystemNetwork implements ServerNetwork 
     store.onPrepare(names, changed => tls.prepare(changed))
   }
 
-  listeners(sessions: Sessions, replication: Replication): Listeners {
-    this.listening = new SystemListeners(this.certificates, sessions, replication)
+  listeners(sessions: Sessions, replication: Replication, bus: BusPort | null): Listeners {
+    this.listening = new SystemListeners(this.certificates, sessions, replication, bus)
     return this.listening
   }
 

@@ -154,6 +154,7 @@ export class Shutdown implements ShutdownControl {
       now: words.includes('now'),
       force: words.includes('force'),
       failover: words.includes('failover'),
+      safe: words.includes('safe'),
     }
     this.request(options, () => {
       this.log.warning(

@@ -6,6 +6,7 @@
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
+import type { ClusterMode } from '../cluster/cluster-mode.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Sessions } from '../sessions.ts'
@@ -30,12 +31,14 @@ interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
   readonly sessions: Sessions
   readonly listeners: Listeners
   readonly shutdown: Shutdown
+  readonly clusterMode: ClusterMode | null
 }
 
 export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Task {
   const { server, replication, sessions } = parts
   const { store, logger } = server
   try {
+    check(parts.clusterMode?.open() ?? null)
     yield* listen(parts, ports)
     // With little data to load, the first clients need not get a LOADING error.
     const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
@@ -51,6 +54,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   }
   parts.turns.begin()
   parts.quorum.start()
+  parts.clusterMode?.start()
   sessions.welcome()
   replication.start()
   if (store.number('port') > 0) logger.notice('Ready to accept connections tcp')

@@ -24,6 +24,6 @@ export const publish = command<CommandContext>({
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
     ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2)))
-    ctx.host.replicate(args)
+    ctx.host.replicate(args, 'plain')
   },
 })

@@ -14,6 +14,6 @@ export const spublish = command<CommandContext>({
   keys: oneKey('not_key'),
   run(ctx, args) {
     ctx.reply.integer(ctx.pubsub.spublish(args.view(1), args.view(2)))
-    ctx.host.replicate(args)
+    ctx.host.replicate(args, 'sharded')
   },
 })

@@ -35,6 +35,7 @@ function* simpler<P extends AnyPlan>(plan: P): Generator<P> {
   for (const at of setup.directives.keys()) {
     yield { ...plan, setup: { ...setup, directives: setup.directives.toSpliced(at, 1) } }
   }
+  if ('shards' in setup) return
   if (setup.sentinels > 3) yield { ...plan, setup: { ...setup, sentinels: 3 } }
   if (setup.servers > 3) yield { ...plan, setup: { ...setup, servers: 3 } }
 }

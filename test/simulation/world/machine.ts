@@ -1,10 +1,11 @@
 /* A host with a disk, on which one real node runs at a time. */
 import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
+import { ClusterMode } from '../../../server/node/cluster/cluster-mode.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
-import type { Listeners, NodePorts } from '../../../server/node/ports.ts'
+import type { BusPort, Listeners, NodePorts } from '../../../server/node/ports.ts'
 import type { Sessions } from '../../../server/node/sessions.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
@@ -55,7 +56,7 @@ export class Machine extends Host {
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
-    const config = { ...defaultConfig(this.commands), chunkMib: 1 }
+    const config = { ...defaultConfig(this.commands), chunkMib: 1, ClusterMode }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     this.node = createNode(config, ports)
     this.onCreate(this.node)
@@ -90,7 +91,8 @@ export class Machine extends Host {
       network: {
         ...offline.network,
         dial: ({ host, port }, events) => network.dial(life, host, port, events),
-        listeners: (sessions, { server }) => this.listeners(life, sessions, server.store.number('port')),
+        listeners: (sessions, { server }, bus) =>
+          this.listeners(life, sessions, server.store.number('port'), bus),
       },
       process: {
         ...offline.process,
@@ -112,19 +114,22 @@ export class Machine extends Host {
     }
   }
 
-  /** Only `port`: no TLS, unix socket or `primary-port`. */
-  private listeners(life: Life, sessions: Sessions, port: number): Listeners {
+  /** Only `port` and the cluster bus: no TLS, unix socket or `primary-port`. */
+  private listeners(life: Life, sessions: Sessions, port: number, bus: BusPort | null): Listeners {
+    let stopBus: (() => void) | null = null
     let stop: (() => void) | null = null
     const listeners = {
       isClosed: false,
       open: (done: (failure: string | null) => void) => {
         listeners.isClosed = false
         stop = this.world.network.listen(life, port, connection => sessions.accept(connection, null))
+        stopBus = bus && this.world.network.listen(life, bus.port, connection => bus.accept(connection))
         life.soon(() => done(stop === null ? `Failed listening on port ${port} (tcp), aborting.` : null))
       },
       close() {
         listeners.isClosed = true
         stop?.()
+        stopBus?.()
       },
       drainRelays: (done: () => void) => life.soon(done),
       closeAfterRelaying(done: () => void) {

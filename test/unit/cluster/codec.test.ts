@@ -117,7 +117,10 @@ test('an oversized packet is refused by its first 16 bytes', () => {
   expect(() => [...other.read(prefix(0))]).toThrow(MalformedPacket)
 })
 
-/** A MEET that Redis 7.0 has sent: the bytes before its slots 0-100, and those from the count of extensions on. */
+/**
+ * A MEET that Redis 7.0 has sent: the bytes before its slots 0-100, and those from the count of extensions
+ * on.
+ */
 const MEET = Buffer.alloc(2376)
 MEET.write('52436d620000094800011b5900020001000000000000000100000000000000010000000000000000', 'hex')
 MEET.write('59c53a8a1c44a87075e8621b4e5456a7b2a43a5d', 40)

@@ -60,10 +60,10 @@ export const switches: DebugSubcommand[] = [
       'DROP-CLUSTER-PACKET-FILTER <packet-type>',
       '    Drop all packets that match the filtered type. Set to -1 allow all packets.',
     ],
-    // Without cluster mode there are no such packets, neither in Redis nor here.
-    run({ reply }, args) {
-      if (args.int64(2) === null) reply.error(errors.notInteger)
-      else reply.ok()
+    run({ reply, node }, args) {
+      if (args.int64(2) === null) return reply.error(errors.notInteger)
+      if (node.cluster !== null) node.cluster.bus.droppedType = args.integer(2)
+      reply.ok()
     },
   },
   {
@@ -74,8 +74,15 @@ export const switches: DebugSubcommand[] = [
       'CLUSTERLINK KILL <to|from|all> <node-id>',
       '    Kills the link based on the direction to/from (both) with the provided node.',
     ],
-    run({ reply }) {
-      reply.error('ERR Debug option only available for cluster mode enabled setup!')
+    run({ reply, node: { cluster } }, args) {
+      if (cluster === null)
+        return reply.error('ERR Debug option only available for cluster mode enabled setup!')
+      const [to, from] = ['TO', 'FROM'].map(way => args.is(3, way) || args.is(3, 'ALL'))
+      if (!args.is(2, 'KILL') || !(to || from)) return reply.error(errors.syntax)
+      const peer = cluster.node(args.text(4, 128))
+      if (peer === null) return reply.error(`ERR Unknown node ${args.text(4, 128)}`)
+      for (const link of [to && peer.outbound, from && peer.inbound]) if (link) cluster.bus.kill(link)
+      reply.ok()
     },
   },
 ]

@@ -24,7 +24,7 @@ export const memoryStats = command<NodeContext>({
       ['replication.backlog', m.backlog],
       ['clients.slaves', m.replicas],
       ['clients.normal', m.clients],
-      ['cluster.links', 0],
+      ['cluster.links', node.cluster?.bus.memory ?? 0],
       ['aof.buffer', m.aofBuffer],
       ['lua.caches', scripts.scriptBytes],
       ['functions.caches', scripts.functionBytes],

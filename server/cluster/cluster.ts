@@ -1,0 +1,144 @@
+/**
+ * One node of a cluster: runs the core, carries out its actions, and is what commands see of both.
+ *
+ * A server without `cluster-enabled` never loads this file, so everything outside this folder and
+ * server/node/cluster imports only its type.
+ */
+import type { Accepted } from '../../shared/ports/network.ts'
+import { Bus } from './bus/bus.ts'
+import type { Publication } from './bus/packet.ts'
+import * as admin from './core/admin.ts'
+import { type OwnedRange, ownedRanges, wallTime } from './core/describe.ts'
+import { failureReports } from './core/detection.ts'
+import type { Options } from './core/options.ts'
+import { publish } from './core/packets.ts'
+import { receive } from './core/receive.ts'
+import { type Action, ClusterState, Link, type Member } from './core/state.ts'
+import { advanceTo, configure, type Event, step } from './core/step.ts'
+import { ID_LENGTH } from './names.ts'
+import { formatNodesFile } from './nodes-file.ts'
+import { clusterInfo, clusterNodes } from './reports.ts'
+import type { Topology } from './topology.ts'
+import type { ClusterWorld } from './world.ts'
+
+/** The most connections at a time from nodes that we do not know. */
+const STRANGERS_MAX = 256
+
+/** Something that an operator asks for; returns an error, or null. */
+export type Change = (state: ClusterState, changes: typeof admin) => string | null
+
+export class Cluster {
+  readonly state: ClusterState
+  readonly topology: Topology<Member>
+  readonly bus: Bus
+  private readonly world: ClusterWorld
+  private awaitingSave: { readonly change: number; done(failure: string | null): void }[] = []
+
+  constructor(options: Options, world: ClusterWorld) {
+    this.world = world
+    this.state = new ClusterState(world.random.hex(ID_LENGTH), options, world, world.now())
+    this.topology = this.state.topology
+    this.bus = new Bus(world, event => this.handle(event))
+    configure(this.state, options)
+  }
+
+  handle(event: Event): void {
+    const { state, world } = this
+    if (event.kind === 'packet' && 'channel' in event.packet) {
+      // These may be many, and change nothing that a step would act on.
+      advanceTo(state, world.now())
+      if (receive(state, event.link, event.packet) !== null) world.deliver(event.packet)
+      return this.perform(state.actions.splice(0))
+    }
+    this.perform(step(state, event, world.now()))
+    world.stepped()
+  }
+
+  /** Takes a connection to the bus port. */
+  accept(socket: Accepted): void {
+    const strangers = this.state.links.values().reduce((sum, { node }) => sum + (node === null ? 1 : 0), 0)
+    if (strangers < STRANGERS_MAX) return this.bus.accept(new Link(null, this.world.now()), socket)
+    this.bus.warn(`Refusing a cluster bus link from ${socket.addr}: ${strangers} are open to unknown nodes.`)
+    socket.destroy()
+  }
+
+  publish(type: Publication['type'], channel: Uint8Array, message: Uint8Array): void {
+    publish(this.state, { type, channel, message })
+    this.perform(this.state.actions.splice(0))
+  }
+
+  change(change: Change): string | null {
+    advanceTo(this.state, this.world.now())
+    const refusal = change(this.state, admin)
+    this.handle({ kind: 'review' })
+    return refusal
+  }
+
+  /** Takes slots whose keys are all here, without a vote, and tells the cluster. We must be a primary. */
+  claimSlots(slots: readonly number[]): void {
+    this.change(state => admin.takeSlots(state, slots))
+  }
+
+  /** Whether nodes.conf lacks a change. */
+  get isUnsaved(): boolean {
+    return this.state.saving.latest > this.state.saving.settled
+  }
+
+  /** Calls `done` when the changes so far are saved, or could not be. Only while `isUnsaved`. */
+  whenSaved(done: (failure: string | null) => void): void {
+    this.awaitingSave.push({ change: this.state.saving.latest, done })
+  }
+
+  node(id: string): Member | null {
+    return this.state.members.get(id) ?? null
+  }
+
+  ranges(): OwnedRange[] {
+    return ownedRanges(this.state)
+  }
+
+  failureReports(node: Member): number {
+    return failureReports(this.state, node)
+  }
+
+  /** The replication offset that a node has last reported. */
+  offsetOf(node: Member): number {
+    return node === this.state.myself ? this.state.facts.offset() : node.offset
+  }
+
+  /** A time of the core by the wall clock. */
+  wallTime(time: number): number {
+    advanceTo(this.state, this.world.now())
+    return wallTime(this.state, time)
+  }
+
+  /** The text of CLUSTER INFO. */
+  info(): string {
+    return clusterInfo(this.state, this.bus)
+  }
+
+  /** Lines of CLUSTER NODES, for a client with or without TLS, by IPv6 or not. */
+  describe(nodes: readonly Member[], tls: boolean, ipv6: boolean): string[] {
+    advanceTo(this.state, this.world.now())
+    return clusterNodes(this.state, nodes, tls, ipv6)
+  }
+
+  private perform(actions: readonly Action[]): void {
+    const { bus, world } = this
+    for (const action of actions) {
+      if (action.kind === 'send') bus.send(action.link, action.packet)
+      else if (action.kind === 'dial') bus.dial(action.link, action.host, action.port)
+      else if (action.kind === 'close') bus.close(action.link)
+      else if (action.kind === 'drop') world.drop(action.slots)
+      else world.save(formatNodesFile(action.file, this.state.options.tls), failure => this.saved(failure))
+    }
+  }
+
+  private saved(failure: string | null): void {
+    this.handle({ kind: 'saved', failure })
+    const { settled } = this.state.saving
+    const due = this.awaitingSave.filter(({ change }) => change <= settled)
+    this.awaitingSave = this.awaitingSave.filter(({ change }) => change > settled)
+    for (const { done } of due) done(failure)
+  }
+}

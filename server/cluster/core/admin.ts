@@ -1,0 +1,188 @@
+/** The changes that an operator makes with CLUSTER. Those that can be refused return an error, or null. */
+import { NodeFlag } from '../cluster-node.ts'
+import { ID_LENGTH } from '../names.ts'
+import { bumpEpoch } from './claims.ts'
+import { dial } from './links.ts'
+import {
+  assignSlot,
+  closeOpenSlots,
+  follow,
+  forgetMember,
+  makePrimary,
+  placeOf,
+  releaseSlots,
+  removeMember,
+  rename,
+  startHandshake,
+} from './members.ts'
+import { changed, claimed } from './saving.ts'
+import type { ClusterState, Member } from './state.ts'
+
+export { bumpEpoch } from './claims.ts'
+export { failOver } from './manual-failover.ts'
+
+const NOT_PRIMARY = 'ERR Target node is not a master'
+
+function unknown(id: string): string {
+  return `ERR Unknown node ${id}`
+}
+
+export function meet(state: ClusterState, ip: string, port: number, busPort: number): null {
+  startHandshake(state, placeOf(state, ip, { port, otherPort: 0, busPort }), NodeFlag.meet)
+  for (const node of state.members.values())
+    if (node.has(NodeFlag.meet) && node.outbound === null) dial(state, node)
+  return null
+}
+
+export function forget(state: ClusterState, id: string): string | null {
+  const node = state.members.get(id)
+  // We may have heard of it from the node that was told first.
+  if (node === undefined) return state.banned.has(id) ? null : unknown(id)
+  if (node === state.myself) return "ERR I tried hard but I can't forget myself..."
+  if (node === state.myself.primary) return "ERR Can't forget my master!"
+  forgetMember(state, node, state.options.banTime)
+  return null
+}
+
+export function replicate(state: ClusterState, id: string): string | null {
+  const { myself } = state
+  const node = state.members.get(id)
+  if (node === undefined || node.has(NodeFlag.handshake)) return unknown(id)
+  if (node === myself) return "ERR Can't replicate myself"
+  if (node.isReplica) return 'ERR I can only replicate a master, not a replica.'
+  if (myself.isPrimary && (myself.slotCount > 0 || state.facts.keys() > 0)) {
+    return 'ERR To set a master the node must be empty and without assigned slots.'
+  }
+  follow(state, node)
+  return null
+}
+
+/** The caller empties a replica. */
+export function reset(state: ClusterState, isHard: boolean): string | null {
+  const { myself, random } = state
+  if (myself.isPrimary && state.facts.keys() > 0) {
+    return "ERR CLUSTER RESET can't be called with master nodes containing keys"
+  }
+  makePrimary(state, myself)
+  closeOpenSlots(state)
+  releaseSlots(state, myself)
+  for (const node of state.members.values()) if (node !== myself) removeMember(state, node)
+  myself.flags &= ~NodeFlag.migrateTo
+  myself.shardId = random.hex(ID_LENGTH)
+  state.banned.clear()
+  state.manual = null
+  if (isHard) {
+    state.currentEpoch = 0n
+    state.lastVoteEpoch = 0n
+    myself.configEpoch = 0n
+    rename(state, myself, random.hex(ID_LENGTH))
+    state.log.notice(`Node hard reset, now I'm ${myself.id}`)
+  }
+  claimed(state)
+  return null
+}
+
+export function setConfigEpoch(state: ClusterState, epoch: bigint): string | null {
+  if (state.members.size > 1) {
+    return 'ERR The user can assign a config epoch only when the node does not know any other node.'
+  }
+  if (state.myself.configEpoch !== 0n) return 'ERR Node config epoch is already non-zero'
+  state.myself.configEpoch = epoch
+  if (epoch > state.currentEpoch) state.currentEpoch = epoch
+  state.log.notice(`configEpoch set to ${epoch} via CLUSTER SET-CONFIG-EPOCH`)
+  claimed(state)
+  return null
+}
+
+export function save(state: ClusterState): null {
+  changed(state)
+  return null
+}
+
+/** The caller has checked that none has an owner. */
+export function addSlots(state: ClusterState, slots: Iterable<number>): string | null {
+  if (!state.myself.isPrimary) return 'ERR A replica cannot own slots'
+  for (const slot of slots) {
+    state.topology.setImporting(slot, null)
+    assignSlot(state, slot, state.myself)
+  }
+  claimed(state)
+  return null
+}
+
+export function deleteSlots(state: ClusterState, slots: Iterable<number>): null {
+  for (const slot of slots) {
+    state.topology.setMigrating(slot, null)
+    assignSlot(state, slot, null)
+  }
+  changed(state)
+  return null
+}
+
+export function flushSlots(state: ClusterState): string | null {
+  if (state.facts.keys() > 0) return 'ERR DB must be empty to perform CLUSTER FLUSHSLOTS.'
+  releaseSlots(state, state.myself)
+  changed(state)
+  return null
+}
+
+/** SETSLOT MIGRATING and IMPORTING. */
+export function openSlot(
+  state: ClusterState,
+  slot: number,
+  way: 'migrating' | 'importing',
+  id: string,
+): string | null {
+  const { topology, myself } = state
+  const isOurs = topology.owner(slot) === myself
+  if (way === 'migrating' && !isOurs) return `ERR I'm not the owner of hash slot ${slot}`
+  if (way === 'importing' && isOurs) return `ERR I'm already the owner of hash slot ${slot}`
+  const node = state.members.get(id)
+  if (node === undefined) return `ERR I don't know about node ${id}`
+  if (!node.isPrimary) return NOT_PRIMARY
+  if (way === 'migrating') topology.setMigrating(slot, node)
+  else topology.setImporting(slot, node)
+  changed(state)
+  return null
+}
+
+/** SETSLOT STABLE. */
+export function closeSlot(state: ClusterState, slot: number): null {
+  state.topology.setMigrating(slot, null)
+  state.topology.setImporting(slot, null)
+  changed(state)
+  return null
+}
+
+/** SETSLOT NODE. */
+export function giveSlot(state: ClusterState, slot: number, id: string): string | null {
+  const { topology, myself } = state
+  const node = state.members.get(id)
+  if (node === undefined) return unknown(id)
+  if (!node.isPrimary) return NOT_PRIMARY
+  const wasOurs = topology.owner(slot) === myself
+  const hasKeys = state.facts.keysInSlot(slot) > 0
+  if (wasOurs && node !== myself && hasKeys) {
+    return `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`
+  }
+  if (!hasKeys) topology.setMigrating(slot, null)
+  if (node === myself && topology.importing.has(slot)) return takeSlots(state, [slot])
+  assignSlot(state, slot, node)
+  if (node === myself) claimed(state)
+  else changed(state)
+  if (wasOurs && myself.slotCount === 0) followLastSlot(state, node)
+  return null
+}
+
+function followLastSlot(state: ClusterState, owner: Member): void {
+  if (!state.options.allowsReplicaMigration) return
+  state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)
+  follow(state, owner)
+}
+
+/** Takes slots whose keys we have imported, with an epoch that beats their former owner's. */
+export function takeSlots(state: ClusterState, slots: Iterable<number>): string | null {
+  const refusal = addSlots(state, slots)
+  if (refusal === null) bumpEpoch(state)
+  return refusal
+}

@@ -1,0 +1,163 @@
+/**
+ * Who owns a slot: of two claims, that with the higher config epoch wins. A shard that loses its last slot
+ * follows the winner, which is how the nodes of a shard learn of a failover.
+ */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
+import { assignSlot, follow, makePrimary, makeReplica } from './members.ts'
+import { sendHeartbeat, sendUpdate } from './packets.ts'
+import { changed, claimed } from './saving.ts'
+import type { ClusterState, Link, Member } from './state.ts'
+
+type Claim = Pick<Header, 'configEpoch' | 'slots'>
+
+/** The role and the slots in the header of a heartbeat. */
+export function hearClaim(state: ClusterState, link: Link, sender: Member, header: Header): void {
+  if (isOvertaken(state, link, sender, header)) return
+  sender.claim = header
+  if (header.primary === null) applyClaim(state, sender, header)
+  else hearReplica(state, sender, header)
+  correct(state, link, header)
+  if (header.primary === null) resolveCollision(state, sender)
+}
+
+function isSame(a: Header, b: Header): boolean {
+  return a.primary === b.primary && a.configEpoch === b.configEpoch && Buffer.compare(a.slots, b.slots) === 0
+}
+
+/**
+ * A node's packets arrive on two links, so an old claim may come after a new one. Where that is possible we
+ * do not believe it, and ask.
+ */
+function isOvertaken(state: ClusterState, link: Link, sender: Member, header: Header): boolean {
+  const { claim, inbound, outbound } = sender
+  const lagged = link.lags
+  link.lags = false
+  if (claim === null || isSame(claim, header)) return false
+  const isNewer = header.primary === null && header.configEpoch > claim.configEpoch
+  if (lagged && !isNewer && outbound?.isAnswered) {
+    link.lags = link.isInbound
+    sendHeartbeat(state, outbound, 'ping')
+    return true
+  }
+  const other = link.isInbound ? outbound : inbound
+  // On our own link come only the answers to our PINGs.
+  if (other !== null) other.lags = other.isInbound || sender.pingSent !== null
+  return false
+}
+
+function hearReplica(state: ClusterState, sender: Member, header: Header): void {
+  const { myself, topology } = state
+  const named = state.members.get(header.primary!) ?? null
+  const primary = named === sender ? null : named
+  if (primary !== null && primary !== myself && sender.isPrimary) {
+    // It has been replaced, and we hear that from it first. Its slots must not be without an owner meanwhile.
+    if (sender.slotCount > 0) hearUpdate(state, primary, header)
+    for (const [slot, target] of topology.migrating)
+      if (target === sender) topology.setMigrating(slot, primary)
+  }
+  makeReplica(state, sender, primary)
+  if (myself.primary !== sender || primary === null || !primary.isPrimary || primary === myself) return
+  state.log.notice(`I'm a sub-replica! Reconfiguring myself as a replica of grandmaster ${primary.title}`)
+  follow(state, primary)
+}
+
+/** A claim at second hand. */
+export function hearUpdate(state: ClusterState, node: Member, claim: Claim): void {
+  if (node !== state.myself && claim.configEpoch > node.configEpoch) applyClaim(state, node, claim)
+}
+
+function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots }: Claim): void {
+  const { myself, topology, unclaimed, log } = state
+  const shard = myself.primary ?? myself
+  const wasOfOurShard = claimant.primary === shard || claimant.shardId === shard.shardId
+  const version = topology.version
+  const wanted = slotsIn(slots)
+  const lost: number[] = []
+  makePrimary(state, claimant)
+  if (configEpoch > claimant.configEpoch) {
+    claimant.configEpoch = configEpoch
+    if (configEpoch > state.currentEpoch) state.currentEpoch = configEpoch
+    changed(state)
+  }
+  let owned = 0
+  for (const slot of wanted) {
+    const owner = topology.owner(slot)
+    if (owner !== null && owner !== claimant && owner.configEpoch >= configEpoch && !unclaimed.has(slot))
+      continue
+    owned++
+    assignSlot(state, slot, claimant)
+    if (owner === claimant) continue
+    if (owner === shard) lost.push(slot)
+    if (topology.migrating.has(slot)) topology.setMigrating(slot, null)
+    if (topology.importing.has(slot)) topology.setImporting(slot, claimant)
+  }
+  if (owned < claimant.slotCount) noteUnclaimed(state, claimant, slots)
+  if (topology.version !== version) changed(state)
+  if (lost.length === 0) return
+  const isFailover = wasOfOurShard || lost.length === wanted.length
+  if (shard.slotCount === 0 && (isFailover || state.options.allowsReplicaMigration)) {
+    log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
+    follow(state, claimant)
+  } else if (shard === myself) state.actions.push({ kind: 'drop', slots: lost })
+}
+
+/**
+ * The owner may have given these slots to a node that we have not heard yet. They stay with it until then,
+ * but must not pass for claims of its present epoch.
+ */
+function noteUnclaimed(state: ClusterState, owner: Member, slots: Uint8Array): void {
+  for (let slot = 0; slot < SLOT_COUNT; slot++) {
+    if (state.topology.owner(slot) === owner && !hasSlot(slots, slot)) state.unclaimed.add(slot)
+  }
+  state.bitmap = null
+}
+
+/**
+ * Sends an UPDATE for each node that has a newer claim on slots of this header. Returns whether there is any.
+ */
+export function correct(state: ClusterState, link: Link, { slots, configEpoch }: Header): boolean {
+  const owners = new Set<Member>()
+  for (const slot of slotsIn(slots)) {
+    const owner = state.topology.owner(slot)
+    if (owner !== null && owner.configEpoch > configEpoch && !state.unclaimed.has(slot)) owners.add(owner)
+  }
+  for (const owner of owners) if (owner !== link.node) sendUpdate(state, link, owner)
+  return owners.size > 0
+}
+
+/** No two primaries may keep one epoch: that with the smaller ID takes a new one. */
+function resolveCollision(state: ClusterState, other: Member): void {
+  const { myself } = state
+  if (!myself.isPrimary || other.configEpoch !== myself.configEpoch || other.id < myself.id) return
+  myself.configEpoch = ++state.currentEpoch
+  claimed(state)
+  state.log.verbose(
+    `WARNING: configEpoch collision with node ${other.title}. configEpoch set to ${myself.configEpoch}`,
+  )
+}
+
+/** Makes our epoch the highest, without a vote. Returns false if it is already. */
+export function bumpEpoch(state: ClusterState): boolean {
+  const { myself } = state
+  const isHighest = state.peers().every(node => !node.isPrimary || node.configEpoch < myself.configEpoch)
+  if (myself.configEpoch !== 0n && myself.configEpoch === state.currentEpoch && isHighest) return false
+  myself.configEpoch = ++state.currentEpoch
+  claimed(state)
+  state.log.notice(`New configEpoch set to ${myself.configEpoch}`)
+  return true
+}
+
+/** Makes us the primary of our shard, with the epoch that we have taken for that. */
+export function replacePrimary(state: ClusterState): void {
+  const { myself, topology } = state
+  const former = myself.primary!
+  makePrimary(state, myself)
+  for (let slot = 0; slot < SLOT_COUNT; slot++) {
+    if (topology.owner(slot) === former && !state.unclaimed.has(slot)) assignSlot(state, slot, myself)
+  }
+  state.manual = null
+  state.election = null
+  state.startingAt = null
+  claimed(state)
+}

@@ -1,0 +1,121 @@
+/**
+ * Failure detection. A node that does not answer for the node timeout is suspected (PFAIL); when a majority
+ * of the voters suspects it too, it has failed (FAIL), and all nodes are told.
+ *
+ * Departs from Redis: a voter tells the replicas of a primary at once that it suspects it; and where all
+ * nodes are Holdfast, a primary whose process is gone is suspected without a wait.
+ */
+import { NodeFlag } from '../cluster-node.ts'
+import { header, sendHeartbeat, tell } from './packets.ts'
+import { send } from './saving.ts'
+import type { ClusterState, Member } from './state.ts'
+
+/** A restarted primary waits this long before it serves, to hear whether it has been replaced. */
+export const START_DELAY_MS = 2000
+/** Every tenth tick, one of this many random nodes gets a PING. */
+const PING_SAMPLE = 5
+/** Enough to outlast the moment in which a dying process still has its port. */
+const EAGER_DIALS = 3
+
+/** At each tick. */
+export function pingPeers(state: ClusterState): void {
+  const idle = state.peers().filter(node => node.outbound?.isOpen && node.pingSent === null)
+  const due = new Set(idle.filter(node => state.now - node.pongReceived > state.options.pingInterval))
+  if (state.ticks % 10 === 0 && idle.length > 0) {
+    const sample = Array.from({ length: PING_SAMPLE }, () => idle[state.random.below(idle.length)]!)
+    due.add(sample.reduce((a, b) => (b.pongReceived < a.pongReceived ? b : a)))
+  }
+  for (const node of due) sendHeartbeat(state, node.outbound, 'ping')
+}
+
+/** The node has sent a PONG on our link to it. */
+export function answered(state: ClusterState, node: Member): void {
+  if (node.isGone) node.returnedAt = state.now
+  // The reports are about the outage that has just ended. Those that still hold come again.
+  if (node.has(NodeFlag.pfail) || node.isGone) node.reports.clear()
+  node.isGone = false
+  node.pingSent = null
+  node.pongReceived = state.now
+  node.eagerDials = EAGER_DIALS
+  node.flags &= ~NodeFlag.pfail
+}
+
+/** After each event. */
+export function detectFailures(state: ClusterState): void {
+  for (const node of state.peers()) {
+    if (!node.isFailing && (isSilent(state, node) || isDead(state, node))) {
+      node.flags |= NodeFlag.pfail
+      state.log.verbose(`*** NODE ${node.id} possibly failing`)
+      if (state.myself.isVoter) tell(state, node.replicas)
+    }
+    if (node.has(NodeFlag.pfail)) failIfAgreed(state, node)
+    else if (node.has(NodeFlag.fail)) clearIfBack(state, node)
+  }
+}
+
+function isSilent({ now, options }: ClusterState, node: Member): boolean {
+  return node.pingSent !== null && now - Math.max(node.pingSent, node.dataReceived) > options.nodeTimeout
+}
+
+/**
+ * It has run, both its links have ended, and its address refuses us. That is acted on only if a failover can
+ * follow: otherwise a quick restart is better not noticed.
+ */
+function isDead(state: ClusterState, node: Member): boolean {
+  if (!node.isGone || node.inbound !== null || node.claim === null || !node.isVoter) return false
+  if (!state.options.fastFailover || !state.isAllOurs()) return false
+  const hasSuccessor = node.replicas.some(
+    replica => !replica.isGone && !replica.isFailing && !replica.has(NodeFlag.noFailover),
+  )
+  return (
+    hasSuccessor && state.voters().filter(voter => !voter.isGone && !voter.isFailing).length >= state.quorum()
+  )
+}
+
+/** The voters that have lately said that the node is down, without ourselves. */
+export function failureReports({ now, options }: ClusterState, node: Member): number {
+  for (const [voter, at] of node.reports) {
+    if (now - at > 2 * options.nodeTimeout || !voter.isVoter) node.reports.delete(voter)
+  }
+  return node.reports.size
+}
+
+function failIfAgreed(state: ClusterState, node: Member): void {
+  if (failureReports(state, node) + (state.myself.isVoter ? 1 : 0) < state.quorum()) return
+  state.log.notice(`Marking node ${node.title} as failing (quorum reached).`)
+  markFailed(state, node)
+  announceFailure(state, node)
+}
+
+export function markFailed(state: ClusterState, node: Member): void {
+  node.flags = (node.flags & ~NodeFlag.pfail) | NodeFlag.fail
+  node.failedAt = state.now
+}
+
+export function announceFailure(state: ClusterState, node: Member): void {
+  const packet = { type: 'fail', header: header(state), node: node.id } as const
+  for (const peer of state.peers()) send(state, peer.outbound, packet)
+}
+
+/** A primary with slots stays failed for a while, so that its replicas can finish their election. */
+function clearIfBack(state: ClusterState, node: Member): void {
+  const { now, options } = state
+  const hasRestarted = node.returnedAt > node.failedAt - START_DELAY_MS && state.isAllOurs()
+  const due = !node.isVoter
+    ? node.failedAt
+    : Math.min(
+        node.failedAt + 2 * options.nodeTimeout,
+        hasRestarted ? node.returnedAt + START_DELAY_MS : Number.POSITIVE_INFINITY,
+      )
+  if (now < due || node.isGone) return
+  if (node.pongReceived <= due) {
+    if (node.pingSent === null) sendHeartbeat(state, node.outbound, 'ping')
+    return
+  }
+  node.flags &= ~NodeFlag.fail
+  node.reports.clear()
+  const why = node.isVoter
+    ? 'is reachable again and nobody is serving its slots after some time.'
+    : `${node.isReplica ? 'replica' : 'master without slots'} is reachable again.`
+  state.log.notice(`Clear FAIL state for node ${node.title}: ${why}`)
+}

@@ -1,0 +1,157 @@
+/**
+ * The election of a replica in place of its primary. The candidate takes a new epoch and asks the voters;
+ * each votes once in an epoch, so at most one replica gets a majority in it, and that epoch becomes its
+ * claim.
+ *
+ * Departs from Redis: a replica that knows itself to be the best asks at once; where all nodes are Holdfast a
+ * lost election is repeated soon; and a primary that has restarted without its data is replaced although it
+ * answers.
+ */
+import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import { correct, replacePrimary } from './claims.ts'
+import { announceFailure } from './detection.ts'
+import { header, tell } from './packets.ts'
+import { changed, send } from './saving.ts'
+import type { ClusterState, Election, Link, Member } from './state.ts'
+
+/** The time for FAIL and the replicas' offsets to spread; a random time up to the same is added. */
+const DELAY_MS = 500
+/** The head start of each better replica. */
+const RANK_DELAY_MS = 1000
+/** The first wait for votes among our own nodes; it doubles with each attempt. */
+const QUICK_RETRY_MS = 200
+/** The time that a winner has to make itself known, before another replica of its shard gets a vote. */
+const WINNER_MS = 2000
+/** After this long without a byte, nothing more of a failed primary's stream is expected. */
+const STREAM_ENDED_MS = 100
+
+type Cause = 'manual' | 'failed' | 'lost-data'
+
+/** After each event. */
+export function standForElection(state: ClusterState): void {
+  const { myself, facts, now } = state
+  const { primary } = myself
+  const isOrphaned = primary !== null && (primary.has(NodeFlag.fail) || facts.primaryLostData())
+  const isNews = isOrphaned && !state.isOrphaned
+  state.isOrphaned = isOrphaned
+  if (isNews) tell(state, primary.replicas)
+  const cause = causeOf(state)
+  if (cause === null || isHindered(state, cause)) {
+    state.election = null
+    if (cause === null) state.obstacle = null
+    return
+  }
+  state.election ??= { dueAt: now + DELAY_MS + state.random.below(DELAY_MS), attempt: 0, round: null }
+  const { election } = state
+  const { round } = election
+  if (round === null) {
+    if (mayAsk(state, election, cause)) ask(state, election, cause)
+  } else if (now - round.askedAt > patience(state, election)) {
+    state.log.notice(`Failover attempt expired, with ${round.votes.size} of ${state.quorum()} needed votes.`)
+    const pause = state.isAllOurs()
+      ? state.random.below(QUICK_RETRY_MS)
+      : patience(state, election) + state.random.below(DELAY_MS)
+    state.election = { dueAt: now + pause, attempt: election.attempt + 1, round: null }
+  } else if (round.votes.size >= state.quorum()) {
+    state.log.notice("Failover election won: I'm the new master.")
+    state.log.notice(`configEpoch set to ${round.epoch} after successful failover`)
+    myself.configEpoch = round.epoch
+    state.isOrphaned = false
+    replacePrimary(state)
+  }
+}
+
+function causeOf({ myself, manual, options, isOrphaned }: ClusterState): Cause | null {
+  if (myself.primary === null || myself.primary.slotCount === 0) return null
+  if (manual?.replica === null && manual.mayStart) return 'manual'
+  if (!isOrphaned || options.noFailover) return null
+  return myself.primary.has(NodeFlag.fail) ? 'failed' : 'lost-data'
+}
+
+function isHindered(state: ClusterState, cause: Cause): boolean {
+  const { facts } = state
+  let obstacle = facts.unfitness()
+  if (state.saving.retryAt !== null) obstacle ??= 'The cluster config file cannot be saved.'
+  if (cause === 'failed' && state.hasForeignData) obstacle ??= 'It has not got the data of its shard yet.'
+  if (cause === 'failed' && facts.dataAge() > state.options.dataAgeMax) {
+    obstacle ??=
+      'Disconnected from master for longer than allowed. Please check the ' +
+      "'cluster-replica-validity-factor' configuration option."
+  }
+  if (obstacle !== null && obstacle !== state.obstacle)
+    state.log.warning(`Currently unable to failover: ${obstacle}`)
+  state.obstacle = obstacle
+  return obstacle !== null
+}
+
+function patience(state: ClusterState, { attempt }: Election): number {
+  const usual = Math.max(2 * state.options.nodeTimeout, 2000)
+  return state.isAllOurs() ? Math.min(usual, QUICK_RETRY_MS * 2 ** attempt) : usual
+}
+
+function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause): boolean {
+  const { myself, facts, now } = state
+  if (cause === 'manual') return attempt === 0 || now >= dueAt
+  const offset = facts.offset()
+  const rivals = myself.primary!.replicas.filter(
+    node => node !== myself && !node.isGone && !node.isFailing && !node.has(NodeFlag.noFailover),
+  )
+  const rank = rivals.filter(
+    node => node.offset > offset || (node.offset === offset && node.id < myself.id),
+  ).length
+  const areFinal = rivals.every(({ claim }) => ((claim?.holdfastFlags ?? 0) & HoldfastFlag.orphaned) !== 0)
+  const isReceiving = facts.isLinked() && facts.dataAge() < STREAM_ENDED_MS
+  const isUndisputed = attempt === 0 && rank === 0 && areFinal && !isReceiving && state.isAllOurs()
+  return isUndisputed || now >= dueAt + rank * RANK_DELAY_MS
+}
+
+function ask(state: ClusterState, election: Election, cause: Cause): void {
+  const primary = state.myself.primary!
+  const epoch = ++state.currentEpoch
+  changed(state)
+  election.round = { epoch, askedAt: state.now, votes: new Set() }
+  if (cause === 'lost-data')
+    state.log.warning(`My master ${primary.title} has restarted without data that I have.`)
+  state.log.notice(`Starting a failover election for epoch ${epoch}.`)
+  // Our request must not overtake the FAIL of another node.
+  if (cause === 'failed' && state.now - primary.failedAt < DELAY_MS) announceFailure(state, primary)
+  const packet = {
+    type: 'auth-req',
+    header: header(state, cause === 'failed' ? 0 : MessageFlag.forceAck),
+  } as const
+  for (const peer of state.peers()) send(state, peer.outbound, packet)
+}
+
+export function countVote({ election }: ClusterState, voter: Member, { currentEpoch }: Header): void {
+  if (voter.isVoter && election?.round?.epoch === currentEpoch) election.round.votes.add(voter)
+}
+
+/** A replica asks for our vote. */
+export function vote(state: ClusterState, link: Link, candidate: Member, request: Header): void {
+  if (!state.myself.isVoter) return
+  const denial = denialOf(state, link, candidate, request)
+  if (denial !== null) return state.log.warning(`Failover auth denied to ${candidate.title}: ${denial}`)
+  state.lastVoteEpoch = state.currentEpoch
+  candidate.primary!.vote = { replica: candidate, at: state.now }
+  changed(state)
+  send(state, link, { type: 'auth-ack', header: header(state) })
+  state.log.notice(`Failover auth granted to ${candidate.title} for epoch ${state.currentEpoch}`)
+}
+
+function denialOf(state: ClusterState, link: Link, candidate: Member, request: Header): string | null {
+  const { currentEpoch } = state
+  const { primary } = candidate
+  if (request.currentEpoch < currentEpoch)
+    return `reqEpoch (${request.currentEpoch}) < curEpoch(${currentEpoch})`
+  if (state.lastVoteEpoch >= currentEpoch) return `already voted for epoch ${currentEpoch}`
+  if (candidate.isPrimary) return 'it is a master node'
+  if (primary === null || primary.id !== request.primary) return "I don't know its master"
+  if (!primary.has(NodeFlag.fail) && (request.messageFlags & MessageFlag.forceAck) === 0)
+    return 'its master is up'
+  const { vote } = primary
+  if (vote !== null && vote.replica !== candidate && state.now - vote.at < WINNER_MS) {
+    return `I have just voted for ${vote.replica.id}, of the same master`
+  }
+  return correct(state, link, request) ? 'one of its slots has a newer owner' : null
+}

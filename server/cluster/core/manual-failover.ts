@@ -1,0 +1,102 @@
+/**
+ * CLUSTER FAILOVER, which loses no write: the replica sends MFSTART, the primary pauses its writes and
+ * reports its offset, and the replica stands for election when it has reached that offset. FORCE leaves out
+ * the primary, TAKEOVER the election too.
+ *
+ * The server pauses its writes for as long as `state.manual` names a replica.
+ */
+import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import { bumpEpoch, replacePrimary } from './claims.ts'
+import { header, sendHeartbeat } from './packets.ts'
+import { send } from './saving.ts'
+import { type ClusterState, type Member, NEVER } from './state.ts'
+
+/** The pause outlasts the replica's attempt, whose win may still be on its way. */
+const PAUSE_MARGIN_MS = 1000
+const TELL_EVERY_MS = 100
+
+type FailoverMode = 'plain' | 'force' | 'takeover'
+
+/** Returns an error, or null. */
+export function failOver(state: ClusterState, mode: FailoverMode): string | null {
+  const { myself, log } = state
+  const { primary } = myself
+  if (myself.isPrimary) return 'ERR You should send CLUSTER FAILOVER to a replica'
+  if (primary === null) return "ERR I'm a replica but my master is unknown to me"
+  if (mode === 'plain' && (primary.has(NodeFlag.fail) || !primary.outbound?.isOpen)) {
+    return 'ERR Master is down or failed, please use CLUSTER FAILOVER FORCE'
+  }
+  // A plain failover waits until the data is complete.
+  const unfitness = mode === 'plain' ? null : state.facts.unfitness()
+  if (unfitness !== null) return `ERR This replica cannot be promoted now. ${unfitness}`
+  if (mode === 'takeover') {
+    log.notice('Taking over the master (user request).')
+    bumpEpoch(state)
+    replacePrimary(state)
+    return null
+  }
+  log.notice(`${mode === 'force' ? 'Forced' : 'Manual'} failover user request accepted.`)
+  const endsAt = state.now + state.options.manualFailoverTimeout
+  state.manual = { replica: null, endsAt, primaryOffset: null, mayStart: mode === 'force' }
+  state.election = null
+  if (mode === 'plain') send(state, primary.outbound, { type: 'mfstart', header: header(state) })
+  return null
+}
+
+/** MFSTART has arrived. */
+export function pauseFor(state: ClusterState, replica: Member): void {
+  if (replica.primary !== state.myself || !state.myself.isPrimary) return
+  state.log.notice(`Manual failover requested by replica ${replica.title}.`)
+  state.manual = {
+    replica,
+    endsAt: state.now + state.options.manualFailoverTimeout + PAUSE_MARGIN_MS,
+    toldAt: NEVER,
+  }
+}
+
+/** A packet of our primary has arrived. */
+export function hearPrimary(state: ClusterState, { messageFlags, holdfastFlags, offset }: Header): void {
+  const { manual } = state
+  if (manual === null) {
+    if (((holdfastFlags ?? 0) & HoldfastFlag.takeOver) !== 0) failOver(state, 'plain')
+  } else if (manual.replica === null && (messageFlags & MessageFlag.paused) !== 0) {
+    if (manual.primaryOffset === null) {
+      state.log.notice(`Received replication offset for paused master manual failover: ${offset}`)
+    }
+    manual.primaryOffset = offset
+  }
+}
+
+/** After each event. */
+export function advanceManualFailover(state: ClusterState): void {
+  const { manual, facts, now } = state
+  if (manual === null) return
+  if (now > manual.endsAt) {
+    state.log.warning('Manual failover timed out.')
+    state.manual = null
+    state.election = null
+  } else if (manual.replica !== null) {
+    if (!facts.isPaused() || now - manual.toldAt < TELL_EVERY_MS) return
+    manual.toldAt = now
+    sendHeartbeat(state, manual.replica.outbound, 'ping')
+  } else if (!manual.mayStart && manual.primaryOffset !== null) {
+    if (!facts.isLinked() || facts.offset() < manual.primaryOffset) return
+    manual.mayStart = true
+    state.log.notice('All master replication stream processed, manual failover can start.')
+  }
+}
+
+/** The replicas that would take over if we asked them, the best first. */
+export function successors({ myself }: ClusterState): Member[] {
+  return myself.replicas
+    .filter(node => node.claim?.holdfastFlags != null && node.outbound?.isAnswered)
+    .filter(node => !node.isFailing && !node.has(NodeFlag.noFailover))
+    .sort((a, b) => b.offset - a.offset)
+}
+
+/** Asks one of `successors` to begin a manual failover. */
+export function handOver(state: ClusterState, replica: Member): null {
+  sendHeartbeat(state, replica.outbound, 'ping', HoldfastFlag.takeOver)
+  return null
+}

@@ -1,0 +1,154 @@
+/** The packets that we send: our header, gossip and extensions. */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import {
+  BITMAP_BYTES,
+  Capability,
+  type Extensions,
+  type Gossip,
+  type Header,
+  type Heartbeat,
+  HoldfastFlag,
+  MessageFlag,
+  type Publication,
+} from '../bus/packet.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import { wallTime } from './describe.ts'
+import { send } from './saving.ts'
+import type { ClusterState, Link, Member } from './state.ts'
+
+const GOSSIP_MIN = 3
+/**
+ * The light header does not name us, and Valkey closes a link on which it comes before a PING from a known
+ * node. A node that answers on a link of this age has finished its handshake with us.
+ */
+const INTRODUCED_MS = 1000
+
+/** The slots that a node claims, as far as we know. */
+function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): Uint8Array {
+  const slots = new Uint8Array(BITMAP_BYTES)
+  for (let slot = 0; slot < SLOT_COUNT; slot++) {
+    if (topology.owner(slot) === node && !unclaimed.has(slot)) slots[slot >> 3]! |= 1 << (slot & 7)
+  }
+  return slots
+}
+
+function portsOf({ options }: ClusterState, node: Member): Pick<Header, 'port' | 'otherPort' | 'busPort'> {
+  const { tcpPort, tlsPort, busPort } = node
+  return { port: options.tls ? tlsPort : tcpPort, otherPort: options.tls ? tcpPort : tlsPort, busPort }
+}
+
+export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0): Header {
+  const { myself, topology, facts } = state
+  const shard = myself.primary ?? myself
+  if (state.bitmap?.of !== shard || state.bitmap.version !== topology.version) {
+    state.bitmap = { of: shard, version: topology.version, slots: bitmapOf(state, shard) }
+  }
+  const isPaused = state.manual?.replica != null && facts.isPaused()
+  return {
+    sender: myself.id,
+    currentEpoch: state.currentEpoch,
+    configEpoch: shard.configEpoch,
+    slots: state.bitmap.slots,
+    offset: facts.offset(),
+    primary: myself.primary?.id ?? null,
+    ip: state.options.announced.ip,
+    ...portsOf(state, myself),
+    flags: myself.flags | Capability.extensions | Capability.lightPublish,
+    isDown: !topology.isUp,
+    messageFlags: messageFlags | MessageFlag.extensions | (isPaused ? MessageFlag.paused : 0),
+    holdfastFlags: holdfastFlags | (state.isOrphaned ? HoldfastFlag.orphaned : 0),
+  }
+}
+
+export function sendHeartbeat(
+  state: ClusterState,
+  link: Link | null,
+  type: Heartbeat['type'],
+  holdfastFlags = 0,
+): void {
+  if (link === null || !link.isOpen) return
+  if (type !== 'pong' && !link.isInbound) link.node!.pingSent ??= state.now
+  send(state, link, {
+    type,
+    header: header(state, 0, holdfastFlags),
+    gossip: gossipFor(state, link.node),
+    extensions: extensionsFor(state, link.node),
+  })
+}
+
+/** Tells these nodes our state, without asking for an answer. */
+export function tell(state: ClusterState, nodes: readonly Member[]): void {
+  for (const node of nodes) sendHeartbeat(state, node.outbound, 'pong')
+}
+
+/** Tells the node at the other end, whose claim is out of date, what `owner` has. */
+export function sendUpdate(state: ClusterState, link: Link, owner: Member): void {
+  const { id, configEpoch } = owner
+  send(state, link, {
+    type: 'update',
+    header: header(state),
+    node: id,
+    configEpoch,
+    slots: bitmapOf(state, owner),
+  })
+}
+
+/** A random choice of the other nodes, and all that are suspected. */
+function gossipFor(state: ClusterState, receiver: Member | null): Gossip[] {
+  const chosen: Member[] = []
+  const others: Member[] = []
+  for (const node of state.peers()) {
+    if (node === receiver) continue
+    if (node.has(NodeFlag.pfail) || (node.has(NodeFlag.fail) && node.isVoter)) chosen.push(node)
+    else if (!node.has(NodeFlag.noAddress) && (node.outbound !== null || node.isVoter)) others.push(node)
+  }
+  const wanted = Math.max(GOSSIP_MIN, Math.floor((state.members.size * state.options.gossipPercent) / 100))
+  for (let left = wanted; left > 0 && others.length > 0; left--) {
+    chosen.push(others.splice(state.random.below(others.length), 1)[0]!)
+  }
+  return chosen.map(node => ({
+    id: node.id,
+    pingSent: Math.floor(wallTime(state, node.pingSent) / 1000),
+    pongReceived: Math.floor(wallTime(state, node.pongReceived) / 1000),
+    ip: node.ip,
+    ...portsOf(state, node),
+    flags: node.flags,
+  }))
+}
+
+function extensionsFor({ myself, banned, now }: ClusterState, receiver: Member | null): Extensions {
+  const extensions: Extensions = {}
+  if (myself.hostname !== '') extensions.hostname = myself.hostname
+  if (receiver === null || !receiver.readsExtensions) return extensions
+  if (myself.humanName !== '') extensions.humanName = myself.humanName
+  extensions.shardId = myself.shardId
+  extensions.forgotten = [...banned].map(([id, until]) => ({
+    id,
+    seconds: Math.max(0, Math.floor((until - now) / 1000)),
+  }))
+  // Redis 8 would take the first of these for its internal secret.
+  if (!can(receiver, Capability.extensions)) return extensions
+  if (myself.clientIpv4 !== '') extensions.clientIpv4 = myself.clientIpv4
+  if (myself.clientIpv6 !== '') extensions.clientIpv6 = myself.clientIpv6
+  if (myself.clientPort !== 0) extensions.clientPort = myself.clientPort
+  if (myself.clientTlsPort !== 0) extensions.clientTlsPort = myself.clientTlsPort
+  return extensions
+}
+
+function can({ claim }: Member, capability: number): boolean {
+  return claim !== null && (claim.flags & capability) !== 0
+}
+
+/** Sends a message of pub/sub to all nodes, or one of a shard channel to those of our shard. */
+export function publish(state: ClusterState, publication: Omit<Publication, 'header'>): void {
+  const shard = state.myself.primary ?? state.myself
+  const light: Publication = { ...publication, header: null }
+  let full: Publication | null = null
+  for (const node of publication.type === 'publish' ? state.members.values() : [shard, ...shard.replicas]) {
+    const link = node.outbound
+    if (link === null || !link.isOpen || node.has(NodeFlag.handshake)) continue
+    const isLight = node.pongReceived - link.createdAt > INTRODUCED_MS && can(node, Capability.lightPublish)
+    const packet: Publication = isLight ? light : (full ??= { ...publication, header: header(state) })
+    state.actions.push({ kind: 'send', link, packet })
+  }
+}

@@ -1,0 +1,203 @@
+/** What a packet changes. Only MEET, and the gossip of a node that we know, adds a node. */
+import {
+  Capability,
+  type Extensions,
+  type Gossip,
+  type Header,
+  type Heartbeat,
+  type Packet,
+} from '../bus/packet.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import { hearClaim, hearUpdate } from './claims.ts'
+import { answered, markFailed } from './detection.ts'
+import { countVote, vote } from './election.ts'
+import { attribute, close } from './links.ts'
+import { hearPrimary, pauseFor } from './manual-failover.ts'
+import {
+  addMember,
+  forgetMember,
+  MEMBERS_MAX,
+  moveMember,
+  placeOf,
+  removeMember,
+  rename,
+  startHandshake,
+} from './members.ts'
+import { sendHeartbeat } from './packets.ts'
+import { changed } from './saving.ts'
+import type { ClusterState, Link, Member } from './state.ts'
+
+/** A ban that we hear of lasts no longer than a day. */
+const BAN_MAX_S = 86_400
+
+/** Returns the sender, or null if it is not a node that we know. */
+export function receive(state: ClusterState, link: Link, packet: Packet): Member | null {
+  const { header } = packet
+  link.lastPacketAt = state.now
+  const sender = identify(state, link, packet)
+  if (sender !== null) sender.dataReceived = state.now
+  if (header === null || !link.isOpen) return sender
+  if (sender !== null) {
+    sender.offset = header.offset
+    if (header.currentEpoch > state.currentEpoch) {
+      state.currentEpoch = header.currentEpoch
+      changed(state)
+    }
+  }
+  if ('gossip' in packet) hearHeartbeat(state, link, sender, packet)
+  else if (sender !== null) hearRequest(state, link, sender, packet)
+  return sender
+}
+
+function known(state: ClusterState, id: string): Member | null {
+  const node = state.members.get(id)
+  return node === undefined || node.has(NodeFlag.myself | NodeFlag.handshake) ? null : node
+}
+
+function identify(state: ClusterState, link: Link, packet: Packet): Member | null {
+  const { header } = packet
+  if (link.isInbound) {
+    link.senderId = header?.sender ?? link.senderId
+    attribute(state, link, known(state, link.senderId))
+    return link.node
+  }
+  const node = link.node!
+  if (header === null) return known(state, node.id)
+  if (node === known(state, header.sender)) return node
+  if (!node.has(NodeFlag.handshake)) loseAddress(state, link, node, header.sender)
+  else if (packet.type === 'pong') return finishHandshake(state, link, node, header)
+  return null
+}
+
+function finishHandshake(state: ClusterState, link: Link, node: Member, header: Header): Member | null {
+  if (state.members.has(header.sender)) {
+    const same = known(state, header.sender)
+    if (same !== null) moveMember(state, same, placeOf(state, header.ip || link.peerIp, header))
+    removeMember(state, node)
+    return null
+  }
+  rename(state, node, header.sender)
+  node.flags &= ~(NodeFlag.handshake | NodeFlag.meet)
+  state.banned.delete(node.id)
+  state.log.verbose(`Handshake with node ${node.id} completed.`)
+  return node
+}
+
+/** Another node answers where `node` was. */
+function loseAddress(state: ClusterState, link: Link, node: Member, otherId: string): void {
+  close(state, link)
+  if (link.isByName) return
+  state.log.notice(`Node ${node.title} is no longer at ${node.ip}:${node.busPort}, where ${otherId} answers.`)
+  node.flags |= NodeFlag.noAddress
+  node.isGone = true
+  node.eagerDials = 0
+  node.ip = ''
+  // With a host name, the ports are still of use.
+  if (node.hostname === '') Object.assign(node, { tcpPort: 0, tlsPort: 0, busPort: 0 })
+  changed(state)
+}
+
+function hearRequest(state: ClusterState, link: Link, sender: Member, packet: Packet): void {
+  switch (packet.type) {
+    case 'fail': {
+      const node = known(state, packet.node)
+      if (node === null || node.has(NodeFlag.fail)) return
+      state.log.notice(`FAIL message received from ${sender.title} about ${node.title}`)
+      return markFailed(state, node)
+    }
+    case 'update': {
+      const node = known(state, packet.node)
+      if (node !== null) hearUpdate(state, node, packet)
+      return
+    }
+    case 'auth-req':
+      return vote(state, link, sender, packet.header)
+    case 'auth-ack':
+      return countVote(state, sender, packet.header)
+    case 'mfstart':
+      return pauseFor(state, sender)
+  }
+}
+
+function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, packet: Heartbeat): void {
+  const { type, header } = packet
+  const place = placeOf(state, header.ip || link.peerIp, header)
+  if (type !== 'pong') learnOwnIp(state, link, type === 'meet' || (sender !== null && !state.knowsOwnIp))
+  if (sender !== null) {
+    if (link.isInbound && type !== 'pong') moveMember(state, sender, place)
+    if (!link.isInbound && type === 'pong') {
+      moveMember(
+        state,
+        sender,
+        link.isByName ? place : { ...place, ip: sender.ip, busPort: sender.busPort },
+        true,
+      )
+      link.isAnswered = true
+      link.isByName = false
+      answered(state, sender)
+    }
+    sender.flags = (sender.flags & ~NodeFlag.noFailover) | (header.flags & NodeFlag.noFailover)
+    hearClaim(state, link, sender, header)
+    if (sender === state.myself.primary) hearPrimary(state, header)
+    for (const entry of packet.gossip) hearGossip(state, sender, entry)
+    hearExtensions(state, sender, header, packet.extensions)
+  } else if (type === 'meet' && header.sender !== state.myself.id) startHandshake(state, place, 0)
+  if (type !== 'pong') sendHeartbeat(state, link, 'pong')
+}
+
+/**
+ * Our address is the one at which the others reach us. Departs from Redis: it is learnt anew after a start.
+ */
+function learnOwnIp(state: ClusterState, link: Link, isTrusted: boolean): void {
+  const { myself } = state
+  if (state.options.announced.ip !== '' || !link.isInbound || !(isTrusted || myself.ip === '')) return
+  state.knowsOwnIp ||= isTrusted
+  if (myself.ip === link.localIp) return
+  myself.ip = link.localIp
+  state.log.notice(`IP address for this node updated to ${myself.ip}`)
+  changed(state)
+}
+
+function hearGossip(state: ClusterState, sender: Member, entry: Gossip): void {
+  const hasAddress = (entry.flags & (NodeFlag.noAddress | NodeFlag.handshake)) === 0 && entry.ip !== ''
+  const isFailing = (entry.flags & (NodeFlag.pfail | NodeFlag.fail)) !== 0
+  const node = known(state, entry.id)
+  if (node !== null) {
+    if (isFailing && sender.isVoter) node.reports.set(sender, state.now)
+    else node.reports.delete(sender)
+    // The sender reaches it, and we do not.
+    if (hasAddress && !isFailing && node.isFailing && entry.pingSent === 0 && !node.outbound?.isAnswered) {
+      moveMember(state, node, placeOf(state, entry.ip, entry))
+    }
+    return
+  }
+  if (!hasAddress || state.members.has(entry.id) || state.banned.has(entry.id)) return
+  if (state.members.size >= MEMBERS_MAX) return
+  const flags = entry.flags & (NodeFlag.primary | NodeFlag.replica | NodeFlag.noFailover)
+  Object.assign(addMember(state, entry.id, flags), placeOf(state, entry.ip, entry))
+  changed(state)
+}
+
+function hearExtensions(state: ClusterState, sender: Member, header: Header, extensions: Extensions): void {
+  const { hostname = '', humanName = '', shardId, forgotten = [] } = extensions
+  sender.readsExtensions = shardId !== undefined || (header.flags & Capability.extensions) !== 0
+  // A node sends no extensions until it knows that we read them; then the shard's ID is always among them.
+  if (shardId === undefined && hostname === '' && sender.readsExtensions) return
+  if (sender.hostname !== hostname || sender.humanName !== humanName) changed(state)
+  sender.hostname = hostname
+  sender.humanName = humanName
+  sender.clientIpv4 = extensions.clientIpv4 ?? ''
+  sender.clientIpv6 = extensions.clientIpv6 ?? ''
+  sender.clientPort = extensions.clientPort ?? 0
+  sender.clientTlsPort = extensions.clientTlsPort ?? 0
+  if (shardId !== undefined && shardId !== sender.shardId && sender.primary === null) {
+    for (const node of [sender, ...sender.replicas]) node.shardId = shardId
+    state.hasNews ||= sender === state.myself.primary
+    changed(state)
+  }
+  for (const { id, seconds } of forgotten) {
+    const node = known(state, id)
+    if (node === null || node === sender || node === state.myself.primary) continue
+    forgetMember(state, node, Math.min(seconds, BAN_MAX_S) * 1000)
+  }
+}

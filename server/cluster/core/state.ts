@@ -1,0 +1,228 @@
+/**
+ * The state of the cluster's core, and the actions that it asks for. Times are monotonic ms; the wall clock
+ * decides nothing.
+ */
+import type { Log } from '../../../shared/ports/log.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import type { Header, Packet } from '../bus/packet.ts'
+import { ClusterNode, NodeFlag } from '../cluster-node.ts'
+import type { NodesFile } from '../nodes-file.ts'
+import type { Topology } from '../topology.ts'
+import type { Options } from './options.ts'
+
+export const NEVER: number = Number.NEGATIVE_INFINITY
+
+/** A node, with what the bus knows of it. */
+export class Member extends ClusterNode {
+  declare primary: Member | null
+  declare replicas: readonly Member[]
+  createdAt = NEVER
+  /** Our connection to it, and its connection to us. */
+  outbound: Link | null = null
+  inbound: Link | null = null
+  /** Since when it owes us a PONG; null if it does not. */
+  pingSent: number | null = null
+  pongReceived = NEVER
+  dataReceived = NEVER
+  /** The header of its last heartbeat that we believed; null before the first. */
+  claim: Header | null = null
+  offset = 0
+  /** Whether it knows the extensions of Redis 7.2. Redis 7.0 logs a warning for each. */
+  readsExtensions = false
+  /** How often a lost link is dialled again without waiting for the next tick. */
+  eagerDials = 0
+  /** When it was last dialled by its host name. */
+  resolvedAt = NEVER
+  /** Its address has refused our last connection, or another node has answered there. */
+  isGone = false
+  /** When it first answered after `isGone`. */
+  returnedAt = NEVER
+  failedAt = NEVER
+  /** The primaries that say that it is down, and when they last did. */
+  readonly reports = new Map<Member, number>()
+  /** The last of its replicas that we voted for. */
+  vote: { readonly replica: Member; readonly at: number } | null = null
+  /** Since when it has had slots and no working replica. */
+  orphanedAt: number | null = null
+
+  /** Whether it votes: in elections, and on failures. */
+  get isVoter(): boolean {
+    return this.isPrimary && this.slotCount > 0
+  }
+
+  get isFailing(): boolean {
+    return this.has(NodeFlag.pfail | NodeFlag.fail)
+  }
+
+  /** For the log. */
+  get title(): string {
+    return `${this.id} (${this.humanName})`
+  }
+}
+
+/** One connection of the bus. */
+export class Link {
+  readonly isInbound: boolean
+  readonly createdAt: number
+  /** Null while an inbound link has brought nothing from a node that we know. */
+  node: Member | null
+  isOpen: boolean
+  /** The IP addresses of its ends, once it is open. */
+  peerIp = ''
+  localIp = ''
+  /** Inbound: the ID in its last header, for the packets that have none. */
+  senderId = ''
+  /** Outbound: it was dialled by the node's host name. */
+  isByName = false
+  /** Outbound: the node has answered on it, so it leads to the right one. */
+  isAnswered = false
+  /** The node's other link has brought a newer claim than this one has so far. */
+  lags = false
+  lastPacketAt: number
+
+  constructor(node: Member | null, now: number) {
+    this.isInbound = node === null
+    this.isOpen = this.isInbound
+    this.node = node
+    this.createdAt = now
+    this.lastPacketAt = now
+  }
+}
+
+export type Action =
+  | { readonly kind: 'dial'; readonly link: Link; readonly host: string; readonly port: number }
+  | { readonly kind: 'send'; readonly link: Link; readonly packet: Packet }
+  | { readonly kind: 'close'; readonly link: Link }
+  /** To be answered by the event `saved`. */
+  | { readonly kind: 'save'; readonly file: NodesFile }
+  /** We have lost these slots: their keys are to be deleted. */
+  | { readonly kind: 'drop'; readonly slots: readonly number[] }
+
+/** What the core asks of the server. */
+export interface Facts {
+  wallMs(): number
+  /** Our replication offset; 0 on a replica that has nothing of its shard. */
+  offset(): number
+  /** Whether the data is loaded, so that a primary could serve it. */
+  isLoaded(): boolean
+  /** Whether writes are paused for a manual failover. */
+  isPaused(): boolean
+  /** Whether we have the data of our present primary, and its stream is connected. */
+  isLinked(): boolean
+  /** The time since the last byte of a primary's stream; infinite if there has been none. */
+  dataAge(): number
+  /** Why this replica must not be promoted now, or null. */
+  unfitness(): string | null
+  /** Whether our primary has restarted without data that we have. */
+  primaryLostData(): boolean
+  keys(): number
+  keysInSlot(slot: number): number
+}
+
+export interface Election {
+  /** The earliest time to ask for votes, apart from the wait for better replicas. */
+  readonly dueAt: number
+  readonly attempt: number
+  /** Null until we have asked. */
+  round: { readonly epoch: bigint; readonly askedAt: number; readonly votes: Set<Member> } | null
+}
+
+/** A manual failover, on the primary or on the replica. */
+type ManualFailover =
+  | { readonly replica: Member; readonly endsAt: number; toldAt: number }
+  | { readonly replica: null; readonly endsAt: number; primaryOffset: number | null; mayStart: boolean }
+
+/** Each change that belongs in nodes.conf has a number; see `saving.ts`. */
+class Saving {
+  latest = 0
+  /** The change up to which the save under way goes; null if there is none. */
+  writing: number | null = null
+  /** The change up to which a save has ended, well or not. */
+  settled = 0
+  /** The last change that has made us claim more. */
+  claimed = 0
+  /** When to try again after a failure; null while the disk works. */
+  retryAt: number | null = null
+  /** Packets that wait for the save of a change. */
+  held: { readonly change: number; readonly link: Link; readonly packet: Packet }[] = []
+}
+
+export interface Surroundings {
+  /** An empty one, which the core takes over. */
+  readonly topology: Topology
+  readonly facts: Facts
+  readonly random: Random
+  readonly log: Log
+}
+
+export class ClusterState {
+  readonly facts: Facts
+  readonly random: Random
+  readonly log: Log
+  readonly myself: Member
+  readonly topology: Topology<Member>
+  /** By ID, with ourselves. */
+  readonly members = new Map<string, Member>()
+  readonly links = new Set<Link>()
+  /** The IDs of forgotten nodes, and until when gossip must not bring them back. */
+  readonly banned = new Map<string, number>()
+  /** Slots whose owner no longer claims them: any claim on them wins. */
+  readonly unclaimed = new Set<number>()
+  readonly saving = new Saving()
+  options: Options
+  now: number
+  actions: Action[] = []
+  currentEpoch = 0n
+  lastVoteEpoch = 0n
+  election: Election | null = null
+  manual: ManualFailover | null = null
+  /** See `HoldfastFlag.orphaned`. */
+  isOrphaned = false
+  /** We have moved to another shard, and do not have its data yet. */
+  hasForeignData = false
+  /** The last reason logged why we do not stand for election. */
+  obstacle: string | null = null
+  /** Every node is to get a PONG at the end of this step. */
+  hasNews = false
+  /** After a restart, until we first serve: when the data was last seen to be loading. */
+  startingAt: number | null = null
+  /** When we last reached no majority of the primaries. */
+  minorityAt = NEVER
+  /** Whether a peer has shown us our IP address since the start. */
+  knowsOwnIp = false
+  ticks = 0
+  /** The slots in our last header, and what they were made from. */
+  bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null
+
+  constructor(id: string, options: Options, { topology, facts, random, log }: Surroundings, now: number) {
+    this.facts = facts
+    this.random = random
+    this.log = log
+    this.options = options
+    this.now = now
+    this.myself = new Member(id, NodeFlag.myself | NodeFlag.primary)
+    this.myself.shardId = random.hex(40)
+    this.members.set(id, this.myself)
+    topology.myself = this.myself
+    this.topology = topology as Topology<Member>
+  }
+
+  /** The other nodes whose IDs we know. */
+  peers(): Member[] {
+    return [...this.members.values()].filter(node => !node.has(NodeFlag.myself | NodeFlag.handshake))
+  }
+
+  voters(): Member[] {
+    return [...this.members.values()].filter(node => node.isVoter)
+  }
+
+  /** The smallest majority of the voters. */
+  quorum(): number {
+    return Math.floor(this.voters().length / 2) + 1
+  }
+
+  /** Whether every node that we have heard is Holdfast. */
+  isAllOurs(): boolean {
+    return this.peers().every(({ claim }) => claim?.holdfastFlags !== null)
+  }
+}

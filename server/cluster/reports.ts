@@ -1,0 +1,57 @@
+/** The texts of CLUSTER INFO and CLUSTER NODES. */
+import type { Bus } from './bus/bus.ts'
+import { PACKET_TYPES } from './bus/packet.ts'
+import { NodeFlag } from './cluster-node.ts'
+import { nodeLines } from './core/describe.ts'
+import type { ClusterState, Member } from './core/state.ts'
+import { formatNode } from './nodes-file.ts'
+
+type Field = [string, string | number | bigint]
+
+export function clusterInfo(state: ClusterState, bus: Bus): string {
+  const { myself, topology } = state
+  const nodes = [...state.members.values()]
+  const voters = state.voters()
+  const flagged = (among: Member[], flag: number): Member[] => among.filter(node => node.has(flag))
+  const slots = (owners: Member[]): number => owners.reduce((sum, { slotCount }) => sum + slotCount, 0)
+  const messages = (way: 'sent' | 'received'): Field[] => [
+    ...PACKET_TYPES.filter(type => bus[way].has(type)).map(
+      (type): Field => [`stats_messages_${type}_${way}`, bus[way].get(type)!],
+    ),
+    [`stats_messages_${way}`, bus[way].values().reduce((sum, count) => sum + count, 0)],
+  ]
+  const fields: Field[] = [
+    ['state', topology.isUp ? 'ok' : 'fail'],
+    ['slots_assigned', slots(voters)],
+    ['slots_ok', slots(voters.filter(node => !node.isFailing))],
+    ['slots_pfail', slots(flagged(voters, NodeFlag.pfail))],
+    ['slots_fail', slots(flagged(voters, NodeFlag.fail))],
+    ['nodes_pfail', flagged(nodes, NodeFlag.pfail).length],
+    ['nodes_fail', flagged(nodes, NodeFlag.fail).length],
+    ['voting_nodes_pfail', flagged(voters, NodeFlag.pfail).length],
+    ['voting_nodes_fail', flagged(voters, NodeFlag.fail).length],
+    ['known_nodes', nodes.length],
+    ['size', voters.length],
+    ['current_epoch', state.currentEpoch],
+    ['my_epoch', (myself.primary ?? myself).configEpoch],
+    ...messages('sent'),
+    ...messages('received'),
+  ]
+  const lines = fields.map(([name, value]) => `cluster_${name}:${value}\r\n`)
+  return `${lines.join('')}total_cluster_links_buffer_limit_exceeded:${bus.overflows}\r\n`
+}
+
+export function clusterNodes(
+  state: ClusterState,
+  nodes: readonly Member[],
+  tls: boolean,
+  ipv6: boolean,
+): string[] {
+  return nodeLines(state, nodes).map((line, i) => {
+    const node = nodes[i]!
+    return formatNode(
+      { ...line, ip: node.clientIp(ipv6), tcpPort: node.port(false), tlsPort: node.port(true) },
+      tls,
+    )
+  })
+}

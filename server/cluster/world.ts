@@ -1,0 +1,26 @@
+/** What a cluster node needs of the server around it; implemented in server/node/cluster. */
+import type { DialEvents } from '../../shared/ports/dial.ts'
+import type { Timers } from '../../shared/ports/timers.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import type { Publication } from './bus/packet.ts'
+import type { Surroundings } from './core/state.ts'
+
+export interface ClusterWorld extends Surroundings {
+  readonly timers: Timers
+  /** Monotonic ms. */
+  now(): number
+  /** `cluster-secret`, `cluster-link-sendbuf-limit`, and the most bytes of a channel and its message. */
+  secret(): string
+  sendLimit(): number
+  publicationMax(): number
+  /** See `Network.dial`. */
+  dial(host: string, port: number, events: DialEvents): Transport
+  /** Replaces nodes.conf durably; calls `done` later, with null or the system's reason. */
+  save(text: string, done: (failure: string | null) => void): void
+  /** Passes a message on to our subscribers. Its bytes are valid only during the call. */
+  deliver(publication: Publication): void
+  /** Deletes the keys of these slots, unless they are ours again by then. */
+  drop(slots: readonly number[]): void
+  /** Called after each step: the topology, our role or the need for a pause may have changed. */
+  stepped(): void
+}

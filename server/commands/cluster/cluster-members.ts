@@ -1,0 +1,148 @@
+/** The subcommands of CLUSTER that change its nodes, their roles and their epochs. */
+import type { Command } from '../../../shared/command/command.ts'
+import { subcommandSyntax } from '../../../shared/command/help.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { BUS_PORT_OFFSET, isIpv4, isIpv6 } from '../../cluster/names.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { CHANGES, change, readId, replyWhenSaved, subcommand } from './subcommand.ts'
+
+export const memberSubcommands: Command<NodeContext>[] = [
+  subcommand({
+    name: 'BUMPEPOCH',
+    since: '3.0.0',
+    arity: 2,
+    summary: 'Advance the cluster config epoch',
+    complexity: 'O(1)',
+    flags: CHANGES,
+    tips: ['nondeterministic_output'],
+    run(ctx, _, cluster) {
+      let word = 'STILL'
+      cluster.change((state, { bumpEpoch }) => {
+        if (bumpEpoch(state)) word = 'BUMPED'
+        return null
+      })
+      replyWhenSaved(ctx, cluster, `${word} ${cluster.topology.myself.configEpoch}`)
+    },
+  }),
+  subcommand({
+    name: 'FAILOVER',
+    since: '3.0.0',
+    arity: -2,
+    summary: 'Forces a replica to perform a manual failover of its master.',
+    complexity: 'O(1)',
+    syntax: 'options=[FORCE|TAKEOVER]',
+    flags: CHANGES,
+    run(ctx, args, cluster) {
+      if (args.argc > 3) return ctx.reply.error(subcommandSyntax(args, 'CLUSTER'))
+      const mode =
+        args.argc === 2 ? 'plain' : args.is(2, 'FORCE') ? 'force' : args.is(2, 'TAKEOVER') ? 'takeover' : null
+      change(ctx, cluster, (state, { failOver }) => (mode === null ? errors.syntax : failOver(state, mode)))
+    },
+  }),
+  subcommand({
+    name: 'FORGET',
+    since: '3.0.0',
+    arity: 3,
+    summary: 'Remove a node from the nodes table',
+    complexity: 'O(1)',
+    syntax: 'node-id',
+    flags: CHANGES,
+    run: (ctx, args, cluster) => change(ctx, cluster, (state, { forget }) => forget(state, readId(args, 2))),
+  }),
+  subcommand({
+    name: 'MEET',
+    since: '3.0.0',
+    arity: -4,
+    summary: 'Force a node cluster to handshake with another node',
+    complexity: 'O(1)',
+    syntax: 'ip port:integer [cluster_bus_port:integer@4.0.0]',
+    flags: CHANGES,
+    history: [['4.0.0', 'Added the optional `cluster_bus_port` argument.']],
+    run: meet,
+  }),
+  subcommand({
+    name: 'REPLICATE',
+    since: '3.0.0',
+    arity: 3,
+    summary: 'Reconfigure a node as a replica of the specified master node',
+    complexity: 'O(1)',
+    syntax: 'node-id',
+    flags: CHANGES,
+    run: (ctx, args, cluster) =>
+      change(ctx, cluster, (state, { replicate }) => replicate(state, readId(args, 2))),
+  }),
+  subcommand({
+    name: 'RESET',
+    since: '3.0.0',
+    arity: -2,
+    summary: 'Reset a Redis Cluster node',
+    complexity:
+      'O(N) where N is the number of known nodes. The command may execute a FLUSHALL as a side effect.',
+    syntax: 'hard_soft=[HARD|SOFT]',
+    flags: ['admin', 'noscript', 'stale'],
+    run: reset,
+  }),
+  subcommand({
+    name: 'SAVECONFIG',
+    since: '3.0.0',
+    arity: 2,
+    summary: 'Forces the node to save cluster state on disk',
+    complexity: 'O(1)',
+    flags: CHANGES,
+    run: (ctx, _, cluster) => change(ctx, cluster, (state, { save }) => save(state)),
+  }),
+  subcommand({
+    name: 'SET-CONFIG-EPOCH',
+    since: '3.0.0',
+    arity: 3,
+    summary: 'Set the configuration epoch in a new node',
+    complexity: 'O(1)',
+    syntax: 'config-epoch:integer',
+    flags: CHANGES,
+    run(ctx, args, cluster) {
+      const epoch = args.int64(2)
+      if (epoch === null) return ctx.reply.error(errors.notInteger)
+      if (epoch < 0n || epoch > EPOCH_GIVEN_MAX)
+        return ctx.reply.error(`ERR Invalid config epoch specified: ${epoch}`)
+      change(ctx, cluster, (state, { setConfigEpoch }) => setConfigEpoch(state, epoch))
+    },
+  }),
+]
+
+/** Leaves room for all the epochs to come. */
+const EPOCH_GIVEN_MAX = 2n ** 62n
+
+function meet(ctx: NodeContext, args: Args, cluster: Cluster): void {
+  const { reply } = ctx
+  if (args.argc > 5) return reply.error(subcommandSyntax(args, 'CLUSTER'))
+  const ip = args.text(2, 128)
+  const port = args.integer(3)
+  if (Number.isNaN(port)) return reply.error(`ERR Invalid base port specified: ${args.text(3, 128)}`)
+  const busPort = args.argc === 5 ? args.integer(4) : port + BUS_PORT_OFFSET
+  if (Number.isNaN(busPort)) return reply.error(`ERR Invalid bus port specified: ${args.text(4, 128)}`)
+  if (!(isIpv4(ip) || isIpv6(ip)) || [port, busPort].some(each => each <= 0 || each > 65535)) {
+    return reply.error(`ERR Invalid node address specified: ${ip}:${port}`)
+  }
+  change(ctx, cluster, (state, changes) => changes.meet(state, ip, port, busPort))
+}
+
+function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
+  const { reply, server } = ctx
+  if (args.argc > 3) return reply.error(subcommandSyntax(args, 'CLUSTER'))
+  const isHard = args.argc === 3 && args.is(2, 'HARD')
+  if (args.argc === 3 && !isHard && !args.is(2, 'SOFT')) return reply.error(errors.syntax)
+  const wasReplica = cluster.topology.myself.isReplica
+  const refusal = cluster.change((state, changes) => changes.reset(state, isHard))
+  if (refusal !== null) return reply.error(refusal)
+  if (wasReplica) {
+    const { keyspace } = server
+    ctx.node.replication.promote()
+    ctx.dirty += keyspace.keys() + 1
+    keyspace.state.events.asOneFlush(() => keyspace.flushAll())
+    server.onReplaced('FLUSHALL')
+    ctx.logAs('FLUSHALL')
+  }
+  replyWhenSaved(ctx, cluster)
+}

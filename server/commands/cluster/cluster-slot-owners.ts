@@ -1,0 +1,116 @@
+/** The subcommands of CLUSTER that assign slots. */
+import { clientState } from '../../../shared/client/client.ts'
+import type { Command } from '../../../shared/command/command.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
+import { CHANGES, change, readId, subcommand } from './subcommand.ts'
+
+export const slotOwnerSubcommands: Command<NodeContext>[] = [
+  subcommand({
+    name: 'ADDSLOTS',
+    since: '3.0.0',
+    arity: -3,
+    summary: 'Assign new hash slots to receiving node',
+    complexity: 'O(N) where N is the total number of hash slot arguments',
+    syntax: 'slot:integer...',
+    flags: CHANGES,
+    run: (ctx, args, cluster) => assign(ctx, args, cluster, 'add', 1),
+  }),
+  subcommand({
+    name: 'ADDSLOTSRANGE',
+    since: '7.0.0',
+    arity: -4,
+    summary: 'Assign new hash slots to receiving node',
+    complexity:
+      'O(N) where N is the total number of the slots between the start slot and end slot arguments.',
+    syntax: 'start-slot_end-slot=(start-slot:integer end-slot:integer)...',
+    flags: CHANGES,
+    run: (ctx, args, cluster) => assign(ctx, args, cluster, 'add', 2),
+  }),
+  subcommand({
+    name: 'DELSLOTS',
+    since: '3.0.0',
+    arity: -3,
+    summary: 'Set hash slots as unbound in receiving node',
+    complexity: 'O(N) where N is the total number of hash slot arguments',
+    syntax: 'slot:integer...',
+    flags: CHANGES,
+    run: (ctx, args, cluster) => assign(ctx, args, cluster, 'del', 1),
+  }),
+  subcommand({
+    name: 'DELSLOTSRANGE',
+    since: '7.0.0',
+    arity: -4,
+    summary: 'Set hash slots as unbound in receiving node',
+    complexity:
+      'O(N) where N is the total number of the slots between the start slot and end slot arguments.',
+    syntax: 'start-slot_end-slot=(start-slot:integer end-slot:integer)...',
+    flags: CHANGES,
+    run: (ctx, args, cluster) => assign(ctx, args, cluster, 'del', 2),
+  }),
+  subcommand({
+    name: 'FLUSHSLOTS',
+    since: '3.0.0',
+    arity: 2,
+    summary: "Delete a node's own slots information",
+    complexity: 'O(1)',
+    flags: CHANGES,
+    run: (ctx, _, cluster) => change(ctx, cluster, (state, { flushSlots }) => flushSlots(state)),
+  }),
+  subcommand({
+    name: 'SETSLOT',
+    since: '3.0.0',
+    arity: -4,
+    summary: 'Bind a hash slot to a specific node',
+    complexity: 'O(1)',
+    syntax: 'slot:integer subcommand=(IMPORTING node-id|MIGRATING node-id|NODE node-id|STABLE)',
+    flags: CHANGES,
+    run: setSlot,
+  }),
+]
+
+/** `width`: the number of arguments for a range. */
+function assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void {
+  const { reply } = ctx
+  if (args.argc % width !== 0) {
+    return reply.error(`ERR wrong number of arguments for 'cluster|${way}slotsrange' command`)
+  }
+  for (let i = 2; i < args.argc; i++) if (slotArgument(args, i) === null) return reply.error(INVALID_SLOT)
+  const slots = new Set<number>()
+  for (let i = 2; i < args.argc; i += width) {
+    const [first, last] = [args.integer(i), args.integer(i + width - 1)]
+    if (first > last)
+      return reply.error(`ERR start slot number ${first} is greater than end slot number ${last}`)
+    for (let slot = first; slot <= last; slot++) {
+      const isOwned = cluster.topology.owner(slot) !== null
+      if (isOwned === (way === 'add'))
+        return reply.error(`ERR Slot ${slot} is already ${isOwned ? 'busy' : 'unassigned'}`)
+      if (slots.has(slot)) return reply.error(`ERR Slot ${slot} specified multiple times`)
+      slots.add(slot)
+    }
+  }
+  change(ctx, cluster, (state, { addSlots, deleteSlots }) =>
+    (way === 'add' ? addSlots : deleteSlots)(state, slots),
+  )
+}
+
+function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
+  const { reply } = ctx
+  // Valkey sends it to its replicas. We learn the new owner on the bus.
+  if (ctx.client.has(clientState.master)) return reply.ok()
+  if (!cluster.topology.myself.isPrimary) return reply.error('ERR Please use SETSLOT only with masters.')
+  const slot = slotArgument(args, 2)
+  if (slot === null) return reply.error(INVALID_SLOT)
+  // Valkey's TIMEOUT limits the wait for those replicas.
+  const hasTimeout = args.is(args.argc - 2, 'TIMEOUT') && args.integer(args.argc - 1) >= 0
+  const argc = args.argc - (hasTimeout ? 2 : 0)
+  change(ctx, cluster, (state, { openSlot, closeSlot, giveSlot }) => {
+    if (argc === 4 && args.is(3, 'STABLE')) return closeSlot(state, slot)
+    if (argc === 5 && args.is(3, 'MIGRATING')) return openSlot(state, slot, 'migrating', readId(args, 4))
+    if (argc === 5 && args.is(3, 'IMPORTING')) return openSlot(state, slot, 'importing', readId(args, 4))
+    if (argc === 5 && args.is(3, 'NODE')) return giveSlot(state, slot, readId(args, 4))
+    return 'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP'
+  })
+}

@@ -1,0 +1,174 @@
+/** Cluster mode as a part of a node. `boot.ts` loads this file only with `cluster-enabled yes`. */
+import { copyOf } from '../../../shared/bytes/text.ts'
+import { FileError } from '../../../shared/ports/files.ts'
+import type { Accepted } from '../../../shared/ports/network.ts'
+import type { Publication } from '../../cluster/bus/packet.ts'
+import { Cluster } from '../../cluster/cluster.ts'
+import { nodesFile } from '../../cluster/core/describe.ts'
+import { accountForKeys, load } from '../../cluster/core/load.ts'
+import { configure, TICK_MS } from '../../cluster/core/step.ts'
+import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../../cluster/nodes-file.ts'
+import type { EndpointType } from '../../cluster/topology.ts'
+import type { ClusterWorld } from '../../cluster/world.ts'
+import type { Engine } from '../../engine/engine.ts'
+import type { Server } from '../../engine/server.ts'
+import type { Replication } from '../../replication/replication.ts'
+import type { BusPort, NodePorts } from '../ports.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import type { ShutdownStep } from '../shutdown/shutdown.ts'
+import { ClusterConfigFile } from './config-file.ts'
+import { leaveCluster } from './hand-over.ts'
+import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
+import { Role } from './role.ts'
+
+interface Parts {
+  readonly engine: Engine
+  readonly replication: Replication
+  readonly turns: Turns
+}
+
+export class ClusterMode implements BusPort {
+  readonly cluster: Cluster
+  readonly port: number
+  readonly shutdownStep: ShutdownStep
+  private readonly server: Server
+  private readonly turns: Turns
+  private readonly ports: NodePorts
+  private readonly role: Role
+  private readonly file: ClusterConfigFile
+
+  constructor({ engine, replication, turns }: Parts, ports: NodePorts) {
+    const { server } = engine
+    const { store } = server
+    this.server = server
+    this.turns = turns
+    this.ports = ports
+    this.port = busPortOf(store)
+    this.file = new ClusterConfigFile(ports.files, store.path('cluster-config-file'))
+    this.role = new Role(engine, replication, turns)
+    const cluster = new Cluster(optionsOf(store, this.port), this.world())
+    this.cluster = cluster
+    this.role.state = cluster.state
+    this.role.onPaused = () => cluster.handle({ kind: 'review' })
+    this.shutdownStep = leaveCluster(cluster, replication, turns)
+    server.broadcast = (sharded, channel, message) =>
+      cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
+    server.onResetStats.push(() => cluster.bus.resetStats())
+  }
+
+  /** Reads nodes.conf and begins to talk to the other nodes. Returns null, or the reason to exit. */
+  open(): string | null {
+    const { cluster, server } = this
+    const { store } = server
+    const base = store.bool('tls-cluster') ? 'tls-port' : 'port'
+    if (store.number(base) === 0) {
+      return `Cluster mode with tls-cluster ${store.text('tls-cluster')} needs a ${base} other than 0.`
+    }
+    if (this.port > 65535) {
+      return `The cluster bus port would be ${this.port}. Choose a lower ${base}, or set cluster-port.`
+    }
+    const invalid = invalidAnnouncement(store)
+    if (invalid !== null) return `${invalid.name} ${invalid.reason}.`
+    store.onPrepare(Object.keys(ANNOUNCED_TEXTS), () => invalidAnnouncement(store) ?? {})
+    const failure = this.load()
+    if (failure !== null) return failure
+    this.role.prepare()
+    const refresh = (): void => {
+      cluster.topology.endpointType = store.text('cluster-preferred-endpoint-type') as EndpointType
+      cluster.handle({ kind: 'configured', options: optionsOf(store, this.port) })
+    }
+    refresh()
+    store.onCommit(refresh)
+    this.ports.timers.every(TICK_MS, () => cluster.handle({ kind: server.cronPaused ? 'review' : 'tick' }))
+    return null
+  }
+
+  /** When the data is loaded, in a turn. */
+  start(): void {
+    accountForKeys(this.cluster.state)
+    this.role.start()
+    this.cluster.handle({ kind: 'review' })
+  }
+
+  accept(socket: Accepted): void {
+    const refusal = this.refusal(socket)
+    if (refusal === null) return this.cluster.accept(socket)
+    this.cluster.bus.warn(`Refusing a cluster bus link from ${socket.addr}: ${refusal}.`)
+    socket.destroy()
+  }
+
+  /** Departs from Redis: protected mode covers the bus, where a stranger could make this node its replica. */
+  private refusal({ fd, remoteHost }: Accepted): string | null {
+    const { store, host } = this.server
+    if (this.ports.network.descriptors.scarce(fd)) return 'too many open files'
+    const isOpen = !store.bool('protected-mode') || !host.users.default.noPassword
+    const isGuarded = store.bool('tls-cluster') || store.text('cluster-secret') !== ''
+    if (isOpen || isGuarded || remoteHost === '127.0.0.1' || remoteHost === '::1') return null
+    return 'protected mode is enabled, and there is neither a password nor a cluster-secret'
+  }
+
+  private load(): string | null {
+    const { file, server } = this
+    const { state } = this.cluster
+    try {
+      const lock = file.lock()
+      if (lock === 'taken') {
+        return `The cluster config file ${file.path} is in use by another node.`
+      }
+      if (lock === 'unsupported')
+        server.logger.warning(`${file.path} cannot be locked against a second node.`)
+      const saved = parseNodesFile(file.read(), state.options.tls)
+      if (saved !== null) load(state, saved)
+      configure(state, state.options)
+      const found = saved === null ? 'No cluster configuration found' : 'Node configuration loaded'
+      server.logger.notice(`${found}, I'm ${state.myself.id}`)
+    } catch (error) {
+      if (error instanceof FileError)
+        return `Cannot open the cluster config file ${file.path}: ${error.message}`
+      if (!(error instanceof CorruptNodesFile)) throw error
+      return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
+    }
+    const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
+    state.saving.settled = state.saving.latest
+    return failure === null ? null : `Cannot save the cluster config file ${file.path}: ${failure}`
+  }
+
+  private world(): ClusterWorld {
+    const { server, turns, role } = this
+    const { store, settings } = server
+    const { timers, random, log, network } = this.ports
+    let sendLimit = store.number('cluster-link-sendbuf-limit')
+    store.onCommit(() => (sendLimit = store.number('cluster-link-sendbuf-limit')))
+    return {
+      topology: server.topology!,
+      facts: role,
+      timers,
+      random,
+      log,
+      now: () => turns.nowMs(),
+      secret: () => store.text('cluster-secret'),
+      sendLimit: () => sendLimit,
+      publicationMax: () => 2 * settings.protoMaxBulkLen,
+      dial: (host, port, events) =>
+        network.dial({ host, port, source: store.path('bind-source-addr'), tls: 'tls-cluster' }, events),
+      save: (text, done) =>
+        this.file.save(text, failure => {
+          // Commands may be waiting for it.
+          turns.begin()
+          done(failure)
+        }),
+      deliver: publication => this.deliver(publication),
+      drop: slots => role.lose(slots),
+      stepped: () => role.check(),
+    }
+  }
+
+  private deliver({ type, channel, message }: Publication): void {
+    const { pubsub, busy } = this.server
+    const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
+    const [name, text] = [kept(channel), kept(message)]
+    this.turns.outsideScript(() =>
+      type === 'publish' ? pubsub.publish(name, text) : pubsub.spublish(name, text),
+    )
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * What a shutdown does in cluster mode. With `failover`, a primary has a replica take over first, by a manual
+ * failover; with `safe`, one that still has slots does not shut down.
+ */
+import type { Cluster } from '../../cluster/cluster.ts'
+import { handOver, successors } from '../../cluster/core/manual-failover.ts'
+import type { Replication } from '../../replication/replication.ts'
+import { type Task, waitFor } from '../scheduler/task.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import type { ShutdownStep } from '../shutdown/shutdown.ts'
+
+/** How long a replica has to begin, before the next one is asked. */
+const ASK_NEXT_MS = 500
+/** After the handover, clients are redirected for this long; otherwise they would only see a closed port. */
+const REDIRECT_MS = 200
+
+export function leaveCluster(cluster: Cluster, replication: Replication, turns: Turns): ShutdownStep {
+  const { state } = cluster
+  const { logger, store } = replication.server
+
+  function* handOverSlots(abandoned: () => boolean): Task {
+    const startedAt = turns.nowMs()
+    const deadline = startedAt + store.number('shutdown-timeout') * 1000
+    const isOver = (): boolean => abandoned() || replication.isReplica()
+    logger.notice('Handing over to a replica before shutting down.')
+    for (let asked = 0; !isOver() && turns.nowMs() < deadline; ) {
+      const replicas = successors(state)
+      if (replicas.length === 0) break
+      if (state.manual === null) cluster.change(() => handOver(state, replicas[asked++ % replicas.length]!))
+      yield* turns.until(isOver, Math.min(deadline, turns.nowMs() + ASK_NEXT_MS))
+    }
+    if (!replication.isReplica()) return logger.warning('Nobody took over before the timeout.')
+    const { host, port } = replication.link
+    logger.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
+    yield* turns.sleep(REDIRECT_MS)
+  }
+
+  return function* ({ failover, safe }, abandoned) {
+    if (failover && state.myself.isVoter && successors(state).length > 0) yield* handOverSlots(abandoned)
+    if (cluster.isUnsaved) yield* waitFor(resume => cluster.whenSaved(() => resume()))
+    if (!safe || !state.myself.isVoter) return true
+    logger.warning('This node is a primary with slots, so it is not safe to shut it down.')
+    return false
+  }
+}

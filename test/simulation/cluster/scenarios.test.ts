@@ -1,0 +1,313 @@
+/* The cluster's protocols, one at a time, with real nodes on virtual time. */
+import { expect, test } from 'vitest'
+import { encode } from '../../../server/cluster/bus/encode.ts'
+import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
+import { header } from '../../../server/cluster/core/packets.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
+import { VirtualClient } from '../world/client.ts'
+import { Life } from '../world/life.ts'
+import type { Machine } from '../world/machine.ts'
+import { type ClusterSetup, clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
+import { Writer } from './writer.ts'
+
+type Six = [Machine, Machine, Machine, Machine, Machine, Machine, ...Machine[]]
+
+/** By default three primaries `a`, `b`, `c`, their replicas, and a key of `a`. */
+function formed(setup: Partial<ClusterSetup> = {}, seed = 1) {
+  const directives = ['save ""', ...(setup.directives ?? [])]
+  const shards = new Shards(seed, {
+    shards: 3,
+    servers: 6,
+    nodeTimeoutMs: 15_000,
+    ...setup,
+    directives,
+  }).form()
+  const [a, b, c, ofA, ofB, ofC, secondOfA] = shards.servers as Six
+  return { shards, world: shards.world, key: shards.keys[0]!, a, b, c, ofA, ofB, ofC, secondOfA: secondOfA! }
+}
+
+/** The virtual time until a server accepts a write of the key. */
+function timeUntilServed(shards: Shards, server: Machine, key: string): number {
+  const { world } = shards
+  const start = world.time.now
+  world.runUntil(() => shards.ask(server, `SADD ${key} probe`)?.[0] === ':', 60_000)
+  return world.time.now - start
+}
+
+function expectWhole(shards: Shards, writer: Writer): void {
+  shards.settle()
+  writer.stop()
+  shards.until(() => writer.isStopped)
+  expect(writer.acknowledged.length).toBeGreaterThan(10)
+  expect(writer.missingFrom(shards.ask(shards.owner(writer.key)!, `SMEMBERS ${writer.key}`)!)).toEqual([])
+}
+
+const logOf = ({ log }: Machine): string => log.join('\n')
+
+test('a killed primary is replaced without a wait for the node timeout, and returns as a replica', () => {
+  const { shards, key, a, b, ofA } = formed()
+  a.kill()
+  expect(timeUntilServed(shards, ofA, key)).toBeLessThan(100)
+  a.boot()
+  shards.settle()
+  for (const server of [a, b])
+    expect(shards.ask(server, `GET ${key}`)).toBe(`-MOVED ${slotOf(key)} ${ofA.host}:${PORT}`)
+})
+
+test.each<[string, string[], (server: Machine) => void]>([
+  ['is silent', [], server => server.losePower()],
+  ['is killed under cluster-fast-failover no', ['cluster-fast-failover no'], server => server.kill()],
+])('a primary that %s is replaced after the node timeout', (_, directives, stop) => {
+  const { shards, key, a, ofA } = formed({ nodeTimeoutMs: 2000, directives })
+  stop(a)
+  const ms = timeUntilServed(shards, ofA, key)
+  expect([ms > 2000, ms < 3300]).toEqual([true, true])
+})
+
+test('two of five primaries that die together are both replaced soon', () => {
+  const { shards, a, b } = formed({ shards: 5, servers: 7 })
+  a.kill()
+  b.kill()
+  const times = [0, 1].map(i => timeUntilServed(shards, shards.servers[5 + i]!, shards.keys[i]!))
+  expect(times[0]! + times[1]!).toBeLessThan(1000)
+})
+
+test('the replica with the most data wins', () => {
+  const { shards, world, key, a, ofA, secondOfA } = formed({ servers: 7 })
+  const [ahead, behind] = idOf(ofA) > idOf(secondOfA) ? [ofA, secondOfA] : [secondOfA, ofA]
+  behind.node.replication.link.client!.transport.pause(true)
+  shards.ask(a, `SADD ${key} last`)
+  world.run(10)
+  a.kill()
+  timeUntilServed(shards, ahead, key)
+  shards.until(() => behind.node.replication.link.host === ahead.host)
+  expect(shards.ask(ahead, `SISMEMBER ${key} last`)).toBe(':1')
+})
+
+test('a quick restart of a primary without a replica does not take the cluster down', () => {
+  const { shards, world, b, c } = formed({ servers: 4 })
+  c.kill()
+  world.run(1000)
+  c.boot()
+  shards.settle()
+  expect(logOf(b)).not.toContain('state changed: fail')
+})
+
+test('a primary that returns empty before it was missed does not wipe its replica', () => {
+  const { shards, world, key, a, ofA } = formed({ directives: ['cluster-fast-failover no'] })
+  shards.ask(a, `SADD ${key} kept`)
+  world.run(10)
+  a.kill()
+  a.boot()
+  world.run(100)
+  shards.settle()
+  expect([shards.owner(key)?.host, shards.ask(ofA, `SISMEMBER ${key} kept`)]).toEqual([ofA.host, ':1'])
+  expect(a.node.server.keyspace.keys()).toBe(1)
+})
+
+test('a primary in a minority stops serving, also after a restart', () => {
+  const { shards, world, key, a, ofA } = formed({ nodeTimeoutMs: 5000 })
+  shards.isolate(a)
+  timeUntilServed(shards, ofA, key)
+  world.run(2600)
+  expect(shards.ask(a, `SET ${key} v`)).toBe('-CLUSTERDOWN The cluster is down')
+  a.kill()
+  a.boot()
+  world.run(3000)
+  expect(shards.ask(a, `SET ${key} v`)).toBe('-CLUSTERDOWN The cluster is down')
+  world.network.heal()
+  shards.settle()
+})
+
+test('a voter whose disk fails does not vote until it works again', () => {
+  const { shards, world, key, a, b, ofA } = formed()
+  b.disk.failsSyncs = true
+  expect(shards.ask(b, 'CLUSTER SAVECONFIG')).toMatch(/^-ERR error saving the cluster node config: /)
+  a.kill()
+  world.run(3000)
+  expect(shards.owner(key)).toBeUndefined()
+  b.disk.failsSyncs = false
+  timeUntilServed(shards, ofA, key)
+})
+
+test('CLUSTER FAILOVER and a shutdown with failover lose no write', () => {
+  const { shards, world, key, a, ofA } = formed({ directives: ['shutdown-on-sigterm failover'] })
+  const writer = new Writer(shards, key, 2)
+  world.run(100)
+  shards.demand(ofA, 'CLUSTER FAILOVER')
+  world.run(300)
+  expect(shards.owner(key)).toBe(ofA)
+  ofA.signal('SIGTERM')
+  shards.until(() => !ofA.isRunning)
+  expect(logOf(ofA)).toContain(`Handed over to ${a.host}`)
+  expectWhole(shards, writer)
+})
+
+test('a manual failover without votes ends, and the primary goes on', () => {
+  const { shards, world, key, a, b, c, ofA } = formed()
+  for (const voter of [b, c]) world.network.cut(ofA.host, voter.host)
+  shards.demand(ofA, 'CLUSTER FAILOVER')
+  world.run(50)
+  const ms = timeUntilServed(shards, a, key)
+  expect([ms > 5000, ms < 6500]).toEqual([true, true])
+  expect(logOf(ofA)).toContain('Manual failover timed out.')
+})
+
+test('FORCE needs no primary, and TAKEOVER no majority', () => {
+  const { shards, world, key, a, b, c, ofA, ofB } = formed()
+  a.losePower()
+  shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
+  expect(timeUntilServed(shards, ofA, key)).toBeLessThan(100)
+  for (const server of [b, c]) server.losePower()
+  shards.demand(ofB, 'CLUSTER FAILOVER FORCE')
+  world.run(1000)
+  expect(shards.owner(shards.keys[1]!)).toBeUndefined()
+  shards.demand(ofB, 'CLUSTER FAILOVER TAKEOVER')
+  for (const server of [a, b, c]) server.boot()
+  shards.settle()
+  expect(shards.owner(shards.keys[1]!)).toBe(ofB)
+})
+
+test('quorum writes are refused, live and at the start', () => {
+  const { shards, a } = formed({ shards: 1, servers: 1 })
+  const reason = 'there are no quorum writes in cluster mode'
+  expect(shards.ask(a, 'CONFIG SET quorum-writes fsync')).toContain(reason)
+  expect(() => shards.addServer('quorum-writes fsync').boot()).toThrow(reason)
+})
+
+test('SHUTDOWN SAFE spares a primary with slots', () => {
+  const { shards, a, ofA } = formed({ servers: 4 })
+  expect(shards.ask(a, 'SHUTDOWN SAFE')).toBe('-ERR Errors trying to SHUTDOWN. Check logs.')
+  expect(shards.ask(ofA, 'SHUTDOWN SAFE')).toBeNull()
+})
+
+test('a spare replica migrates to a shard that has lost its own, unless it is told not to', () => {
+  const { shards, world, b, ofA, ofB, secondOfA } = formed({ servers: 7, nodeTimeoutMs: 1000 })
+  const following = (): number =>
+    [ofA, secondOfA].filter(({ node }) => node.replication.link.host === b.host).length
+  const set = (line: string): void => {
+    for (const server of [ofA, secondOfA]) shards.demand(server, `CONFIG SET ${line}`)
+  }
+  set('cluster-migration-barrier 2')
+  ofB.kill()
+  world.run(9000)
+  expect(following()).toBe(0)
+  set('cluster-migration-barrier 1')
+  world.run(3000)
+  expect(following()).toBe(1)
+})
+
+test('a replica that has never had the data of its shard is not elected', () => {
+  const { shards, world, key, a, ofA, ofB } = formed({ nodeTimeoutMs: 1000 })
+  ofA.kill()
+  a.losePower()
+  shards.demand(ofB, `CLUSTER REPLICATE ${idOf(a)}`)
+  world.run(5000)
+  expect(shards.owner(key)).toBeUndefined()
+  expect(logOf(ofB)).toContain('Currently unable to failover: It has not got the data of its shard yet.')
+})
+
+test('one FORGET removes a node everywhere', () => {
+  const { shards, world, a, ofC } = formed({ nodeTimeoutMs: 1000 })
+  shards.demand(a, `CLUSTER FORGET ${idOf(ofC)}`)
+  world.run(3000)
+  expect(shards.servers.filter(server => clusterOf(server).node(idOf(ofC)) !== null)).toEqual([ofC])
+})
+
+test('a primary deletes the keys of a slot that another has taken, and so does its replica', () => {
+  const { shards, world, key, a, b, ofA } = formed()
+  shards.demand(a, `SET ${key} v`)
+  shards.demand(b, `CLUSTER SETSLOT ${slotOf(key)} IMPORTING ${idOf(a)}`)
+  shards.demand(b, `CLUSTER SETSLOT ${slotOf(key)} NODE ${idOf(b)}`)
+  world.run(100)
+  expect([a, ofA].map(server => shards.ask(server, 'DBSIZE'))).toEqual([':0', ':0'])
+})
+
+test('a replica restarts as one, also after CONFIG REWRITE; RESET empties it for good', () => {
+  const { shards, world, key, a, ofA } = formed({ servers: 4, directives: ['appendonly yes'] })
+  const restart = (): void => {
+    ofA.signal('SIGTERM')
+    world.run(1000)
+  }
+  shards.demand(a, `SET ${key} v`)
+  shards.demand(ofA, 'CONFIG REWRITE')
+  restart()
+  shards.settle()
+  expect(shards.ask(ofA, 'DBSIZE')).toBe(':1')
+  shards.demand(ofA, 'CLUSTER RESET HARD')
+  restart()
+  expect([shards.ask(ofA, 'DBSIZE'), clusterOf(ofA).state.members.size]).toEqual([':0', 1])
+  expect(clusterOf(a).topology.myself.replicas[0]!.has(NodeFlag.noAddress)).toBe(true)
+})
+
+test('messages reach every node once, those of a shard channel only its shard', () => {
+  const { shards, world, key, a, ofA } = formed()
+  const subscribers = shards.servers.map(({ host }) => new VirtualClient(world, host))
+  for (const client of subscribers)
+    for (const line of ['SUBSCRIBE news', `SSUBSCRIBE ${key}`]) client.ask(line)
+  shards.ask(a, 'PUBLISH news x')
+  shards.ask(ofA, `SPUBLISH ${key} y`)
+  world.run(50)
+  expect(subscribers.map(({ replies }) => replies.map(reply => reply.at(-1)).join(''))).toEqual([
+    'xy',
+    'x',
+    'x',
+    'xy',
+    'x',
+    'x',
+  ])
+})
+
+test('a link whose peer does not read is closed at cluster-link-sendbuf-limit', () => {
+  const { shards, a, b } = formed({ servers: 3, directives: ['cluster-link-sendbuf-limit 100kb'] })
+  b.pause(1000)
+  for (let i = 0; i < 5; i++) shards.ask(a, `PUBLISH news ${'x'.repeat(50_000)}`)
+  expect(shards.ask(a, 'CLUSTER INFO')).toContain('total_cluster_links_buffer_limit_exceeded:1')
+})
+
+test('a malformed or oversized packet closes its link and nothing else', () => {
+  const { shards, world, a, b } = formed({ servers: 3 })
+  const valid = encode({ type: 'mfstart', header: { ...header(clusterOf(b).state), sender: 'f'.repeat(40) } })
+  const edited = (at: number, value: number): Buffer => Buffer.from(valid).fill(value, at, at + 1)
+  const links = [...clusterOf(a).state.links]
+  const closed = [
+    valid,
+    Buffer.from('GET / HTTP/1.1\r\n\r\n'),
+    edited(4, 127),
+    edited(13, 3),
+    edited(50, 32),
+  ].map(bytes => {
+    let isClosed = false
+    world.network.dial(new Life(world.time, 'client'), a.host, PORT + 10_000, {
+      opened: (socket: Transport) => socket.send(bytes, 0, bytes.length),
+      data() {},
+      closed: () => (isClosed = true),
+    })
+    world.run(20)
+    return isClosed
+  })
+  expect(closed).toEqual([false, true, true, true, true])
+  expect(links.every(({ isOpen }) => isOpen)).toBe(true)
+  expect(shards.illness()).toBeNull()
+})
+
+test.each([
+  [
+    'cluster-secret 0123456789abcdef',
+    'cluster-secret 0123456789abcdeg',
+    'the peer has another cluster-secret',
+  ],
+  ['cluster-secret 0123456789abcdef', 'cluster-secret ""', 'the peer has no cluster-secret'],
+  ['cluster-secret ""', 'cluster-secret 0123456789abcdef', 'this node has none'],
+  ['protected-mode yes', 'protected-mode no', 'protected mode is enabled'],
+])('a node with %s refuses one with %s', (own, other, reason) => {
+  const { shards, world, a } = formed({ shards: 1, servers: 1, nodeTimeoutMs: 1000 })
+  shards.demand(a, `CONFIG SET ${own.replace('""', '')}`)
+  const stranger = shards.addServer(other)
+  stranger.boot()
+  world.run(50)
+  shards.demand(stranger, `CLUSTER MEET ${a.host} ${PORT}`)
+  world.run(1500)
+  expect(logOf(a)).toContain(reason)
+  expect([a, stranger].map(server => clusterOf(server).state.members.size)).toEqual([1, 1])
+})

@@ -1,0 +1,194 @@
+/* Real nodes that form a cluster, by the commands that an operator would send. */
+import type { Cluster } from '../../../server/cluster/cluster.ts'
+import { runTask } from '../../../server/node/scheduler/task.ts'
+import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { Caller } from '../world/caller.ts'
+import { VirtualClient } from '../world/client.ts'
+import { Life } from '../world/life.ts'
+import { Machine } from '../world/machine.ts'
+import { World } from '../world/world.ts'
+
+export const PORT = 6379
+/** The init system's delay before it starts a process again that has ended by itself. */
+const RESTART_MS = 300
+const OPERATOR_TIMEOUT_MS = 5000
+
+export interface ClusterSetup {
+  readonly shards: number
+  /** The first are the primaries; the others are dealt out to them as replicas. */
+  readonly servers: number
+  readonly nodeTimeoutMs: number
+  /** Lines of every configuration file. */
+  readonly directives: readonly string[]
+}
+
+export function clusterOf({ node }: Machine): Cluster {
+  return node.cluster!
+}
+
+export function idOf(server: Machine): string {
+  return clusterOf(server).topology.myself.id
+}
+
+export function slotOf(key: string): number {
+  return keySlot(Buffer.from(key), 0, key.length)
+}
+
+export class Shards {
+  readonly world: World
+  readonly setup: ClusterSetup
+  readonly servers: Machine[] = []
+  /** For each shard, a key in the slots that it begins with. */
+  readonly keys: string[] = []
+  private readonly operator: Life
+
+  /** No process runs yet. */
+  constructor(seed: number, setup: ClusterSetup) {
+    this.world = new World(seed)
+    this.setup = setup
+    this.operator = new Life(this.world.time, 'operator')
+    for (let i = 0; i < setup.servers; i++) this.addServer()
+    for (let shard = 0, n = 0; shard < setup.shards; n++) {
+      const slot = slotOf(`k${n}`)
+      if (slot < this.firstSlot(shard) || slot >= this.firstSlot(shard + 1)) continue
+      this.keys.push(`k${n}`)
+      shard++
+      n = 0
+    }
+  }
+
+  addServer(...more: string[]): Machine {
+    const { nodeTimeoutMs, directives } = this.setup
+    const lines = ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives, ...more]
+    const server = new Machine(this.world, `10.0.1.${this.servers.length + 1}`, lines.join('\n'))
+    server.onExit = code => code === 0 && this.bootIn(server, RESTART_MS)
+    this.servers.push(server)
+    return server
+  }
+
+  firstSlot(shard: number): number {
+    return Math.floor((shard * SLOT_COUNT) / this.setup.shards)
+  }
+
+  /** Starts the processes, and returns when the cluster is whole. */
+  form(): this {
+    const { servers, world, setup } = this
+    for (const server of servers) server.boot()
+    world.runUntil(() => servers.every(({ isReady }) => isReady))
+    servers.forEach((server, i) => {
+      this.demand(server, `CLUSTER SET-CONFIG-EPOCH ${i + 1}`)
+      if (i < setup.shards)
+        this.demand(server, `CLUSTER ADDSLOTSRANGE ${this.firstSlot(i)} ${this.firstSlot(i + 1) - 1}`)
+    })
+    for (const server of servers.slice(1)) this.demand(server, `CLUSTER MEET ${servers[0]!.host} ${PORT}`)
+    this.until(() => servers.every(server => clusterOf(server).state.peers().length === servers.length - 1))
+    servers.forEach((server, i) => {
+      if (i >= setup.shards) this.demand(server, `CLUSTER REPLICATE ${idOf(servers[i % setup.shards]!)}`)
+    })
+    this.settle()
+    return this
+  }
+
+  /** Lets time pass until the reply has come; it is raw RESP, without the last line end. */
+  ask(server: Machine, line: string): string | null {
+    const client = new VirtualClient(this.world, server.host)
+    const reply = client.ask(line)
+    client.close()
+    return reply
+  }
+
+  /** Like `ask`; throws unless the reply is OK. */
+  demand(server: Machine, line: string): void {
+    const reply = this.ask(server, line)
+    if (reply !== '+OK') throw new Error(`${server.host} ${line}: ${reply}`)
+  }
+
+  /** Sends requests one after the other while time passes, as far as the replies are OK. */
+  command(...requests: [Machine, string][]): void {
+    const { world, operator } = this
+    runTask(
+      (function* () {
+        for (const [{ host }, line] of requests) {
+          const caller = new Caller(world.network, operator, host, PORT)
+          const [reply = 'no reply'] = yield* caller.ask([line], OPERATOR_TIMEOUT_MS)
+          caller.close()
+          world.note('operator', `${host} ${line}: ${reply}`)
+          if (reply !== '+OK') return
+        }
+      })(),
+    )
+  }
+
+  bootIn(server: Machine, ms: number): void {
+    this.world.time.after(ms, () => {
+      if (server.isRunning) return
+      this.world.note('*', `${server.host} starts`)
+      server.boot()
+    })
+  }
+
+  /** Nothing passes between these and the other servers, until the network is healed. */
+  isolate(...inside: Machine[]): void {
+    for (const { host } of inside) {
+      for (const other of this.servers.filter(each => !inside.includes(each))) {
+        this.world.network.cut(host, other.host)
+        this.world.network.cut(other.host, host)
+      }
+    }
+  }
+
+  /** Like `World.runUntil`, in larger steps. */
+  until(holds: () => boolean, withinMs = 60_000): void {
+    const deadline = this.world.time.now + withinMs
+    while (!holds() && this.world.time.now < deadline) this.world.run(50)
+    this.world.runUntil(holds, 0)
+  }
+
+  settle(): void {
+    const deadline = this.world.time.now + 60_000
+    while (this.illness() !== null && this.world.time.now < deadline) this.world.run(100)
+    if (this.illness() !== null)
+      throw new Error(`${this.illness()}\n${this.world.trace.slice(-40).join('\n')}`)
+  }
+
+  /** Null if all nodes run, serve, agree on slots and roles, and all replicas have their primary's stream. */
+  illness(): string | null {
+    const { servers } = this
+    for (const server of servers) {
+      if (!server.isReady) return `${server.host} is not ready`
+      const { state, topology } = clusterOf(server)
+      const { replication } = server.node
+      if (!topology.isUp) return `the cluster is down for ${server.host}`
+      const failing = state.peers().find(node => node.isFailing)
+      if (failing !== undefined) return `${server.host} suspects ${failing.ip}`
+      const primary = servers.find(each => idOf(each) === topology.myself.primary?.id)
+      if (replication.isReplica() !== (primary !== undefined)) return `${server.host} is not in its role`
+      if (primary !== undefined && (!replication.linkUp() || replication.link.host !== primary.host)) {
+        return `${server.host} does not have the stream of ${primary.host}`
+      }
+    }
+    const views = servers.map(viewOf)
+    const odd = views.findIndex(view => view !== views[0])
+    return odd < 0
+      ? null
+      : `${servers[0]!.host} and ${servers[odd]!.host} disagree:\n${views[0]}\n${views[odd]}`
+  }
+
+  /** The running server that takes itself for the owner of a key. */
+  owner(key: string): Machine | undefined {
+    return this.servers.find(server => {
+      if (!server.isReady) return false
+      const { topology } = clusterOf(server)
+      return topology.owner(slotOf(key)) === topology.myself
+    })
+  }
+}
+
+function viewOf(server: Machine): string {
+  const cluster = clusterOf(server)
+  const roles = [...cluster.state.members.values()].map(({ ip, primary }) => `${ip}>${primary?.ip ?? ''}`)
+  const slots = cluster
+    .ranges()
+    .map(({ first, last, owner }) => `${first}-${last}@${owner.ip}#${owner.configEpoch}`)
+  return [...roles.sort(), ...slots].join(' ')
+}
