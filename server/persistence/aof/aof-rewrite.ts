@@ -165,8 +165,9 @@ export class AofRewrite {
     )
     if (this.file !== null) {
       const header = headerOf(replicationLog, streamDb())
-      const size = writeFirstLines(this.file, replicationLog, origin())
-      this.events.began({ file: this.file, at: replicationLog.end, header, size, enter: this.enter })
+      const unsynced = writeFirstLines(this.file, replicationLog, origin())
+      const { file, enter } = this
+      this.events.began({ file, at: replicationLog.end, header, size: unsynced.length, unsynced, enter })
     }
     if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
     const name = directory.file(this.manifest.base!.name)

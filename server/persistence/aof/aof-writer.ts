@@ -39,6 +39,13 @@ interface Flush {
   readonly done: (error: string | null) => void
 }
 
+/** What is durable of the current file: bytes and annotations; and what had to be written next. */
+interface SyncedPart {
+  readonly size: number
+  readonly taken: number
+  readonly lead: Uint8Array
+}
+
 interface WriterEvents {
   /** Something was written or synced, or failed. */
   progress(): void
@@ -76,13 +83,7 @@ export class AofWriter implements LogReader {
   private seen: number
   /** Must be written before the log's next byte: a header, an annotation. */
   private lead: Uint8Array
-  /**
-   * How much of the current file is durable, in bytes; and how many annotations, and what had to be written
-   * first.
-   */
-  private syncedSize: number
-  private syncedTaken: number
-  private syncedLead: Uint8Array
+  private synced: SyncedPart
   private writing: boolean
   private syncing: boolean
   /** After a failed sync, until the file is cut back to what is durable. */
@@ -114,9 +115,7 @@ export class AofWriter implements LogReader {
     this.annotations = new Annotations()
     this.seen = segment.at
     this.lead = segment.header
-    this.syncedSize = segment.size
-    this.syncedTaken = 0
-    this.syncedLead = this.lead
+    this.synced = syncedPart(segment, 0)
     this.writing = false
     this.syncing = false
     this.syncedAt = server.keyspace.state.now
@@ -326,7 +325,7 @@ export class AofWriter implements LogReader {
     const turns = next !== null && this.written === next.at
     const flushed = flushing !== null && this.written >= flushing.at
     if ((!turns && !flushed) || this.syncing) return
-    if (this.durable < this.written || this.syncedSize < this.size) this.sync()
+    if (this.durable < this.written || this.synced.size < this.size) this.sync()
     else if (turns) this.turnOver(next)
     else this.endFlush(null)
   }
@@ -351,7 +350,7 @@ export class AofWriter implements LogReader {
     this.next = null
     this.size = next.size
     this.lead = next.header
-    this.keepSynced(next.size, this.annotations.taken, next.header)
+    this.synced = syncedPart(next, this.annotations.taken)
     this.recovered(null, this.syncError)
   }
 
@@ -460,15 +459,9 @@ export class AofWriter implements LogReader {
       }
       assert(written >= this.durable, 'what is synced stays synced')
       this.durable = written
-      this.keepSynced(size, taken, lead)
+      this.synced = { size, taken, lead }
       this.recovered(this.writeError, null)
     })
-  }
-
-  private keepSynced(size: number, taken: number, lead: Uint8Array): void {
-    this.syncedSize = size
-    this.syncedTaken = taken
-    this.syncedLead = lead
   }
 
   /** After a failed sync: writes again what the log still has of the affected bytes. */
@@ -479,18 +472,23 @@ export class AofWriter implements LogReader {
     this.written = this.durable
     this.target = this.durable
     this.writing = true
-    this.segment.file.truncate(this.syncedSize, refusal => {
+    this.segment.file.truncate(this.synced.size, refusal => {
       this.writing = false
       if (this.gone) return
       // The file may be shorter all the same, so nothing can go on before this has succeeded.
       if (refusal !== null) return this.failed(`Fail to fsync the AOF file: ${refusal}`, false)
       this.rewinding = false
-      this.size = this.syncedSize
-      this.annotations.rewind(this.syncedTaken)
-      this.lead = this.syncedLead
+      this.size = this.synced.size
+      this.annotations.rewind(this.synced.taken)
+      this.lead = this.synced.lead
       if (this.flushing !== null) this.work()
     })
   }
+}
+
+function syncedPart({ size, unsynced, header }: Segment, taken: number): SyncedPart {
+  const lead = unsynced.length === 0 ? header : Buffer.concat([unsynced, header])
+  return { size: size - unsynced.length, taken, lead }
 }
 
 const FULL = 'No space left on device'

@@ -197,8 +197,17 @@ export class Aof implements LogFile {
         files.clean()
         done(null)
       }
-      if (known) named(null)
-      else files.save(next, named)
+      if (!known) return files.save(next, named)
+      if (sizes.last === 0) return named(null)
+      // A killed process leaves bytes that are not synced. If they are lost, nothing may follow the hole.
+      file.sync(failure => {
+        if (failure === null) return named(null)
+        logger.warning(`Fail to fsync the AOF file: ${failure}. It is made anew.`)
+        file.close()
+        this.state = 'starting'
+        this.scheduled = true
+        done(null)
+      })
     }
     const path = files.directory.file(name)
     if (known) this.parts.appendDisk.open(path, opened)

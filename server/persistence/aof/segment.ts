@@ -4,6 +4,8 @@ import type { CommandLog } from '../../log/command-log.ts'
 import type { AppendFile } from './append-disk.ts'
 import { offsetLine, originLine } from './place-line.ts'
 
+const NOTHING = new Uint8Array(0)
+
 /** A file that part of the log is written to. */
 export interface Segment {
   readonly file: AppendFile
@@ -13,6 +15,8 @@ export interface Segment {
   readonly header: Uint8Array
   /** Its current size in bytes. */
   readonly size: number
+  /** The last of those bytes, which are not synced yet: a failed sync may lose them. */
+  readonly unsynced: Uint8Array
   /**
    * Called before the first write to it, when everything earlier is durable; called again until it succeeds.
    */
@@ -24,23 +28,23 @@ export interface Segment {
  * when the next write will select one. That SELECT is not part of the log, so the offset follows it.
  */
 export function headerOf(log: CommandLog, db: number): Uint8Array {
-  if (db < 0) return new Uint8Array(0)
+  if (db < 0) return NOTHING
   const select = latin1Bytes(`*2\r\n$6\r\nSELECT\r\n$${String(db).length}\r\n${db}\r\n`)
   return log.replicated ? Buffer.concat([select, offsetLine(log.end)]) : select
 }
 
 /**
  * Writes the origin and offset of replicated data into a new file at once, since no command may follow.
- * Returns the number of bytes written.
+ * Returns what was written.
  */
-export function writeFirstLines(file: AppendFile, log: CommandLog, origin: string | null): number {
+export function writeFirstLines(file: AppendFile, log: CommandLog, origin: string | null): Uint8Array {
   const lines = origin === null ? [] : [originLine(origin)]
   if (log.replicated) lines.push(offsetLine(log.end))
   const bytes = Buffer.concat(lines)
-  return bytes.length > 0 && file.writeWholeNow(bytes) ? bytes.length : 0
+  return bytes.length > 0 && file.writeWholeNow(bytes) ? bytes : NOTHING
 }
 
 /** The segment that continues a file of `size` bytes, which the manifest names already. */
 export function continuing(file: AppendFile, size: number, log: CommandLog, db: number): Segment {
-  return { file, at: log.end, header: headerOf(log, db), size, enter: done => done(null) }
+  return { file, at: log.end, header: headerOf(log, db), size, unsynced: NOTHING, enter: done => done(null) }
 }
