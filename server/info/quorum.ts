@@ -19,8 +19,7 @@ function membersOf({ leader, parts, set }: Quorum): MemberInfo[] {
     const offset = leader.confirmedBy(member.id)
     if (member.id === parts.file.state.id) return { ...member, state: 'leader', offset }
     const contact = leader.contact(member.id)
-    if (!leader.isHeard(contact) || contact.link!.failure !== null)
-      return { ...member, state: 'down', offset }
+    if (!leader.isOnline(contact)) return { ...member, state: 'down', offset }
     const confirms = offset >= 0 && parts.replication.primary.peers.has(contact.peer!)
     return { ...member, state: confirms ? 'online' : 'syncing', offset }
   })

@@ -17,13 +17,20 @@ export function answer(quorum: Quorum, sent: Request, client: Client): Receipt |
     return follower.receipt(accepted, seen)
   }
   const { kind, from, set } = request
-  const ours = set !== null && set.id === quorum.set?.id && !parts.server.loading
-  if (ours && leadership.leader === null) follower.learn(set)
-  if (kind === 'join' || (ours && kind === 'probe')) parts.callers.add(from, set, CALLER_MS)
-  if (kind === 'join') leadership.leader?.sendHeartbeats(false)
-  if (kind === 'take-over' && ours && stream.governs) leadership.stand(true)
+  if (parts.server.loading || from.id === parts.file.state.id) return reportOf(quorum, false, seen)
+  if (leadership.leader === null || set?.id !== quorum.set?.id) follower.learn(set)
+  const related = set !== null && set.origin === quorum.set?.origin
+  if (kind === 'join' || (kind === 'probe' && (related || !stream.governs)))
+    parts.callers.add(from, set, CALLER_MS)
+  if (kind === 'join') leadership.leader?.invite(from)
+  if (kind === 'take-over' && set?.id === quorum.set?.id && stream.governs) leadership.stand(true)
+  return reportOf(quorum, request.kind === 'fence' && follower.fence(request), seen)
+}
+
+function reportOf(quorum: Quorum, accepted: boolean, seen: string): Report {
+  const { follower, leadership, parts } = quorum
   return {
-    ...follower.report(request.kind === 'fence' && follower.fence(request), seen),
+    ...follower.report(accepted, seen),
     leading: leadership.leader !== null,
     asynchronous: !parts.replication.isReplica() && !quorum.enforced,
   }

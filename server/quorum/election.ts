@@ -11,7 +11,7 @@
 import type { Follower } from './follower.ts'
 import type { MemberLink } from './member-links.ts'
 import { type Report, type Request, readReport } from './messages.ts'
-import { followMember, type Parts, self } from './parts.ts'
+import { followMember, isSelf, type Parts, self } from './parts.ts'
 import {
   type Address,
   governs,
@@ -93,10 +93,10 @@ export class Election {
   }
 
   private links(): Set<MemberLink> {
-    const { callers, file, links } = this.parts
-    const others = this.set.members.filter(({ id }) => id !== file.state.id)
-    // A member's address may have changed.
-    return new Set([...others, ...callers.members()].map(address => links.to(address)))
+    const { callers, links } = this.parts
+    // Addresses may have changed, ours too.
+    const addresses = [...this.set.members, ...callers.members()]
+    return new Set(addresses.filter(each => !isSelf(this.parts, each)).map(address => links.to(address)))
   }
 
   private ask(link: MemberLink): void {
@@ -113,9 +113,9 @@ export class Election {
 
   private hear(answer: Answer): void {
     const { report } = answer
-    // A later generation has to invite us: this may be the server of another deployment.
-    if (report.set?.id !== this.set.id) return
+    this.parts.seenAs ||= report.seen
     this.follower.learn(report.set)
+    if (report.set?.id !== this.set.id) return
     const earlier = this.answers.get(report.id)
     // A promise stays valid, but the data of a server that has restarted or gone on may be gone.
     const changed = earlier?.report.accepted && (!report.accepted || report.replid !== earlier.report.replid)

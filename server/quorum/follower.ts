@@ -61,7 +61,7 @@ export class Follower {
   learn(set: SyncSet | null): boolean {
     const { file } = this.parts
     const ours = file.state.set
-    if (set !== null && ours !== null && replaces(set, ours)) this.adopt(set)
+    if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours)) this.adopt(set)
     return file.failure === null
   }
 
@@ -101,9 +101,7 @@ export class Follower {
   /** Returns whether the candidate has our promise. */
   fence({ from, set, epoch }: Fence): boolean {
     const { file, server } = this.parts
-    if (server.loading || set.id !== file.state.set?.id) return false
-    this.learn(set)
-    if (!governs(file.state.set)) return false
+    if (!governs(file.state.set) || set.id !== file.state.set.id) return false
     if (epoch > file.state.epoch) {
       server.logger.notice(`Quorum: fenced by ${nameOf(from)}, candidate for epoch ${epoch}.`)
       this.superseded()
@@ -134,7 +132,7 @@ export class Follower {
     const { file, server } = this.parts
     const { from, set } = beat
     if (set.mode === 'no') {
-      if (set.id === file.state.set?.id) this.learn(set)
+      if (!server.loading) this.learn(set)
       return false
     }
     if (server.loading || from.id === file.state.id || !this.accepts(beat)) return false
@@ -152,12 +150,12 @@ export class Follower {
     return true
   }
 
-  private accepts({ set, to, replid }: Heartbeat): boolean {
+  private accepts({ set, replid }: Heartbeat): boolean {
     const { file, replication, server } = this.parts
-    const { set: ours, epoch, id } = file.state
+    const { set: ours, epoch } = file.state
     if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch
-    // An address may have passed to a server that has nothing to do with the sender.
-    if (governs(ours)) return set.generation > ours.generation && to === id
+    if (governs(ours)) return replaces(set, ours)
+    // The address may have passed to a server that has nothing to do with the sender.
     if (set.id === this.left) return false
     return replication.history.id === replid && replication.linkUp() && server.store.bool('replica-announced')
   }

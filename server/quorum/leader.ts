@@ -42,7 +42,7 @@ interface Contact {
   /** It has replies that wait for the commit offset; and the offset that it was last told. */
   waiting: boolean
   told: number
-  /** Another server answers at its address. */
+  /** A new server answers at its address. */
   displaced: boolean
 }
 
@@ -56,8 +56,6 @@ export class Leader {
   /** A member has promised a later epoch to a candidate that is no longer at work. */
   private readonly outdated: () => void
   private readonly since: number
-  /** The host by which the members know us, if we announce none. */
-  private seenAs = ''
   private over = false
 
   /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
@@ -109,18 +107,25 @@ export class Leader {
 
   /** `anyway`: also where an earlier one is unanswered. */
   sendHeartbeats(anyway: boolean): void {
-    const { file, links, replication } = this.parts
-    const targets = new Map<MemberLink, string>()
-    for (const peer of replication.primary.peers) {
-      if (peer.knowsQuorum && peer.port !== 0) targets.set(links.to({ host: peer.ip, port: peer.port }), '')
-    }
-    for (const member of [...this.set.members, ...this.parts.callers.members()]) {
-      if (member.id !== file.state.id) targets.set(links.to(member), member.id)
-    }
-    for (const [link, id] of targets) if (anyway || link.idle) this.beat(link, id)
+    const { callers, file, links, replication } = this.parts
+    const replicas = [...replication.primary.peers].filter(
+      ({ knowsQuorum, port }) => knowsQuorum && port !== 0,
+    )
+    const targets = [
+      ...this.set.members.filter(({ id }) => id !== file.state.id),
+      ...replicas.map(({ ip, port }) => ({ host: ip, port })),
+      ...callers.members(),
+    ]
+    for (const link of new Set(targets.map(address => links.to(address))))
+      if (anyway || link.idle) this.beat(link)
   }
 
-  private beat(link: MemberLink, to: string): void {
+  invite(address: Address): void {
+    const link = this.parts.links.to(address)
+    if (link.idle) this.beat(link)
+  }
+
+  private beat(link: MemberLink): void {
     const { parts, set, tenure } = this
     const { confirmation, replicationLog } = parts.server
     const commit = confirmation.commit.offset
@@ -130,7 +135,6 @@ export class Leader {
       kind: 'heartbeat',
       from,
       set,
-      to,
       replid,
       mark,
       commit,
@@ -146,23 +150,17 @@ export class Leader {
   private answered(link: MemberLink, { set, commit }: Heartbeat, receipt: Receipt, sentAt: number): void {
     const { id, accepted, epoch, backs } = receipt
     const { file } = this.parts
+    const isMember = this.set.members.some(member => member.id === id)
     const there = this.set.members.find(member => sameAddress(member, link.address))
-    if (there !== undefined && there.id !== id) this.contact(there.id).displaced = true
+    if (there !== undefined && !isMember && accepted) this.contact(there.id).displaced = true
     if (!accepted) {
-      const isMember = this.set.members.some(member => member.id === id)
       if (isMember && epoch > set.epoch && (backs === '' || backs === file.state.id)) this.outdated()
       return
     }
     const contact = this.contact(id)
     // Two addresses may lead to one server, and two servers may have copies of one state file.
-    if (
-      contact.link !== link &&
-      contact.link?.failure === null &&
-      this.isHeard(contact) &&
-      !contact.displaced
-    ) {
-      return
-    }
+    if (contact.link !== link && this.isOnline(contact)) return
+    for (const other of this.contacts.values()) if (other.link === link) other.link = null
     contact.link = link
     contact.heardAt = this.parts.now()
     contact.displaced = false
@@ -170,10 +168,14 @@ export class Leader {
     contact.waiting = receipt.waiting
     contact.told = commit
     if (!set.founding) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
-    this.seenAs ||= receipt.seen
+    this.parts.seenAs ||= receipt.seen
     this.renew()
-    this.tellCommit(id, contact)
+    this.tellCommit(contact)
     this.reconfigure()
+  }
+
+  isOnline(contact: Contact): boolean {
+    return this.isHeard(contact) && contact.link!.failure === null
   }
 
   isHeard({ link, heardAt }: Contact): boolean {
@@ -182,10 +184,10 @@ export class Leader {
 
   /** That member may now tell a candidate that we are dead, so its grant no longer counts. */
   lost(link: MemberLink): void {
-    for (const [id, contact] of this.contacts) {
+    for (const contact of this.contacts.values()) {
       if (contact.link !== link) continue
       contact.grantedUntil = 0
-      this.beat(link, id)
+      this.beat(link)
     }
     this.renew()
   }
@@ -211,7 +213,7 @@ export class Leader {
     contact.level = level
     contact.waiting = waiting
     this.advance()
-    this.tellCommit(id, contact)
+    this.tellCommit(contact)
     if (first) this.parts.after(0, () => this.reconfigure())
   }
 
@@ -230,11 +232,11 @@ export class Leader {
     const offset = reachedByMajority(this.set, id => this.confirmedBy(id))
     if (offset <= commit.offset || offset < this.tenure.from || this.set.founding) return
     commit.advance(offset)
-    for (const [id, contact] of this.contacts) this.tellCommit(id, contact)
+    for (const contact of this.contacts.values()) this.tellCommit(contact)
   }
 
-  private tellCommit(id: string, { link, waiting, told }: Contact): void {
-    if (waiting && link?.idle && told < this.parts.server.confirmation.commit.offset) this.beat(link, id)
+  private tellCommit({ link, waiting, told }: Contact): void {
+    if (waiting && link?.idle && told < this.parts.server.confirmation.commit.offset) this.beat(link)
   }
 
   // The set -------------------------------------------------------------------------------------------------
@@ -282,7 +284,7 @@ export class Leader {
     const { parts, set } = this
     const me = self(parts)
     const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
-    const host = me.host || this.seenAs || (listed(me.id)?.host ?? '')
+    const host = me.host || parts.seenAs || (listed(me.id)?.host ?? '')
     const { commit } = parts.server.confirmation
     // A replica under load is always a moment behind.
     const target = Math.max(this.tenure.from, commit.recentOffset)

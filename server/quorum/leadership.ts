@@ -63,7 +63,7 @@ export class Leadership {
   /** Founds a sync set, which gets its members when enough replicas have caught up. */
   found(): void {
     const { set } = this.parts.file.state
-    this.lead(this.newSet(set === null ? 1 : set.generation + (set.founding ? 0 : 1), true))
+    this.lead(this.newSet(set, set === null ? 1 : set.generation + (set.founding ? 0 : 1), true))
   }
 
   /** QUORUM ACCEPT-LOSS: goes on with this server's data, at first alone. */
@@ -71,14 +71,15 @@ export class Leadership {
     const { callers, file, server } = this.parts
     const { set } = file.state
     for (const member of set?.members ?? []) callers.add(member, set, INVITED_MS)
-    const known = [set, ...callers.list().map(caller => caller.set)]
-    const generation = 1 + Math.max(...known.map(each => each?.generation ?? 0))
+    // A server without a set of its own continues that of the members that call it.
+    const last = governs(set) ? set : (callers.list().findLast(caller => governs(caller.set))?.set ?? set)
+    const generation = (last?.generation ?? 0) + 1
     server.logger.warning(
       `Quorum: going on with the data of this server, in generation ${generation}. Writes that it lacks ` +
         'are lost.',
     )
     server.confirmation.commit.giveUp()
-    this.lead(this.newSet(generation, false))
+    this.lead(this.newSet(last, generation, false))
   }
 
   /** Resigns, and asks that member to stand for election. */
@@ -104,13 +105,15 @@ export class Leadership {
     if (leader !== null || election !== null) parts.changed()
   }
 
-  private newSet(generation: number, founding: boolean): SyncSet {
+  private newSet(last: SyncSet | null, generation: number, founding: boolean): SyncSet {
     const { parts } = this
     const { set } = parts.file.state
     const { random, settings, store } = parts.server
     const me = self(parts)
+    const id = random.hex(40)
     return {
-      id: random.hex(40),
+      id,
+      origin: last?.origin ?? id,
       generation,
       epoch: 1,
       leader: me.id,

@@ -7,7 +7,7 @@ export interface Standing {
   readonly member: Member
   /** It answers, and has the committed writes. */
   readonly caughtUp: boolean
-  /** It has not answered for long, or another server answers at its address. */
+  /** It has not answered for long, or a new server answers at its address. */
   readonly gone: boolean
 }
 

@@ -26,8 +26,6 @@ export interface Heartbeat {
   readonly kind: 'heartbeat'
   readonly from: Member
   readonly set: SyncSet
-  /** The ID of the receiver, if it was a member of an earlier generation or has asked to join; or ''. */
-  readonly to: string
   /** The replication ID of the epoch, and the offsets after its first entry, committed, and logged. */
   readonly replid: string
   readonly mark: number
@@ -84,7 +82,6 @@ const HEARTBEAT = record({
   kind: oneOf(['heartbeat']),
   from: member,
   set: syncSet,
-  to: id,
   replid: id,
   mark: count,
   commit: count,

@@ -15,6 +15,8 @@ export interface Parts {
   readonly holdings: Holdings
   readonly links: MemberLinks
   readonly callers: Callers
+  /** The host that another member has first seen our requests come from; '' before that. */
+  seenAs: string
   /** Monotonic ms. */
   now(): number
   /** Runs `work` in a turn in `ms`, or after the script that is suspended then. */
@@ -27,6 +29,12 @@ export interface Parts {
 export function self({ file, replication, server }: Parts): Member {
   const host = server.store.text('replica-announce-ip')
   return { id: file.state.id, host, port: replication.wiring.ownPort() }
+}
+
+/** Whether that is our entry in the set, as far as we can tell. */
+export function isSelf(parts: Parts, { id, host, port }: Member): boolean {
+  const me = self(parts)
+  return id === me.id && port === me.port && host === (me.host || parts.seenAs || host)
 }
 
 /** Follows a server without REPLICAOF. The clients of a primary have to look for the new one. */

@@ -51,6 +51,7 @@ export class Quorum {
       holdings: new Holdings(server, history, file, world.bootId),
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
+      seenAs: '',
       now,
       after: (ms, work) => world.after(ms, () => server.outsideScript(work)),
       changed: () => this.refresh(),

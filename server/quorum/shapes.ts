@@ -35,6 +35,7 @@ export const member: Shape = record({ id, host: word, port })
 
 export const syncSet: Shape = record({
   id,
+  origin: id,
   generation: count,
   epoch: count,
   leader: id,

@@ -3,8 +3,8 @@ import type { Consensus } from '../replication/consensus.ts'
 import type { Follower } from './follower.ts'
 import type { Leadership } from './leadership.ts'
 import { readReport } from './messages.ts'
-import { type Parts, self } from './parts.ts'
-import { type Address, governs } from './sync-set.ts'
+import { isSelf, type Parts, self } from './parts.ts'
+import { type Address, governs, sameAddress } from './sync-set.ts'
 
 export class QuorumStream implements Consensus {
   /**
@@ -30,21 +30,27 @@ export class QuorumStream implements Consensus {
 
   /** On a replica that does not stand for election. */
   tick(): void {
-    if (this.governs ? this.follower.leader === null : !this.asynchronous) this.join()
+    const { parts } = this
+    const { set } = parts.file.state
+    if (governs(set) ? this.follower.backs !== '' && this.mayConnect() : this.asynchronous) return
+    this.join(parts.replication.link)
+    // Our address may have changed, or the leader may have removed us.
+    if (governs(set)) for (const member of set.members) if (!isSelf(parts, member)) this.join(member)
   }
 
-  /** Asks our primary to contact us, and learns whether it has a sync set. */
-  private join(): void {
+  /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */
+  private join(address: Address): void {
     const { parts } = this
     const { file, replication } = parts
-    const link = parts.links.to(replication.link)
+    const link = parts.links.to(address)
     if (!link.idle) return
     link.ask({ kind: 'join', from: self(parts), set: file.state.set }, text => {
       const report = text === null ? null : readReport(text)
       if (!replication.isReplica()) return
-      if (report !== null && report.set?.id === file.state.set?.id) this.follower.learn(report.set)
-      const isOlder = link.failure?.startsWith('-ERR') === true
-      if (!this.governs) this.asynchronous ||= report?.asynchronous ?? isOlder
+      parts.seenAs ||= report?.seen ?? ''
+      this.follower.learn(report?.set ?? null)
+      if (this.governs || !sameAddress(link.address, replication.link)) return
+      this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
     })
   }
 
@@ -92,7 +98,7 @@ export class QuorumStream implements Consensus {
     if (replication.isReplica()) {
       if (!leadership.election?.pullsFrom(link)) leadership.withdraw()
       follower.pointedAt(link)
-      if (!this.mayConnect() && !server.loading) this.join()
+      if (!this.mayConnect() && !server.loading) this.join(link)
     }
     parts.changed()
   }

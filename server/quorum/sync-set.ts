@@ -14,6 +14,8 @@ export interface Member extends Address {
 export interface SyncSet {
   /** Random, and the same in all versions. */
   readonly id: string
+  /** The ID of the first generation. An address may pass to a server of another deployment. */
+  readonly origin: string
   /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
   readonly generation: number
   /** The epoch and the ID of the leader that made this version. */
@@ -52,7 +54,7 @@ export function reachedByMajority(set: SyncSet, reached: (id: string) => number)
 
 /** Whether `a` replaces `b`. Nothing replaces a dissolved set but a later generation. */
 export function replaces(a: SyncSet, b: SyncSet): boolean {
-  if (a.id !== b.id) return a.generation > b.generation
+  if (a.id !== b.id) return a.origin === b.origin && a.generation > b.generation
   if (a.mode === 'no' || b.mode === 'no') return b.mode !== 'no'
   return a.epoch === b.epoch ? a.version > b.version : a.epoch > b.epoch
 }

@@ -48,7 +48,7 @@ export function troubleOf({ follower, leadership, parts, state }: Condition): st
 function troubleOfLeader(parts: Parts, leader: Leader, set: SyncSet): string | null {
   const { file, server } = parts
   const { length } = set.members
-  const heard = set.members.filter(({ id }) => id === file.state.id || leader.isHeard(leader.contact(id)))
+  const heard = set.members.filter(({ id }) => id === file.state.id || leader.isOnline(leader.contact(id)))
   if (!leader.hasLease) return `${heard.length} of ${length} members answer, ${majority(set)} are needed`
   const least = server.store.number('quorum-min-servers')
   if (length < least) return `the sync set has only ${length} of ${least} servers (quorum-min-servers)`
