@@ -6,6 +6,7 @@
 import { userFile } from '../../shared/acl/user-file.ts'
 import type { Users } from '../../shared/acl/users.ts'
 import type { Client } from '../../shared/client/client.ts'
+import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { CommandHost, UserFile } from '../../shared/command/context.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
@@ -53,6 +54,9 @@ export class ServerHost implements CommandHost {
 
   close(client: Client, now: boolean): void {
     const { dismissals } = this.engine.waiting
+    const { current } = this.server.clients
+    // A sentinel means applications, which should ask it again. This would cost the new primary its lease.
+    if (client.name === MEMBER_NAME && current !== null && isSentinel(current)) return
     const fed = client.class() === 'master' || client.class() === 'replica'
     if (now && dismissals.replaceKills && !fed) dismissals.add(client)
     else this.server.close(client, now)

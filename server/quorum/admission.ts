@@ -3,12 +3,12 @@
  * an election takes only a moment; after `quorum-timeout` they are refused, and nothing of them is applied.
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { isSentinel } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
 import type { CommitRule } from '../log/commit.ts'
-import { isSentinel } from '../replication/known-sentinels.ts'
 import type { Parts } from './parts.ts'
 
 /** Commands that run scripts have `no_mandatory_keys`. */
@@ -103,7 +103,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null {
-    if (((flags & DATA) === 0 && entry.name !== 'exec') || client.has(OF_REPLICATION)) return null
+    if ((flags & DATA) === 0 || client.has(OF_REPLICATION)) return null
     const waits = this.waitsForCommit(client)
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null

@@ -1,5 +1,7 @@
 /** Answers the requests of other members. */
+
 import type { Client } from '../../shared/client/client.ts'
+import { MEMBER_NAME } from '../../shared/client/peers.ts'
 import { hostOf } from '../replication/replica-peer.ts'
 import type { Receipt, Report, Request } from './messages.ts'
 import type { Quorum } from './quorum.ts'
@@ -10,6 +12,7 @@ const CALLER_MS = 3000
 export function answer(quorum: Quorum, sent: Request, client: Client): Receipt | Report {
   const { follower, leadership, parts, stream } = quorum
   const seen = hostOf(client)
+  client.name = MEMBER_NAME
   const request = { ...sent, from: { ...sent.from, host: sent.from.host || seen } }
   if (request.kind === 'heartbeat') {
     const accepted = follower.heartbeat(request, client)

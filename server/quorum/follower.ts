@@ -151,13 +151,16 @@ export class Follower {
   }
 
   private accepts({ set, replid }: Heartbeat): boolean {
-    const { file, replication, server } = this.parts
+    const { file, replication } = this.parts
     const { set: ours, epoch } = file.state
     if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch
     if (governs(ours)) return replaces(set, ours)
     // The address may have passed to a server that has nothing to do with the sender.
-    if (set.id === this.left) return false
-    return replication.history.id === replid && replication.linkUp() && server.store.bool('replica-announced')
+    return replication.history.id === replid && replication.linkUp() && this.mayJoin(set)
+  }
+
+  mayJoin(set: SyncSet | null): boolean {
+    return set?.id !== this.left && this.parts.server.store.bool('replica-announced')
   }
 
   /** The first heartbeat of a leader, or the first since REPLICAOF. */

@@ -1,7 +1,8 @@
 /** What keeps a primary from founding a sync set: servers and sentinels that cannot keep its promise. */
+
+import { isSentinel } from '../../shared/client/peers.ts'
 import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
-import { isSentinel } from '../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Parts } from './parts.ts'
 

@@ -3,7 +3,7 @@ import type { Consensus } from '../replication/consensus.ts'
 import type { Follower } from './follower.ts'
 import type { Leadership } from './leadership.ts'
 import { readReport } from './messages.ts'
-import { isSelf, type Parts, self } from './parts.ts'
+import { followMember, isSelf, type Parts, self } from './parts.ts'
 import { type Address, governs, sameAddress } from './sync-set.ts'
 
 export class QuorumStream implements Consensus {
@@ -50,6 +50,8 @@ export class QuorumStream implements Consensus {
       parts.seenAs ||= report?.seen ?? ''
       this.follower.learn(report?.set ?? null)
       if (this.governs || !sameAddress(link.address, replication.link)) return
+      // A new server may have been given the address of a primary that has been replaced since.
+      if (report?.leader && this.follower.mayJoin(report.set)) followMember(parts, report.leader)
       this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
     })
   }

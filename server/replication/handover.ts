@@ -13,9 +13,9 @@
  */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { isBlockingPop } from '../engine/waiting/consumers.ts'
-import { isSentinel } from './known-sentinels.ts'
 import type { Wiring } from './wiring.ts'
 
 /** How long after its pop a consumer is waited for: it may be busy with a long job. */
@@ -183,7 +183,7 @@ export class Handover {
 
 /** Whether the connection is not one of replication. */
 function isOrdinary(client: Client): boolean {
-  return client.class() === 'normal' || client.class() === 'pubsub'
+  return (client.class() === 'normal' || client.class() === 'pubsub') && client.name !== MEMBER_NAME
 }
 
 function isApplication(client: Client): boolean {

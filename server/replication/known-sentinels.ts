@@ -7,7 +7,6 @@
  */
 
 import { latin1 } from '../../shared/bytes/text.ts'
-import type { Client } from '../../shared/client/client.ts'
 import type { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
 
@@ -61,11 +60,4 @@ export function watchSentinels({ listeners }: PubSub, now: () => number): () => 
     sentinels.hear(message, now())
   })
   return () => sentinels.list(now())
-}
-
-/** The name that the sentinels of Holdfast, Redis and Valkey give their connections. */
-const SENTINEL_NAME = /^sentinel-.{1,8}-(?:cmd|pubsub)$/
-
-export function isSentinel({ name }: Client): boolean {
-  return SENTINEL_NAME.test(name)
 }

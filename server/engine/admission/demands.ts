@@ -9,7 +9,8 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 
 /** EXEC has these flags if any queued command has them. */
-const ANY = flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.denyoom
+const ANY =
+  flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.denyoom | flagBit.no_mandatory_keys
 /** EXEC has these flags only if all queued commands have them. */
 const ALL = flagBit.stale | flagBit.loading
 

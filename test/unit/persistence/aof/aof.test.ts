@@ -241,6 +241,37 @@ describe('a disk that fails', () => {
     }
   })
 
+  test("a sync that failed: a new file's first lines are written again", () => {
+    const it = AofRoom.started(undefined, { appendfsync: 'always' })
+    it.origin = 'primary 6379'
+    it.aof.ask(false)
+    it.settle()
+    it.disk.syncError = 'Input/output error'
+    it.say('SET', 'a', 1)
+    it.settle()
+    it.disk.syncError = null
+    it.pass(1100)
+    it.settle()
+    expect(it.heard()).toBe(OK)
+    it.disk.crash()
+    expect([loaded(it.disk), originOn(it.disk)]).toEqual([it.digest, 'primary 6379'])
+  })
+
+  test('a sync that fails at the start: nothing is appended to that file', () => {
+    const first = AofRoom.started()
+    first.say('SET', 'a', 1)
+    const { disk, parts } = first
+    disk.syncError = 'Input/output error'
+    const it = AofRoom.started(disk)
+    disk.syncError = null
+    it.say('SET', 'b', 1)
+    it.pass(200)
+    it.settle()
+    expect(it.parts.filter(name => parts.includes(name))).toEqual(['appendonly.aof.manifest'])
+    disk.crash()
+    expect(loaded(disk)).toBe(it.digest)
+  })
+
   test('a rewrite that fails leaves what there is, and is tried less and less often', () => {
     const it = AofRoom.started()
     it.say('SET', 'a', 'x'.repeat(100))

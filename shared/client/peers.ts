@@ -1,0 +1,11 @@
+/** The connections of sentinels and of other servers, known by their names. */
+import type { Client } from './client.ts'
+
+/** The name that the sentinels of Holdfast, Redis and Valkey give their connections. */
+const SENTINEL_NAME = /^sentinel-.{1,8}-(?:cmd|pubsub)$/
+/** The name of a connection on which another member of a sync set sends its requests. */
+export const MEMBER_NAME = 'quorum-member'
+
+export function isSentinel({ name }: Client): boolean {
+  return SENTINEL_NAME.test(name)
+}
