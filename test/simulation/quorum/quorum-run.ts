@@ -111,6 +111,7 @@ export class QuorumRun extends Run {
     const clients = habits.map(([name, each]) => new ListClient(deployment, name, each, history))
     // Otherwise the faults meet the change of mode.
     if (random.chance(0.5)) this.await(() => (history.isPromised ? null : this.illness()))
+    if (!late) history.isPromised = true
     return clients
   }
 
