@@ -126,9 +126,9 @@ export class SlowScript {
     ctx.now = wallMs
     server.keyspace.state.setNow(wallMs)
     this.pauseUs = server.parts.clock.monotonicUs() + STEP_US
-    const { lua } = this.job!
-    // Redis has this text for functions too.
-    if (this.killed) lua.abort('Script killed by user with SCRIPT KILL...')
+    const { lua, isFunction } = this.job!
+    // Like Valkey, which names FUNCTION KILL; Redis says SCRIPT KILL for functions too.
+    if (this.killed) lua.abort(`Script killed by user with ${killCommand(isFunction)}...`)
     if (this.killed || lua.resume()) this.ended()
     else this.pause()
   }

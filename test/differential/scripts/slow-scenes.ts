@@ -138,6 +138,6 @@ export const slowScenes: Record<string, (stage: Stage) => Promise<void>> = {
     const running = stats.kind === 'array' ? stats.items[1] : undefined
     if (running?.kind === 'array') for (const item of running.items.slice(0, 4)) tell(item)
     tell(await other.send('FUNCTION', 'KILL'))
-    tell(await done)
+    tell((await done).kind)
   },
 }

@@ -79,6 +79,24 @@ test('a script is suspended while its reply is written', () => {
   expect(pauses).toBeGreaterThan(0)
 })
 
+test('the reply of a killed function names FUNCTION KILL', () => {
+  room.raw([
+    'FUNCTION',
+    'LOAD',
+    "#!lua name=a\nredis.register_function('spin', function() while 1 do end end)",
+  ])
+  const client = room.connect()
+  room.usPerLook = 100
+  room.raw(['FCALL', 'spin', '0'], client)
+  room.usPerLook = 0
+  room.say('FUNCTION KILL')
+  for (const step of steps.splice(0)) step()
+  room.engine.endTurn()
+  expect(room.heard(client)).toBe(
+    '-ERR Script killed by user with FUNCTION KILL... script: spin, on @user_function:2.\r\n',
+  )
+})
+
 test('XREAD with BLOCK does not make a script wait', () => {
   const [reply] = run("return redis.call('XREAD', 'BLOCK', 0, 'STREAMS', 'nosuch', '$')")
   expect(reply).toBe('$-1\r\n')
