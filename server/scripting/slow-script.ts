@@ -127,8 +127,9 @@ export class SlowScript {
     server.keyspace.state.setNow(wallMs)
     this.pauseUs = server.parts.clock.monotonicUs() + STEP_US
     const { lua, isFunction } = this.job!
-    // Like Valkey, which names FUNCTION KILL; Redis says SCRIPT KILL for functions too.
-    if (this.killed) lua.abort(`Script killed by user with ${killCommand(isFunction)}...`)
+    // The text for a function is Valkey's: Redis names SCRIPT KILL for both.
+    const how = isFunction ? 'FUNCTION KILL.' : 'SCRIPT KILL...'
+    if (this.killed) lua.abort(`Script killed by user with ${how}`)
     if (this.killed || lua.resume()) this.ended()
     else this.pause()
   }

@@ -93,7 +93,7 @@ test('the reply of a killed function names FUNCTION KILL', () => {
   for (const step of steps.splice(0)) step()
   room.engine.endTurn()
   expect(room.heard(client)).toBe(
-    '-ERR Script killed by user with FUNCTION KILL... script: spin, on @user_function:2.\r\n',
+    '-ERR Script killed by user with FUNCTION KILL. script: spin, on @user_function:2.\r\n',
   )
 })
 
