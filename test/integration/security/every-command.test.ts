@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 /** These open connections, end or hold up the server, or change what the connection receives. */
 const DISTURBING =
-  /^(MIGRATE|REPLICAOF|SLAVEOF|FAILOVER|P?SYNC|REPLCONF|SHUTDOWN|DEBUG|MONITOR|QUIT|RESET|MULTI|EXEC|DISCARD|WAIT|BG|SAVE|PFSELFTEST|[PS]?(UN)?SUBSCRIBE|CLIENT (KILL|PAUSE|REPLY|TRACKING)|CONFIG (SET|REWRITE)|ACL (DELUSER|SETUSER))/
+  /^(MIGRATE|REPLICAOF|SLAVEOF|FAILOVER|P?SYNC|REPLCONF|SHUTDOWN|DEBUG|MONITOR|QUIT|RESET|MULTI|EXEC|DISCARD|WAIT|BG|SAVE|PFSELFTEST|[PS]?(UN)?SUBSCRIBE|CLIENT (KILL|PAUSE|REPLY|TRACKING)|CONFIG (SET|REWRITE)|SCRIPT DEBUG|ACL (DELUSER|SETUSER))/
 const harmless = forms.filter(({ words }) => !DISTURBING.test(words.join(' ')))
 
 /** Sends requests, each followed by a mark that must be the next reply. Nothing waits inside a transaction. */
