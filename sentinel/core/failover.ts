@@ -14,7 +14,7 @@ import { heirOf } from './crash.ts'
 import { isError, looksDown } from './detection.ts'
 import { askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
 import type { Reply } from './events.ts'
-import { askToHandOver, endPause, refusalOf, settleHandover } from './handover.ts'
+import { askToHandOver, endPause, refusalOf, rewriteConfig, settleHandover } from './handover.ts'
 import { sendHello } from './hello.ts'
 import { openLinks } from './links.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
@@ -74,6 +74,7 @@ export function requestInfo(step: Step, master: Master, inst: Instance): void {
   if (!step.send(inst, 'info', [[commandName(master, inst, 'INFO')]])) return
   inst.lastInfoSent = step.now
   inst.infoPending = true
+  inst.changedAt = 0
 }
 
 /** The attempt has ended; the next may start after `wait` ms. */
@@ -288,7 +289,6 @@ function announcePromotion(step: Step, master: Master, inst: Instance): void {
   if (master.handover === 'no') demotePredecessor(step, master, inst)
   else settleHandover(step, master, inst)
   // A member of a sync set was still a replica when the transaction rewrote its file.
-  if (inst.quorum !== null && master.handover === 'no')
-    step.send(inst, 'slaveof', [[commandName(master, inst, 'CONFIG'), 'REWRITE']])
+  if (inst.quorum !== null && master.handover === 'no') rewriteConfig(step, master, inst)
   if (master.primaryPaused) endPause(step, master)
 }

@@ -79,16 +79,25 @@ export function endPause(step: Step, master: Master): void {
 export function settleHandover(step: Step, master: Master, promoted: Instance): void {
   const { primary } = master
   const named = (name: string) => commandName(master, primary, name)
-  step.send(primary, 'slaveof', [
+  const transaction = [
     [named('MULTI')],
     [named('SLAVEOF'), announced(step.state, promoted.host), String(promoted.port)],
     [named('CLIENT'), 'KILL', 'TYPE', 'normal'],
     [named('CLIENT'), 'KILL', 'TYPE', 'pubsub'],
     [named('CLIENT'), 'UNPAUSE'],
     [named('EXEC')],
-    [named('CONFIG'), 'REWRITE'],
-  ])
+  ]
+  // The connections close at the end of the server's turn, which must not include a write to the disk. But a
+  // server that shuts down does not wait for a second request; those with `quorum_mode` announce a shutdown.
+  const stays = primary.shutdownAt === 0 && /^quorum_mode:/m.test(primary.info)
+  if (stays) step.send(primary, 'dismissal', transaction)
+  else step.send(primary, 'slaveof', [...transaction, [named('CONFIG'), 'REWRITE']])
   promoted.reconfSentTime = 0
+}
+
+/** Has a server save its role. Returns whether the request could be sent. */
+export function rewriteConfig(step: Step, master: Master, server: Instance): boolean {
+  return step.send(server, 'slaveof', [[commandName(master, server, 'CONFIG'), 'REWRITE']])
 }
 
 /**
@@ -98,8 +107,6 @@ export function settleHandover(step: Step, master: Master, promoted: Instance): 
 export function clientsHaveMoved(step: Step, master: Master, promoted: Instance): boolean {
   if (master.handover === 'no' || promoted.reconfSentTime !== 0) return true
   if (step.now - master.failoverStateTime < MOVING_MS) return false
-  if (step.send(promoted, 'slaveof', [[commandName(master, promoted, 'CONFIG'), 'REWRITE']])) {
-    promoted.reconfSentTime = step.now
-  }
+  if (rewriteConfig(step, master, promoted)) promoted.reconfSentTime = step.now
   return true
 }

@@ -17,7 +17,7 @@ const FIELD = new RegExp(
   `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|holdfast_replica)_\\w+):(.*)`,
   'gm',
 )
-/** With this many pending requests a change of role is left to the next INFO, so that PINGs find room. */
+/** With this many pending requests a change of role is asked about later, so that PINGs find room. */
 const PENDING_MAX = 16
 
 export function receiveInfo(step: Step, master: Master, inst: Instance, reply: Reply): void {
@@ -136,7 +136,8 @@ function noteRole(step: Step, master: Master, inst: Instance, role: Instance['ro
 /** A server has published that its role, its primary or its state in the sync set has changed. */
 export function roleChanged(step: Step, master: Master, inst: Instance): void {
   if (inst === master.promoted) askRole(step, master, inst)
-  else if (inst.pending < PENDING_MAX) requestInfo(step, master, inst)
+  else if (inst.quorum !== null && inst.pending < PENDING_MAX) requestInfo(step, master, inst)
+  else inst.changedAt ||= step.now
 }
 
 /** ROLE: ['master', offset, replicas] or ['slave', host, port, link state, offset]. */

@@ -14,6 +14,8 @@ import { lacksLease } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 const INFO_EAGER_MS = 1000
+/** INFO follows a change that is not urgent after this time: during a handover, clients come first. */
+const CHANGED_MS = 100
 /** The period of INFO to the replicas while a failover waits for them. */
 const INFO_FAILOVER_MS = 200
 /**
@@ -43,6 +45,7 @@ export function converse(step: Step, master: Master, inst: Instance): void {
 
 function infoPeriod(step: Step, master: Master, inst: Instance): number {
   const usual = step.state.periods.info
+  if (inst.changedAt !== 0 && step.now - inst.changedAt >= CHANGED_MS) return 0
   if (inst.infoRefresh === 0) return Math.min(INFO_EAGER_MS, usual)
   if (inst.kind === 'master') {
     if (lacksLease(inst)) return Math.min(INFO_FAILOVER_MS, usual)

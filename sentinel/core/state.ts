@@ -103,6 +103,7 @@ export function createInstance(
     infoRefresh: 0,
     lastInfoSent: 0,
     infoPending: false,
+    changedAt: 0,
     roleReported: kind === 'slave' ? 'slave' : 'master',
     roleReportedTime: now,
     replicaRunId: '',

@@ -14,6 +14,7 @@ import {
 } from './detection.ts'
 import type { Action, Event, LinkId, Reply, RequestId } from './events.ts'
 import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
+import { rewriteConfig } from './handover.ts'
 import { hearOnPort, hearOnServer } from './hearing.ts'
 import { receiveInfo, receiveRole, roleChanged } from './info.ts'
 import { linkDown, linkUp } from './links.ts'
@@ -193,6 +194,9 @@ function receiveReply(step: Step, id: RequestId, reply: Reply): void {
       break
     case 'handover':
       receiveHandoverReply(step, master, instance, reply)
+      break
+    case 'dismissal':
+      rewriteConfig(step, master, instance)
       break
     case 'ask':
       receiveAskReply(step, instance, reply, request.epoch)

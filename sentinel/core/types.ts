@@ -86,6 +86,8 @@ export interface Instance {
   infoRefresh: number
   lastInfoSent: number
   infoPending: boolean
+  /** When it published a change, if we have not asked for INFO since; otherwise 0. */
+  changedAt: number
   roleReported: 'master' | 'slave'
   roleReportedTime: number
   /** The run ID under which it last reported to be a replica, in this configuration; '' when it never did. */
@@ -247,6 +249,7 @@ export type RequestKind =
   | 'hello'
   | 'promote'
   | 'handover'
+  | 'dismissal'
   | 'slaveof'
   | 'scriptKill'
 

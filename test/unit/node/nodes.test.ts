@@ -49,6 +49,14 @@ describe('shutdown and restart', () => {
     expect(ready(world, a).ask('INFO stats')).toContain('sync_full:0\r\nsync_partial_ok:2')
   })
 
+  test('sentinels are told of it before their connections end', () => {
+    const { world, a, client } = group(1)
+    client.ask('SUBSCRIBE __sentinel__:hello')
+    terminate(world, a)
+    world.runUntil(() => client.isClosed)
+    expect(client.replies).toEqual([expect.stringMatching(/\r\nshutting-down$/)])
+  })
+
   test('a primary waits for a replica that lags, and goes on the moment it has caught up', () => {
     const { world, a, b, client } = group(2)
     world.network.cut('a', 'b')

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest'
 import type { Reply } from '../../../../sentinel/core/events.ts'
 import { masters } from '../../../../sentinel/core/queries.ts'
-import { ROLE_CHANGED } from '../../../../shared/replication/hello.ts'
+import { ROLE_CHANGED, SHUTTING_DOWN } from '../../../../shared/replication/hello.ts'
 import { Core } from './harness.ts'
 
 const info = ['run_id:x', 'holdfast_version:1.0.0', 'role:master', 'master_failover_state:no-failover']
@@ -60,6 +60,22 @@ test('paused clients do not wait until the new configuration is on disk', () => 
   const sent = core.actions.flatMap(action => (action.type === 'send' ? action.commands : []))
   expect(sent).toContainEqual(['CLIENT', 'UNPAUSE'])
   expect(core.actions.map(({ type }) => type)).toContain('persist')
+})
+
+test.each([
+  ['after its clients have been dismissed', 'quorum_mode:no', false, ['EXEC', 'CONFIG REWRITE']],
+  ['at once if it is shutting down', 'quorum_mode:no', true, ['CONFIG REWRITE', undefined]],
+  ['at once if it would not announce that', '', false, ['CONFIG REWRITE', undefined]],
+])('the old primary rewrites its file %s', (_, field, ending, wanted) => {
+  const { primary, promoted } = core.master
+  primary.info += `\r\n${field}`
+  if (ending) core.event({ type: 'hello', link: primary.pubsub.id, text: SHUTTING_DOWN })
+  core.event({ type: 'hello', link: promoted!.pubsub.id, text: ROLE_CHANGED })
+  answer('ROLE', ['master', 1, []])
+  const first = core.sent().at(-1)
+  answer('SLAVEOF', ['OK'])
+  core.write()
+  expect([first, core.sent().at(-1)]).toEqual(wanted)
 })
 
 test('SENTINEL MASTERS names the new primary from the promotion on', () => {

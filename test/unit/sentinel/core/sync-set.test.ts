@@ -111,6 +111,15 @@ describe('the choice of a replica', () => {
     expect(new Watch(member('leader', 1, 'quorum_generation:2'), ASYNC, LINKED).choice).toBeUndefined()
   })
 
+  test('a server that has joined the set is soon known as a member', () => {
+    const watch = new Watch(member('leader', 1), ASYNC, ASYNC)
+    watch.texts.set(B, `${follows('up')} quorum_mode:no`)
+    watch.run(20_000)
+    watch.becomes(B, LINKED)
+    watch.run(100)
+    expect(watch.choice).toBe(B)
+  })
+
   test('a member that is gone does not count once the mode is off', () => {
     const watch = new Watch(member('leader', 1), LINKED, LINKED)
     watch.texts.set(C, null)
