@@ -50,14 +50,14 @@ export class Holdings {
           'until it has caught up with a primary.',
       )
     }
-    file.save({ intact, bootId: this.bootId, closedAt: null, level: this.wanted() })
+    file.save({ intact, bootId: this.bootId, closedAt: -1, level: this.wanted() })
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState): boolean {
     const { confirmation, divergence, replicationLog, skippedKeys } = this.server
     const { end } = replicationLog
     if (divergence.command !== null || skippedKeys > 0) return false
-    if (closedAt?.offset === end && this.history.shares(closedAt.replid, end + 1)) return true
+    if (closedAt === end) return true
     if (!confirmation.file.enabled || end < dataOffset) return false
     // What was written survives the process, but not the operating system.
     return level === Level.synced || (level === Level.written && bootId !== '' && bootId === this.bootId)
@@ -66,8 +66,7 @@ export class Holdings {
   /** The process ends, and its files are complete. */
   close(): void {
     this.closed = true
-    const closedAt = { replid: this.history.id, offset: this.server.replicationLog.end }
-    if (this.intact) this.file.save({ closedAt })
+    if (this.intact) this.file.save({ closedAt: this.server.replicationLog.end })
   }
 
   /** A full sync has replaced the data, and with it the meaning of offsets. */

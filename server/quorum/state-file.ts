@@ -30,8 +30,8 @@ export interface MemberState {
   /** All of that has at least this level. */
   readonly level: Level
   readonly bootId: string
-  /** The position of the data at an orderly shutdown. */
-  readonly closedAt: { readonly replid: string; readonly offset: number } | null
+  /** The offset of the data at an orderly shutdown, or -1. */
+  readonly closedAt: number
   /** The value of `quorum-writes`, and what the configuration had at the start: an edit there counts. */
   readonly directive: QuorumMode
   readonly configured: QuorumMode
@@ -47,7 +47,7 @@ const STATE = record({
   intact: flag,
   level: oneOf(Object.values(Level)),
   bootId: word,
-  closedAt: orNull(record({ replid: id, offset: count })),
+  closedAt: count,
   directive: mode,
   configured: mode,
 })
@@ -72,7 +72,7 @@ export class StateFile {
       id: server.runId,
       set: null,
       bootId: '',
-      closedAt: null,
+      closedAt: -1,
       directive: quorumWrites,
       configured: quorumWrites,
     }

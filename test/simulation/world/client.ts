@@ -11,7 +11,8 @@ export class VirtualClient {
   private readonly world: World
   private readonly socket: Transport
   private isOpen = false
-  private received = ''
+  /** The beginning of the next reply. */
+  received = ''
 
   /** Lets time pass until the connection is open or refused. */
   constructor(world: World, host: string, port = 6379) {
