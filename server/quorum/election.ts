@@ -156,9 +156,10 @@ export class Election {
   private lackOf(voters: Answer[]): string {
     const { set } = this
     const reachable = mostMembers(set, id => this.answers.has(id))
+    const others = reachable ? 'are down or may have lost writes' : 'do not answer or have lost their disks'
     return (
       `${voters.length} of ${set.members.length} members can answer for their data, ${majority(set)} are ` +
-      `needed; the others ${reachable ? 'are down or may have lost writes' : 'do not answer'}`
+      `needed; the others ${others}`
     )
   }
 

@@ -14,6 +14,8 @@ const INVITED_MS = 600_000
 export class Leadership {
   leader: Leader | null = null
   election: Election | null = null
+  /** While this server becomes the leader, its other fields do not fit together. */
+  takingOver = false
   /** The last replication ID that had an epoch. */
   private usedReplid = ''
   /** When a replica gives up its candidacy, and when a primary may stand by itself; monotonic ms. */
@@ -130,6 +132,7 @@ export class Leadership {
     const { replication, server } = parts
     this.election?.end()
     this.election = null
+    this.takingOver = true
     follower.release()
     if (replication.isReplica()) replication.promote()
     else if (!set.founding || !replication.backlogActive()) replication.branch(this.usedReplid)
@@ -141,6 +144,7 @@ export class Leadership {
       this.withdraw()
       if (governs(parts.file.state.set)) this.stand(false)
     })
+    this.takingOver = false
     if (!set.founding) server.logger.notice(`Quorum: elected as the leader of epoch ${set.epoch}.`)
     this.leader.sendHeartbeats(true)
     this.leader.tick()

@@ -153,6 +153,7 @@ export class Quorum {
     const { admission, parts, set } = this
     const { replication, server } = parts
     const { confirmation, pauses } = server
+    if (this.leadership.takingOver) return
     if (set?.mode === 'no') this.leadership.withdraw()
     const before = this.state
     this.state = this.currentState()

@@ -177,7 +177,7 @@ export class Connection implements Accepted, Keeper {
   /** Stores a copy, which waits; the caller keeps its buffer. */
   private keep(buf: Uint8Array, start: number, end: number): boolean {
     if (!this.socket.writable) return true
-    const copy = Buffer.allocUnsafeSlow(end - start)
+    const copy = Buffer.allocUnsafe(end - start)
     copy.set(buf.subarray(start, end))
     this.kept.push(copy)
     this.keptBytes += copy.length
@@ -189,7 +189,7 @@ export class Connection implements Accepted, Keeper {
     const bytes = this.kept.shift()
     if (bytes === undefined) return
     this.keptBytes -= bytes.length
-    if (this.socket.writable) this.socket.write(bytes)
+    this.write(bytes, 0, bytes.length)
     if (this.keeps) return
     const { afterKept } = this
     this.afterKept = []

@@ -146,8 +146,9 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
 
 test.each(CASES)('%s breaks the rule %s', (_, rule, plan, sabotage) => {
   expect(runPlan(plan).violation).toBe(null)
-  const outcome = runPlan(plan, { ready: sabotage })
-  expect(outcome.violation?.rule, report(plan, outcome, 40)).toBe(rule)
+  // A loss of power may happen to keep everything.
+  const breaks = seed => runPlan({ ...plan, seed }, { ready: sabotage }).violation?.rule === rule
+  expect([1, 2, 3, 4].some(breaks)).toBe(true)
 })
 
 test('a failing plan shrinks to the fault and the directives that matter, and its report tells the story', () => {

@@ -4,8 +4,8 @@ import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
 const RANGES: [mode: string, first: number, last: number][] = [
-  ['async', 1, 90],
-  ['async', 91, 180],
+  ['async', 1, 120],
+  ['quorum', 1, 100],
   ['cluster', 1, 24],
 ]
 

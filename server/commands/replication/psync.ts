@@ -91,6 +91,12 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
   }
   // A candidate copies the data of the member that has most.
   const donates = quorum.follower.backsCandidate && quorum.parts.holdings.intact
+  const unelected =
+    !replication.isReplica() && quorum.leader === null && (quorum.governs || quorum.state === 'outsider')
+  if (unelected && !donates && ReplicaPeer.of(ctx.client).knowsQuorum) {
+    ctx.reply.error("NOMASTERLINK Can't SYNC before this server is elected")
+    return false
+  }
   if (replication.failover.running && !donates) {
     ctx.reply.error("NOMASTERLINK Can't SYNC while failing over")
     return false

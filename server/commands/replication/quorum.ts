@@ -1,8 +1,10 @@
 /** QUORUM: what only an operator may decide about a sync set. CLIENT QUORUM: one connection's choice. */
+
 import { onOffArg } from '../../../shared/client/filter.ts'
 import { command } from '../../../shared/command/command.ts'
 import { replyHelp } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
+import { nameOf } from '../../quorum/sync-set.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const OFF = 'ERR quorum writes are off on this server (quorum-writes)'
@@ -17,8 +19,13 @@ const acceptLoss = command<NodeContext>({
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run({ node: { quorum }, reply, server }) {
     if (!quorum.enforced) return reply.error(OFF)
-    if (quorum.state === 'leader' || quorum.follower.leader !== null) {
-      return reply.error('ERR the sync set has a leader, so there is no loss to accept')
+    if (quorum.state === 'leader')
+      return reply.error('ERR this server has a quorum: there is no loss to accept')
+    const { leader } = quorum.follower
+    if (leader !== null) {
+      return reply.error(
+        `ERR the sync set has a leader, ${nameOf(leader)}: if that has no quorum, run this there`,
+      )
     }
     const refusal = server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)

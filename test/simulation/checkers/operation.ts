@@ -19,6 +19,8 @@ export interface Append extends Request {
   readonly length: number
   /** Names the server's time as a primary; null if that has changed during the request. */
   readonly term: string | null
+  /** Its connection has opted out of the promise, but the server needed its lease all the same. */
+  readonly leased?: boolean
 }
 
 /** Reads that have failed are not kept. */

@@ -25,7 +25,7 @@ function termsOf(history: readonly Operation[]): Term[] {
   const terms = new Map<string, Term>()
   for (const append of history) {
     if (append.kind !== 'append' || append.outcome !== 'acknowledged') continue
-    if (!append.promised || append.term === null) continue
+    if (!(append.promised || append.leased) || append.term === null) continue
     const first = { firstCompleted: append, lastInvoked: append }
     const term = terms.getOrInsert(`${append.server} ${append.term}`, first)
     if (append.completedAt < term.firstCompleted.completedAt) term.firstCompleted = append

@@ -11,6 +11,7 @@ const SERVERS_MIN = 3
 const SERVERS_MAX = 5
 /** How long after down-after an election may still begin and be struck. */
 const ELECTION_WAIT_MS = 500
+const LAG_MS = 150
 
 function isolate(outgoing: boolean, incoming: boolean): Strike {
   return ({ hosts, world }, server, ms) => {
@@ -89,6 +90,45 @@ export const QUORUM_FAULTS = {
     deployment.troubledUntil = Math.max(deployment.troubledUntil, deployment.world.time.now + awayMs)
     STRIKES[cause](deployment, primary, awayMs)
     return `${cause} of ${primary.host} for ${awayMs} ms`
+  },
+  /** A replica is promoted that cannot reach the primary, while the others may. */
+  usurper(deployment, dice, ms) {
+    const { network, time } = deployment.world
+    const [primary] = deployment.primaries
+    const candidate = aReplica(deployment, dice)
+    if (primary === undefined) return 'nobody'
+    if (dice.chance(0.5)) STRIKES.isolation(deployment, primary, ms)
+    network.cut(candidate.host, primary.host)
+    time.after(ms, () => network.heal())
+    deployment.command(candidate, 'REPLICAOF NO ONE')
+    return `${candidate.host} against ${primary.host}`
+  },
+  /** A replica falls behind, the primary dies, and so does the next leader before it has caught up. */
+  'short reign'(deployment, dice, ms) {
+    const { world } = deployment
+    const [primary] = deployment.primaries
+    const laggard = aReplica(deployment, dice)
+    if (primary === undefined) return 'nobody'
+    const strike = (who: string, text: string): void => {
+      const leader = text.startsWith('Quorum: elected') && deployment.servers.find(({ host }) => host === who)
+      if (!leader) return
+      world.onNote.delete(strike)
+      world.time.after(dice.unit() * 0.6, () => {
+        world.note('*', `FAULT ends the reign of ${who}`)
+        STRIKES[dice.pick(['kill', 'isolation'] as const)](deployment, leader, ms + LAG_MS)
+      })
+    }
+    world.network.cut(primary.host, laggard.host)
+    world.time.after(LAG_MS, () => {
+      STRIKES.kill(deployment, primary, LAG_MS)
+      for (const socket of [...world.network.sockets]) if (socket.life.host === laggard.host) socket.reset()
+      world.network.heal()
+      world.onNote.add(strike)
+    })
+    world.time.after(LAG_MS + ELECTION_WAIT_MS, () => world.onNote.delete(strike))
+    const endsAt = world.time.now + 2 * LAG_MS + ELECTION_WAIT_MS + ms
+    deployment.troubledUntil = Math.max(deployment.troubledUntil, endsAt)
+    return `${laggard.host} lags behind ${primary.host}`
   },
   /** Unlike a partition, this leaves servers that reach both sides, and sentinels that reach all. */
   'cut links'({ servers, world }, dice, ms) {

@@ -118,6 +118,7 @@ export class ListClient {
     const elements = begun.map(() => `${life.host}${this.count++}`)
     const lines = begun.map(({ list }, i) => `RPUSH ${list} ${elements[i]}`)
     const before = termOf(server)
+    const leased = history.isPromised
     const replies = yield* form === 'transaction' ? this.transact(lines) : this.ask(lines)
     const term = termOf(server) === before ? before : null
     for (const [i, { client, list, invokedAt, promised }] of begun.entries()) {
@@ -134,6 +135,7 @@ export class ListClient {
         outcome: reply === undefined ? 'unknown' : reply.startsWith(':') ? 'acknowledged' : 'refused',
         length: reply?.startsWith(':') ? Number(reply.slice(1)) : 0,
         term,
+        leased,
       }
       history.operations.push(append)
       if (promised && append.outcome === 'acknowledged') history.latest = append

@@ -42,7 +42,7 @@ const OPTIONS = [
 const KINDS = [
   ...Object.keys(FAULTS),
   ...Object.keys(QUORUM_FAULTS),
-  ...['kill', 'power loss', 'pause', 'partition', 'partition', 'election', 'election', 'promotion'],
+  ...['kill', 'power loss', 'pause', 'partition', 'partition', 'election', 'election', 'usurper'],
 ] as QuorumFaultKind[]
 
 export function quorumPlanOf(seed: number): QuorumPlan {

@@ -26,7 +26,7 @@ const CLIENTS: Record<string, Habits> = {
   c: { finds: 'sticky', appends: 0, pauseMs: 150 },
   d: { finds: 'any', appends: 0.3, pauseMs: 150 },
 }
-/** In one run of four. */
+/** In every second run. */
 const OPTED_OUT: Habits = { finds: 'sticky', appends: 1, pauseMs: 150, optsOut: true }
 
 export class QuorumRun extends Run {
@@ -107,7 +107,7 @@ export class QuorumRun extends Run {
     for (const sentinel of deployment.sentinels) deployment.bootIn(sentinel, random.between(25, 50))
     this.await(() => this.illness())
     if (late && mode !== 'no') deployment.switchTo(mode)
-    const habits = Object.entries(random.chance(0.25) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
+    const habits = Object.entries(random.chance(0.5) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
     const clients = habits.map(([name, each]) => new ListClient(deployment, name, each, history))
     // Otherwise the faults meet the change of mode.
     if (random.chance(0.5)) this.await(() => (history.isPromised ? null : this.illness()))

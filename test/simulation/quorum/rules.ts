@@ -55,7 +55,9 @@ export const SWITCHES: Record<string, () => () => void> = {
           },
       ),
     ]
-    return () => restores.map(restore => restore())
+    return () => {
+      for (const restore of restores) restore()
+    }
   },
   'the candidate gets the most advanced data': () => replace(Election, 'hasDataOf', () => () => true),
   "data has an epoch only with that epoch's first entry": () =>

@@ -169,7 +169,9 @@ export const FAULTS = {
   'full sync': planned((appliance, dice) => {
     const { host, isReady, node } = dice.pick(appliance.servers)
     if (!isReady || !node.replication.linkUp()) return 'nobody'
-    node.replication.history.known = false
+    // A member without a history would have to assume that its data is damaged.
+    if (node.quorum.governs) node.replication.history.renew()
+    else node.replication.history.known = false
     node.server.close(node.replication.link.client!, true)
     return `${host} forgets its place in the history`
   }),

@@ -14,6 +14,8 @@ export class World {
   readonly network: VirtualNetwork
   /** The log lines of all machines, in order, each with its time and host. */
   readonly trace: string[] = []
+  /** Called with each of them. */
+  readonly onNote = new Set<(who: string, text: string) => void>()
 
   constructor(seed: number) {
     this.random = new SeededRandom(seed)
@@ -22,6 +24,7 @@ export class World {
 
   note(who: string, text: string): void {
     this.trace.push(`${(this.time.now / 1000).toFixed(4).padStart(9)} ${who} ${text}`)
+    for (const hear of this.onNote) hear(who, text)
   }
 
   /** A machine with an empty disk, which starts a server with this configuration file. */
