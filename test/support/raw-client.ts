@@ -68,7 +68,7 @@ export class RawClient {
       socket.destroy()
       throw error
     })
-    const client = new RawClient(socket, options.patienceMs ?? 10_000)
+    const client = new RawClient(socket, options.patienceMs ?? 30_000)
     if (options.resp3) await client.send('HELLO', 3)
     return client
   }

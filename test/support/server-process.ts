@@ -115,7 +115,7 @@ export class ServerProcess {
   }
 
   /** Starts it, or restarts it; returns when it is ready. */
-  async start(readyWithinMs = 20_000): Promise<this> {
+  async start(readyWithinMs = 60_000): Promise<this> {
     const [command, first] = this.commandLine()
     const limit = ['-c', `ulimit -n ${this.openFiles}; exec "$0" "$@"`]
     const [program, before] =

@@ -73,7 +73,9 @@ async function startAll() {
   const follow = { config: `${base(1)}replicaof 127.0.0.1 ${first.port}\n` }
   const watch = [
     `sentinel monitor mymaster 127.0.0.1 ${first.port} 2`,
-    'sentinel down-after-milliseconds mymaster 500',
+    // Only the kill may cause a failover, however busy the machine is.
+    'sentinel down-after-milliseconds mymaster 600000',
+    'sentinel refused-after-milliseconds mymaster 500',
     'sentinel failover-timeout mymaster 6000',
   ]
   const sentinel = (port: number) => startSentinel({ config: [...watch, `control-port ${port}`].join('\n') })
@@ -121,7 +123,7 @@ async function empty(expressions: Iterable<string>): Promise<string[]> {
     left = left.filter((_, at) => !hasNumber(found[at]!))
     return left
   }
-  const patience = performance.now() + 15_000
+  const patience = performance.now() + 45_000
   await until('all have values', ask, now => now.length === 0 || performance.now() > patience)
   return left
 }

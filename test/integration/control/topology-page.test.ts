@@ -28,7 +28,9 @@ beforeAll(async () => {
   const port = await freePort()
   const config = [
     `sentinel monitor mymaster 127.0.0.1 ${first.port} 2`,
-    'sentinel down-after-milliseconds mymaster 1000',
+    // Only the kill may cause a failover, however busy the browser keeps the machine.
+    'sentinel down-after-milliseconds mymaster 600000',
+    'sentinel refused-after-milliseconds mymaster 500',
     'sentinel failover-timeout mymaster 6000',
   ].join('\n')
   const control = `\ncontrol-port ${port}\ncontrol-token ${token}\ncontrol-anonymous-reads yes\n`

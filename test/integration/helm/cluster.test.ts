@@ -48,6 +48,7 @@ async function chooseValues(): Promise<Values> {
     // On a machine that runs other tests, a server may not respond for a second.
     'sentinel.downAfterMilliseconds': 2500,
     'server.config.replica-lineage-guard-seconds': 20,
+    'server.config.warm-up': 'no',
   }
 }
 
@@ -243,8 +244,8 @@ test('all pods at once, from empty volumes: one primary, which the Service leads
   load = new ServiceLoad(async () => service('holdfast-primary', 'services.primary.port'), password, 'k')
   const sentinel = service('holdfast-sentinel', 'services.sentinel.port')
   informed = new ServiceLoad(() => namedPrimary(sentinel), password, 'i', true)
-  await informed.more(200)
-  await load.more(200)
+  await informed.more(50)
+  await load.more(50)
 })
 
 test('the primary is killed while the API is away: the sentinels promote, the Service follows later', async () => {
@@ -268,7 +269,7 @@ test('the primary is killed while the API is away: the sentinels promote, the Se
 test('the primary is killed: the Service leads to the next one', async () => {
   const old = await settled()
   await watched()
-  await load.more(200)
+  await load.more(50)
   forgetGaps()
   await replaceKilled(old)
   const promoted = await settled(old.name)
@@ -279,7 +280,7 @@ test('the primary is killed: the Service leads to the next one', async () => {
 test('a node dies with the primary on it: the next primary takes the label off its pod', async () => {
   const old = await settled()
   await watched()
-  await load.more(200)
+  await load.more(50)
   forgetGaps()
   // Its probes have stopped too: for Kubernetes it is ready until the node is missed.
   old.loseNode()

@@ -107,11 +107,13 @@ describe('an orderly end', () => {
 describe('a sudden end', () => {
   test('kill -9 during BGSAVE leaves the old file, from which the next start has the old data', async () => {
     const server = await start()
-    await populate(server, 400_000)
+    await populate(server, 50_000)
     expect(await ask(server, 'SAVE')).toBe('+OK')
     const before = await digest(server)
     const file = readFileSync(dump(server))
-    await ask(server, 'DEBUG', 'POPULATE', 600_000, 'other', 100)
+    await ask(server, 'DEBUG', 'POPULATE', 250_000, 'other', 100)
+    // The save then takes half a minute, so the kill cannot come too late.
+    await ask(server, 'CONFIG', 'SET', 'rdb-key-save-delay', 100, 'rdbcompression', 'no')
     await ask(server, 'BGSAVE')
     const unfinished = () => readdirSync(server.directory).find(name => name.startsWith('temp-'))
     const size = () => {
@@ -158,10 +160,13 @@ describe('a sudden end', () => {
 })
 
 describe('while a large file loads', () => {
-  const KEYS = 400_000
+  const KEYS = 100_000
+  /** A load takes minutes, unless the test lets it go on. */
+  const SLOWLY = ['--key-load-delay', '2000']
+  const hurry = (server: ServerProcess) => ask(server, 'CONFIG', 'SET', 'key-load-delay', 0)
 
   test('clients are told LOADING from the first moment on, and INFO how far it is', async () => {
-    const server = await start()
+    const server = await start(...SLOWLY)
     await populate(server, KEYS)
     const before = await digest(server)
     expect(await shutDown(server, 'SAVE')).toBe(0)
@@ -177,6 +182,7 @@ describe('while a large file loads', () => {
         if (answer.kind === 'bulk' && answer.text.includes('loading:1')) fields = answer.text
         expect((await client.send('INFO', 'server')).kind).toBe('bulk')
         client.close()
+        if (fields !== '') await hurry(server)
       } catch {
         // It does not accept connections yet.
       }
@@ -200,8 +206,8 @@ describe('while a large file loads', () => {
   })
 
   test('an end does not save what is loaded by half', async () => {
-    const server = await start()
-    await populate(server, 2 * KEYS)
+    const server = await start(...SLOWLY)
+    await populate(server, KEYS)
     expect(await shutDown(server, 'SAVE')).toBe(0)
     const file = readFileSync(dump(server))
     for (const ending of ['SIGTERM', 'SHUTDOWN SAVE']) {
@@ -222,7 +228,7 @@ describe('while a large file loads', () => {
   })
 
   test('a replica says that it is one', async () => {
-    const server = await start('--replicaof', '127.0.0.1 1')
+    const server = await start('--replicaof', '127.0.0.1 1', ...SLOWLY)
     await populate(server, KEYS)
     expect(await shutDown(server, 'SAVE')).toBe(0)
     const again = server.start()
@@ -230,6 +236,7 @@ describe('while a large file loads', () => {
     const answer = () => state().catch(() => [])
     const [, role] = await until('it loads', answer, ([loading]) => loading === '1')
     expect(role).toBe('slave')
+    await hurry(server)
     await again
     expect(await info(server, 'role')).toBe('slave')
   })

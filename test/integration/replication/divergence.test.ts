@@ -118,7 +118,7 @@ test.skipIf(!hasOracles)('no sentinel promotes it when its primary dies', async 
   // Each watches under a name of its own, so that each leads a failover.
   const sentinels = await Promise.all(
     (['holdfast', 'redis', 'redis-8.8', 'valkey-9.1'] as const).map(maker => {
-      const lines = [`monitor ${maker} 127.0.0.1 ${primary.port} 1`, `down-after-milliseconds ${maker} 300`]
+      const lines = [`monitor ${maker} 127.0.0.1 ${primary.port} 1`]
       // One that still has the INFO from before is refused, and tries again after twice this time.
       lines.push(`failover-timeout ${maker} 500`)
       return startSentinel({ config: lines.map(line => `sentinel ${line}\n`).join('') }, maker)
@@ -129,6 +129,8 @@ test.skipIf(!hasOracles)('no sentinel promotes it when its primary dies', async 
   await Promise.all(sentinels.map(sentinel => said(sentinel, '+slave')))
   await ask(primary, 'ARSET array 0 v')
   await reports(replica, 'master_diverged', '1')
+  // Any earlier, a busy machine could have caused a failover while the replica was still sound.
+  for (const each of sentinels) await ask(each, `SENTINEL SET ${each.maker} down-after-milliseconds 300`)
   await primary.kill9()
   await Promise.all(sentinels.map(sentinel => said(sentinel, '-failover-abort-no-good-slave')))
   expect(await info(replica, 'role')).toBe('slave')

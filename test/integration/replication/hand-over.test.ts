@@ -26,7 +26,7 @@ async function info(server: ServerProcess): Promise<unknown> {
   return reply
 }
 
-test('with sentinels: a load loses nothing and is not refused', { timeout: 60_000 }, async () => {
+test('with sentinels: a load loses nothing and is not refused', async () => {
   const servers = await startSet(2)
   const primary = servers[0]!
   const watched = [

@@ -101,7 +101,7 @@ describe('a pair without sentinels', () => {
       '--replicaof',
       `${host} ${port}`,
       '--replica-lineage-guard-seconds',
-      '1',
+      '600',
     )
     await linked(replica)
     await primary.ask('SET', 'k', 'v')
@@ -112,6 +112,7 @@ describe('a pair without sentinels', () => {
     const guarding = () => info(replica, 'master_lineage_guard')
     await until('the replica guards its data', guarding, value => value === '1')
     expect(await replica.ask('GET', 'k')).toBe('v')
+    await replica.ask('CONFIG', 'SET', 'replica-lineage-guard-seconds', 1)
     await linked(replica)
     expect(await counter(replica, 'master_link_down_since_seconds')).toBeNaN()
     expect(await replica.ask('GET', 'k')).toBeNull()

@@ -3,9 +3,8 @@
  * read, data that we cannot load, and the effects on WAIT, limits and restarts.
  */
 
-import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
@@ -56,16 +55,20 @@ describe('kill -9 in the middle of a full sync', () => {
   test('of the primary: the replica keeps what it had, and takes the new data from the next primary', async () => {
     const primary = await start('holdfast', base)
     await fill(primary, 60_000)
-    // Large values that do not compress, so that the transfer is still running when the first byte has
-    // arrived.
-    for (let i = 0; i < 150; i++) await primary.ask('SET', `large:${i}`, randomBytes(1 << 20))
+    // A relay that passes only the beginning of a long transfer, so that the kill cannot come too late.
+    await fakePrimary(base + 9, socket => {
+      const upstream = connect(base, host).on('error', () => {})
+      upstream.on('data', chunk => upstream.bytesRead < 300_000 && socket.write(chunk))
+      upstream.on('close', () => socket.destroy())
+      socket.on('close', () => upstream.destroy()).pipe(upstream)
+    })
     const replica = await start('holdfast', base + 1)
     await replica.ask('SET', 'old', 'data')
-    await replica.ask('REPLICAOF', host, primary.port)
+    await replica.ask('REPLICAOF', host, base + 9)
     await until(
       'the payload comes',
       () => counter(replica, 'master_sync_read_bytes'),
-      n => n > 0,
+      n => n > 100_000,
     )
     await primary.kill()
     await until(
@@ -225,7 +228,11 @@ describe('a replica made by hand', () => {
       n => n === '2',
     )
     const big = 'x'.repeat(100_000)
-    for (let i = 0; i < 200; i++) await primary.ask('SET', `big:${i % 5}`, big)
+    for (let i = 0; i < 200; i++) {
+      await primary.ask('SET', `big:${i % 5}`, big)
+      // The good replica has the same limit.
+      await primary.ask('WAIT', 1, 0)
+    }
     await until(
       'one is gone',
       () => info(primary, 'connected_slaves'),
@@ -253,19 +260,23 @@ describe('a replica made by hand', () => {
     expect(await primary.ask('SET', 'k', 'v')).toBe('OK')
   })
 
-  test.each([
+  const REFUSALS = [
     ['REPLCONF listening-port x\r\n', '-ERR value is not an integer or out of range\r\n'],
     ['REPLCONF what ever\r\n', '-ERR Unrecognized REPLCONF option: what\r\n'],
     ['REPLCONF what\r\n', '-ERR syntax error\r\n'],
     ['PSYNC ? x\r\n', '-ERR value is not an integer or out of range\r\n'],
     [`PSYNC ${'a'.repeat(40)} 1 FAILOVER\r\n`, "-ERR PSYNC FAILOVER can't be sent to a master.\r\n"],
-  ])('%j is answered %j', async (sent, answer) => {
+  ] as const
+
+  test('that sends a wrong request is told what is wrong', async () => {
     await start('holdfast', base)
-    const wire = new Wire(base)
-    wire.send(sent)
-    await wire.sees(/\r\n$/)
-    expect(wire.received).toBe(answer)
-    wire.socket.destroy()
+    for (const [sent, answer] of REFUSALS) {
+      const wire = new Wire(base)
+      wire.send(sent)
+      await wire.sees(/\r\n$/)
+      expect(wire.received, sent).toBe(answer)
+      wire.socket.destroy()
+    }
   })
 })
 
@@ -379,13 +390,15 @@ test('with flush-before-load the old data goes first, and the new is complete', 
 })
 
 test('several replicas at once share a walk, and one that comes late gets its own', async () => {
-  const primary = await start('holdfast', base, '--repl-diskless-sync-delay', '1')
+  const together = ['--repl-diskless-sync-delay', '3600', '--repl-diskless-sync-max-replicas', '2']
+  const primary = await start('holdfast', base, ...together)
   await fill(primary, 20_000)
   const writing = new Writing(primary, 20_000)
   const replicas = [await start('holdfast', base + 1), await start('redis', base + 2)]
   await Promise.all(replicas.map(replica => replica.ask('REPLICAOF', host, base)))
   for (const replica of replicas) await linked(replica)
-  expect(primary.output.split('Snapshot of').length - 1).toBe(1)
+  expect(await counter(primary, 'total_forks')).toBe(1)
+  await primary.ask('CONFIG', 'SET', 'repl-diskless-sync-delay', 0)
   const late = await start('holdfast', base + 3, '--replicaof', `${host} ${base}`)
   await linked(late)
   await writing.stop()

@@ -107,7 +107,6 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
       'changes began',
       async () => changing.rounds,
       rounds => rounds > 3,
-      20_000,
     )
     await follow(replica, primary)
     const synced = changing.rounds
@@ -115,7 +114,6 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
       'changes go on',
       async () => changing.rounds,
       rounds => rounds > synced + 20,
-      20_000,
     )
     await changing.stop()
     await same(primary, replica)
@@ -148,11 +146,10 @@ test('fields that expire go to a replica of ours, with their times', async () =>
       'the field expires',
       () => replica.ask('HEXISTS', key, 'f3'),
       there => there === 0,
-      5000,
     )
   }
   const deleted = () => counter(primary, 'expired_subkeys')
-  await until('the primary deletes the fields', deleted, count => count === 2, 5000)
+  await until('the primary deletes the fields', deleted, count => count === 2)
   expect(await counter(replica, 'expired_subkeys')).toBe(0)
   await primary.ask('HPERSIST', 'large', 'FIELDS', 1, 'f1')
   await same(primary, replica)

@@ -23,6 +23,9 @@ const base = await freePorts(10)
 const servers = serversOfEachTest()
 const start = (kind: Kind, port: number, ...options: string[]) => servers().start(kind, port, ...options)
 
+/** On a busy machine, a writer may exceed the default backlog before a link is back. */
+const BACKLOG = ['--repl-backlog-size', '64mb']
+
 const pairings: [Kind, Kind][] = [
   ['holdfast', 'redis'],
   ['redis', 'holdfast'],
@@ -54,7 +57,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
   })
 
   test('a broken link is mended by a partial resync, whoever broke it', async () => {
-    const primary = await start(first, base)
+    const primary = await start(first, base, ...BACKLOG)
     const replica = await start(second, base + 1)
     await fill(primary, 1000)
     await follow(replica, primary)
@@ -167,11 +170,9 @@ describe.each<[Kind, Kind, Kind]>([
   ['redis', 'holdfast', 'holdfast'],
 ])('a chain of %s, %s and %s', (first, second, third) => {
   test('hands the stream on unchanged, and survives losing a link in the middle', async () => {
-    const top = await start(first, base)
-    const middle = await start(second, base + 1)
+    const top = await start(first, base, ...BACKLOG)
+    const middle = await start(second, base + 1, ...BACKLOG)
     const leaf = await start(third, base + 2)
-    // On a busy machine, the writer may exceed 1 MiB of backlog before a link is back.
-    for (const node of [top, middle]) await node.ask('CONFIG', 'SET', 'repl-backlog-size', '64mb')
     await fill(top, 5000)
     await follow(middle, top)
     const writing = new Writing(top, 5000)

@@ -100,7 +100,8 @@ test.each<[Maker, Maker]>([
   cli(primary.port, shown, 'SET', 'k', 'v')
   const replica = await start(replicaMaker, ...secure, '--replicaof', `127.0.0.1 ${primary.port}`)
   await until(() => cli(replica.port, shown, 'GET', 'k'), /^v$/)
-  expect(cli(primary.port, shown, 'INFO', 'replication')).toContain(`port=${replica.port},state=online`)
+  const online = new RegExp(`port=${replica.port},state=online`)
+  await until(() => cli(primary.port, shown, 'INFO', 'replication'), online)
   const port = await freePort()
   const args = ['--tls-port', String(port), ...own, '--tls-replication', 'yes']
   const config = `sentinel monitor m 127.0.0.1 ${primary.port} 1\nsentinel down-after-milliseconds m 2000\n`

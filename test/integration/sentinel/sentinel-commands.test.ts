@@ -2,7 +2,7 @@
  * The commands of a sentinel's port: replies are compared with a real redis-sentinel that watches the same
  * primary, and changes are checked by their effects.
  */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { createClient } from 'redis'
@@ -21,8 +21,9 @@ beforeAll(async () => {
   cluster = new Cluster()
   const primary = cluster.redis(base)
   const replica = cluster.redis(base + 1, base)
-  ours = cluster.sentinel(base + 3, base, ['sentinel deny-scripts-reconfig no'])
-  real = cluster.sentinel(base + 4, base, ['sentinel deny-scripts-reconfig no'], true)
+  const lines = ['sentinel deny-scripts-reconfig no', `sentinel down-after-milliseconds ${masterName} 600000`]
+  ours = cluster.sentinel(base + 3, base, lines)
+  real = cluster.sentinel(base + 4, base, lines, true)
   for (const node of [primary, replica, ours, real]) await node.start()
   await settled([ours, real], 1)
 })
@@ -169,7 +170,9 @@ test('MONITOR, SET, RESET and REMOVE', async () => {
 test('a notification script hears of events, and is shown while it runs', async () => {
   const script = join(cluster.directory, 'notify.sh')
   const heard = join(cluster.directory, 'heard')
-  writeFileSync(script, `#!/bin/sh\necho "$@" >> ${heard}\nsleep 1\n`)
+  const hold = join(cluster.directory, 'hold')
+  writeFileSync(hold, '')
+  writeFileSync(script, `#!/bin/sh\necho "$@" >> ${heard}\nwhile [ -e ${hold} ]; do sleep 0.05; done\n`)
   expect(await ours.ask('SENTINEL', 'SET', masterName, 'notification-script', script)).toMatch(/non existing/)
   chmodSync(script, 0o755)
   expect(await ours.ask('SENTINEL', 'SET', masterName, 'notification-script', script)).toBe('OK')
@@ -182,6 +185,7 @@ test('a notification script hears of events, and is shown while it runs', async 
   )
   const [job] = (await ours.ask('SENTINEL', 'PENDING-SCRIPTS')) as unknown[][]
   expect(job).toEqual(expect.arrayContaining(['argv', 'flags', 'running', 'pid', 'run-time', 'retry-num']))
+  rmSync(hold)
   await until(
     'none is left',
     () => ours.ask('SENTINEL', 'PENDING-SCRIPTS'),

@@ -35,7 +35,9 @@ describe.each([
     cluster = new Cluster()
     servers = ports.map((port, i) => cluster[kind](port, i === 0 ? undefined : ports[0]))
     for (const server of servers) await server.start()
-    sentinels = sentinelPorts.map(port => cluster.sentinel(port, ports[0]))
+    // A busy machine must not cause a failover that the test did not ask for.
+    const patient = `sentinel down-after-milliseconds ${masterName} 10000`
+    sentinels = sentinelPorts.map(port => cluster.sentinel(port, ports[0], [patient]))
     for (const sentinel of sentinels) await sentinel.start()
     await settled(sentinels, 2)
   })
@@ -138,7 +140,7 @@ describe.each([
 
   test('SENTINEL FAILOVER moves the primary by hand', async () => {
     const before = await primaryPort(sentinels[1]!)
-    expect(await sentinels[1]?.ask('SENTINEL', 'FAILOVER', masterName)).toBe('OK')
+    await expect.poll(() => sentinels[1]?.ask('SENTINEL', 'FAILOVER', masterName)).toBe('OK')
     const after = await agreed(sentinels, before)
     await settled(sentinels, 2)
     for (const server of servers) {
@@ -152,6 +154,7 @@ describe.each([
     const myid = await sentinel.ask('SENTINEL', 'MYID')
     const port = await primaryPort(sentinel)
     const epoch = await sentinel.field('config-epoch', 'MASTER', masterName)
+    await expect.poll(() => cluster.configOf(sentinel)).toContain(`config-epoch ${masterName} ${epoch}\n`)
     await sentinel.kill()
     const file = cluster.configOf(sentinel)
     expect(file).toContain(`sentinel monitor ${masterName} ${host} ${port} 2`)

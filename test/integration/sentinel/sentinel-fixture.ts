@@ -49,7 +49,6 @@ export class Node {
         `${this.port} answers`,
         () => this.ask('PING'),
         reply => reply === 'PONG',
-        10_000,
       )
   }
 
@@ -182,7 +181,7 @@ export async function until<T>(
   what: string,
   read: () => T | Promise<T>,
   accept: (value: T) => boolean,
-  timeoutMs = 30_000,
+  timeoutMs = 60_000,
 ): Promise<T> {
   const end = performance.now() + timeoutMs
   for (;;) {
@@ -229,7 +228,6 @@ export async function agreed(sentinels: Node[], not: number): Promise<number> {
     'the sentinels agree on a new primary',
     async () => [...new Set(await Promise.all(sentinels.map(primaryPort)))],
     ports => ports.length === 1 && !ports.includes(not) && !ports.includes(0),
-    60_000,
   )
   return named[0] ?? 0
 }

@@ -55,7 +55,7 @@ test('all three agree on a failover after kill -9, and on the return of the old 
 test.each(['redis-sentinel', 'ours'])('a failover that %s leads is followed by the others', async who => {
   const leader = who === 'ours' ? ours[0]! : real
   const before = await primaryPort(leader)
-  expect(await leader.ask('SENTINEL', 'FAILOVER', masterName)).toBe('OK')
+  await expect.poll(() => leader.ask('SENTINEL', 'FAILOVER', masterName)).toBe('OK')
   const after = await agreed(all, before)
   await settled(all, 2)
   expect(await servers.find(server => server.port === after)?.ask('ROLE')).toContain('master')

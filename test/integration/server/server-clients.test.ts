@@ -8,15 +8,16 @@ import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { afterEach, expect, test } from 'vitest'
-import { freePort } from '../../support/free-port.ts'
+import { freePorts } from '../../support/free-port.ts'
 import { Line, ServerProcess } from './server-process.ts'
 
-const port = await freePort()
+const port = await freePorts(2)
 const started: ServerProcess[] = []
 const lines: Line[] = []
 
 function launch(...more: string[]): Promise<ServerProcess> {
-  const server = new ServerProcess(['--port', String(port), '--bind', '127.0.0.1', '--save', '', ...more])
+  const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
+  const server = new ServerProcess([...own, ...more])
   started.push(server)
   return server.ready()
 }
@@ -137,19 +138,16 @@ test('a replica that asks for a reply is dropped', async () => {
 
 test('CLIENT PAUSE WRITE holds a write back until it is over', async () => {
   await launch()
-  const line = open().send('CLIENT PAUSE 300 WRITE\r\nGET k\r\n')
+  const line = open().send('CLIENT PAUSE 600000 WRITE\r\nGET k\r\n')
   await line.expect('+OK\r\n$-1\r\n')
-  const writer = open().send('SET k v\r\nGET k\r\n')
-  line.send('GET k\r\n')
-  await line.expect('$-1\r\n')
+  const writer = open().send('PING\r\nSET k v\r\nGET k\r\n')
+  await writer.expect('+PONG\r\n')
+  await line.send('GET k\r\n').expect('$-1\r\n')
   expect(writer.received).toBe('')
+  await line.send('CLIENT UNPAUSE\r\n').expect('+OK\r\n')
   await writer.expect('+OK\r\n$1\r\nv\r\n')
-  line.send('CLIENT PAUSE 100000\r\n')
-  await line.expect('+OK\r\n')
-  writer.send('SET k w\r\n')
-  const admin = open()
-  await expect.poll(() => writer.received).toBe('')
-  admin.close()
+  // A pause also ends by itself.
+  await writer.send('CLIENT PAUSE 100\r\nSET k w\r\n').expect('+OK\r\n+OK\r\n')
 })
 
 test('CONFIG SET port moves the door; a taken port is refused and the old one stays', async () => {

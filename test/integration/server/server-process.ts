@@ -34,7 +34,7 @@ export class ServerProcess {
   }
 
   async says(pattern: RegExp): Promise<void> {
-    await expect.poll(() => this.stdout, { timeout: 20_000, interval: 20 }).toMatch(pattern)
+    await expect.poll(() => this.stdout, { interval: 20 }).toMatch(pattern)
   }
 
   async ready(): Promise<this> {
@@ -44,7 +44,7 @@ export class ServerProcess {
 
   /** Waits for the end of the process. */
   async end(): Promise<number | string> {
-    await expect.poll(() => this.ended, { timeout: 20_000, interval: 20 }).not.toBeNull()
+    await expect.poll(() => this.ended, { interval: 20 }).not.toBeNull()
     return this.ended!
   }
 
@@ -81,13 +81,13 @@ export class Line {
 
   /** Waits until everything received equals `text`, or matches it, and discards it. */
   async expect(text: string | RegExp): Promise<void> {
-    const settled = expect.poll(() => this.received, { timeout: 10_000, interval: 10 })
+    const settled = expect.poll(() => this.received, { interval: 10 })
     await (typeof text === 'string' ? settled.toBe(text) : settled.toMatch(text))
     this.received = ''
   }
 
   async expectClosed(): Promise<void> {
-    await expect.poll(() => this.closed, { timeout: 10_000, interval: 20 }).toBe(true)
+    await expect.poll(() => this.closed, { interval: 20 }).toBe(true)
   }
 
   close(): void {

@@ -7,10 +7,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
-import { freePort } from '../../support/free-port.ts'
+import { freePorts } from '../../support/free-port.ts'
 import { Line, ServerProcess } from './server-process.ts'
 
-const port = await freePort()
+const port = await freePorts(2)
 const started: ServerProcess[] = []
 
 function launch(args: string[], stdin = ''): ServerProcess {
@@ -187,8 +187,8 @@ describe('the end', () => {
   })
 
   test.each(['SIGTERM', 'SIGINT'] as const)('%s', async signal => {
-    const pidfile = '/tmp/holdfast-server-test.pid'
-    const server = await launchPlain('--pidfile', pidfile)
+    const server = await launchPlain('--pidfile', 'pid')
+    const pidfile = join(server.directory, 'pid')
     expect(readFileSync(pidfile, 'utf8')).toBe(`${server.child.pid}\n`)
     server.child.kill('SIGHUP')
     const line = new Line(port).send('PING\r\n')

@@ -7,6 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Conversation, type Peer } from '../../../shared/io/conversation.ts'
 
 const ANSWER_WITHIN_MS = 1000
+/** Between two writes; without it, the application and its servers take a whole processor. */
+const PAUSE_MS = 5
 
 export class ServiceLoad {
   acknowledged: number
@@ -105,6 +107,7 @@ export class ServiceLoad {
             break
           }
           this.note()
+          await sleep(PAUSE_MS)
         }
       } catch {
         // Connections end when their server does.
