@@ -7,6 +7,7 @@ app = Celery("jobs", broker=";".join("sentinel://%(host)s:%(port)d" % each for e
 app.conf.broker_transport_options = {"master_name": "mymaster"}
 app.conf.broker_connection_max_retries = None
 app.conf.task_acks_late = True
+app.conf.task_publish_retry_policy = {"max_retries": 180, "interval_start": 0, "interval_step": 0.1, "interval_max": 1}
 
 
 def note(word, number, remark=""):
