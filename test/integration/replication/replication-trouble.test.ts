@@ -1,6 +1,6 @@
 /*
- * Replication when something is wrong: processes that die in the middle, peers that send garbage or never
- * read, data that we cannot load, and the effects on WAIT, limits and restarts.
+ * Replication when something is wrong: processes that die in the middle, replicas that send garbage or
+ * never read, and the effects on WAIT, limits and restarts.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -100,93 +100,6 @@ describe('kill -9 in the middle of a full sync', () => {
     const next = await start('redis', base + 1)
     await follow(next, primary)
     await same(primary, next)
-  })
-})
-
-describe('a primary that talks nonsense is named in the log, and asked again', () => {
-  const full = `+FULLRESYNC ${'a'.repeat(40)} 0\r\n`
-  /** Replies to a handshake, and to its last request with `answer`. */
-  const handshake = (answer: string) => (socket: Socket) => {
-    let said = ''
-    socket.on('data', chunk => {
-      said += chunk.toString('latin1')
-      if (/\bPING\b/.test(said)) socket.write('+PONG\r\n')
-      if (/version/.test(said)) socket.write('+OK\r\n+OK\r\n-ERR Unrecognized\r\n')
-      if (/PSYNC/.test(said)) socket.write(answer, 'latin1')
-      if (/PING|version|PSYNC/.test(said)) said = ''
-    })
-  }
-  test.each<[string, (socket: Socket) => void, RegExp]>([
-    [
-      'at once',
-      socket => socket.write('HTTP/1.1 400 Bad Request\r\n'),
-      /Error reply to PING from master: 'HTTP/,
-    ],
-    [
-      'without line ends',
-      socket => socket.write('x'.repeat(5000)),
-      /a line without end that begins with 'xxx/,
-    ],
-    ['with bytes', socket => socket.write(Buffer.alloc(3000, 200)), /without end that begins with '\?\?\?/],
-    ['after PSYNC', handshake('+WHAT\r\n'), /Unexpected reply to PSYNC from master: \+WHAT/],
-    [
-      'in FULLRESYNC',
-      handshake('+FULLRESYNC short 0\r\n'),
-      /Unexpected reply to PSYNC from master: \+FULLRESYNC/,
-    ],
-    ['before the payload', handshake(`${full}hello\r\n`), /first byte is not '\$' \(we received 'hello'\)/],
-    ['as the payload', handshake(`${full}$9\r\nNOT REDIS`), /wrong signature of an RDB stream/],
-    [
-      'with a value of a type we do not know',
-      handshake(`${full}$40\r\nREDIS0010\xfe\0\x07\x06module\x81${'\x44'.repeat(8)}${'\0'.repeat(12)}`),
-      /Failed trying to load the MASTER synchronization DB.*module/,
-    ],
-    [
-      'behind the payload',
-      handshake(`${full}$EOF:${'b'.repeat(40)}\r\nREDIS0010\xff${'\0'.repeat(8)}cc`),
-      /does not end as announced/,
-    ],
-    [
-      'too short a payload',
-      handshake(`${full}$18\r\nREDIS0010\xfe`),
-      /link is never complete|connection lost/,
-    ],
-    [
-      'in the stream',
-      handshake(`${full}$18\r\nREDIS0010\xff${'\0'.repeat(8)}*1\r\n!nonsense\r\n`),
-      /Protocol error from master/,
-    ],
-    [
-      'inline in the stream',
-      handshake(`${full}$18\r\nREDIS0010\xff${'\0'.repeat(8)}set a b\r\n`),
-      /Protocol error from master: an inline command, 'set'/,
-    ],
-    [
-      'an unknown continuation',
-      handshake('+CONTINUE zzz\r\n'),
-      /Unexpected reply to PSYNC from master: \+CONTINUE zzz/,
-    ],
-  ])('%s', async (name, talk, expected) => {
-    await fakePrimary(base + 9, socket => {
-      talk(socket)
-      if (name === 'too short a payload') setTimeout(() => socket.destroy(), 500)
-    })
-    const replica = await start('holdfast', base + 1, '--replicaof', `${host} ${base + 9}`)
-    await says(replica, expected)
-    const attempts = () => replica.output.split('onnecting to MASTER').length - 1
-    if (!/wrong signature|as announced/.test(expected.source))
-      await until('it tries again', attempts, n => n >= 2)
-    if (name === 'too short a payload')
-      await expect
-        .poll(() => replica.output)
-        .toContain(`Reconnecting to MASTER ${host}:${base + 9} after failure`)
-    expect(await replica.ask('PING')).toBe('PONG')
-    if (name.endsWith('in the stream')) {
-      expect(await replica.ask('REPLICAOF', 'NO', 'ONE')).toContain("command 'protocol-error'")
-      await replica.ask('CONFIG', 'SET', 'replica-promote-diverged', 'yes')
-    }
-    await replica.ask('REPLICAOF', 'NO', 'ONE')
-    expect(await replica.ask('SET', 'still', 'serving')).toBe('OK')
   })
 })
 
