@@ -3,18 +3,18 @@
  *
  * Two files run side by side, on a machine with two cores. Tests that start processes wait for what they want
  * to see, however long it takes, and each file has ports of its own, so a neighbour does not upset them.
- * groupOrder keeps the groups apart; the quickest to fail come first.
+ * `make test` runs the projects that only compute beside the others (.ci/test.ts).
  */
 import { defineConfig } from 'vitest/config'
 
 const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
 const programs = ['test/support/programs.ts', 'test/support/starts.ts']
+/** The projects that start no servers. At their low priority, a test may take many times as long as usual. */
+export const computing = ['unit', 'property', 'simulation']
+const lowPriorityTimeout = 20 * minute
 
-function project(
-  name: string,
-  options: { order: number; timeout: number; setupFiles?: string[]; globalSetup?: string[] },
-) {
+function project(name: string, options: { timeout: number; setupFiles?: string[]; globalSetup?: string[] }) {
   return {
     test: {
       name,
@@ -22,7 +22,6 @@ function project(
       globalSetup: options.globalSetup ?? [],
       include: [`test/${name}/**/*.test.ts`],
       maxWorkers: 2,
-      sequence: { groupOrder: options.order },
       testTimeout: options.timeout,
       hookTimeout: options.timeout,
       expect: { poll: { timeout: minute / 2 } },
@@ -33,17 +32,13 @@ function project(
 export default defineConfig({
   test: {
     projects: [
-      project('style', { order: 0, timeout: minute }),
-      project('unit', { order: 0, timeout: minute }),
-      project('property', {
-        order: 0,
-        timeout: 2 * minute,
-        setupFiles: ['test/support/property-seed.ts'],
-      }),
-      project('simulation', { order: 0, timeout: 2 * minute }),
-      project('differential', { order: 1, timeout: minute, globalSetup: programs }),
-      project('released', { order: 1, timeout: 2 * minute, globalSetup: programs }),
-      project('integration', { order: 2, timeout: 2 * minute, globalSetup: programs }),
+      project('style', { timeout: minute }),
+      project('unit', { timeout: lowPriorityTimeout }),
+      project('property', { timeout: lowPriorityTimeout, setupFiles: ['test/support/property-seed.ts'] }),
+      project('simulation', { timeout: lowPriorityTimeout }),
+      project('differential', { timeout: 2 * minute, globalSetup: programs }),
+      project('released', { timeout: 2 * minute, globalSetup: programs }),
+      project('integration', { timeout: 2 * minute, globalSetup: programs }),
     ],
   },
 })

@@ -1,23 +1,60 @@
 /*
  * Runs every vitest project and ends with one plain line, `N passed, N failed`, the form CI reads.
  *
- * The numbers come from vitest's JSON report. What fails outside a test (a file that does not load, an error
+ * Two runs of vitest work side by side. Tests that start processes spend much of their time waiting, so the
+ * tests that only compute run beside them at a low priority, on the processor time that is left.
+ *
+ * The numbers come from vitest's JSON reports. What fails outside a test (a file that does not load, an error
  * nobody caught, the time limit) counts as a failure too, so that the line and the exit code always agree,
- * and in CI so does a skipped test. vitest leads its own process group: at the limit, or on Ctrl-C, it ends
+ * and in CI so does a skipped test. Each run leads its own process group: at the limit, or on Ctrl-C, it ends
  * together with the servers that its tests started.
  */
 import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
+import { bundle } from '../bundle/bundle.ts'
+import { computing } from '../vitest.config.ts'
 
+const root = join(import.meta.dirname, '..')
 const limitMinutes = 20
+const lowPriority = 10
+/** So many lines of a failure's message are repeated at the end. */
+const shownLines = 12
+
+interface FileReport {
+  name: string
+  status: string
+  message: string
+  assertionResults: { fullName: string; status: string; failureMessages: string[] | null }[]
+}
 
 interface Report {
   numPassedTests: number
-  numFailedTests: number
   numPendingTests: number
-  testResults: { name: string; status: string; assertionResults: { status: string }[] }[]
+  testResults: FileReport[]
+}
+
+interface Outcome {
+  passed: number
+  skipped: number
+  /** A description of each failure. */
+  failures: string[]
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'holdfast-test-'))
+/** The process groups of the runs that have not ended. */
+const groups = new Set<number>()
+
+function endGroups(signal: NodeJS.Signals): void {
+  for (const group of groups) {
+    try {
+      process.kill(-group, signal)
+    } catch {
+      // The group has just ended.
+    }
+  }
 }
 
 function readReport(path: string): Report | undefined {
@@ -28,45 +65,68 @@ function readReport(path: string): Report | undefined {
   }
 }
 
-/** Files that failed without a failed test in them: they did not load, or a hook around the tests failed. */
-function brokenFiles(report: Report): number {
-  return report.testResults.filter(
-    file => file.status === 'failed' && !file.assertionResults.some(test => test.status === 'failed'),
-  ).length
+/** A file fails without a failed test if it does not load, or a hook around its tests fails. */
+function failuresOf({ name, status, message, assertionResults }: FileReport): string[] {
+  const file = relative(root, name)
+  const tests = assertionResults.filter(test => test.status === 'failed')
+  if (tests.length === 0) return status === 'failed' ? [`${file}\n${message}`] : []
+  return tests.map(test => `${file}: ${test.fullName}\n${test.failureMessages?.join('\n') ?? ''}`)
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-test-'))
-const reportPath = join(folder, 'report.json')
-const vitest = spawn(
-  join(import.meta.dirname, '../node_modules/.bin/vitest'),
-  ['run', '--reporter=default', '--reporter=json', `--outputFile.json=${reportPath}`],
-  { cwd: join(import.meta.dirname, '..'), stdio: 'inherit', detached: true },
-)
-
-function endGroup(signal: NodeJS.Signals): void {
+/** Linux may share the processors equally among sessions, whatever the priorities of their processes. */
+function setSessionPriority(leader: number, priority: number): void {
   try {
-    if (vitest.pid !== undefined) process.kill(-vitest.pid, signal)
+    writeFileSync(`/proc/${leader}/autogroup`, String(priority))
   } catch {
-    // The group has ended already.
+    // This system does not.
   }
 }
-process.on('SIGINT', () => endGroup('SIGINT'))
-process.on('SIGTERM', () => endGroup('SIGTERM'))
+
+/** A run in the background prints only its failures and its summary, so that the two outputs hardly mix. */
+async function run(projects: string[], place: 'foreground' | 'background'): Promise<Outcome> {
+  const behind = place === 'background'
+  const reportPath = join(folder, `${place}.json`)
+  const [program, ...args] = [
+    ...(behind ? ['nice', '-n', String(lowPriority)] : []),
+    join(root, 'node_modules/.bin/vitest'),
+    'run',
+    ...projects.map(name => `--project=${name}`),
+    `--reporter=${behind ? 'minimal' : 'default'}`,
+    '--reporter=json',
+    `--outputFile.json=${reportPath}`,
+  ]
+  const vitest = spawn(program!, args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'], detached: true })
+  await once(vitest, 'spawn')
+  groups.add(vitest.pid!)
+  if (behind) setSessionPriority(vitest.pid!, lowPriority)
+  const [code, signal] = await once(vitest, 'exit')
+  groups.delete(vitest.pid!)
+  // What is left need not give way to other programs of the machine.
+  for (const group of groups) setSessionPriority(group, 0)
+  const report = readReport(reportPath)
+  const failures = report?.testResults.flatMap(failuresOf) ?? []
+  if (code !== 0 && failures.length === 0) failures.push(`the ${place} run ended with ${code ?? signal}`)
+  return { passed: report?.numPassedTests ?? 0, skipped: report?.numPendingTests ?? 0, failures }
+}
+
+// Both runs read dist/.
+await bundle()
+process.on('SIGINT', () => endGroups('SIGINT'))
+process.on('SIGTERM', () => endGroups('SIGTERM'))
 const limit = setTimeout(() => {
   console.error(`The tests ran into their limit of ${limitMinutes} minutes.`)
-  endGroup('SIGKILL')
+  endGroups('SIGKILL')
 }, limitMinutes * 60_000)
 
-vitest.on('exit', code => {
-  clearTimeout(limit)
-  const report = readReport(reportPath)
-  rmSync(folder, { recursive: true })
-  const passed = report?.numPassedTests ?? 0
-  const skipped = report?.numPendingTests ?? 0
-  let failed = (report?.numFailedTests ?? 0) + (report ? brokenFiles(report) : 0)
-  if (skipped > 0) console.log(`${skipped} SKIPPED${process.env.CI ? ', which is a failure in CI' : ''}`)
-  if (process.env.CI) failed += skipped
-  if (code !== 0 && failed === 0) failed = 1
-  console.log(`${passed} passed, ${failed} failed`)
-  process.exitCode = failed === 0 ? 0 : 1
-})
+const others = computing.map(name => `!${name}`)
+const [first, second] = await Promise.all([run(others, 'foreground'), run(computing, 'background')])
+clearTimeout(limit)
+rmSync(folder, { recursive: true })
+
+const failures = [...first.failures, ...second.failures]
+for (const failure of failures) console.log(`FAILED ${failure.split('\n', shownLines).join('\n')}\n`)
+const skipped = first.skipped + second.skipped
+if (skipped > 0) console.log(`${skipped} SKIPPED${process.env.CI ? ', which is a failure in CI' : ''}`)
+const failed = failures.length + (process.env.CI ? skipped : 0)
+console.log(`${first.passed + second.passed} passed, ${failed} failed`)
+process.exitCode = failed === 0 ? 0 : 1

@@ -9,7 +9,7 @@ const RANGES: [mode: string, first: number, last: number][] = [
   ['cluster', 1, 24],
 ]
 
-test.each(RANGES)('the %s seeds from %i to %i keep all rules', { timeout: 600_000 }, (mode, first, last) => {
+test.each(RANGES)('the %s seeds from %i to %i keep all rules', (mode, first, last) => {
   for (let seed = first; seed <= last; seed++) {
     const plan = FAMILIES.get(mode)!(seed)
     const outcome = runPlan(plan)

@@ -94,7 +94,7 @@ describe('the slot of a key', () => {
   })
 })
 
-describe('a table by slot', { timeout: 300_000 }, () => {
+describe('a table by slot', () => {
   it('holds what a Map would while blocks move, and an empty slot has no memory', () => {
     forSeeds(seed => {
       const world = new SlotWorld(seed, KEYS)

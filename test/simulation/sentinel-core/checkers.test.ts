@@ -73,7 +73,7 @@ describe('a broken core is caught', () => {
     ['promotes priority 0', overlooksPriority, /in spite of priority 0/],
     ['lets its epoch fall', losesEpochs, /epoch of .* fell|forgot epoch/],
     ['does not demote the old primary', neverRepairs, /never healed/],
-  ] as const)('%s', { timeout: 120_000 }, (_what, broken, complaint) => {
+  ] as const)('%s', (_what, broken, complaint) => {
     const message = firstComplaint(broken)
     expect(message).toMatch(complaint)
     expect(message).toMatch(/replay with: HOLDFAST_SEED=\d+ npx vitest run test\/simulation/)

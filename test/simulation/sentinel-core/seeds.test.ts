@@ -19,7 +19,7 @@ describe('the appliance stays safe in chaos and heals in peace', () => {
   const all = seeds()
   for (let at = 0; at < all.length; at += BATCH) {
     const batch = all.slice(at, at + BATCH)
-    test(`seeds ${batch[0]} to ${batch.at(-1)}`, { timeout: 600_000 }, () => {
+    test(`seeds ${batch[0]} to ${batch.at(-1)}`, () => {
       for (const seed of batch) expect(runSeed(seed).checks).toBeGreaterThan(0)
     })
   }
@@ -31,7 +31,7 @@ const DISK_RUNS = 100
 describe('disks that refuse', () => {
   const one = process.env.HOLDFAST_SEED
   const some = one === undefined ? Array.from({ length: DISK_RUNS }, (_, i) => i + 1) : [Number(one)]
-  test.each(['for ever', 'for a while', 'after some writes'] as const)('%s', { timeout: 600_000 }, disks => {
+  test.each(['for ever', 'for a while', 'after some writes'] as const)('%s', disks => {
     for (const seed of some) expect(runSeed(seed, { disks }).checks).toBeGreaterThan(0)
   })
 })
