@@ -20,6 +20,11 @@ import type { Wiring } from './wiring.ts'
 
 /** How long after its pop a consumer is waited for: it may be busy with a long job. */
 const DRAIN_MS = 1000
+/**
+ * The part of that time that every consumer gets in the handover. Its pop may be old only because this server
+ * was busy, for example with loading the API that asks for the handover.
+ */
+const DRAIN_SHARE_MIN = 0.25
 const SETTLE_MS = 500
 
 const CONTROL_PLANE = 'control-plane:0'
@@ -134,7 +139,9 @@ export class Handover {
 
   private drained(): boolean {
     const latest = this.wiring.engine.waiting.consumers.latest()
-    return this.wiring.now() >= Math.min(this.until, latest + this.patience)
+    if (latest === Number.NEGATIVE_INFINITY) return true
+    const earliest = this.until - (1 - DRAIN_SHARE_MIN) * this.patience
+    return this.wiring.now() >= Math.min(this.until, Math.max(earliest, latest + this.patience))
   }
 
   private stopDraining(): void {

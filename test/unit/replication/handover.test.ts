@@ -84,6 +84,18 @@ test('a blocked consumer gets no element while another is waited for, and that w
   expect(idle.heard).toBe('')
 })
 
+test('a consumer gets a moment even if its pop is old, because the server may have been the slow one', () => {
+  const { network, primary, replica, app } = scene()
+  const worker = app()
+  worker.say('LPUSH jobs a', 'BRPOP jobs 0')
+  network.run(3000)
+  primary.ask(...ASK)
+  network.run(100)
+  expect(worker.say('SADD taken a')).toBe(':1\r\n')
+  network.run(500)
+  expect([replica.replication.isReplica(), replica.ask('SCARD taken')]).toEqual([false, ':1\r\n'])
+})
+
 test('a pause from before the handover holds while it drains', () => {
   const { network, primary, app } = scene()
   const worker = app()
