@@ -218,6 +218,8 @@ test('a client that reads late, and goes on sending, gets the whole reply to wha
 test.skipIf(!hasOracles)("Valkey's coordinated failover is a handover too", async () => {
   const pair = await startPair('holdfast', 'valkey-9.1')
   const waiting = await waitingClients(pair.primary, IDLE)
+  // Now and then its sentinel does not end the pause, which then lasts for this time.
+  await ask(pair.sentinel!, 'SENTINEL', 'SET', masterName, 'failover-timeout', 20_000)
   await viaSentinel('COORDINATED')(pair)
   await expectLastWords(waiting, '')
 })
