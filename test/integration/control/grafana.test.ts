@@ -40,7 +40,9 @@ async function storm(server: ServerProcess): Promise<void> {
   const client = await server.connect()
   await send(client, 'CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 8mb')
   const value = 'x'.repeat(4000)
-  for (let at = 0; at < 6000; at++) await client.send('SET', `key:${at}`, value)
+  for (let batch = 0; batch < 60; batch++) {
+    await client.pipeline(Array.from({ length: 100 }, (_, at) => ['SET', `key:${batch}:${at}`, value]))
+  }
   client.close()
 }
 

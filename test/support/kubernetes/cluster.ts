@@ -18,6 +18,8 @@ import { PodProcess, type PodSpec, type Surroundings } from './pod-process.ts'
 const namespace = 'default'
 /** kube-proxy changes its rules at most this often. */
 const PROXY_SYNC_MS = 1000
+/** A look at the cluster may open a connection to every pod. */
+const POLL_MS = 100
 const clusters = new Set<Cluster>()
 
 interface StatefulSet {
@@ -227,7 +229,7 @@ export class Cluster {
       if (performance.now() > deadline) {
         throw new Error(`${what}: in the end ${inspect(value, { depth: 0 })}\n${this.report()}`)
       }
-      await sleep(20)
+      await sleep(POLL_MS)
     }
   }
 
