@@ -11,7 +11,7 @@ const FIRST_SEEDS = {
 const SEEDS_MAX = 1000
 const OF_CLIENTS = ['lost', 'dirty', 'stale', 'writers']
 
-test.each(Object.keys(SWITCHES))('clients notice without the rule: %s', { timeout: 300_000 }, rule => {
+test.each(Object.keys(SWITCHES))('clients notice without the rule: %s', rule => {
   onTestFinished(SWITCHES[rule]())
   const first = FIRST_SEEDS[rule] ?? 1
   const notices = seed => runPlan(quorumPlanOf(seed)).broken.some(broken => OF_CLIENTS.includes(broken))
