@@ -6,6 +6,7 @@ import type { Cluster } from './cluster/cluster.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { Migrations } from './migration/migrations.ts'
+import type { SlotMigrations } from './migration/slots/slot-migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
@@ -19,6 +20,7 @@ export interface Subsystems {
   readonly migrations: Migrations
   /** Null without a cluster. */
   readonly routing: Routing | null
+  readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly shutdown: ShutdownControl
 }

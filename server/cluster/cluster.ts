@@ -8,10 +8,11 @@ import type { Accepted } from '../../shared/ports/network.ts'
 import { Bus } from './bus/bus.ts'
 import type { Publication } from './bus/packet.ts'
 import * as admin from './core/admin.ts'
+import { bumpEpoch } from './core/claims.ts'
 import { type OwnedRange, ownedRanges, wallTime } from './core/describe.ts'
 import { failureReports } from './core/detection.ts'
 import type { Options } from './core/options.ts'
-import { publish } from './core/packets.ts'
+import { publish, sendHeartbeat } from './core/packets.ts'
 import { receive } from './core/receive.ts'
 import { type Action, ClusterState, Link, type Member } from './core/state.ts'
 import { advanceTo, configure, type Event, step } from './core/step.ts'
@@ -74,9 +75,37 @@ export class Cluster {
     return refusal
   }
 
-  /** Takes slots whose keys are all here, without a vote, and tells the cluster. We must be a primary. */
+  /** Makes our config epoch the highest, without a vote, unless it is. */
+  raiseEpoch(): void {
+    this.change(state => {
+      bumpEpoch(state)
+      return null
+    })
+  }
+
+  /** Takes slots whose keys are all here, under our present epoch, and tells the cluster. */
   claimSlots(slots: readonly number[]): void {
-    this.change(state => admin.takeSlots(state, slots))
+    this.change(state => admin.addSlots(state, slots))
+  }
+
+  /** Whether the owner of a slot has stopped claiming it, and no other has begun to. */
+  isUnclaimed(slot: number): boolean {
+    return this.state.unclaimed.has(slot)
+  }
+
+  /**
+   * Sends our claims to all voters, who correct those that they know to be out of date. Returns whether a
+   * majority has answered since.
+   */
+  canvass(): () => boolean {
+    const { state } = this
+    this.change(() => {
+      for (const node of state.voters()) sendHeartbeat(state, node.outbound, 'ping')
+      return null
+    })
+    const since = state.now
+    const hasAnswered = (node: Member): boolean => node === state.myself || node.pongReceived >= since
+    return () => state.voters().filter(hasAnswered).length >= state.quorum()
   }
 
   /** Whether nodes.conf lacks a change. */

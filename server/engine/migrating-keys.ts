@@ -4,6 +4,8 @@
  * move is atomic, although the server keeps serving. Reads see the key until it has left. A script can write
  * keys that it does not name, so it waits too, unless one of the _RO commands runs it or, in a cluster, its
  * keys are in another slot.
+ *
+ * While slots are handed over to another node, all requests for them wait, reads too.
  */
 import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
@@ -11,7 +13,7 @@ import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { declaredSlot, NO_SLOT } from '../cluster/routing/request-keys.ts'
+import { declaredSlot, NO_SLOT, slotOfRequest } from '../cluster/routing/request-keys.ts'
 
 const found = new FoundKeys()
 
@@ -19,14 +21,20 @@ export class MigratingKeys {
   /** As latin1 texts, with their slots. */
   private readonly keys: Map<string, number>
   private readonly inCluster: boolean
+  readonly pausedSlots: Set<number>
 
   constructor(inCluster: boolean) {
     this.keys = new Map()
     this.inCluster = inCluster
+    this.pausedSlots = new Set()
   }
 
   get size(): number {
-    return this.keys.size
+    return this.keys.size + this.pausedSlots.size
+  }
+
+  pause(slots: readonly number[], on: boolean): void {
+    for (const slot of slots) this.pausedSlots[on ? 'add' : 'delete'](slot)
   }
 
   add(key: Uint8Array): void {
@@ -47,7 +55,9 @@ export class MigratingKeys {
     return client.queue?.some(queued => this.names(queued.entry, queued.args)) ?? false
   }
 
-  private names({ definition, flags, keys }: CommandEntry, args: Args): boolean {
+  private names(entry: CommandEntry, args: Args): boolean {
+    const { definition, flags, keys } = entry
+    if (this.pausedSlots.size > 0 && this.pausedSlots.has(slotOfRequest(entry, args))) return true
     if (definition.group === 'scripting' && (flags & flagBit.may_replicate) !== 0) {
       const slot = this.inCluster && keys.any ? declaredSlot(args) : NO_SLOT
       return slot === NO_SLOT || this.keys.values().some(moving => moving === slot)

@@ -34,6 +34,8 @@ const POOL_SIZE = 16
  * The most keys that a call evicts per point of tenacity: 200 at the default 10, about half a millisecond.
  */
 const KEYS_PER_TENACITY = 20
+/** After this many draws of hidden keys, no other is taken to have an expiry. */
+const DRAWS_MAX = 256
 /** Segments of flushed tables that are freed before any key is evicted: about a millisecond's work. */
 const RECLAIM_SLICES = 16
 
@@ -163,7 +165,8 @@ export class Eviction {
   /** Evicts a candidate, unless the key no longer exists or may no longer be evicted. */
   private evictKey(db: Database, key: Uint8Array, volatile: boolean): boolean {
     const ref = db.table.peek(key)
-    if (ref === 0 || (volatile && (db.records.word0(ref) & EXPIRES) === 0)) return false
+    if (ref === 0 || db.table.isHidden(ref)) return false
+    if (volatile && (db.records.word0(ref) & EXPIRES) === 0) return false
     db.writeRecord(ref)
     this.remove(db)
     return true
@@ -182,7 +185,11 @@ export class Eviction {
   private draw(db: Database, volatile: boolean): number {
     const { random } = this
     if (!volatile) return db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
-    return db.expires.count === 0 ? 0 : db.expires.at(random.below(db.expires.count))
+    for (let tries = 0; tries < DRAWS_MAX && db.expires.count > 0; tries++) {
+      const ref = db.expires.at(random.below(db.expires.count))
+      if (!db.table.isHidden(ref)) return ref
+    }
+    return 0
   }
 
   /** Samples candidates from every database; false when there is no key to sample. */
@@ -191,9 +198,10 @@ export class Eviction {
     let any = false
     for (const db of databases) {
       const keys = volatile ? db.expires.count : db.table.count
-      if (keys > 0) any = true
       for (let i = Math.min(keys, this.host.samples()); i > 0; i--) {
         const ref = this.draw(db, volatile)
+        if (ref === 0) break
+        any = true
         this.offer(db, ref, scoreOf(state, db, ref, policy))
       }
     }

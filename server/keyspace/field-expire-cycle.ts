@@ -12,6 +12,7 @@ import type { Keyspace } from './keyspace.ts'
 /** The most fields that a step deletes: far less than a millisecond's work. */
 const FIELDS_PER_STEP = 128
 const HASHES_PER_STEP = 64
+const HIDDEN_MS = 1000
 /** The most fields of one hash that are deleted in a row; then other hashes take their turn. */
 const FIELDS_AT_ONCE = 64
 
@@ -61,7 +62,9 @@ export class FieldExpireCycle {
     let fields = 0
     for (let n = 0; n < HASHES_PER_STEP && fields < FIELDS_PER_STEP; n++) {
       if (timedHashes.count === 0 || !hasPassed(timedHashes.time(0), now)) return false
-      fields += this.visit(db, timedHashes.ref(0))
+      // A hidden hash is looked at again later.
+      if (db.table.isHidden(timedHashes.ref(0))) timedHashes.update(timedHashes.ref(0), now + HIDDEN_MS)
+      else fields += this.visit(db, timedHashes.ref(0))
     }
     return true
   }

@@ -11,6 +11,13 @@ export class SlotCounts {
   private readonly slots = new Int32Array(SLOT_COUNT)
   private readonly groups = new Int32Array(SLOT_COUNT >>> GROUP_SHIFT)
 
+  copy(): SlotCounts {
+    const copy = new SlotCounts()
+    copy.slots.set(this.slots)
+    copy.groups.set(this.groups)
+    return copy
+  }
+
   of(slot: number): number {
     return this.slots[slot]!
   }

@@ -54,6 +54,12 @@ export class SlotTable extends Table {
   private soughtSlot: number
   private soughtHash: number
   private readonly records: Records
+  /** The hidden slots, the number of their keys, and `counts` without them (the same object if none is). */
+  readonly hidden: Set<number>
+  private hiddenKeys: number
+  private shownCounts: SlotCounts
+  /** 1 for each slot that the running snapshot walks; null for all. */
+  private walked: Uint8Array | null
 
   constructor(arena: Arena) {
     super(arena)
@@ -68,6 +74,10 @@ export class SlotTable extends Table {
     this.soughtSlot = -1
     this.soughtHash = 0
     this.records = new Records(arena)
+    this.hidden = new Set()
+    this.hiddenKeys = 0
+    this.shownCounts = this.counts
+    this.walked = null
   }
 
   /** Makes the fields of `Table` describe a slot. */
@@ -95,6 +105,10 @@ export class SlotTable extends Table {
   private store(change: number): void {
     const { directory, opened } = this
     this.counts.add(opened, change)
+    if (this.shownCounts !== this.counts) {
+      if (this.hidden.has(opened)) this.hiddenKeys += change
+      else this.shownCounts.add(opened, change)
+    }
     if (directory.depth === 0) {
       if (directory !== this.single) this.directories[opened] = undefined
       this.heads[opened] = directory.segments[0]!
@@ -159,7 +173,7 @@ export class SlotTable extends Table {
   }
 
   /** The slot of a record's key. */
-  slotOf(ref: number): number {
+  private slotOf(ref: number): number {
     const { records } = this
     records.load(ref)
     return keySlot(records.bytes, records.keyAt, records.keyLength)
@@ -177,6 +191,30 @@ export class SlotTable extends Table {
     super.removeFound(hash)
     this.store(-1)
     if (this.counts.of(this.opened) === 0) this.release()
+  }
+
+  /**
+   * Hides the keys of a slot that is being imported, or emptied after an export, from SCAN, KEYS, DBSIZE,
+   * sampling and active expiry. Look-ups and snapshots see them.
+   */
+  setHidden(slot: number, hides: boolean): void {
+    const { hidden, counts } = this
+    if (hidden.has(slot) === hides) return
+    if (hidden.size === 0) this.shownCounts = counts.copy()
+    const change = hides ? counts.of(slot) : -counts.of(slot)
+    this.hiddenKeys += change
+    this.shownCounts.add(slot, -change)
+    if (hides) hidden.add(slot)
+    else hidden.delete(slot)
+    if (hidden.size === 0) this.shownCounts = counts
+  }
+
+  override isHidden(ref: number): boolean {
+    return this.hiddenKeys > 0 && this.hidden.has(this.slotOf(ref))
+  }
+
+  override get shown(): number {
+    return this.count - this.hiddenKeys
   }
 
   // Walks
@@ -210,7 +248,7 @@ export class SlotTable extends Table {
   override scan(cursor: number, emit: (ref: number) => void): number {
     const rest = this.openAt(cursor)
     const slot = this.opened
-    if (this.counts.of(slot) === 0) return this.cursorAt(slot, 0)
+    if (this.shownCounts.of(slot) === 0) return (this.shownCounts.next(slot) % SLOT_COUNT) * TWO32
     const low = rest % 256
     const next = super.scan(low * TWO32 + (rest - low), emit)
     return this.cursorAt(slot, (next % TWO32) + Math.floor(next / TWO32))
@@ -237,15 +275,31 @@ export class SlotTable extends Table {
 
   /** Draws a slot by its number of keys, then a record in it. */
   override sample(a: number, b: number): number {
-    if (this.count === 0) return 0
-    this.open(this.counts.slotOfRank(Math.floor((a / TWO32) * this.count)))
+    if (this.shown === 0) return 0
+    this.open(this.shownCounts.slotOfRank(Math.floor((a / TWO32) * this.shown)))
     return sampleRecord(this.arena, this.directory, this.bits, Math.imul(a, 0x9e3779b1) >>> 0, b)
   }
 
   // Snapshots
   // ---------------------------------------------------------------------------------------------------------
 
+  /** Limits the snapshot that has just begun to the slots for which `walked` has a 1. */
+  narrowSnapshot(walked: Uint8Array): void {
+    const { visitor } = this
+    // An empty table is no part of a snapshot.
+    if (visitor === null) return
+    this.walked = walked
+    this.visitor = {
+      visit: ref => {
+        if (walked[this.slotOf(ref)] === 1) visitor.visit(ref)
+      },
+      changing: ref => visitor.changing(ref),
+      awaits: ref => visitor.awaits(ref),
+    }
+  }
+
   override endSnapshot(): void {
+    this.walked = null
     this.visitor = null
     this.eachSegment((segment, bits) => eraseClaim(this.arena, segment, this.version & ((1 << bits) - 1)))
   }
@@ -266,6 +320,7 @@ export class SlotTable extends Table {
   override visitNext(cursor: number): number {
     const rest = this.openAt(cursor)
     const slot = this.opened
+    if (this.walked?.[slot] === 0) return Math.max(0, this.walked.indexOf(1, slot)) * TWO32
     if (this.counts.of(slot) === 0) return this.cursorAt(slot, 0)
     const low = rest % 256
     const next = super.visitNext((rest - low) * 256 + low)

@@ -181,6 +181,16 @@ export class Table {
     else Atomics.add(words, w + 3, change)
   }
 
+  /** Whether clients, expiry and eviction must pass a record over; see `SlotTable.setHidden`. */
+  isHidden(_ref: number): boolean {
+    return false
+  }
+
+  /** Number of records that are not hidden. */
+  get shown(): number {
+    return this.count
+  }
+
   /** The hash of a record's key. */
   hashOf(ref: number): number {
     return hashOfKey(this.arena, ref)

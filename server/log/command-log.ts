@@ -52,6 +52,8 @@ export class CommandLog {
    */
   backlog: boolean
   recorded: boolean
+  /** Number of slot migrations that read the log, which is active for them too. */
+  exports: number
   /** Those of the file that is being recorded. */
   differences: FileDifferences | null
   private foreign: boolean
@@ -81,6 +83,7 @@ export class CommandLog {
     this.active = false
     this.backlog = false
     this.recorded = false
+    this.exports = 0
     this.differences = null
     this.foreign = false
     this.onReset = () => {}
@@ -122,11 +125,12 @@ export class CommandLog {
   }
 
   /** Sets what the log is used for; omitted properties keep their values. */
-  mode(is: { backlog?: boolean; recorded?: boolean; foreign?: boolean }): void {
+  mode(is: { backlog?: boolean; recorded?: boolean; foreign?: boolean; exports?: number }): void {
     this.backlog = is.backlog ?? this.backlog
     this.recorded = is.recorded ?? this.recorded
     this.foreign = is.foreign ?? this.foreign
-    this.active = (this.backlog || this.recorded) && !this.foreign
+    this.exports = is.exports ?? this.exports
+    this.active = (this.backlog || this.recorded || this.exports > 0) && !this.foreign
   }
 
   /** The history for replicas begins here; existing readers continue. */

@@ -99,8 +99,8 @@ export function createNode(
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
   sessions.onClosed = client => quorum.follower.disconnected(client)
-  const clusterMode =
-    server.topology && ClusterMode ? new ClusterMode({ engine, replication, turns }, ports) : null
+  const clusterParts = { engine, gates, replication, turns, background, cron, dial: links.forMigrations }
+  const clusterMode = server.topology && ClusterMode ? new ClusterMode(clusterParts, ports) : null
   const cluster = clusterMode?.cluster ?? null
   const listeners = network.listeners(sessions, replication, clusterMode)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
@@ -118,6 +118,7 @@ export function createNode(
     migrations,
     routing,
     cluster,
+    slotMigrations: clusterMode?.migrations ?? null,
     shutdown,
   }
   engine.ctx.node = subsystems

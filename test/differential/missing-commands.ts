@@ -11,14 +11,13 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   'there are no vector sets':
     'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim'.split(' '),
   'not built for cluster mode': [
-    'cluster|cancelslotmigrations',
-    'cluster|getslotmigrations',
-    'cluster|migrateslots',
     'cluster|migration',
     'cluster|replicate NO',
     'cluster|replicate ONE',
     'cluster|setslot TIMEOUT',
-    'cluster|syncslots',
+    ...'ACK CONF FAIL RDBCHANNEL SNAPSHOT-EOF STREAM-EOF SYNC'
+      .split(' ')
+      .map(word => `cluster|syncslots ${word}`),
     'clusterscan',
     'trimslots',
   ],

@@ -181,7 +181,7 @@ function followLastSlot(state: ClusterState, owner: Member): void {
 }
 
 /** Takes slots whose keys we have imported, with an epoch that beats their former owner's. */
-export function takeSlots(state: ClusterState, slots: Iterable<number>): string | null {
+function takeSlots(state: ClusterState, slots: Iterable<number>): string | null {
   const refusal = addSlots(state, slots)
   if (refusal === null) bumpEpoch(state)
   return refusal

@@ -55,9 +55,10 @@ export class Router {
   serves(entry: CommandEntry, args: Args): boolean {
     const slot = slotOfRequest(entry, args)
     if (slot < 0) return slot === NO_SLOT
-    const { topology } = this
-    this.server.keyspace.slots.expected = slot
-    return topology.settled[slot] === 1 && topology.isUp && !this.stats.enabled
+    const { topology, server } = this
+    server.keyspace.slots.expected = slot
+    const isWatched = this.stats.enabled || server.migratingKeys.pausedSlots.size > 0
+    return topology.settled[slot] === 1 && topology.isUp && !isWatched
   }
 
   /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */

@@ -3,6 +3,7 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import { replyHelp } from '../../../shared/command/help.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { memberSubcommands } from './cluster-members.ts'
+import { migrationSubcommands } from './cluster-migrations.ts'
 import { slotOwnerSubcommands } from './cluster-slot-owners.ts'
 import { viewSubcommands } from './cluster-views.ts'
 import { countkeysinslot } from './countkeysinslot.ts'
@@ -29,6 +30,7 @@ const SUBCOMMANDS: Command<NodeContext>[] = [
   keyslot,
   slotStats,
   ...memberSubcommands,
+  ...migrationSubcommands,
   ...slotOwnerSubcommands,
   ...viewSubcommands,
   help,

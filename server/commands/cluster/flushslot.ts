@@ -22,6 +22,7 @@ export const flushslot = command<NodeContext>({
     if (slot === null) return reply.error(INVALID_SLOT)
     const valid = args.argc === 3 || (args.argc === 4 && (args.is(3, 'ASYNC') || args.is(3, 'SYNC')))
     if (!valid) return reply.error(errors.syntax)
+    if (node.slotMigrations?.isImporting(slot)) return reply.error('ERR Slot import in progress.')
     if (node.routing.flush(slot) > 0) client.logged = server.replicationLog.end
     reply.ok()
   },

@@ -12,6 +12,6 @@ export const dbsize = command<ServerContext>({
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
   run(ctx) {
-    ctx.reply.integer(ctx.db.table.count)
+    ctx.reply.integer(ctx.db.table.shown)
   },
 })

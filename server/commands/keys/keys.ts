@@ -27,6 +27,7 @@ export const keys = command<ServerContext>({
     const len = args.len[1]!
     const all = globAll(buf, off, len)
     db.table.each(ref => {
+      if (db.table.isHidden(ref)) return
       records.load(ref)
       const { expireAt, bytes, keyAt, keyLength } = records
       if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !ctx.server.keyspace.state.seesExpired) return

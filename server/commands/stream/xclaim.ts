@@ -6,6 +6,7 @@ import { UNKNOWN_READ } from '../../values/stream/stream-groups.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { inError, openConsumer } from './consumer.ts'
 import { GroupLog } from './group-log.ts'
+import { isFromLog } from './optional-log.ts'
 import { parseStrictId, readStrictId } from './read-id.ts'
 import { replyClaimed } from './reply-claimed.ts'
 import { writeStream } from './write-stream.ts'
@@ -123,8 +124,8 @@ function run(ctx: ServerContext, args: Args, streams: Streams, claim: Claim): vo
     streams.setRead(isFuture ? UNKNOWN_READ : streams.addedUpTo(claim.lastId))
   }
   const consumer = openConsumer(ctx, args, streams, 1, 3, log)
-  // The base of an append only file has no LASTID. Its pending entries include those of deleted entries.
-  const restores = ctx.server.keyspace.state.loading && claim.force && !claim.hasLastId
+  // A stream that is written as commands has no LASTID. Its pending entries include those of deleted entries.
+  const restores = isFromLog(ctx) && claim.force && !claim.hasLastId
   const claimed: StreamId[] = []
   for (const id of claim.ids) {
     let ref = streams.pending.get(id)

@@ -26,7 +26,7 @@ function ofCluster(name: string, kind: Kind, initial: string, extra: Extra = {})
 
 const IMMUTABLE: Extra = { flags: ['immutable'] }
 const HIDDEN: Extra = { flags: ['hidden'] }
-const NO_ATOMIC_MIGRATION = 'slots move key by key only'
+const NO_ATOMIC_MIGRATION = 'the migration of slots has no such step'
 const port = integer(0, 65535)
 
 const SECRET_MIN = 16
@@ -92,12 +92,8 @@ export const cluster = [
     ignored: 'a node that cannot save goes on, without voting',
   }),
   ofCluster('cluster-message-gossip-perc', integer(1, 100), '10', HIDDEN),
-  ofCluster('cluster-slot-migration-log-max-len', integer(0, LONG_MAX), '1000', {
-    ignored: NO_ATOMIC_MIGRATION,
-  }),
-  ofCluster('cluster-slot-migration-handoff-max-lag-bytes', memory(), '1mb', {
-    ignored: NO_ATOMIC_MIGRATION,
-  }),
+  ofCluster('cluster-slot-migration-log-max-len', integer(0, LONG_MAX), '1000'),
+  ofCluster('cluster-slot-migration-handoff-max-lag-bytes', memory(), '1mb'),
   ofCluster('cluster-slot-migration-max-archived-tasks', integer(1), '32', {
     ...HIDDEN,
     ignored: NO_ATOMIC_MIGRATION,
@@ -106,9 +102,7 @@ export const cluster = [
     ...HIDDEN,
     ignored: NO_ATOMIC_MIGRATION,
   }),
-  ofCluster('cluster-slot-migration-write-pause-timeout', integer(0, LONG_MAX), '10000', {
-    ignored: NO_ATOMIC_MIGRATION,
-  }),
+  ofCluster('cluster-slot-migration-write-pause-timeout', integer(0, LONG_MAX), '10000'),
   ofCluster('slot-migration-max-failover-repl-bytes', memoryOrUnlimited(), '0', {
     ignored: NO_ATOMIC_MIGRATION,
   }),

@@ -106,7 +106,7 @@ export class ScriptChecks {
     if (server.loading) return null
     const error = routeCall(checks.router!, client, entry, args, terms)
     if (error !== null || !checks.held(client, entry, args)) return error
-    return '-TRYAGAIN Script attempted to write an undeclared key that is being migrated'
+    return '-TRYAGAIN Script attempted to access an undeclared key that is being migrated'
   }
 
   private stale(): boolean {

@@ -10,8 +10,8 @@ import { configure, TICK_MS } from '../../cluster/core/step.ts'
 import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../../cluster/nodes-file.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
-import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
+import type { SlotMigrations } from '../../migration/slots/slot-migrations.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import type { Turns } from '../scheduler/turns.ts'
@@ -20,15 +20,16 @@ import { ClusterConfigFile } from './config-file.ts'
 import { leaveCluster } from './hand-over.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
+import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
 
-interface Parts {
-  readonly engine: Engine
+interface Parts extends SlotMigrationParts {
   readonly replication: Replication
   readonly turns: Turns
 }
 
 export class ClusterMode implements BusPort {
   readonly cluster: Cluster
+  readonly migrations: SlotMigrations
   readonly port: number
   readonly shutdownStep: ShutdownStep
   private readonly server: Server
@@ -37,7 +38,8 @@ export class ClusterMode implements BusPort {
   private readonly role: Role
   private readonly file: ClusterConfigFile
 
-  constructor({ engine, replication, turns }: Parts, ports: NodePorts) {
+  constructor(parts: Parts, ports: NodePorts) {
+    const { engine, replication, turns } = parts
     const { server } = engine
     const { store } = server
     this.server = server
@@ -50,7 +52,13 @@ export class ClusterMode implements BusPort {
     this.cluster = cluster
     this.role.state = cluster.state
     this.role.onPaused = () => cluster.handle({ kind: 'review' })
-    this.shutdownStep = leaveCluster(cluster, replication, turns)
+    this.migrations = createSlotMigrations(parts, cluster)
+    this.role.isHandingOver = () => this.migrations.isHandingOver
+    const leave = leaveCluster(cluster, replication, turns)
+    this.shutdownStep = (options, abandoned) => {
+      turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
+      return leave(options, abandoned)
+    }
     server.broadcast = (sharded, channel, message) =>
       cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
     server.onResetStats.push(() => cluster.bus.resetStats())
@@ -85,6 +93,7 @@ export class ClusterMode implements BusPort {
 
   /** When the data is loaded, in a turn. */
   start(): void {
+    this.migrations.recover()
     accountForKeys(this.cluster.state)
     this.role.start()
     this.cluster.handle({ kind: 'review' })

@@ -20,6 +20,8 @@ export class Role implements Facts {
   state!: ClusterState
   /** Called after writes were paused. */
   onPaused: () => void = () => {}
+  /** A manual failover waits while slots are being handed over: the replica would claim them too. */
+  isHandingOver: () => boolean = () => false
   private readonly engine: Engine
   private readonly server: Server
   private readonly replication: Replication
@@ -89,7 +91,7 @@ export class Role implements Facts {
   }
 
   private get wantsPause(): boolean {
-    return this.state.manual?.replica != null
+    return this.state.manual?.replica != null && !this.isHandingOver()
   }
 
   private get mayDrop(): boolean {
@@ -142,7 +144,7 @@ export class Role implements Facts {
     const { topology, myself } = this.state
     let keys = 0
     for (const slot of myself.isPrimary ? this.lostSlots : []) {
-      if (topology.owner(slot) !== myself && !topology.importing.has(slot))
+      if (topology.owner(slot) !== myself && !topology.importing.has(slot) && this.keysInSlot(slot) > 0)
         keys += dropSlot(this.engine, slot)
     }
     this.lostSlots.clear()
@@ -194,7 +196,9 @@ export class Role implements Facts {
     return this.server.keyspace.keys()
   }
 
+  /** The keys of a hidden slot are the business of its migration. */
   keysInSlot(slot: number): number {
-    return this.server.keyspace.keysInSlot(slot)
+    const { keyspace } = this.server
+    return keyspace.slots.hidden.has(slot) ? 0 : keyspace.keysInSlot(slot)
   }
 }

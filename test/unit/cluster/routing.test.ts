@@ -104,7 +104,7 @@ describe('a key that MIGRATE is sending', () => {
     expect(room.raw(['EVAL', SET, '1', '{b}2', '{b}2'], client)).toBe('')
     expect(room.raw(['EVAL', SET, '1', 'c', 'c'])).toBe('+OK\r\n')
     expect(room.raw(['EVAL', SET, '1', 'c', 'b'])).toMatch(
-      /^-TRYAGAIN Script attempted to write an undeclared/,
+      /^-TRYAGAIN Script attempted to access an undeclared/,
     )
     room.moving('b', false)
     expect(room.heard(client)).toBe('+OK\r\n')

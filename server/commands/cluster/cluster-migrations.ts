@@ -1,0 +1,161 @@
+/** The subcommands of atomic slot migration, under Valkey's names; see `server/migration/slots`. */
+import { clientState } from '../../../shared/client/client.ts'
+import type { Command } from '../../../shared/command/command.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import { formatRanges, parseRanges } from '../../migration/slots/slot-ranges.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
+import { CHANGES, readId, replyWhenSaved, subcommand } from './subcommand.ts'
+
+const NAME = /^[0-9a-f]{40}$/
+
+type Wish = { slots: number[]; target: ClusterNode }
+
+const migrateslots = subcommand({
+  name: 'MIGRATESLOTS',
+  since: '9.0.0',
+  arity: -4,
+  summary: 'Moves ranges of slots, with their keys, from this node to others.',
+  complexity: 'O(N) where N is the number of slots; the keys move in the background',
+  syntax: 'migration=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...',
+  flags: CHANGES,
+  run({ node, reply }, args, cluster) {
+    const migrations = node.slotMigrations!
+    const wishes = readWishes(args, cluster)
+    if (typeof wishes === 'string') return reply.error(wishes)
+    for (const { slots, target } of wishes) {
+      const refusal = migrations.exportRefusal(slots, target)
+      if (refusal !== null) return reply.error(refusal)
+    }
+    for (const { slots, target } of wishes) migrations.beginExport(slots, target)
+    reply.ok()
+  },
+})
+
+/** The groups `SLOTSRANGE first last... NODE id`, or an error text. */
+function readWishes(args: Args, cluster: Cluster): Wish[] | string {
+  const wishes: Wish[] = []
+  /** The range in which each slot was named. */
+  const named = new Map<number, string>()
+  for (let i = 2; i < args.argc; i += 2) {
+    if (!args.is(i++, 'SLOTSRANGE')) return errors.syntax
+    const slots: number[] = []
+    for (; i + 1 < args.argc && !args.is(i, 'NODE'); i += 2) {
+      const [first, last] = [slotArgument(args, i), slotArgument(args, i + 1)]
+      if (first === null || last === null) return INVALID_SLOT
+      if (first > last) return `ERR Start slot number ${first} is greater than end slot number ${last}.`
+      const range = `${first}-${last}`
+      for (let slot = first; slot <= last; slot++) {
+        if (named.has(slot)) return `ERR Slot range ${range} overlaps with previous range ${named.get(slot)}.`
+        named.set(slot, range)
+        slots.push(slot)
+      }
+    }
+    if (slots.length === 0 || i + 1 >= args.argc) return errors.syntax
+    const id = readId(args, i + 1)
+    const target = cluster.node(id)
+    if (target === null) return `ERR ${NAME.test(id) ? 'Unknown' : 'Invalid'} node name: ${id}`
+    wishes.push({ slots: slots.sort((a, b) => a - b), target })
+  }
+  return wishes
+}
+
+const getslotmigrations = subcommand({
+  name: 'GETSLOTMIGRATIONS',
+  since: '9.0.0',
+  arity: 2,
+  summary: 'Lists the running and the recent slot migrations of this node.',
+  complexity: 'O(N) where N is the number of migrations',
+  flags: CHANGES,
+  run({ node, reply }) {
+    const { jobs } = node.slotMigrations!
+    reply.array(jobs.length)
+    for (const job of jobs.toReversed()) {
+      const fields = Object.entries({
+        name: job.name,
+        operation: job.operation,
+        slot_ranges: formatRanges(job.slots),
+        target_node: job.targetId,
+        source_node: job.sourceId,
+        create_time: Math.floor(job.createdAt / 1000),
+        last_update_time: Math.floor(job.updatedAt / 1000),
+        last_ack_time: Math.floor(job.heardAt / 1000),
+        state: job.state,
+        message: job.message,
+        cow_size: 0,
+        remaining_repl_size: job.remaining(),
+      })
+      reply.map(fields.length)
+      for (const [name, value] of fields) {
+        reply.bulkText(name)
+        if (typeof value === 'string') reply.bulkText(value)
+        else reply.integer(value)
+      }
+    }
+  },
+})
+
+const cancelslotmigrations = subcommand({
+  name: 'CANCELSLOTMIGRATIONS',
+  since: '9.0.0',
+  arity: 2,
+  summary: 'Cancels the migrations of slots from this node.',
+  complexity: 'O(N) where N is the number of migrations',
+  flags: CHANGES,
+  run({ node, reply }) {
+    if (node.slotMigrations!.cancel('CLUSTER CANCELSLOTMIGRATIONS')) reply.ok()
+    else reply.error('ERR No migrations ongoing')
+  },
+})
+
+const syncslots = subcommand({
+  name: 'SYNCSLOTS',
+  since: '9.0.0',
+  arity: -3,
+  summary: 'An internal command with which a node sends slots to another.',
+  complexity: 'Depends on the commands that it carries',
+  flags: [...CHANGES, 'may_replicate'],
+  run(ctx, args, cluster) {
+    // A Valkey primary tells its replicas of its imports. Their keys come as ordinary commands.
+    if (ctx.client.has(clientState.master)) return ctx.reply.ok()
+    const error = ctx.inTransaction
+      ? 'ERR Command not allowed inside a transaction'
+      : synchronise(ctx, args, cluster)
+    if (error !== null) ctx.reply.error(error)
+    else if (args.is(2, 'PREPARE')) replyWhenSaved(ctx, cluster)
+    else ctx.reply.ok()
+  },
+})
+
+/** One step of the protocol in `import.ts`; returns an error, or null. */
+function synchronise({ client, node }: NodeContext, args: Args, { topology }: Cluster): string | null {
+  const migrations = node.slotMigrations!
+  if (args.is(2, 'BEGIN') && args.argc === 6) {
+    const [name, slots] = [readId(args, 4), parseRanges(args.text(5))]
+    if (slots === null || !NAME.test(name)) return errors.syntax
+    return migrations.beginImport(client, readId(args, 3), name, slots)
+  }
+  if (args.is(2, 'ESTABLISH') || args.is(2, 'CONF')) {
+    return 'ERR Holdfast imports slots atomically only from Holdfast: move them with redis-cli --cluster'
+  }
+  const isData = args.is(2, 'DATA') && args.argc === 4
+  const isPrepare = args.is(2, 'PREPARE') && args.argc === 3
+  if (!isData && !isPrepare && !(args.is(2, 'COMMIT') && args.argc === 4)) return errors.syntax
+  const job = migrations.importOf(client)
+  if (job === undefined || !job.isOpen) return `ERR ${job?.message || 'This connection imports no slots'}`
+  if (isData) job.take(args.view(3))
+  else if (isPrepare) migrations.prepareImport()
+  else if (args.text(3, 32) === String(topology.myself.configEpoch)) job.commit()
+  else return 'TRYAGAIN The config epoch has changed'
+  return job.message === '' ? null : `ERR ${job.message}`
+}
+
+export const migrationSubcommands: Command<NodeContext>[] = [
+  migrateslots,
+  getslotmigrations,
+  cancelslotmigrations,
+  syncslots,
+]

@@ -1,0 +1,157 @@
+/** What both ends of an atomic slot migration have: its slots, its state, and the parts that it uses. */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import type { Dial } from '../../../shared/ports/dial.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import type { Topology } from '../../cluster/topology.ts'
+import type { Gates } from '../../engine/admission/gates.ts'
+import type { Engine } from '../../engine/engine.ts'
+import type { SlotTable } from '../../keyspace/slot-table.ts'
+import type { ImageForm, ImageSink } from '../../rdb/image.ts'
+import type { Leftovers } from './leftovers.ts'
+
+/** What a migration needs of the bus. */
+interface MigratingCluster {
+  readonly topology: Topology
+  readonly isUnsaved: boolean
+  node(id: string): ClusterNode | null
+  isUnclaimed(slot: number): boolean
+  raiseEpoch(): void
+  canvass(): () => boolean
+  claimSlots(slots: readonly number[]): void
+  whenSaved(done: () => void): void
+}
+
+/** Writes commands to a sink: those that recreate keys (`form`), and others as they are. */
+export interface CommandStream {
+  readonly form: ImageForm
+  raw(bytes: Uint8Array, off: number, len: number): void
+  flush(): void
+}
+
+export interface MigrationParts {
+  readonly engine: Engine
+  readonly gates: Gates
+  readonly cluster: MigratingCluster
+  readonly leftovers: Leftovers
+  readonly dial: Dial
+  commandStream(sink: ImageSink): CommandStream
+  /** Asks for background slices. */
+  wake(): void
+}
+
+export type Outcome = 'success' | 'failed' | 'cancelled'
+
+/** A tick counts for at most this long: a process that was stopped has not listened meanwhile. */
+const TICK_MAX_MS = 1000
+
+export abstract class Job {
+  abstract readonly operation: 'EXPORT' | 'IMPORT'
+  readonly name: string
+  /** In ascending order. */
+  readonly slots: readonly number[]
+  readonly sourceId: string
+  readonly targetId: string
+  state = 'connecting'
+  message = ''
+  /** Whether it has its outcome. Keys may still have to be deleted. */
+  isOver = false
+  /** Wall-clock ms. */
+  readonly createdAt: number
+  updatedAt: number
+  heardAt: number
+  protected readonly parts: MigrationParts
+  /** 1 for each of its slots. */
+  protected readonly members: Uint8Array
+  /** For how long nothing was heard of the other node. */
+  protected silentMs = 0
+  private tickedAt: number
+  private readonly table: SlotTable
+
+  constructor(
+    parts: MigrationParts,
+    name: string,
+    slots: readonly number[],
+    sourceId: string,
+    targetId: string,
+  ) {
+    const { keyspace } = parts.engine.server
+    this.parts = parts
+    this.name = name
+    this.slots = slots
+    this.sourceId = sourceId
+    this.targetId = targetId
+    this.members = new Uint8Array(SLOT_COUNT)
+    for (const slot of slots) this.members[slot] = 1
+    this.createdAt = this.updatedAt = this.heardAt = keyspace.state.now
+    this.tickedAt = keyspace.state.steadyNow
+    this.table = keyspace.slots
+  }
+
+  has(slot: number): boolean {
+    return this.members[slot] === 1
+  }
+
+  /** Bytes that are still to be sent. */
+  remaining(): number {
+    return 0
+  }
+
+  /** Ends the job if the topology or the data do not allow it any more. */
+  review(): void {
+    const { topology } = this.parts.cluster
+    const source = this.operation === 'EXPORT' ? topology.myself.id : this.sourceId
+    const isChanged = (slot: number): boolean =>
+      topology.owner(slot)?.id !== source || topology.migrating.has(slot) || topology.importing.has(slot)
+    if (!topology.myself.isPrimary) this.end('failed', 'This node has become a replica')
+    else if (this.slots.some(isChanged)) this.end('failed', 'A slot was opened, or has another owner')
+    else this.checkData()
+  }
+
+  /** Ends the job, and returns false, if the data set is not the one that it began with. */
+  protected checkData(): boolean {
+    const isSame = this.table === this.parts.engine.server.keyspace.slots
+    if (!isSame) this.end('failed', 'The data was flushed or replaced')
+    return isSame
+  }
+
+  /** Called several times a second. */
+  tick(): void {
+    const { steadyNow } = this.parts.engine.server.keyspace.state
+    const elapsedMs = Math.min(steadyNow - this.tickedAt, TICK_MAX_MS)
+    this.tickedAt = steadyNow
+    this.silentMs += elapsedMs
+    if (this.checkData()) this.pass(elapsedMs)
+  }
+
+  /** Time has passed. */
+  protected abstract pass(elapsedMs: number): void
+
+  /** Gives up what the job holds; returns whether the slots have a marker. */
+  protected abstract release(): boolean
+
+  /** The state shows the outcome when the keys of the slots that we do not own are deleted. */
+  end(outcome: Outcome, message = ''): void {
+    if (this.isOver) return
+    const { engine, leftovers } = this.parts
+    const { logger } = engine.server
+    this.isOver = true
+    this.message = message
+    const other = this.operation === 'EXPORT' ? `to ${this.targetId}` : `from ${this.sourceId}`
+    const text = `Migration ${this.name} of ${this.slots.length} slots ${other}: ${outcome}.`
+    if (outcome === 'success') logger.notice(text)
+    else logger.warning(`${text} ${message}`)
+    const isMarked = this.release()
+    this.enter(isMarked ? 'cleaning-up' : outcome)
+    if (isMarked) leftovers.add(this.slots, () => this.enter(outcome))
+  }
+
+  protected enter(state: string): void {
+    this.state = state
+    this.updatedAt = this.parts.engine.server.keyspace.state.now
+  }
+
+  protected heard(): void {
+    this.silentMs = 0
+    this.heardAt = this.parts.engine.server.keyspace.state.now
+  }
+}

@@ -1,0 +1,67 @@
+/** A reader of the command log that passes on the commands of some slots. */
+import { withView } from '../../../shared/bytes/view.ts'
+import { flagBit } from '../../../shared/command/entry.ts'
+import { MORE, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
+import { CROSS_SLOT, slotOfRequest } from '../../cluster/routing/request-keys.ts'
+import type { Engine } from '../../engine/engine.ts'
+import { LOGGED_BULK_MAX, type LogReader } from '../../log/command-log.ts'
+import { unwrapOptional } from '../../log/optional-commands.ts'
+import type { CommandStream } from './job.ts'
+
+const STEP_BYTES = 16 * 1024
+
+export class LogFilter implements LogReader {
+  offset: number
+  private readonly engine: Engine
+  private readonly members: Uint8Array
+  private readonly parser = new RequestParser()
+
+  /** Begins at the end of the log, which is written from now on. `members` has a 1 for each slot. */
+  constructor(engine: Engine, members: Uint8Array) {
+    const log = engine.server.replicationLog
+    this.engine = engine
+    this.members = members
+    this.parser.maxBulk = LOGGED_BULK_MAX
+    this.offset = log.end
+    log.addReader(this)
+    log.mode({ exports: log.exports + 1 })
+  }
+
+  /** Bytes of the log that it has not read yet. */
+  get lag(): number {
+    return this.engine.server.replicationLog.committed - this.offset
+  }
+
+  /**
+   * Reads some more; false if there is a command that cannot be assigned to a slot. MULTI and EXEC are left
+   * out: no client of the target sees the keys before the last command has arrived.
+   */
+  read(stream: CommandStream): boolean {
+    const { engine, parser } = this
+    const bytes = withView(engine.server.replicationLog.read(this.offset, Math.min(this.lag, STEP_BYTES)))
+    parser.feed(bytes, bytes.length)
+    let found = parser.next()
+    for (; found === REQUEST; found = parser.next()) {
+      const { buf, start, end } = parser.args
+      const args = unwrapOptional(parser.args)
+      const entry = engine.find(args)
+      if (entry === null && !FRAMING.test(args.text(0))) return false
+      if (entry === null || (entry.flags & flagBit.write) === 0) continue
+      const slot = slotOfRequest(entry, args)
+      if (slot === CROSS_SLOT) return false
+      if (slot >= 0 && this.members[slot] === 1) stream.raw(buf, start, end - start)
+    }
+    parser.retain()
+    this.offset += bytes.length
+    return found === MORE
+  }
+
+  close(): void {
+    const log = this.engine.server.replicationLog
+    log.removeReader(this, this.offset)
+    log.mode({ exports: log.exports - 1 })
+  }
+}
+
+/** The server logs these even if `rename-command` has removed them. */
+const FRAMING = /^(MULTI|EXEC|SELECT|PING|REPLCONF)$/

@@ -1,0 +1,322 @@
+/* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
+import { describe, expect, test } from 'vitest'
+import { markerKey } from '../../../server/migration/slots/marker.ts'
+import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { contents } from '../../unit/keyspace/snapshot-scene.ts'
+import { VirtualClient } from '../world/client.ts'
+import type { Machine } from '../world/machine.ts'
+import { clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
+import { Writer } from './writer.ts'
+
+/** The slot of the tag `{b}`, which `source` has at first. */
+const SLOT = 3300
+
+class Scene extends Shards {
+  readonly source = this.servers[0]!
+  readonly target = this.servers[1]!
+
+  /** With six servers each primary has a replica. */
+  constructor(servers: 3 | 6, directives: string[] = [], seed = 1) {
+    super(seed, { shards: 3, servers, nodeTimeoutMs: 15_000, directives: ['save ""', ...directives] })
+    this.form()
+  }
+
+  /** Sends requests as a pipeline; none may fail. */
+  load(server: Machine, lines: readonly string[]): void {
+    const client = new VirtualClient(this.world, server.host)
+    for (const line of lines) client.send(line)
+    this.world.runUntil(() => client.replies.length === lines.length)
+    client.close()
+    expect(client.replies.filter(reply => reply.startsWith('-'))).toEqual([])
+  }
+
+  /** Enough for several round trips. */
+  fill(): void {
+    this.load(
+      this.source,
+      times(300, n => `SET {b}${n} ${'x'.repeat(2000)}`),
+    )
+  }
+
+  begin(ranges = '3000 3999', from = this.source, to = this.target): void {
+    this.demand(from, `CLUSTER MIGRATESLOTS SLOTSRANGE ${ranges} NODE ${idOf(to)}`)
+  }
+
+  job(server: Machine) {
+    return server.node.slotMigrations!.jobs.at(-1)
+  }
+
+  reach(server: Machine, state: string): void {
+    const holds = (): boolean => this.job(server)?.state === state
+    // Some states last for a single round trip.
+    for (let n = 0; n < 10_000 && !holds(); n++) this.world.run(0.01)
+    this.world.runUntil(holds)
+  }
+
+  keysOf(server: Machine): number {
+    return server.node.server.keyspace.keys()
+  }
+}
+
+function times<T>(count: number, of: (n: number) => T): T[] {
+  return Array.from({ length: count }, (_, n) => of(n))
+}
+
+const dataOf = (server: Machine): string => contents(server.node.server.keyspace)
+
+test('every slot has a marker', () => {
+  const slots = times(SLOT_COUNT, slot => keySlot(markerKey(slot), 0, markerKey(slot).length))
+  expect(slots.findIndex((slot, n) => slot !== n)).toBe(-1)
+})
+
+test('values of every type arrive as they are, with the changes meanwhile, also at the replica', () => {
+  const scene = new Scene(6)
+  const { source, target, servers } = scene
+  const words = (prefix: string): string => times(3000, n => `${n} ${prefix}${n}`.padEnd(40, '.')).join(' ')
+  scene.fill()
+  scene.load(source, [
+    ...['RPUSH', 'SADD', 'HSET', 'ZADD'].map(name => `${name} {b}${name} ${words(name)}`),
+    `SET {b}long ${'y'.repeat(300_000)} EX 1000`,
+    'HEXPIRE {b}HSET 1000 FIELDS 1 7',
+    ...times(5, n => `XADD {b}stream IDMP producer id${n} * field ${n}`),
+    'XADD {b}stream 9999999999999-1 field deleted',
+    'XGROUP CREATE {b}stream group 0',
+    'XREADGROUP GROUP group consumer STREAMS {b}stream >',
+    'XDEL {b}stream 9999999999999-1',
+    'SET {f}other slot',
+  ])
+  scene.begin()
+  scene.reach(source, 'snapshotting')
+  source.node.server.store.set([['cluster-slot-migration-handoff-max-lag-bytes', '0']])
+  scene.world.network.cut(source.host, target.host)
+  scene.load(source, [
+    ...['MULTI', 'LPOP {b}RPUSH 10', 'SPOP {b}SADD', 'RENAME {b}ZADD {b}renamed', 'EXEC'],
+    ...['APPEND {b}long z', 'DEL {b}1', 'INCR {b}new', 'XCFGSET {b}stream IDMP-MAXSIZE 7'],
+    "EVAL redis.call('hset',KEYS[1],'by','script') 1 {b}HSET",
+  ])
+  const [before, pending] = [dataOf(source), scene.ask(source, 'XPENDING {b}stream group')]
+  scene.load(source, [`SET ${scene.keys[0]} stays`])
+  scene.world.network.heal()
+  scene.reach(source, 'success')
+  scene.settle()
+  scene.world.run(500)
+  expect([dataOf(target), dataOf(servers[4]!)]).toEqual([before, before])
+  expect(scene.ask(servers[4]!, 'DEBUG DIGEST')).toBe(scene.ask(target, 'DEBUG DIGEST'))
+  expect(scene.ask(target, 'XPENDING {b}stream group')).toBe(pending)
+  expect([scene.keysOf(source), scene.keysOf(servers[3]!)]).toEqual([1, 1])
+  expect(scene.ask(source, 'GET {b}0')).toBe(`-MOVED ${SLOT} ${target.host}:${PORT}`)
+  expect(scene.job(target)!.state).toBe('success')
+})
+
+test('the target neither shows, expires nor evicts what it imports', () => {
+  const scene = new Scene(3, ['maxmemory-policy allkeys-lru'])
+  const { source, target, world } = scene
+  scene.load(source, ['SET {b}soon 1 PX 2000', 'HSETEX {b}hash PX 2000 FIELDS 1 soon 1'])
+  scene.load(target, ['SET c own'])
+  scene.begin()
+  scene.reach(source, 'waiting-for-replicas')
+  world.network.cut(target.host, source.host)
+  scene.until(() => scene.keysOf(target) === 4)
+  scene.load(source, ['PERSIST {b}soon', 'HPERSIST {b}hash FIELDS 1 soon'])
+  const seen = ['DBSIZE', 'KEYS *', 'SCAN 0 COUNT 100', 'RANDOMKEY'].map(line => scene.ask(target, line))
+  expect(
+    seen.map(reply =>
+      reply!
+        .split('\r\n')
+        .filter(line => !/^[*$]/.test(line))
+        .join(),
+    ),
+  ).toEqual([':1', 'c', '0,c', 'c'])
+  expect(scene.ask(target, `CLUSTER FLUSHSLOT ${SLOT}`)).toBe('-ERR Slot import in progress.')
+  scene.demand(target, 'CONFIG SET maxmemory 1')
+  world.run(500)
+  scene.demand(target, 'CONFIG SET maxmemory 0')
+  world.run(2500)
+  expect(scene.keysOf(target)).toBe(3)
+  world.network.heal()
+  scene.reach(source, 'success')
+  expect([scene.ask(target, 'TTL {b}soon'), scene.ask(target, 'HLEN {b}hash')]).toEqual([':-1', ':1'])
+})
+
+describe('a migration is rolled back, and can be repeated', () => {
+  test.each<[string, (scene: Scene) => void, string]>([
+    ['when it is cancelled', scene => scene.demand(scene.source, 'CLUSTER CANCELSLOTMIGRATIONS'), 'CANCEL'],
+    ['when the target is flushed', scene => scene.demand(scene.target, 'FLUSHALL'), 'flushed'],
+    ['when the target is full', ({ target }) => target.node.server.store.set([['maxmemory', '1']]), 'OOM'],
+    [
+      'when a slot is opened',
+      s => s.demand(s.source, `CLUSTER SETSLOT 3001 MIGRATING ${idOf(s.target)}`),
+      'opened',
+    ],
+    ['when the target falls silent', () => {}, 'repl-timeout'],
+  ])('%s', (_, disturb, message) => {
+    const scene = new Scene(3, ['repl-timeout 3'])
+    const { source, target, world } = scene
+    scene.fill()
+    const before = dataOf(source)
+    scene.begin()
+    world.runUntil(() => scene.keysOf(target) > 1)
+    world.network.cut(source.host, target.host)
+    disturb(scene)
+    world.run(message === 'repl-timeout' ? 4000 : 10)
+    world.network.heal()
+    scene.until(() => scene.job(source)!.isOver && scene.job(target)!.state === 'failed')
+    expect(scene.job(source)!.message).toContain(message)
+    expect([dataOf(source), scene.keysOf(target)]).toEqual([before, 0])
+    expect(source.node.server.replicationLog.active).toBe(false)
+    scene.demand(target, 'CONFIG SET maxmemory 0')
+    scene.demand(source, 'CLUSTER SETSLOT 3001 STABLE')
+    scene.begin()
+    scene.reach(source, 'success')
+    expect([dataOf(target), scene.keysOf(source)]).toEqual([before, 0])
+  })
+})
+
+test('requests wait during the handover, and a claim that comes after the rollback takes nothing', () => {
+  const scene = new Scene(3)
+  const { source, target, servers, world } = scene
+  scene.load(source, ['SET b old'])
+  const client = new VirtualClient(world, source.host)
+  scene.begin()
+  scene.reach(target, 'claiming')
+  scene.isolate(target)
+  client.send('GET b')
+  expect(scene.ask(source, `SET ${scene.keys[0]} served`)).toBe('+OK')
+  world.run(700)
+  expect(client.replies).toEqual([])
+  scene.reach(source, 'failed')
+  expect([scene.ask(source, 'SET b new'), client.replies]).toEqual(['+OK', ['$3\r\nold']])
+  expect(clusterOf(target).topology.isOfOurShard(SLOT)).toBe(true)
+  world.network.heal()
+  scene.settle()
+  expect([scene.ask(source, 'GET b'), servers.map(each => scene.keysOf(each))]).toEqual([
+    '$3\r\nnew',
+    [2, 0, 0],
+  ])
+})
+
+test('a source that is cut off during the handover does not serve the slots again', () => {
+  const scene = new Scene(3)
+  const { source, target, world } = scene
+  scene.load(source, ['SET b old'])
+  const client = new VirtualClient(world, source.host)
+  scene.begin()
+  scene.reach(target, 'claiming')
+  scene.isolate(source)
+  client.send('SET b lost')
+  world.run(12_000)
+  expect([scene.ask(target, 'SET b new'), client.replies]).toEqual(['+OK', []])
+  world.network.heal()
+  scene.reach(source, 'success')
+  expect([scene.ask(target, 'GET b'), client.replies]).toEqual([
+    '$3\r\nnew',
+    [`-MOVED ${SLOT} ${target.host}:${PORT}`],
+  ])
+})
+
+test('nodes export and import at the same time', () => {
+  const scene = new Scene(3)
+  const { servers } = scene
+  const keys = ['b', 'c', 'a']
+  const writers = keys.map(key => new Writer(scene, key, 3))
+  scene.world.run(50)
+  keys.forEach((key, i) => {
+    const request = `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(key)} ${slotOf(key)} NODE ${idOf(servers[(i + 1) % 3]!)}`
+    scene.command([servers[i]!, request])
+  })
+  scene.world.run(3000)
+  for (const writer of writers) writer.stop()
+  scene.settle()
+  expect(keys.map(key => servers.indexOf(scene.owner(key)!))).toEqual([1, 2, 0])
+  for (const each of writers)
+    expect(each.missingFrom(scene.ask(scene.owner(each.key)!, `SMEMBERS ${each.key}`)!)).toEqual([])
+})
+
+test('a target that restarts from its files deletes what it had imported', () => {
+  const scene = new Scene(3, ['appendonly yes', 'appendfsync always'])
+  const { source, target, world } = scene
+  scene.fill()
+  scene.begin()
+  scene.reach(source, 'waiting-for-replicas')
+  target.kill()
+  target.boot()
+  scene.settle()
+  world.run(200)
+  expect(target.log.join('\n')).toContain('Cleaning up after an interrupted migration of 1000 slots')
+  expect([scene.keysOf(source), scene.keysOf(target), clusterOf(target).topology.importing.size]).toEqual([
+    300, 0, 0,
+  ])
+})
+
+test('a shutdown saves although an export has the snapshot, and a source without slots follows its target', () => {
+  const scene = new Scene(3, ['save 3600 1'])
+  const { source, target, world } = scene
+  scene.fill()
+  scene.begin()
+  scene.reach(source, 'snapshotting')
+  world.network.cut(source.host, target.host)
+  scene.ask(source, 'SHUTDOWN')
+  world.network.heal()
+  scene.settle()
+  expect(scene.keysOf(source)).toBe(300)
+  scene.begin(`0 ${scene.firstSlot(1) - 1}`)
+  scene.reach(source, 'success')
+  scene.settle()
+  expect([scene.ask(source, 'DBSIZE'), source.node.replication.link.host]).toEqual([':300', target.host])
+})
+
+test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports', () => {
+  const scene = new Scene(3)
+  const { source, target, world } = scene
+  scene.demand(target, 'ACL SETUSER mover on nopass +cluster|syncslots +set ~{b}*')
+  const attempt = (data: string, user = 'default'): string | null => {
+    const client = new VirtualClient(world, target.host)
+    client.ask(`AUTH ${user} any`)
+    expect(client.ask(`CLUSTER SYNCSLOTS BEGIN ${idOf(source)} ${'0'.repeat(40)} 3000-3999`)).toBe('+OK')
+    return client.ask(`CLUSTER SYNCSLOTS DATA ${data}`)
+  }
+  const resp = (...words: string[]): string =>
+    `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`
+  expect(attempt(resp('SET', '{b}1', 'x'), 'mover')).toBe('+OK')
+  expect(attempt(resp('SET', 'b', 'x'), 'mover')).toContain('NOPERM')
+  for (const words of [['FLUSHALL'], ['SET', 'c', 'x'], ['MSET', 'b', '1', 'c', '2'], ['GET', 'b']]) {
+    expect(attempt(resp(...words))).toContain('is no write to the slots')
+  }
+  expect(attempt(resp('SET'))).toContain('wrong number of arguments')
+  expect(attempt('*1\r\n!\r\n')).toContain('Protocol error')
+  expect(scene.ask(target, 'CLUSTER SYNCSLOTS COMMIT 1')).toBe('-ERR This connection imports no slots')
+  scene.until(() => scene.keysOf(target) === 0)
+})
+
+test.each(times(Number(process.env.MIGRATION_SEEDS ?? 3), n => n + 1))(
+  'one shard has all keys, whichever end is killed or fails over, and when (seed %i)',
+  seed => {
+    const scene = new Scene(6, [], seed)
+    const { world, servers } = scene
+    scene.fill()
+    const writer = new Writer(scene, 'b', 3)
+    world.run(100)
+    scene.begin()
+    const states = ['snapshotting', 'waiting-for-replicas', 'committing', 'committing']
+    scene.reach(scene.source, world.random.pick(states))
+    world.run(world.random.below(8) ** 2 / 4)
+    const side = seed % 2
+    const isPlanned = seed % 3 === 0
+    if (isPlanned) scene.command([servers[3 + side]!, 'CLUSTER FAILOVER'])
+    else servers[side]!.kill()
+    scene.bootIn(servers[side]!, 1000)
+    world.run(300)
+    writer.stop()
+    scene.until(() => servers.every(server => server.isReady && scene.job(server)?.isOver !== false))
+    scene.settle()
+    scene.until(() => writer.isStopped)
+    world.run(2500)
+    const owner = scene.owner('b')!
+    const counts = servers.map(server => (clusterOf(server).topology.isOfOurShard(SLOT) ? 301 : 0))
+    expect(servers.map(server => scene.keysOf(server))).toEqual(counts)
+    expect(scene.ask(owner, 'DBSIZE')).toBe(':301')
+    // A killed primary takes with it what had not reached its replica.
+    const lost = writer.missingFrom(scene.ask(owner, 'SMEMBERS b')!)
+    expect(lost.length).toBeLessThanOrEqual(isPlanned ? 0 : 3)
+  },
+)
