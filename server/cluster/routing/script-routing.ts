@@ -40,7 +40,7 @@ export function routeCall(
 function inScript(error: string, { name }: CommandEntry): string {
   switch (error) {
     case clusterErrors.down:
-      return 'Script attempted to access a key while the cluster is down'
+      return 'Script attempted to execute a command while the cluster is down'
     case clusterErrors.downForWrites:
       return 'Script attempted to execute a write command while the cluster is down and readonly'
     case clusterErrors.crossSlot:

@@ -11,8 +11,6 @@ import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
 
 type Metrics = Map<string, (slot: number) => number>
 
-const DEFAULT_LIMIT = 16
-
 export const slotStats = command<NodeContext>({
   name: 'SLOT-STATS',
   group: 'cluster',
@@ -77,5 +75,5 @@ function ranked(slots: number[], args: Args, metrics: Metrics): number[] | strin
       if (!valid) return `ERR Limit has to lie in between 1 and ${SLOT_COUNT} (maximum number of slots).`
     }
   }
-  return slots.sort((a, b) => (sign || -1) * (of(a) - of(b))).slice(0, limit || DEFAULT_LIMIT)
+  return slots.sort((a, b) => (sign || -1) * (of(a) - of(b))).slice(0, limit || SLOT_COUNT)
 }
