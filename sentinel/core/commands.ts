@@ -6,7 +6,7 @@
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { Step } from './context.ts'
 import { askBack } from './detection.ts'
-import { vote } from './election.ts'
+import { noteIntent, vote } from './election.ts'
 import type { Answer, CoreCommand } from './events.ts'
 import { advanceFailover, startFailover } from './failover.ts'
 import { globText } from './glob-text.ts'
@@ -60,6 +60,7 @@ function isMasterDown(step: Step, args: readonly string[]): Answer {
   if (master === null) return [0, '*', 0]
   const wantsVote = candidate !== '*'
   if (wantsVote) vote(step, master, epoch, candidate)
+  else noteIntent(step, master, epoch)
   askBack(step, master)
   const down = master.primary.sdown && !state.tilt ? 1 : 0
   if (!wantsVote || master.leader === '') return [down, '*', 0]

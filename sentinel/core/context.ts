@@ -92,7 +92,7 @@ export class Step {
   /**
    * Sends a command on the peer's command link. Returns whether that was possible: not without a connection,
    * or when too many requests are pending. Pure observation is sent at once; anything that contains epochs or
-   * changes a role waits for the disk.
+   * changes a role waits for the disk, except the intent to stand, which binds nobody.
    */
   send(inst: Instance, kind: RequestKind, commands: string[][], epoch = 0): boolean {
     const link = inst.command.id
@@ -101,7 +101,7 @@ export class Step {
     this.state.requests.set(request, { kind, link, sentAt: this.now, epoch })
     inst.pending++
     const action: Action = { type: 'send', link, request, commands }
-    if (kind === 'ping' || kind === 'info' || kind === 'scriptKill') this.do(action)
+    if (kind === 'ping' || kind === 'info' || kind === 'scriptKill' || kind === 'intent') this.do(action)
     else this.guarded(action)
     return true
   }

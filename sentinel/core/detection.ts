@@ -136,14 +136,17 @@ export function askBack(step: Step, master: Master): void {
 
 /** candidate: our run ID to ask for the peer's vote, or '*'. */
 export function ask(step: Step, master: Master, peer: Instance, candidate: string): boolean {
-  const { primary } = master
   // A vote is requested in the candidacy's own epoch, even if a later one has become known meanwhile.
-  const epoch = String(candidate === '*' ? step.state.currentEpoch : master.failoverEpoch)
-  const command = ['SENTINEL', 'is-master-down-by-addr', primary.host, String(primary.port), epoch, candidate]
+  const epoch = candidate === '*' ? step.state.currentEpoch : master.failoverEpoch
+  const command = question(master, epoch, candidate)
   if (!step.send(peer, 'ask', [command], candidate === '*' ? 0 : master.failoverEpoch)) return false
   peer.lastAskSent = step.now
   peer.askPending = true
   return true
+}
+
+export function question({ primary }: Master, epoch: number, candidate: string): string[] {
+  return ['SENTINEL', 'is-master-down-by-addr', primary.host, String(primary.port), String(epoch), candidate]
 }
 
 export function receiveAskReply(step: Step, peer: Instance, reply: Reply, epoch: number): void {

@@ -14,14 +14,16 @@
  * as the previous one, and so may the pause after it.
  */
 import type { Step } from './context.ts'
-import { ask } from './detection.ts'
+import { ask, question } from './detection.ts'
 import { randomBelow } from './random.ts'
 import { abstains, mayHaveVoted } from './saving.ts'
 import { votesNeeded } from './state.ts'
 import type { Instance, Master } from './types.ts'
 
-/** The time that a sentinel has to save its vote and ask for ours, before the next in the order stands. */
+/** The time that a sentinel has to stand, before the next in the order does. */
 const TURN_MS = 75
+/** The time that it then has to save its vote and ask for ours. */
+const SAVING_MS = 500
 /** The maximum duration of a candidacy; see `doublings`. */
 const CANDIDACY_MS = 1000
 const DOUBLINGS_MAX = 3
@@ -101,6 +103,22 @@ function sentinelsAhead({ state }: Step, { sentinels }: Master): number {
   const order = [...ids.slice(first), ...ids.slice(0, first)]
   const ahead = order.slice(0, order.indexOf(state.myid)).map(id => sentinels.get(id)!)
   return ahead.filter(peer => peer.command.connected && !peer.sdown).length
+}
+
+/**
+ * Tells the peers that we stand, while our vote is being saved: an ordinary question, in the new epoch. Votes
+ * are requested only afterwards, so that a candidate whose disk hangs does not hold them.
+ */
+export function announceIntent(step: Step, master: Master): void {
+  const command = question(master, master.failoverEpoch, '*')
+  for (const peer of master.sentinels.values()) step.send(peer, 'intent', [command])
+}
+
+/** A peer has asked about the primary. If that is in an epoch that we do not know, it is about to stand. */
+export function noteIntent(step: Step, master: Master, epoch: number): void {
+  if (epoch !== step.state.currentEpoch + 1 || epoch === master.intendedEpoch) return
+  master.intendedEpoch = epoch
+  master.failoverNotBefore = Math.max(master.failoverNotBefore, step.now + SAVING_MS)
 }
 
 /** Whether our own vote is still for ourselves: we may have voted for another candidate in a later epoch. */

@@ -12,7 +12,7 @@ import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
 import { heirOf } from './crash.ts'
 import { isError, looksDown } from './detection.ts'
-import { askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
+import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
 import type { Reply } from './events.ts'
 import { askToHandOver, endPause, refusalOf, rewriteConfig, settleHandover } from './handover.ts'
 import { sendHello } from './hello.ts'
@@ -63,6 +63,7 @@ export function startFailover(step: Step, master: Master, forced: boolean): void
   master.foreignVoteSince = 0
   state.currentEpoch++
   master.failoverEpoch = state.currentEpoch
+  if (!forced) announceIntent(step, master)
   step.persist()
   step.event('warning', '+new-epoch', master, null, String(state.currentEpoch))
   step.event('warning', '+try-failover', master, master.primary)

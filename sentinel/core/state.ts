@@ -223,6 +223,7 @@ function createMaster(
     failoverNotBefore: 0,
     failoverScheduledAt: 0,
     failoverAttempts: 0,
+    intendedEpoch: 0,
     foreignVoteSince: 0,
     promoted: null,
     primaryPaused: false,

@@ -224,6 +224,8 @@ export interface Master {
   failoverScheduledAt: number
   /** Number of consecutive failovers that did not succeed. */
   failoverAttempts: number
+  /** The latest epoch in which another sentinel has said that it is about to stand. */
+  intendedEpoch: number
   /** When we first voted for another leader in the current outage; 0: we have not. */
   foreignVoteSince: number
   promoted: Instance | null
@@ -246,6 +248,7 @@ export type RequestKind =
   | 'info'
   | 'role'
   | 'ask'
+  | 'intent'
   | 'hello'
   | 'promote'
   | 'handover'

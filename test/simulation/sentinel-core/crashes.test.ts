@@ -83,14 +83,21 @@ describe('a primary that is killed', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(125)
   })
 
-  test('causes no split vote where saving a vote takes up to 60 ms', () => {
+  test('causes no split vote where saving a vote takes up to 450 ms', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = exact({ seed })
-      for (const node of cluster.sentinels) node.diskLatencyMax = 60
+      for (const node of cluster.sentinels) node.diskLatencyMax = 450
       cluster.servers[0]!.kill()
       expect(replacedAfter(cluster)).not.toBeNull()
       expect(failovers(cluster)).toBe(1)
     }
+  })
+
+  test.each([0, 1, 2])('is replaced within 650 ms when the disk of sentinel %i hangs', at => {
+    const cluster = exact()
+    cluster.sentinels[at]!.diskLatencyMax = 1e9
+    cluster.servers[0]!.kill()
+    expect(replacedAfter(cluster)).toBeLessThanOrEqual(650)
   })
 
   test('is followed by the other replica, and the failover ends, within 200 ms', () => {
