@@ -57,7 +57,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
   if (role === 'master' && inst.kind === 'master') discoverReplicas(step, master, reply)
-  if (role === 'slave' && inst.kind === 'master') discoverLeader(step, master)
+  if (role === 'slave' && inst.quorum !== null) discoverLeader(step, master, inst)
   noteRole(step, master, inst, role)
   if (step.state.tilt) return
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)
@@ -101,10 +101,12 @@ function discoverReplicas(step: Step, master: Master, info: string): void {
 }
 
 /** The members of a sync set may have elected a server that we have never heard of. */
-function discoverLeader(step: Step, master: Master): void {
+function discoverLeader(step: Step, master: Master, follower: Instance): void {
   const { primary } = master
-  if (primary.masterLinkUp && isMember(master, primary))
-    discover(step, master, primary.masterHost, primary.masterPort)
+  // While our primary leads, an unknown address is probably another one of its own.
+  if (!primary.sdown && (primary.infoRefresh === 0 || primary.quorum?.state === 'leader')) return
+  if (follower.masterLinkUp && isMember(master, follower))
+    discover(step, master, follower.masterHost, follower.masterPort)
 }
 
 function discover(step: Step, master: Master, host: string, port: number): void {

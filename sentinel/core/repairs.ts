@@ -40,6 +40,8 @@ export function repairReplicas(step: Step, master: Master): void {
     if (replica.sdown || !hasCurrentInfo(replica) || step.now - replica.infoRefresh > INFO_AGE_MAX_MS)
       continue
     if (step.now - replica.lastRepairTime < REPAIR_INTERVAL_MS || leads(master, replica, step.now)) continue
+    // Our primary under another address must not be told to follow itself.
+    if (replica.runId !== '' && replica.runId === master.primary.runId) continue
     if (replica.roleReported === 'master') repairRogue(step, master, replica)
     else repairStray(step, master, replica)
   }

@@ -4,8 +4,8 @@
  * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
-import { currentAddress, hasCurrentInfo, serversOf } from './state.ts'
-import type { Instance, Master, QuorumReport } from './types.ts'
+import { currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
+import type { Instance, Master, QuorumReport, SentinelState } from './types.ts'
 
 /** A primary has at least this long to win its lease back, ms. */
 const UNLED_MIN_MS = 1000
@@ -79,7 +79,7 @@ export function rivalLeader(master: Master, now: number): Instance | null {
 }
 
 /** Whether the primary answers, but does not lead its sync set, and is not about to. */
-export function hasLostTheLead(master: Master, now: number): boolean {
+export function hasLostTheLead(state: SentinelState, master: Master, now: number): boolean {
   const { primary } = master
   const rival = rivalLeader(master, now)
   if (rival !== null && rival !== primary) {
@@ -88,7 +88,7 @@ export function hasLostTheLead(master: Master, now: number): boolean {
   }
   if (!hasCurrentInfo(primary)) return false
   const { quorum, infoRefresh } = primary
-  if (quorum === null || quorum.state === 'forming') return isShunned(master)
+  if (quorum === null || quorum.state === 'forming') return isShunned(state, master)
   if (quorum.unledSince === 0) return quorum.state === 'outsider'
   return infoRefresh - quorum.unledSince >= Math.max(UNLED_MIN_MS, master.downAfter)
 }
@@ -97,10 +97,12 @@ export function hasLostTheLead(master: Master, now: number): boolean {
  * Whether a replica has a sync set and does not follow the primary, which has none: it has lost its disk.
  * While the mode is being switched on or off, they differ too, but stay linked.
  */
-function isShunned(master: Master): boolean {
+function isShunned(state: SentinelState, master: Master): boolean {
+  const { host, port } = master.primary
   for (const replica of master.replicas.values()) {
-    if (replica.masterLinkUp || replica.sdown || !hasCurrentInfo(replica)) continue
-    if (isMember(master, replica)) return true
+    if (!isMember(master, replica) || replica.sdown || !hasCurrentInfo(replica)) continue
+    const linked = replica.roleReported === 'slave' && replica.masterLinkUp
+    if (!linked || !sameAddress(state, replica.masterHost, replica.masterPort, host, port)) return true
   }
   return false
 }

@@ -158,6 +158,7 @@ describe('the primary', () => {
     ['is up while a replica has learned of that set', forming, LINKED, false],
     ['is down if it forms one beside a set that exists', forming, member('follower', 1), true],
     ['is down if it has lost the mode too', 'role:master quorum_mode:no', member('follower', 1), true],
+    ['is down if its replica follows another', forming, `${LINKED} master_host:${C}`, true],
     ['is up while the mode is switched off', 'role:master quorum_mode:no', LINKED, false],
     ['is up beside an earlier leader', member('leader', 2), member('leader', 1), false],
     ['is up beside a candidate', member('leader', 1), member('candidate', 2, 'quorum_data_epoch:1'), false],
@@ -209,6 +210,23 @@ describe('the leader', () => {
     watch.run(400)
     expect(watch.named).toBe(B)
     expect(watch.orders.filter(order => order.startsWith(B))).toEqual([`${B} CONFIG REWRITE`])
+  })
+
+  test.each(['forming', 'outsider'])('is found through a member while the primary is %s', state => {
+    const watch = new Watch(member('leader', 1), LINKED, LINKED)
+    watch.texts.set('10.0.0.9', member('leader', 2))
+    watch.becomes(A, member(state, 0, 'quorum_generation:0'))
+    watch.becomes(B, member('follower', 2, 'master_host:10.0.0.9 master_link_status:up'))
+    watch.run(100)
+    expect(watch.down).toBe(true)
+    watch.agree = true
+    watch.run(400)
+    expect(watch.named).toBe('10.0.0.9')
+  })
+
+  test('is not looked for at another address while the primary leads', () => {
+    const follower = member('follower', 1, 'master_host:10.0.0.9 master_link_status:up')
+    expect(new Watch(member('leader', 1), follower, LINKED).master.replicas.size).toBe(2)
   })
 
   test('is found through the primary that follows it', () => {
