@@ -177,8 +177,16 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
   ],
 ]
 
-test.each(FINDS)('%s', (_, sign, plan) => {
-  const outcome = runPlan(plan)
-  expect(outcome.violation, report(plan, outcome)).toBe(null)
-  expect(outcome.trace.join('\n')).toContain(sign)
+/** Any message more or less shifts the timing of a run, so the same faults are tried with further seeds. */
+const SEEDS_MAX = 20
+
+test.each(FINDS)('%s', (_, sign, first) => {
+  let trace = ''
+  for (let tried = 0; tried < SEEDS_MAX && !trace.includes(sign); tried++) {
+    const plan = { ...first, seed: first.seed + tried }
+    const outcome = runPlan(plan)
+    expect(outcome.violation, report(plan, outcome)).toBe(null)
+    trace = outcome.trace.join('\n')
+  }
+  expect(trace).toContain(sign)
 })

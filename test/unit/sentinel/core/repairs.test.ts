@@ -19,7 +19,7 @@ beforeEach(() => {
   rogue = [...core.master.replicas.values()][0]!
   for (const inst of [core.master.primary, rogue, ...core.master.sentinels.values()]) {
     Object.assign(inst, {
-      runId: inst.runId || 'd'.repeat(40),
+      runId: inst.runId || (inst === rogue ? 'd' : 'e').repeat(40),
       infoRefresh: core.now,
       lastPongTime: core.now,
       lastAvailTime: core.now,
@@ -50,6 +50,12 @@ test('one that was our replica in this life waits for 8 s, as in Redis', () => {
   rogue.roleReportedTime = core.now - 8001
   core.tick()
   expect(demoted()).toBe(true)
+})
+
+test('our primary under another address is left alone', () => {
+  rogue.runId = core.master.primary.runId
+  core.tick()
+  expect(demoted()).toBe(false)
 })
 
 test('no majority, no haste', () => {
