@@ -60,7 +60,9 @@ export class Experiment {
   static async start(system: System, network: Network, settings: Settings): Promise<Experiment> {
     const appliance = await Appliance.start(system, network, settings)
     const [near, far] = await Promise.all([network.addHost(), network.addHost()])
-    return new Experiment(appliance, network, near, far, settings.directory)
+    const experiment = new Experiment(appliance, network, near, far, settings.directory)
+    await experiment.untilHealthy()
+    return experiment
   }
 
   async run(name: FaultName, attemptsLeft = 5): Promise<Outcome> {
