@@ -27,6 +27,8 @@ export type Result = (Outcome | Failure) & { system: SystemName; directory: stri
 
 /** A further appliance for a system is worth its start only if it gets at least so many faults. */
 const leastShare = 4
+/** Then the system gets no further faults. */
+const mostFailedStarts = 3
 
 export async function runCampaign(plan: Plan, onResult: (result: Result) => void): Promise<void> {
   const { kinds, downAfterMs } = plan
@@ -35,6 +37,7 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
     faults: Array.from({ length: count }, (_, at) => kinds[at % kinds.length]!),
     running: 0,
     started: 0,
+    failedStarts: 0,
   }))
   type Queue = (typeof queues)[number]
 
@@ -55,7 +58,7 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
         onResult({ system, directory, ...(await sandbox.call('runFault', fault)) })
       }
     } catch (error) {
-      if (fault === 'start') faults.length = 0
+      if (fault === 'start' && ++queue.failedStarts === mostFailedStarts) faults.length = 0
       onResult({ system, directory, fault, error: (error as Error).message })
     }
   }

@@ -71,7 +71,7 @@ if (total > 0) {
   await withProgress('faults', total, step =>
     runCampaign({ ...options, directory }, result => {
       results.push(result)
-      step()
+      if (result.fault !== 'start') step()
       if (complaint(result) === undefined) return
       keep = true
       console.error(`\n${complaint(result)} (${result.directory})`)

@@ -8,6 +8,8 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { env, isolation, obstacle, Sandbox } from '../../lab/sandbox.ts'
 import type { SystemName } from '../../lab/systems.ts'
 
+/** Long enough for a busy machine not to cause one failover after another. */
+const downAfterMs = 2000
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-lab-'))
 afterAll(() => rmSync(parent, { recursive: true }))
 
@@ -26,7 +28,7 @@ async function start(sandbox: Sandbox, system: SystemName): Promise<string> {
   const directory = mkdtempSync(join(parent, system))
   await sandbox.call('startExperiment', system, {
     directory,
-    downAfterMs: 1000,
+    downAfterMs,
     directives: ['appendonly yes'],
   })
   return directory
@@ -54,5 +56,15 @@ describe.skipIf(obstacle() !== undefined)('the lab', () => {
       expect(processesIn(directory)).toHaveLength(12)
     }
     expect(processesIn(directory)).toEqual([])
+  })
+
+  test('quorum writes lose nothing, and never have two primaries', async () => {
+    await using sandbox = new Sandbox()
+    await start(sandbox, 'quorum')
+    for (const fault of ['partition', 'kill', 'lost-disk'] as const) {
+      const outcome = await sandbox.call('runFault', fault)
+      expect(outcome).toMatchObject({ fault, lost: 0, lostDirect: 0, twoPrimariesMs: 0 })
+      expect(outcome.acknowledged).toBeGreaterThan(0)
+    }
   })
 })
