@@ -51,7 +51,8 @@ test.each([
 ])('%s connects as the page says', async (client, program, ending) => {
   // So that its packages are found.
   const file = join(root, `node_modules/.example-${client}.${ending}`)
-  writeFileSync(file, example(client))
+  // If a first attempt to connect times out on a busy machine, node-redis may not let the process end.
+  writeFileSync(file, example(client) + (client === 'node-redis' ? 'process.exit()' : ''))
   try {
     const { stdout } = await promisify(execFile)(program, [file], { timeout: 30_000 })
     expect(stdout.trim()).toBe('hello')
