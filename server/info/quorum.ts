@@ -75,7 +75,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_intact',
-    ofQuorum(({ parts }) => parts.holdings.intact),
+    ofQuorum(({ parts }) => parts.durability.intact),
     gauge(
       'holdfast_quorum_intact',
       '1 while this server has all that it confirmed, and counts in elections.',

@@ -15,7 +15,8 @@ import type { Parts } from './parts.ts'
 const DATA = flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.no_mandatory_keys
 const CHANGES = flagBit.write | flagBit.may_replicate
 const OF_REPLICATION = clientState.master | clientState.replica
-const LISTENS = clientState.subscribed | clientState.monitor
+/** These show data too. Like most commands that are not about keys, they have the flag `noscript`. */
+const OF_LIBRARIES = ['function|list', 'function|dump']
 const UNFINISHED = clientState.blocked | clientState.replying
 
 interface Standing {
@@ -26,7 +27,7 @@ interface Standing {
 }
 
 export class QuorumAdmission implements QuorumCheck, CommitRule {
-  readonly flags: number = DATA
+  readonly flags: number = DATA | flagBit.noscript
   /** Number of requests that got NOREPLICAS. */
   refused = 0
   /** Whether the replies of a connection that has not chosen wait. */
@@ -68,9 +69,9 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   applies(client: Client): boolean {
-    if (!client.showsData) return client.has(LISTENS) && this.waitsForCommit(client) && !isSentinel(client)
+    if (!client.showsData) return false
     if (this.isLogged() && !client.has(UNFINISHED)) client.showsData = false
-    return true
+    return this.waitsForCommit(client) && (client.name === '' || !isSentinel(client))
   }
 
   turn(): void {
@@ -103,7 +104,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null {
-    if ((flags & DATA) === 0 || client.has(OF_REPLICATION)) return null
+    if (((flags & DATA) === 0 && !OF_LIBRARIES.includes(entry.name)) || client.has(OF_REPLICATION))
+      return null
     const waits = this.waitsForCommit(client)
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null

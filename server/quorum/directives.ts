@@ -6,7 +6,7 @@ import type { Quorum } from './quorum.ts'
 import { troubleOf } from './trouble.ts'
 
 export function watchDirectives(quorum: Quorum): void {
-  const { file, replication, server } = quorum.parts
+  const { replication, server } = quorum.parts
   const { store, logger } = server
   store.onPrepare(['quorum-writes', 'appendonly'], changed => prepare(quorum, changed))
   store.onChange('quorum-writes', mode => {
@@ -15,7 +15,10 @@ export function watchDirectives(quorum: Quorum): void {
     }
     quorum.directiveChanged()
   })
-  store.onChange('dir', () => file.save())
+  // A state file that stayed behind would vouch for old data.
+  store.onPrepare(['dir'], (): Prepared | Objection =>
+    quorum.governs ? { reason: 'a member of a sync set cannot move' } : {},
+  )
 }
 
 function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objection {
@@ -28,9 +31,20 @@ function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objecti
   }
   if (!changed.includes('quorum-writes') || replication.isReplica()) return {}
   const name = 'quorum-writes'
-  if (quorum.governs) {
-    return quorum.state === 'leader' ? {} : { name, reason: `there is no quorum: ${troubleOf(quorum)}` }
+  if (quorum.governs && quorum.state !== 'leader') {
+    return { name, reason: `there is no quorum: ${troubleOf(quorum)}` }
   }
-  const obstacle = mode === 'no' ? null : foundingObstacle(quorum.parts, mode)
+  if (mode === 'no') return {}
+  const obstacle = (quorum.governs ? null : foundingObstacle(quorum.parts, mode)) ?? foreseen(quorum, mode)
   return obstacle === null ? {} : { name, reason: `quorum writes cannot be promised: ${obstacle}` }
+}
+
+/** What would stop all writes as soon as they need this quorum, or null. */
+function foreseen({ parts: { replication, server } }: Quorum, mode: QuorumMode): string | null {
+  if (server.host.users.passwordNeeded && server.store.text('masterauth') === '') {
+    return 'the members log in to each other with masterauth, which this server lacks'
+  }
+  const peers = [...replication.primary.peers]
+  const lacking = mode === 'fsync' ? peers.find(peer => peer.knowsQuorum && !peer.hasFile) : undefined
+  return lacking === undefined ? null : `the replica ${lacking.name} has no append only file`
 }

@@ -11,7 +11,7 @@
 import type { Follower } from './follower.ts'
 import type { MemberLink } from './member-links.ts'
 import { type Report, type Request, readReport } from './messages.ts'
-import { followMember, isSelf, type Parts, self } from './parts.ts'
+import { isSelf, type Parts, self } from './parts.ts'
 import {
   type Address,
   governs,
@@ -26,6 +26,12 @@ interface ElectionEvents {
   won(epoch: number): void
   /** Another server leads. */
   found(leader: Address): void
+}
+
+interface Terms {
+  readonly ordered: boolean
+  /** An epoch that some server has promised already. */
+  readonly after: number
 }
 
 interface Answer {
@@ -47,6 +53,7 @@ export class Election {
   obstacle = 'asking the members'
   /** 0 while probing. */
   private epoch = 0
+  private readonly after: number
   private notBefore = 0
   private over = false
   /** Answers to requests of an earlier round are ignored. */
@@ -55,10 +62,11 @@ export class Election {
   private readonly follower: Follower
   private readonly events: ElectionEvents
 
-  constructor(parts: Parts, follower: Follower, ordered: boolean, events: ElectionEvents) {
+  constructor(parts: Parts, follower: Follower, { ordered, after }: Terms, events: ElectionEvents) {
     this.parts = parts
     this.follower = follower
     this.ordered = ordered
+    this.after = after
     this.events = events
   }
 
@@ -174,6 +182,10 @@ export class Election {
       if (leader !== null) this.events.found(leader)
       return false
     }
+    if (this.parts.replication.link.waitsForDisk) {
+      this.obstacle = 'its disk does not accept writes'
+      return false
+    }
     const voters = this.intactMembers(answers)
     this.obstacle = this.lackOf(voters)
     return voters.length >= majority(this.set) && this.parts.file.failure === null
@@ -185,7 +197,7 @@ export class Election {
 
   private fence(): void {
     const { file, server } = this.parts
-    this.epoch = 1 + Math.max(...[...this.answers.values()].map(({ report }) => report.epoch))
+    this.epoch = 1 + Math.max(this.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
     this.answers = new Map()
     server.logger.notice(`Quorum: standing for election in epoch ${this.epoch}.`)
     // The others save their promises while we save ours.
@@ -203,7 +215,7 @@ export class Election {
       this.donor = best
       this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
       parts.server.logger.notice(`Quorum: ${this.obstacle}, which has more than this server.`)
-      followMember(parts, best.link!.address)
+      parts.replication.follow(best.link!.address.host, best.link!.address.port)
       return false
     }
     const { history } = parts.replication

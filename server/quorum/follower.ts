@@ -2,10 +2,12 @@
  * This server as others ask it: it makes promises to candidates, grants the lease to a leader, and takes only
  * the stream of the epoch that it has promised.
  */
+
 import { type Client, clientState } from '../../shared/client/client.ts'
-import type { Tenure } from './holdings.ts'
+import type { QuorumMode } from '../config/settings.ts'
+import type { Tenure } from './durability.ts'
 import type { Fence, Heartbeat, Receipt, Report } from './messages.ts'
-import { followMember, type Parts } from './parts.ts'
+import type { Parts } from './parts.ts'
 import { BLANK } from './state-file.ts'
 import { type Address, governs, nameOf, replaces, type SyncSet, sameAddress } from './sync-set.ts'
 
@@ -57,22 +59,23 @@ export class Follower {
     return this.backs !== '' && this.tenure === null
   }
 
-  /** Takes a version of the set that replaces ours. Returns whether ours is on disk. */
-  learn(set: SyncSet | null): boolean {
-    const { file } = this.parts
-    const ours = file.state.set
+  /** Takes a version of the set that replaces ours. */
+  learn(set: SyncSet | null): void {
+    const ours = this.parts.file.state.set
     if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours)) this.adopt(set)
-    return file.failure === null
   }
 
   /** Makes this our set. Promises and data of another one mean nothing in it. */
   adopt(set: SyncSet, epoch = 0): void {
-    const { file, server } = this.parts
+    const { file, replication, server } = this.parts
     const before = file.state.set
     const same = before?.id === set.id
     if (!same || set.mode === 'no') this.release()
     if (!same) server.confirmation.commit.forget()
-    const directive = before?.mode === set.mode ? server.settings.quorumWrites : set.mode
+    // A later leader has dissolved the set, and may not have what we could not commit.
+    else if (set.mode === 'no' && !replication.isReplica()) server.confirmation.commit.giveUp()
+    const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
+    const directive = mode(before) === mode(set) ? server.settings.quorumWrites : mode(set)!
     const state = same ? file.state : BLANK
     file.save({ ...(same ? {} : BLANK), set, directive, epoch: Math.max(state.epoch, epoch) })
     if (directive !== server.settings.quorumWrites) server.store.put('quorum-writes', [directive])
@@ -141,7 +144,7 @@ export class Follower {
     if (fresh) this.superseded()
     if (ours?.id !== set.id || replaces(set, ours) || set.epoch > file.state.epoch) this.adopt(set, set.epoch)
     if (fresh) this.enter(beat)
-    else if (this.strays(from)) followMember(this.parts, from)
+    else if (this.strays(from)) this.parts.replication.follow(from.host, from.port)
     this.back(from.id)
     if (this.parts.replication.history.id === beat.replid) server.confirmation.commit.advance(beat.commit)
     if (file.failure !== null) return false
@@ -169,7 +172,8 @@ export class Follower {
     this.tenure = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
-    if (!replication.linkUp() || replication.history.id !== replid) followMember(this.parts, from)
+    if (!replication.linkUp() || replication.history.id !== replid)
+      this.parts.replication.follow(from.host, from.port)
     this.parts.changed()
   }
 
@@ -190,13 +194,21 @@ export class Follower {
 
   receipt(accepted: boolean, seen: string): Receipt {
     const { file, server } = this.parts
-    const { id, epoch } = file.state
-    return { id, accepted, epoch, backs: this.backs, waiting: server.confirmation.commit.waiting > 0, seen }
+    const { id, epoch, set } = file.state
+    return {
+      id,
+      accepted,
+      setId: set?.id ?? '',
+      epoch,
+      backs: this.backs,
+      waiting: server.confirmation.commit.waiting > 0,
+      seen,
+    }
   }
 
   /** As a server that does not lead. */
   report(accepted: boolean, seen: string): Report {
-    const { file, holdings, replication, server } = this.parts
+    const { file, durability, replication, server } = this.parts
     const { holder, until, hungUp } = this.lease
     return {
       ...this.receipt(accepted, seen),
@@ -204,7 +216,7 @@ export class Follower {
       leader: this.leader,
       leading: false,
       asynchronous: false,
-      intact: holdings.intact,
+      intact: durability.intact,
       dataEpoch: file.state.dataEpoch,
       replid: replication.history.id,
       offset: server.replicationLog.committed,

@@ -5,7 +5,7 @@
 
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
-import type { Tenure } from './holdings.ts'
+import type { Tenure } from './durability.ts'
 import type { MemberLink } from './member-links.ts'
 import { nextMembers, type Standing } from './membership.ts'
 import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
@@ -54,12 +54,12 @@ export class Leader {
   hadLease = false
   private readonly parts: Parts
   /** A member has promised a later epoch to a candidate that is no longer at work. */
-  private readonly outdated: () => void
+  private readonly outdated: (epoch: number) => void
   private readonly since: number
   private over = false
 
   /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
-  constructor(parts: Parts, outdated: () => void) {
+  constructor(parts: Parts, outdated: (epoch: number) => void) {
     const { replicationLog } = parts.server
     this.parts = parts
     this.outdated = outdated
@@ -154,7 +154,8 @@ export class Leader {
     const there = this.set.members.find(member => sameAddress(member, link.address))
     if (there !== undefined && !isMember && accepted) this.contact(there.id).displaced = true
     if (!accepted) {
-      if (isMember && epoch > set.epoch && (backs === '' || backs === file.state.id)) this.outdated()
+      const isAhead = receipt.setId === set.id && epoch > set.epoch
+      if (isAhead && (backs === '' || backs === file.state.id)) this.outdated(epoch)
       return
     }
     const contact = this.contact(id)
@@ -219,9 +220,9 @@ export class Leader {
 
   /** The offset that a server has confirmed as safely as the mode demands, or -1. */
   confirmedBy(id: string): number {
-    const { file, holdings } = this.parts
+    const { file, durability } = this.parts
     const needed = this.set.mode === 'fsync' ? Level.synced : Level.memory
-    if (id === file.state.id) return holdings.level >= needed ? holdings.confirm(this.tenure) : -1
+    if (id === file.state.id) return durability.level >= needed ? durability.confirm(this.tenure) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
   }
@@ -260,24 +261,31 @@ export class Leader {
       return
     }
     if (!this.hasLease) return
+    if (set.ending || mode === 'no') {
+      if (!set.ending) this.change({ ending: true })
+      else if (this.isSaved()) this.change({ mode: 'no' })
+      return
+    }
     const members = this.mayChangeMembers() ? nextMembers(set, standings, least) : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return
     this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
   }
 
-  /** Whether a majority has saved the current version, and has what was committed under the earlier ones. */
-  private mayChangeMembers(): boolean {
-    const { file, server } = this.parts
+  /** Whether a majority has saved the current version. */
+  private isSaved(): boolean {
     const { set } = this
-    const { offset } = server.confirmation.commit
-    const saved = (id: string): boolean =>
-      id === file.state.id ? file.failure === null : this.contact(id).version === set.version
-    return (
-      offset >= this.tenure.from &&
-      mostMembers(set, saved) &&
-      mostMembers(set, id => this.confirmedBy(id) >= offset)
+    const { failure, state } = this.parts.file
+    return mostMembers(set, id =>
+      id === state.id ? failure === null : this.contact(id).version === set.version,
     )
+  }
+
+  /** Whether a majority also has what was committed under the earlier versions. */
+  private mayChangeMembers(): boolean {
+    const { offset } = this.parts.server.confirmation.commit
+    const hasAll = (id: string): boolean => this.confirmedBy(id) >= offset
+    return offset >= this.tenure.from && this.isSaved() && mostMembers(this.set, hasAll)
   }
 
   private standings(): Standing[] {
@@ -306,9 +314,10 @@ export class Leader {
   private change(changes: Partial<SyncSet>): void {
     const { file, server } = this.parts
     const set = { ...this.set, ...changes, version: this.set.version + 1 }
-    file.save({ set, directive: set.mode })
+    file.save({ set })
     const members = set.members.map(nameOf).join(', ')
-    server.logger.notice(`Quorum: version ${set.version} of the sync set, mode ${set.mode}: ${members}.`)
+    const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
+    server.logger.notice(`Quorum: version ${set.version} of the sync set, ${mode}: ${members}.`)
     this.sendHeartbeats(true)
     this.renew()
     if (!this.over) this.advance()

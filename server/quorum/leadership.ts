@@ -3,7 +3,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { Election } from './election.ts'
 import type { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
-import { followMember, type Parts, self } from './parts.ts'
+import { type Parts, self } from './parts.ts'
 import { type Address, governs, type SyncSet } from './sync-set.ts'
 
 /** How long a replica that was told to take over keeps trying, ms. */
@@ -37,8 +37,10 @@ export class Leadership {
       if (replication.history.id === leader.tenure.replid) leader.tick()
       else this.withdraw()
     } else if (election !== null) {
-      if (election.donor !== null) this.candidacyEnds = parts.now() + CANDIDACY_MS
-      if (!replication.isReplica() || parts.now() < this.candidacyEnds) return election.tick()
+      const copies = replication.linkUp() || replication.link.phase === 'transfer'
+      if (!replication.isReplica() || (election.donor !== null && copies))
+        this.candidacyEnds = parts.now() + CANDIDACY_MS
+      if (parts.now() < this.candidacyEnds) return election.tick()
       server.logger.warning(`Quorum: not elected, this server stays a replica: ${election.obstacle}.`)
       this.withdraw()
     } else if (governs(file.state.set) && !replication.isReplica()) {
@@ -46,18 +48,23 @@ export class Leadership {
     }
   }
 
-  /** `ordered`: see `Election`. */
-  stand(ordered: boolean): void {
+  /** `ordered`: see `Election`. Its epoch will be later than `after`. */
+  stand(ordered: boolean, after = 0): void {
     const { parts } = this
     this.candidacyEnds = parts.now() + CANDIDACY_MS
     if (this.leader !== null || this.election?.ordered || this.election?.fencing) return
     this.withdraw()
     // A sentinel sends CONFIG REWRITE together with its order.
     parts.server.store.put('replicaof', [])
-    this.election = new Election(parts, this.follower, ordered, {
-      won: epoch => this.lead({ ...parts.file.state.set!, epoch, leader: parts.file.state.id }),
-      found: leader => followMember(parts, leader),
-    })
+    this.election = new Election(
+      parts,
+      this.follower,
+      { ordered, after },
+      {
+        won: epoch => this.lead({ ...parts.file.state.set!, epoch, leader: parts.file.state.id }),
+        found: leader => parts.replication.follow(leader.host, leader.port),
+      },
+    )
     parts.changed()
     this.election?.tick()
   }
@@ -122,6 +129,7 @@ export class Leadership {
       version: 1,
       mode: governs(set) ? set.mode : settings.quorumWrites,
       founding,
+      ending: false,
       leaseMs: store.number('quorum-lease'),
       members: [me],
     }
@@ -140,11 +148,12 @@ export class Leadership {
     this.usedReplid = replication.history.id
     follower.adopt(set, set.epoch)
     assert(parts.file.state.epoch === set.epoch, 'a leader has promised no later epoch')
-    this.leader = new Leader(parts, () => {
+    this.leader = new Leader(parts, epoch => {
       this.withdraw()
-      if (governs(parts.file.state.set)) this.stand(false)
+      if (governs(parts.file.state.set)) this.stand(false, epoch)
     })
     this.takingOver = false
+    replication.failover.cancel('This server was elected again')
     if (!set.founding) server.logger.notice(`Quorum: elected as the leader of epoch ${set.epoch}.`)
     this.leader.sendHeartbeats(true)
     this.leader.tick()

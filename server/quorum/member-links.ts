@@ -124,6 +124,10 @@ export class MemberLinks {
     return this.byName.size
   }
 
+  all(): MemberLink[] {
+    return [...this.byName.values()]
+  }
+
   to({ host, port }: Address): MemberLink {
     const address = { host, port }
     return this.byName.getOrInsertComputed(

@@ -46,7 +46,8 @@ export type Request = Probe | Fence | Heartbeat | TakeOver
 export interface Receipt {
   readonly id: string
   readonly accepted: boolean
-  /** The latest epoch that it has promised. */
+  /** The ID of its set or '', and the latest epoch that it has promised there. */
+  readonly setId: string
   readonly epoch: number
   /** The leader or candidate that it has heard from within the lease time; '' for none. */
   readonly backs: string
@@ -88,7 +89,7 @@ const HEARTBEAT = record({
   end: count,
 })
 
-const RECEIPT_FIELDS = { id, accepted: flag, epoch: count, backs: id, waiting: flag, seen: word }
+const RECEIPT_FIELDS = { id, accepted: flag, setId: id, epoch: count, backs: id, waiting: flag, seen: word }
 const RECEIPT = record(RECEIPT_FIELDS)
 const REPORT = record({
   ...RECEIPT_FIELDS,

@@ -3,16 +3,16 @@
 import type { Server } from '../engine/server.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Callers } from './callers.ts'
-import type { Holdings } from './holdings.ts'
+import type { Durability } from './durability.ts'
 import type { MemberLinks } from './member-links.ts'
 import type { StateFile } from './state-file.ts'
-import type { Address, Member } from './sync-set.ts'
+import type { Member } from './sync-set.ts'
 
 export interface Parts {
   readonly server: Server
   readonly replication: Replication
   readonly file: StateFile
-  readonly holdings: Holdings
+  readonly durability: Durability
   readonly links: MemberLinks
   readonly callers: Callers
   /** The host that another member has first seen our requests come from; '' before that. */
@@ -35,10 +35,4 @@ export function self({ file, replication, server }: Parts): Member {
 export function isSelf(parts: Parts, { id, host, port }: Member): boolean {
   const me = self(parts)
   return id === me.id && port === me.port && host === (me.host || parts.seenAs || host)
-}
-
-/** Follows a server without REPLICAOF. The clients of a primary have to look for the new one. */
-export function followMember({ replication }: Parts, { host, port }: Address): void {
-  if (!replication.isReplica()) replication.handover.depose()
-  replication.follow(host, port)
 }

@@ -8,9 +8,9 @@ import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
 import { Callers } from './callers.ts'
+import { Durability } from './durability.ts'
 import { Follower } from './follower.ts'
 import { foundingObstacle } from './founding.ts'
-import { Holdings } from './holdings.ts'
 import type { Leader } from './leader.ts'
 import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
@@ -48,7 +48,7 @@ export class Quorum {
       server,
       replication,
       file,
-      holdings: new Holdings(server, history, file, world.bootId),
+      durability: new Durability(server, history, file, world.bootId),
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
       seenAs: '',
@@ -104,9 +104,9 @@ export class Quorum {
 
   /** The data is loaded. */
   start(): void {
-    const { holdings, replication, server } = this.parts
+    const { durability, replication, server } = this.parts
     this.started = true
-    holdings.restore()
+    durability.restore(this.governs && !replication.isReplica())
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.refresh()
     if (this.state !== 'off') this.act()
@@ -227,10 +227,10 @@ export class Quorum {
 
   /** At the end of a turn in which the log has grown, or after `Replication.wake`. */
   private work(): void {
-    const { holdings, server } = this.parts
+    const { durability, server } = this.parts
     if (server.busy !== null) return
     const tenure = this.leader?.tenure ?? this.follower.tenure
-    if (tenure !== null) holdings.settle(tenure)
+    if (tenure !== null) durability.settle(tenure)
     server.confirmation.commit.settle()
     this.stream.progressed()
     const { election } = this.leadership

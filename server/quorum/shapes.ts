@@ -42,6 +42,7 @@ export const syncSet: Shape = record({
   version: count,
   mode,
   founding: flag,
+  ending: flag,
   leaseMs: count,
   members: list => Array.isArray(list) && list.length > 0 && list.length <= MEMBERS_MAX && list.every(member),
 })

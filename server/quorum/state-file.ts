@@ -22,8 +22,9 @@ export interface MemberState {
   readonly set: SyncSet | null
   /** The latest epoch that it has promised. */
   readonly epoch: number
-  /** The latest epoch whose first entry its data contains, and an offset that the data had reached then. */
+  /** The latest epoch whose first entry its data has, its replication ID, and an offset that it has reached. */
   readonly dataEpoch: number
+  readonly replid: string
   readonly dataOffset: number
   /** It has everything that it ever confirmed. */
   readonly intact: boolean
@@ -43,6 +44,7 @@ const STATE = record({
   set: orNull(syncSet),
   epoch: count,
   dataEpoch: count,
+  replid: id,
   dataOffset: count,
   intact: flag,
   level: oneOf(Object.values(Level)),
@@ -53,7 +55,14 @@ const STATE = record({
 })
 
 /** The fields of a server that has promised and confirmed nothing. */
-export const BLANK = { epoch: 0, dataEpoch: 0, dataOffset: 0, intact: false, level: Level.memory } as const
+export const BLANK = {
+  epoch: 0,
+  dataEpoch: 0,
+  replid: '',
+  dataOffset: 0,
+  intact: false,
+  level: Level.memory,
+} as const
 
 export class StateFile {
   state: MemberState

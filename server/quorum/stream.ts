@@ -1,9 +1,11 @@
 /** What the sync set means for replication: whose stream this server takes, and how much it confirms. */
+
 import type { Consensus } from '../replication/consensus.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Follower } from './follower.ts'
 import type { Leadership } from './leadership.ts'
 import { readReport } from './messages.ts'
-import { followMember, isSelf, type Parts, self } from './parts.ts'
+import { isSelf, type Parts, self } from './parts.ts'
 import { type Address, governs, sameAddress } from './sync-set.ts'
 
 export class QuorumStream implements Consensus {
@@ -51,7 +53,8 @@ export class QuorumStream implements Consensus {
       this.follower.learn(report?.set ?? null)
       if (this.governs || !sameAddress(link.address, replication.link)) return
       // A new server may have been given the address of a primary that has been replaced since.
-      if (report?.leader && this.follower.mayJoin(report.set)) followMember(parts, report.leader)
+      if (report?.leader && this.follower.mayJoin(report.set))
+        parts.replication.follow(report.leader.host, report.leader.port)
       this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
     })
   }
@@ -61,7 +64,7 @@ export class QuorumStream implements Consensus {
     const { leader } = this.leadership
     const { tenure } = this.follower
     if (leader !== null) leader.advance()
-    else if (tenure !== null && this.parts.holdings.confirm(tenure) > this.acknowledged) {
+    else if (tenure !== null && this.parts.durability.confirm(tenure) > this.acknowledged) {
       this.parts.replication.link.acknowledge()
     }
   }
@@ -84,12 +87,12 @@ export class QuorumStream implements Consensus {
   }
 
   confirmation(): string[] {
-    const { file, holdings, server } = this.parts
+    const { file, durability, server } = this.parts
     const { tenure } = this.follower
-    this.acknowledged = tenure === null ? -1 : holdings.confirm(tenure)
+    this.acknowledged = tenure === null ? -1 : durability.confirm(tenure)
     if (tenure === null || this.acknowledged < 0) return []
     const waiting = server.confirmation.commit.waiting > 0 ? '1' : '0'
-    const position = [tenure.epoch, this.acknowledged, holdings.level].map(String)
+    const position = [tenure.epoch, this.acknowledged, durability.level].map(String)
     return ['QUORUM', file.state.id, ...position, waiting]
   }
 
@@ -107,8 +110,13 @@ export class QuorumStream implements Consensus {
 
   dataReplaced(): void {
     this.acknowledged = -1
-    this.parts.holdings.replaced()
+    this.parts.durability.replaced()
     this.parts.server.confirmation.commit.forget()
+  }
+
+  maySucceed(peer: ReplicaPeer): boolean {
+    const contacts = this.leadership.leader?.contacts.values() ?? []
+    return !this.governs || [...contacts].some(contact => contact.peer === peer)
   }
 
   handOver(successor: Address): void {

@@ -26,6 +26,8 @@ export interface SyncSet {
   readonly mode: QuorumMode
   /** Its first members are still catching up: it has promised nothing, and elects nobody. */
   readonly founding: boolean
+  /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
+  readonly ending: boolean
   readonly leaseMs: number
   readonly members: readonly Member[]
 }

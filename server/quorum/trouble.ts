@@ -5,7 +5,7 @@ import { foreignSentinel, foundingObstacle } from './founding.ts'
 import type { Leader } from './leader.ts'
 import type { Leadership } from './leadership.ts'
 import type { Parts } from './parts.ts'
-import { majority, type SyncSet } from './sync-set.ts'
+import { majority, nameOf, type SyncSet } from './sync-set.ts'
 
 /** With INFO's names; docs/guarantees.md explains them. */
 export type QuorumState =
@@ -37,7 +37,8 @@ export function troubleOf({ follower, leadership, parts, state }: Condition): st
     return 'the primary has not taken this server into a sync set'
   if (state === 'pending' || state === 'forming') {
     return (
-      foundingObstacle(parts, server.settings.quorumWrites) ?? 'the replicas have not joined the sync set yet'
+      foundingObstacle(parts, server.settings.quorumWrites) ??
+      `the replicas have not joined the sync set yet${failedLink(parts)}`
     )
   }
   if (leader !== null) return troubleOfLeader(parts, leader, file.state.set!)
@@ -49,8 +50,17 @@ function troubleOfLeader(parts: Parts, leader: Leader, set: SyncSet): string | n
   const { file, server } = parts
   const { length } = set.members
   const heard = set.members.filter(({ id }) => id === file.state.id || leader.isOnline(leader.contact(id)))
-  if (!leader.hasLease) return `${heard.length} of ${length} members answer, ${majority(set)} are needed`
+  if (!leader.hasLease) {
+    if (heard.length >= majority(set)) return 'the members have not renewed the lease in time'
+    return `${heard.length} of ${length} members answer, ${majority(set)} are needed${failedLink(parts)}`
+  }
   const least = server.store.number('quorum-min-servers')
   if (length < least) return `the sync set has only ${length} of ${least} servers (quorum-min-servers)`
   return foreignSentinel(parts)
+}
+
+/** An error that another server has answered, in brackets; or ''. */
+function failedLink({ links }: Parts): string {
+  const link = links.all().find(({ failure }) => failure?.startsWith('-'))
+  return link === undefined ? '' : ` (${nameOf(link.address)} answers ${link.failure!.slice(1)})`
 }

@@ -1,4 +1,5 @@
 /** What replication asks of quorum writes (server/quorum), which decide about roles and streams. */
+import type { ReplicaPeer } from './replica-peer.ts'
 
 export interface Consensus {
   /** Whether only an election can make this server a primary. */
@@ -12,6 +13,8 @@ export interface Consensus {
   /** The role or the primary has changed, or the data was replaced. */
   roleChanged(): void
   dataReplaced(): void
+  /** Whether that replica can take over. */
+  maySucceed(peer: ReplicaPeer): boolean
   /** Resigns, and asks that replica to stand for election. */
   handOver(successor: { host: string; port: number }): void
   /** Stands for election. */
@@ -25,6 +28,7 @@ export const NO_CONSENSUS: Consensus = {
   confirmation: () => [],
   roleChanged() {},
   dataReplaced() {},
+  maySucceed: () => true,
   handOver() {},
   stand() {},
 }

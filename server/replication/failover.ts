@@ -114,7 +114,8 @@ export class Failover {
     if (confirmation.commit.waiting > 0) return undefined
     const { target } = this
     return [...this.primary.peers].find(peer => {
-      if (peer.state !== 'online' || peer.ackOffset < end) return false
+      if (peer.state !== 'online' || peer.ackOffset < end || !this.wiring.consensus.maySucceed(peer))
+        return false
       return target === null || (peer.ip === target.host && peer.port === target.port)
     })
   }
@@ -131,6 +132,10 @@ export class Failover {
     if (this.state !== 'failover-in-progress') return
     if (taken) this.end()
     else this.undo('Failover target rejected psync request')
+  }
+
+  cancel(reason: string): void {
+    if (this.running) this.undo(reason)
   }
 
   /** Another server was elected. */

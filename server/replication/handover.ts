@@ -26,6 +26,8 @@ const DRAIN_MS = 1000
  */
 const DRAIN_SHARE_MIN = 0.25
 const SETTLE_MS = 500
+/** Commands that run scripts have `no_mandatory_keys`. */
+const READS = flagBit.readonly | flagBit.no_mandatory_keys
 
 const CONTROL_PLANE = 'control-plane:0'
 
@@ -179,6 +181,9 @@ export class Handover {
     const { checks } = this.wiring.gates
     if (checks.redirect(client, flags) !== null) return this.phase === 'switching'
     const writes = (flags & (flagBit.write | flagBit.may_replicate)) !== 0
+    // An elected primary may have confirmed writes that this server lacks.
+    if (this.phase === 'switching' && this.wiring.consensus.governs && (flags & READS) !== 0)
+      return isApplication(client)
     const refused = name === 'wait' || name === 'waitaof' || checks.staleness(flags) !== null
     return (writes || refused) && isApplication(client)
   }

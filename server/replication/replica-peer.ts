@@ -57,6 +57,8 @@ export class ReplicaPeer implements LogReader {
   ackOffset: number
   /** The offset that it has synced to its append only file (FACK). */
   aofOffset: number
+  /** Whether its last acknowledgement had one. */
+  hasFile: boolean
   /** By `Wiring.now`, as below. */
   ackAt: number
   /** When the last bytes of its full sync were sent. */
@@ -91,6 +93,7 @@ export class ReplicaPeer implements LogReader {
     this.streaming = false
     this.ackOffset = 0
     this.aofOffset = 0
+    this.hasFile = false
     this.ackAt = 0
     this.progressAt = 0
     this.softLimitSince = 0

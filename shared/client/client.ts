@@ -120,7 +120,7 @@ export class Client {
   logged: number
   /** Whether its replies wait for a quorum (CLIENT QUORUM); null: as the server's mode says. */
   quorumWrites: boolean | null
-  /** Whether the replies that have not been sent yet have to wait for one. */
+  /** Whether what has not been sent yet shows data: the reply of such a command, or a message. */
   showsData: boolean
 
   constructor(
@@ -214,6 +214,7 @@ export class Client {
     }
     this.out.set(bytes, this.outLength)
     this.outLength = needed
+    this.showsData = true
   }
 
   /** Passes the queued bytes to the transport. */

@@ -90,7 +90,7 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     return false
   }
   // A candidate copies the data of the member that has most.
-  const donates = quorum.follower.backsCandidate && quorum.parts.holdings.intact
+  const donates = quorum.follower.backsCandidate && quorum.parts.durability.intact
   const unelected =
     !replication.isReplica() && quorum.leader === null && (quorum.governs || quorum.state === 'outsider')
   if (unelected && !donates && ReplicaPeer.of(ctx.client).knowsQuorum) {

@@ -64,14 +64,15 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
   if (Number.isNaN(offset)) return
-  const aof = i + 3 < args.argc && args.is(i + 2, 'FACK') ? args.integer(i + 3) : 0
-  replication.primary.acknowledge(ReplicaPeer.of(ctx.client), offset, Number.isNaN(aof) ? 0 : aof)
+  const peer = ReplicaPeer.of(ctx.client)
+  peer.hasFile = i + 3 < args.argc && args.is(i + 2, 'FACK')
+  replication.primary.acknowledge(peer, offset, (peer.hasFile && args.integer(i + 3)) || 0)
   const { leader } = ctx.node.quorum
   const at = args.argc - 6
   if (leader === null || at < i + 2 || !args.is(at, 'QUORUM')) return
   const [confirmed, level] = [args.integer(at + 3), args.integer(at + 4) as Level]
   if (args.integer(at + 2) !== leader.tenure.epoch || !(confirmed >= 0)) return
-  leader.confirmed(args.text(at + 1, 40), ReplicaPeer.of(ctx.client), confirmed, level, args.is(at + 5, '1'))
+  leader.confirmed(args.text(at + 1, 40), peer, confirmed, level, args.is(at + 5, '1'))
 }
 
 /** Applies one announcement; returns an error text, or null. */

@@ -124,7 +124,10 @@ export class Checks {
 
   /** The error for a client's write when our role forbids it, else null. */
   noWrites(): string | null {
-    return this.server.settings.replicaReadOnly && this.admission.isReplica() ? errors.readOnly : null
+    const { confirmation, settings } = this.server
+    // A member of a sync set would take its own changes into an election.
+    const readOnly = settings.replicaReadOnly || confirmation.commit.rule !== null
+    return readOnly && this.admission.isReplica() ? errors.readOnly : null
   }
 
   /** A RESP2 connection with subscriptions may run only commands about subscriptions. */

@@ -1,9 +1,9 @@
 /* The rules of docs/internals/quorum.md, each with a change of the servers' code that switches it off. */
 import { Commit } from '../../../server/log/commit.ts'
 import { QuorumAdmission } from '../../../server/quorum/admission.ts'
+import { Durability } from '../../../server/quorum/durability.ts'
 import { Election } from '../../../server/quorum/election.ts'
 import { Follower } from '../../../server/quorum/follower.ts'
-import { Holdings } from '../../../server/quorum/holdings.ts'
 import { Leader } from '../../../server/quorum/leader.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 
@@ -47,7 +47,7 @@ export const SWITCHES: Record<string, () => () => void> = {
           },
       ),
       replace(
-        Holdings,
+        Durability,
         'follows',
         real =>
           function (tenure) {
@@ -70,7 +70,8 @@ export const SWITCHES: Record<string, () => () => void> = {
           if (this.parts.file.state.intact) this.parts.file.save({ dataEpoch: beat.set.epoch })
         },
     ),
-  'a member that may have lost writes does not count': () => replace(Holdings, 'survived', () => () => true),
+  'a member that may have lost writes does not count': () =>
+    replace(Durability, 'survived', () => () => true),
   'a majority agrees to each change of the set': () =>
     replace(
       Leader,

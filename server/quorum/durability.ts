@@ -17,7 +17,7 @@ export interface Tenure {
   readonly from: number
 }
 
-export class Holdings {
+export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
   private confirmed = -1
   private closed = false
@@ -39,7 +39,7 @@ export class Holdings {
   }
 
   /** The data is loaded: finds out what has survived. */
-  restore(): void {
+  restore(isPrimary: boolean): void {
     const { file, history, server } = this
     const intact = file.state.intact && this.survived(file.state)
     // Without a place in another history the data is the start of a new one, which others can copy.
@@ -50,6 +50,9 @@ export class Holdings {
           'until it has caught up with a primary.',
       )
     }
+    // No other stream was taken, since no later epoch was promised: the replicas of a primary can go on.
+    const { epoch, dataEpoch, replid } = file.state
+    if (intact && isPrimary && epoch === dataEpoch) history.continueFrom(replid, server.replicationLog.end)
     file.save({ intact, bootId: this.bootId, closedAt: -1, level: this.wanted() })
   }
 
@@ -57,7 +60,7 @@ export class Holdings {
     const { confirmation, divergence, replicationLog, skippedKeys } = this.server
     const { end } = replicationLog
     if (divergence.command !== null || skippedKeys > 0) return false
-    if (closedAt === end) return true
+    if (closedAt >= 0) return closedAt === end
     if (!confirmation.file.enabled || end < dataOffset) return false
     // What was written survives the process, but not the operating system.
     return level === Level.synced || (level === Level.written && bootId !== '' && bootId === this.bootId)
@@ -104,7 +107,13 @@ export class Holdings {
     const { state } = file
     const counts = state.intact && state.dataEpoch === tenure.epoch
     if (!counts && held >= tenure.from) {
-      file.save({ intact: true, dataEpoch: tenure.epoch, dataOffset: tenure.from, level })
+      file.save({
+        intact: true,
+        dataEpoch: tenure.epoch,
+        replid: tenure.replid,
+        dataOffset: tenure.from,
+        level,
+      })
     } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
       file.save({ level })
     }
