@@ -41,6 +41,8 @@ interface ReplicaProgress {
   ackOffset: number
   /** The offset that it has synced to its append only file (FACK). */
   aofOffset: number
+  /** It does not count until it has acknowledged more than this offset. */
+  readonly doubtedAt: number
 }
 
 /** Somebody who waits until everything before a log offset is safe enough. */
@@ -137,8 +139,8 @@ export class Confirmation {
   /** Number of replicas that have everything before `offset`; `synced`: in their append only files. */
   replicasWith(offset: number, synced: boolean): number {
     let count = 0
-    for (const { state, ackOffset, aofOffset } of this.replicas) {
-      if (state === 'online' && (synced ? aofOffset : ackOffset) >= offset) count++
+    for (const { state, ackOffset, aofOffset, doubtedAt } of this.replicas) {
+      if (state === 'online' && ackOffset > doubtedAt && (synced ? aofOffset : ackOffset) >= offset) count++
     }
     return count
   }

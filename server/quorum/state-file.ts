@@ -22,7 +22,7 @@ export interface MemberState {
   readonly set: SyncSet | null
   /** The latest epoch that it has promised. */
   readonly epoch: number
-  /** The latest epoch whose first entry its data has, its replication ID, and an offset that it has reached. */
+  /** The latest epoch whose first entry its data has, its replication ID, and an offset that it had. */
   readonly dataEpoch: number
   readonly replid: string
   readonly dataOffset: number

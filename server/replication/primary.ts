@@ -126,8 +126,13 @@ export class Primary {
     peer.progressAt = now
     this.aloneSince = 0
     if (this.peers.size === 0) this.pingedAt = now
-    // A replica that lost power has left its old connection open, and would count twice. Bytes reveal that.
-    if (peer.port !== 0 && [...this.peers].some(({ name }) => name === peer.name)) this.requestAcks()
+    // A replica that lost power has left its old connection open, and would count twice. But behind NAT two
+    // replicas can have one name, so the old one counts again if it answers.
+    for (const other of this.peers) {
+      if (peer.port === 0 || other.name !== peer.name) continue
+      other.doubtedAt = this.wiring.server.replicationLog.end
+      this.requestAcks()
+    }
     this.peers.add(peer)
     this.wiring.server.confirmation.replicas.add(peer)
   }

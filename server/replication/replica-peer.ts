@@ -59,6 +59,8 @@ export class ReplicaPeer implements LogReader {
   aofOffset: number
   /** Whether its last acknowledgement had one. */
   hasFile: boolean
+  /** The end of the log when another connection announced its address, or -1. */
+  doubtedAt: number
   /** By `Wiring.now`, as below. */
   ackAt: number
   /** When the last bytes of its full sync were sent. */
@@ -94,6 +96,7 @@ export class ReplicaPeer implements LogReader {
     this.ackOffset = 0
     this.aofOffset = 0
     this.hasFile = false
+    this.doubtedAt = -1
     this.ackAt = 0
     this.progressAt = 0
     this.softLimitSince = 0
