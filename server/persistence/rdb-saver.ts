@@ -167,7 +167,8 @@ export class RdbSaver {
     for (let i = 0; i < points.length; i += 2) {
       const seconds = points[i]!
       const changes = points[i + 1]!
-      if (server.dirty < changes || now - server.lastSave <= seconds * 1000) continue
+      // The clock may have been set back.
+      if (server.dirty < changes || Math.abs(now - server.lastSave) <= seconds * 1000) continue
       server.logger.notice(`${changes} changes in ${seconds} seconds. Saving...`)
       this.begin()
       return
