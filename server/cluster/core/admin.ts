@@ -140,6 +140,7 @@ export function openSlot(
   const node = state.members.get(id)
   if (node === undefined) return `ERR I don't know about node ${id}`
   if (!node.isPrimary) return NOT_PRIMARY
+  state.imported.delete(slot)
   if (way === 'migrating') topology.setMigrating(slot, node)
   else topology.setImporting(slot, node)
   changed(state)
@@ -166,10 +167,16 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
     return `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`
   }
   if (!hasKeys) topology.setMigrating(slot, null)
-  if (node === myself && topology.importing.has(slot)) return takeSlots(state, [slot])
+  const source = topology.importing.get(slot)
+  if (node === myself && source !== undefined) {
+    takeSlots(state, [slot])
+    state.imported.set(slot, { source, defences: 0 })
+    return null
+  }
   assignSlot(state, slot, node)
   if (node === myself) claimed(state)
   else changed(state)
+  state.hasNews ||= wasOurs
   if (wasOurs && myself.slotCount === 0) followLastSlot(state, node)
   return null
 }

@@ -9,15 +9,21 @@ import { sendHeartbeat, sendUpdate } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
+/** Two nodes that both defend a slot must not go on for ever. */
+const DEFENCES_MAX = 4
+
 type Claim = Pick<Header, 'configEpoch' | 'slots'>
 
 /** The role and the slots in the header of a heartbeat. */
 export function hearClaim(state: ClusterState, link: Link, sender: Member, header: Header): void {
   if (isOvertaken(state, link, sender, header)) return
+  // Most heartbeats repeat the last, and a look at all their slots would be most of the bus's work.
+  const isKnown = sender.agreedAt === state.saving.latest && isSame(sender.claim!, header)
   sender.claim = header
+  if (isKnown) return
   if (header.primary === null) applyClaim(state, sender, header)
   else hearReplica(state, sender, header)
-  correct(state, link, header)
+  sender.agreedAt = correct(state, link, header) ? -1 : state.saving.latest
   if (header.primary === null) resolveCollision(state, sender)
 }
 
@@ -80,6 +86,7 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     if (configEpoch > state.currentEpoch) state.currentEpoch = configEpoch
     changed(state)
   }
+  defendImports(state, claimant, slots)
   let owned = 0
   for (const slot of wanted) {
     const owner = topology.owner(slot)
@@ -95,6 +102,7 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   if (owned < claimant.slotCount) noteUnclaimed(state, claimant, slots)
   if (topology.version !== version) changed(state)
   if (lost.length === 0) return
+  state.hasNews ||= shard === myself
   const isFailover = wasOfOurShard || lost.length === wanted.length
   if (shard.slotCount === 0 && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
@@ -108,9 +116,26 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
  */
 function noteUnclaimed(state: ClusterState, owner: Member, slots: Uint8Array): void {
   for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    if (state.topology.owner(slot) === owner && !hasSlot(slots, slot)) state.unclaimed.add(slot)
+    if (state.topology.owner(slot) !== owner || hasSlot(slots, slot) || state.unclaimed.has(slot)) continue
+    state.unclaimed.add(slot)
+    state.bitmap = null
+    changed(state)
   }
-  state.bitmap = null
+}
+
+/**
+ * The source of a slot may take a new epoch, for another import or in a failover, before it hears that the slot
+ * is ours. In Redis its claim then wins, and the imported keys are deleted. We answer it with a higher epoch.
+ */
+function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array): void {
+  const isHigher = claimant.configEpoch >= state.myself.configEpoch
+  let isContested = false
+  for (const [slot, move] of state.imported) {
+    if (move.source.shardId !== claimant.shardId) continue
+    if (!hasSlot(slots, slot) || (isHigher && ++move.defences > DEFENCES_MAX)) state.imported.delete(slot)
+    else isContested ||= isHigher
+  }
+  if (isContested) bumpEpoch(state)
 }
 
 /**

@@ -42,13 +42,14 @@ export function answered(state: ClusterState, node: Member): void {
 
 /** After each event. */
 export function detectFailures(state: ClusterState): void {
+  const quorum = state.quorum()
   for (const node of state.peers()) {
     if (!node.isFailing && (isSilent(state, node) || isDead(state, node))) {
       node.flags |= NodeFlag.pfail
       state.log.verbose(`*** NODE ${node.id} possibly failing`)
       if (state.myself.isVoter) tell(state, node.replicas)
     }
-    if (node.has(NodeFlag.pfail)) failIfAgreed(state, node)
+    if (node.has(NodeFlag.pfail)) failIfAgreed(state, node, quorum)
     else if (node.has(NodeFlag.fail)) clearIfBack(state, node)
   }
 }
@@ -80,8 +81,8 @@ export function failureReports({ now, options }: ClusterState, node: Member): nu
   return node.reports.size
 }
 
-function failIfAgreed(state: ClusterState, node: Member): void {
-  if (failureReports(state, node) + (state.myself.isVoter ? 1 : 0) < state.quorum()) return
+function failIfAgreed(state: ClusterState, node: Member, quorum: number): void {
+  if (failureReports(state, node) + (state.myself.isVoter ? 1 : 0) < quorum) return
   state.log.notice(`Marking node ${node.title} as failing (quorum reached).`)
   markFailed(state, node)
   announceFailure(state, node)

@@ -78,6 +78,7 @@ export function moveMember(state: ClusterState, node: Member, place: Place, isVe
 
 export function assignSlot(state: ClusterState, slot: number, owner: Member | null): void {
   if (state.unclaimed.delete(slot)) state.bitmap = null
+  state.imported.delete(slot)
   state.topology.setOwner(slot, owner)
 }
 

@@ -26,6 +26,8 @@ export class Member extends ClusterNode {
   dataReceived = NEVER
   /** The header of its last heartbeat that we believed; null before the first. */
   claim: Header | null = null
+  /** `Saving.latest` when that claim was last found to agree with the table. */
+  agreedAt = -1
   offset = 0
   /** Whether it knows the extensions of Redis 7.2. Redis 7.0 logs a warning for each. */
   readsExtensions = false
@@ -168,6 +170,8 @@ export class ClusterState {
   readonly banned = new Map<string, number>()
   /** Slots whose owner no longer claims them: any claim on them wins. */
   readonly unclaimed = new Set<number>()
+  /** Slots that we have imported and whose source may still claim them; see `defendImports`. */
+  readonly imported = new Map<number, { readonly source: Member; defences: number }>()
   readonly saving = new Saving()
   options: Options
   now: number

@@ -64,6 +64,10 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error("ERR PSYNC FAILOVER can't be sent to a master.")
     return false
   }
+  if (server.topology !== null) {
+    reply.error("ERR PSYNC FAILOVER can't be sent to a node of a cluster.")
+    return false
+  }
   if (ctx.node.quorum.governs) {
     reply.error("ERR PSYNC FAILOVER can't be sent to a member of a sync set.")
     return false

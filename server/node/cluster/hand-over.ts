@@ -35,9 +35,9 @@ export function leaveCluster(cluster: Cluster, replication: Replication, turns: 
     yield* turns.sleep(REDIRECT_MS)
   }
 
-  return function* ({ failover, safe }, abandoned) {
+  return function* ({ failover, safe, now }, abandoned) {
     if (failover && state.myself.isVoter && successors(state).length > 0) yield* handOverSlots(abandoned)
-    if (cluster.isUnsaved) yield* waitFor(resume => cluster.whenSaved(() => resume()))
+    if (cluster.isUnsaved && !now) yield* waitFor(resume => cluster.whenSaved(() => resume()))
     if (!safe || !state.myself.isVoter) return true
     logger.warning('This node is a primary with slots, so it is not safe to shut it down.')
     return false

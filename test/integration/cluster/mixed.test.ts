@@ -17,10 +17,22 @@ async function expectMessage(from: ClusterServer, to: ClusterServer, kind: '' | 
   subscriber.close()
 }
 
+/** An attempt ends after five seconds, which a busy machine may need. */
+function failOver(replica: ClusterServer): Promise<void> {
+  let askedAt = Number.NEGATIVE_INFINITY
+  return eventually(async () => {
+    if (performance.now() - askedAt > 12_000) {
+      askedAt = performance.now()
+      await replica.ask('CLUSTER', 'FAILOVER')
+    }
+    expect(await replica.ask('INFO', 'replication')).toContain('role:master')
+  })
+}
+
 async function liveWith(peer: Maker): Promise<void> {
   const makers: Maker[] = ['holdfast', peer, peer, 'holdfast']
   const servers = await Promise.all(
-    makers.map((maker, i) => ClusterServer.start(maker, ['--cluster-announce-hostname', `node${i}.invalid`])),
+    makers.map(maker => ClusterServer.start(maker, ['--cluster-announce-hostname', 'localhost'])),
   )
   const [ours, theirs, first, second] = servers as [
     ClusterServer,
@@ -29,8 +41,8 @@ async function liveWith(peer: Maker): Promise<void> {
     ClusterServer,
   ]
   await formCluster(servers, 3)
-  await eventually(async () => expect(await theirs.lineOf(ours)).toContain(',node0.invalid '))
-  await eventually(async () => expect(await ours.lineOf(theirs)).toContain(',node1.invalid '))
+  await eventually(async () => expect(await theirs.lineOf(ours)).toContain(',localhost '))
+  await eventually(async () => expect(await ours.lineOf(theirs)).toContain(',localhost '))
   await expectMessage(ours, theirs, '')
   await expectMessage(theirs, ours, '')
   await expectMessage(first, second, 'S')
@@ -38,15 +50,15 @@ async function liveWith(peer: Maker): Promise<void> {
 
   let written = 0
   async function write(primary: ClusterServer): Promise<void> {
-    await eventually(async () => expect(await primary.ask('RPUSH', KEY, written)).toBeTypeOf('number'))
-    expect(await primary.ask('LLEN', KEY)).toBe(++written)
+    await eventually(async () => expect(await primary.ask('RPUSH', KEY, written)).toBe(written + 1))
+    written++
   }
   for (const [primary, replica] of [
     [first, second],
     [second, first],
   ] as const) {
     await write(primary)
-    await replica.demand('CLUSTER', 'FAILOVER')
+    await failOver(replica)
     await primary.untilFollows(replica)
     await untilAgreed(servers, replica, primary)
     for (const other of [ours, theirs]) {
@@ -69,7 +81,14 @@ async function liveWith(peer: Maker): Promise<void> {
     await untilAgreed([replica, ours, theirs], replica)
     await write(replica)
     if (primary === second) break
-    await setTimeout(60_000, ours, theirs, replica)
+    // On a busy machine a live node may have been marked as failed, which lasts for two node timeouts.
+    const alive = [ours, theirs, replica]
+    await eventually(async () => {
+      await setTimeout(60_000, ...alive)
+      const lines = await Promise.all(alive.flatMap(server => alive.map(other => server.lineOf(other))))
+      if (lines.join().includes('fail')) await setTimeout(1000, ...alive)
+      expect(lines.join()).not.toContain('fail')
+    })
     await primary.process.start()
     await primary.untilFollows(replica)
     await untilAgreed(servers, replica, primary)

@@ -58,14 +58,14 @@ const REQUESTS = `
   A BUMPEPOCH; A BUMPEPOCH; A DELSLOTS 7; A DELSLOTS 7; A ADDSLOTS 7; C RESET; C NODES; C SLOTS`
 
 async function transcript(maker: Maker): Promise<string[]> {
-  const servers = await start(maker, 3, ['--cluster-announce-hostname', 'name.invalid'])
+  const servers = await start(maker, 3, ['--cluster-announce-hostname', 'localhost'])
   const [a, b, c] = servers as [ClusterServer, ClusterServer, ClusterServer]
   await formCluster(servers, 2)
   await a.demand('SET', SHARD_KEYS[0], 'v')
   await b.demand('SET', SHARD_KEYS[2], 'v')
   await eventually(async () => expect(JSON.stringify(await a.ask('CLUSTER', 'SLOTS'))).toContain(c.id))
   await eventually(async () =>
-    expect(String(await a.ask('CLUSTER', 'NODES')).match(/name\.invalid/g)).toHaveLength(3),
+    expect(String(await a.ask('CLUSTER', 'NODES')).match(/localhost/g)).toHaveLength(3),
   )
   const named: Record<string, ClusterServer> = { A: a, B: b, C: c }
   const lines: string[] = []
@@ -75,6 +75,8 @@ async function transcript(maker: Maker): Promise<string[]> {
     const reply = await client.send('CLUSTER', ...words.map(word => named[word]?.id ?? word))
     client.close()
     let text = words[0] === 'NODES' ? String(plain(reply)) : show(reply)
+    // The last slot may also be a port.
+    text = text.replace(/(8192\D+)16383/g, '$1last')
     for (const [name, { id, port, busPort }] of Object.entries(named)) {
       text = text.replaceAll(id, name).replace(new RegExp(`\\b(${port}|${busPort})\\b`, 'g'), `port-${name}`)
     }
@@ -98,14 +100,14 @@ test.skipIf(!hasOracles).concurrent('CLUSTER replies as that of Redis 8.8 does',
 
 test
   .skipIf(!hasOracles)
-  .concurrent('a directory passes from Valkey to Holdfast to Redis, as one node', async () => {
+  .concurrent('a directory passes between Valkey, Holdfast and Redis, as one node', async () => {
     const [first, other] = (await start('valkey-9.1', 2)) as [ClusterServer, ClusterServer]
     await formCluster([first, other], 2)
     await first.demand('CLUSTER', 'SAVECONFIG')
     await first.process.kill9()
     const { directory, port } = first.process
     const args = ['--cluster-enabled', 'yes', '--cluster-port', String(first.busPort)]
-    for (const maker of ['holdfast', 'redis-8.8'] as const) {
+    for (const maker of ['holdfast', 'valkey-9.1', 'holdfast', 'redis-8.8'] as const) {
       const next = await startServer(maker, { directory, port, args })
       expect(await first.lineOf(first)).toMatch(/myself,master - \d+ \d+ 1 connected 0-8191$/)
       await untilAgreed([first], other)

@@ -97,11 +97,16 @@ export class ClusterRun {
   private coverMovedSlots(): void {
     const { shards } = this
     const heir = shards.owner(shards.keys[0]!)
-    for (const slot of this.wiretap.moved) {
+    for (const slot of this.wiretap.moved.keys()) {
       const views = shards.servers.map(server => clusterOf(server).topology)
       if (heir === undefined || views.some(view => view.owner(slot) === view.myself)) continue
+      demand(!this.isPlanned, 'planned', () => `slot ${slot} has no owner`)
       shards.command([heir, `CLUSTER SETSLOT ${slot} NODE ${idOf(heir)}`])
     }
+  }
+
+  private get isPlanned(): boolean {
+    return this.plan.faults.every(({ kind }) => PLANNED.includes(kind))
   }
 
   private difference(): string | null {
@@ -117,11 +122,10 @@ export class ClusterRun {
 
   private checkData(): void {
     const { shards, plan } = this
-    const isPlanned = plan.faults.every(({ kind }) => PLANNED.includes(kind))
     const isDurable = plan.setup.directives.includes('appendfsync always')
     for (const writer of this.writers) {
       const members = shards.ask(shards.owner(writer.key)!, `SMEMBERS ${writer.key}`) ?? ''
-      const lost = isPlanned ? writer.missingFrom(members) : []
+      const lost = this.isPlanned ? writer.missingFrom(members) : []
       demand(lost.length === 0, 'planned', () => `${writer.key} has lost ${lost.join(' ')}`)
       demand(
         !isDurable || members.includes('first'),

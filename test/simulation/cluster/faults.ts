@@ -4,6 +4,9 @@ import type { SeededRandom } from '../world/random.ts'
 import { clusterOf, idOf, type Shards } from './shards.ts'
 import type { Wiretap } from './wiretap.ts'
 
+/** The operator does not move one slot to two nodes at a time. */
+const MOVE_MS = 200
+
 interface Scene {
   readonly shards: Shards
   readonly wiretap: Wiretap
@@ -128,12 +131,14 @@ export const CLUSTER_FAULTS = {
   'moved slot'(scene) {
     const { shards, dice, wiretap } = scene
     const slot = shards.firstSlot(dice.below(shards.setup.shards))
+    const { now } = shards.world.time
+    const isMoving = now < (wiretap.moved.get(slot) ?? 0) + MOVE_MS
     const source = primaries(scene).find(server => clusterOf(server).topology.settled[slot] === 1)
     const targets = primaries(scene).filter(server => server !== source)
-    if (source === undefined || targets.length === 0) return 'nothing'
+    if (source === undefined || targets.length === 0 || isMoving) return 'nothing'
     const target = dice.pick(targets)
     const set = (how: string, node: Machine): string => `CLUSTER SETSLOT ${slot} ${how} ${idOf(node)}`
-    wiretap.moved.add(slot)
+    wiretap.moved.set(slot, now)
     shards.command(
       [target, set('IMPORTING', source)],
       [source, set('MIGRATING', target)],

@@ -223,6 +223,20 @@ test('a primary deletes the keys of a slot that another has taken, and so does i
   expect([a, ofA].map(server => shards.ask(server, 'DBSIZE'))).toEqual([':0', ':0'])
 })
 
+test('an imported slot stays, although its source takes a higher epoch before it hears of the move', () => {
+  const { shards, world, key, a, b } = formed({ servers: 3 })
+  shards.demand(b, `CLUSTER SETSLOT ${slotOf(key)} IMPORTING ${idOf(a)}`)
+  shards.demand(a, `CLUSTER SETSLOT ${slotOf(key)} MIGRATING ${idOf(b)}`)
+  for (const { host } of shards.servers) world.network.cut(host, a.host)
+  shards.demand(b, `CLUSTER SETSLOT ${slotOf(key)} NODE ${idOf(b)}`)
+  shards.demand(b, `SET ${key} v`)
+  expect(shards.ask(a, 'CLUSTER BUMPEPOCH')).toBe('+BUMPED 4')
+  world.run(50)
+  world.network.heal()
+  shards.settle()
+  expect(shards.ask(b, `EXISTS ${key}`)).toBe(':1')
+})
+
 test('a replica restarts as one, also after CONFIG REWRITE; RESET empties it for good', () => {
   const { shards, world, key, a, ofA } = formed({ servers: 4, directives: ['appendonly yes'] })
   const restart = (): void => {

@@ -5,8 +5,10 @@ import type { Link } from '../../../server/cluster/core/state.ts'
 import { demand } from '../checkers/violation.ts'
 
 export class Wiretap {
-  /** Slots that an operator has moved. That needs no vote, so their epochs may collide. */
-  readonly moved = new Set<number>()
+  /** Slots that an operator has moved, and when. */
+  readonly moved = new Map<number, number>()
+  /** `node in epoch` for each candidacy. */
+  private readonly elections = new Set<string>()
   /** By voter and epoch: the candidate. */
   private readonly votes = new Map<string, string>()
   /** By epoch: the claims that primaries have made with it. */
@@ -19,6 +21,7 @@ export class Wiretap {
     bus.send = (link: Link, packet: Packet): void => {
       const { header } = packet
       if (packet.type === 'auth-ack') this.voted(packet.header, link.node?.id ?? '')
+      if (packet.type === 'auth-req') this.elections.add(`${packet.header.sender} in ${packet.header.currentEpoch}`)
       // Nothing that is announced is taken back, unless the disk has refused it.
       if (state.saving.retryAt !== null) this.epochs.delete(state.myself.id)
       else if (header !== null && header.primary === null && 'gossip' in packet) this.announced(header)
@@ -47,8 +50,10 @@ export class Wiretap {
     const { sender, configEpoch, slots } = header
     const earlier = this.claims.get(configEpoch) ?? []
     if (earlier.some(other => other.sender === sender && Buffer.compare(other.slots, slots) === 0)) return
-    for (const other of earlier.filter(each => each.sender !== sender)) {
-      const slot = slotsIn(slots).find(each => hasSlot(other.slots, each) && !this.moved.has(each))
+    // The epoch of a move is taken without a vote, so an election may take the same one.
+    const counts = (id: string): boolean => this.moved.size === 0 || this.elections.has(`${id} in ${configEpoch}`)
+    for (const other of earlier.filter(each => each.sender !== sender && counts(sender) && counts(each.sender))) {
+      const slot = slotsIn(slots).find(each => hasSlot(other.slots, each))
       demand(
         slot === undefined,
         'one owner',
