@@ -124,8 +124,9 @@ function noteUnclaimed(state: ClusterState, owner: Member, slots: Uint8Array): v
 }
 
 /**
- * The source of a slot may take a new epoch, for another import or in a failover, before it hears that the slot
- * is ours. In Redis its claim then wins, and the imported keys are deleted. We answer it with a higher epoch.
+ * The source of a slot may take a new epoch, for another import or in a failover, before it hears that the
+ * slot is ours. In Redis its claim then wins, and the imported keys are deleted. We answer it with a higher
+ * epoch.
  */
 function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array): void {
   const isHigher = claimant.configEpoch >= state.myself.configEpoch
@@ -135,7 +136,10 @@ function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array)
     if (!hasSlot(slots, slot) || (isHigher && ++move.defences > DEFENCES_MAX)) state.imported.delete(slot)
     else isContested ||= isHigher
   }
-  if (isContested) bumpEpoch(state)
+  if (!isContested) return
+  // The source may be taking the next epoch right now, to resolve its collision with our last.
+  state.currentEpoch++
+  bumpEpoch(state)
 }
 
 /**

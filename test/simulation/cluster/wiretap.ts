@@ -21,7 +21,8 @@ export class Wiretap {
     bus.send = (link: Link, packet: Packet): void => {
       const { header } = packet
       if (packet.type === 'auth-ack') this.voted(packet.header, link.node?.id ?? '')
-      if (packet.type === 'auth-req') this.elections.add(`${packet.header.sender} in ${packet.header.currentEpoch}`)
+      if (packet.type === 'auth-req')
+        this.elections.add(`${packet.header.sender} in ${packet.header.currentEpoch}`)
       // Nothing that is announced is taken back, unless the disk has refused it.
       if (state.saving.retryAt !== null) this.epochs.delete(state.myself.id)
       else if (header !== null && header.primary === null && 'gossip' in packet) this.announced(header)
@@ -51,8 +52,11 @@ export class Wiretap {
     const earlier = this.claims.get(configEpoch) ?? []
     if (earlier.some(other => other.sender === sender && Buffer.compare(other.slots, slots) === 0)) return
     // The epoch of a move is taken without a vote, so an election may take the same one.
-    const counts = (id: string): boolean => this.moved.size === 0 || this.elections.has(`${id} in ${configEpoch}`)
-    for (const other of earlier.filter(each => each.sender !== sender && counts(sender) && counts(each.sender))) {
+    const counts = (id: string): boolean =>
+      this.moved.size === 0 || this.elections.has(`${id} in ${configEpoch}`)
+    for (const other of earlier.filter(
+      each => each.sender !== sender && counts(sender) && counts(each.sender),
+    )) {
       const slot = slotsIn(slots).find(each => hasSlot(other.slots, each))
       demand(
         slot === undefined,

@@ -24,7 +24,7 @@ export const hotkeysStart = command<ServerContext>({
     if (server.hotKeys.current(now)?.active) {
       return reply.error('ERR hotkey tracking session already in progress')
     }
-    const options = readOptions(args)
+    const options = readOptions(args, ctx.server.topology !== null)
     if (typeof options === 'string') return reply.error(options)
     const { cpuUser, cpuSystem } = server.parts.world.process()
     server.hotKeys.start(new HotKeysSession(options, now, cpuUser, cpuSystem))
@@ -33,7 +33,7 @@ export const hotkeysStart = command<ServerContext>({
 })
 
 /** The options, or an error text. */
-function readOptions(args: Args): HotKeysOptions | string {
+function readOptions(args: Args, inCluster: boolean): HotKeysOptions | string {
   if (args.argc < 4 || !args.is(2, 'METRICS')) return 'ERR METRICS parameter is required'
   const metrics = args.integer(3)
   if (!(metrics >= 1 && metrics <= METRICS)) return `ERR METRICS count must be > 0 and <= ${METRICS}`
@@ -66,7 +66,9 @@ function readOptions(args: Args): HotKeysOptions | string {
     } else if (args.is(i, 'SAMPLE')) {
       if (!(value >= 1 && value <= SAMPLE_MAX)) return 'ERR SAMPLE ratio must be positive'
       sampleRatio = value
-    } else if (args.is(i, 'SLOTS')) return 'ERR SLOTS parameter cannot be used in non-cluster mode'
+    } else if (args.is(i, 'SLOTS') && inCluster)
+      return 'ERR SLOTS parameter is not supported: all slots are tracked'
+    else if (args.is(i, 'SLOTS')) return 'ERR SLOTS parameter cannot be used in non-cluster mode'
     else return errors.syntax
   }
   return { cpu, net, count, durationMs, sampleRatio }
