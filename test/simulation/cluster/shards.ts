@@ -1,6 +1,5 @@
 /* Real nodes that form a cluster, by the commands that an operator would send. */
 import type { Cluster } from '../../../server/cluster/cluster.ts'
-import { allCommands } from '../../../server/commands/all.ts'
 import { runTask } from '../../../server/node/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { Caller } from '../world/caller.ts'
@@ -13,8 +12,6 @@ export const PORT = 6379
 /** The init system's delay before it starts a process again that has ended by itself. */
 const RESTART_MS = 300
 const OPERATOR_TIMEOUT_MS = 5000
-const UNUSED_GROUPS = ['hash', 'list', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo']
-const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 
 export interface ClusterSetup {
   readonly shards: number
@@ -64,7 +61,6 @@ export class Shards {
     const { nodeTimeoutMs, directives } = this.setup
     const lines = ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives, ...more]
     const server = new Machine(this.world, `10.0.1.${this.servers.length + 1}`, lines.join('\n'))
-    server.commands = COMMANDS
     server.onExit = code => code === 0 && this.bootIn(server, RESTART_MS)
     this.servers.push(server)
     return server
