@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import type { Access } from '../../shared/control/access.ts'
 import { actionRoute } from '../../shared/control/action-route.ts'
-import { byName, flag, integer, list, number, shape, text } from '../../shared/control/answers.ts'
+import { byName, flag, integer, list, number, orNull, shape, text } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
 import { configView } from '../../shared/control/config-view.ts'
 import { dataRefusal } from '../../shared/control/data-access.ts'
@@ -49,6 +49,20 @@ const TOPOLOGY = shape({
   ),
 })
 
+const SYNC_SET = shape({
+  mode: text,
+  state: { type: 'string', enum: ['serving', 'leaderless', 'halted', 'pending', 'forming'] },
+  trouble: orNull(text),
+  generation: integer,
+  epoch: integer,
+  members: list(shape({ address: text, state: text })),
+  needed: integer,
+  leader: orNull(text),
+  commit_offset: orNull(integer),
+  lease_milliseconds: orNull(number),
+  wait_milliseconds: orNull(number),
+})
+
 /** What a user needs for the configuration, and for the log, which shows settings and clients. */
 const SETTINGS = { commands: ['sentinel|config'] }
 
@@ -88,6 +102,26 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
       },
     },
     async request => sampler.series(request.query.since),
+  )
+  app.get(
+    '/sync-sets',
+    {
+      config: STATE,
+      schema: {
+        summary: 'The masters that have quorum writes, by name, as their servers last reported.',
+        tags: ['state'],
+        response: { 200: byName(SYNC_SET) },
+      },
+    },
+    async () =>
+      Object.fromEntries(
+        sampler
+          .syncSets()
+          .map(([name, { commitOffset, leaseMs, waitMs, ...set }]) => [
+            name,
+            { ...set, commit_offset: commitOffset, lease_milliseconds: leaseMs, wait_milliseconds: waitMs },
+          ]),
+      ),
   )
   app.get(
     '/config',

@@ -1,10 +1,11 @@
 /**
  * Samples the load of the monitored servers and the lag of their replicas over the last quarter of an hour,
  * for the plots of the topology page. The sentinel's own INFO provides a point every ten seconds; while the
- * page is open, a separate connection provides one every second.
+ * page is open, a separate connection provides one every second. The latest INFOs also show the sync sets.
  */
 import type { ConnectionOptions } from 'node:tls'
 import { Conversation } from '../../shared/io/conversation.ts'
+import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import type { Instance, Master } from '../core/types.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
 
@@ -27,6 +28,8 @@ export interface Series {
 
 interface Watched {
   readonly series: Series
+  /** The fields of its latest INFO; null after it has failed to answer. */
+  info: Record<string, string> | null
   /** The core's time of the last INFO that was used. */
   infoAt: number
   conversation: Promise<Conversation> | null
@@ -50,14 +53,31 @@ export class Sampler {
 
   /** The points after `since` (wall-clock ms), by the server's host:port. */
   series(since: number): Record<string, Series> {
-    if (Date.now() - this.askedAt > INTEREST_MS) this.tick(true)
-    this.askedAt = Date.now()
+    this.noteInterest()
     const later = ([at]: LoadPoint | LagPoint): boolean => at > since
     return Object.fromEntries(
       [...this.watched].map(([address, { series }]) => {
         return [address, { load: series.load.filter(later), lag: series.lag.filter(later) }]
       }),
     )
+  }
+
+  /** By the name of the master; those without quorum writes are left out. */
+  syncSets(): [name: string, set: SyncSetSummary][] {
+    this.noteInterest()
+    return [...this.sentinel.state.masters.values()].flatMap(({ name, primary, replicas }) => {
+      const servers = [primary, ...replicas.values()].map(instance => {
+        const { info } = this.of(addressOf(instance))
+        return { address: addressOf(instance), info: instance.command.connected ? info : null }
+      })
+      const set = summarizeSyncSet(servers)
+      return set === null ? [] : [[name, set]]
+    })
+  }
+
+  private noteInterest(): void {
+    if (Date.now() - this.askedAt > INTEREST_MS) this.tick(true)
+    this.askedAt = Date.now()
   }
 
   close(): void {
@@ -75,7 +95,8 @@ export class Sampler {
         else hangUp(watched)
         if (instance.infoRefresh === watched.infoAt || instance.info === '') continue
         watched.infoAt = instance.infoRefresh
-        if (!looked) this.take(addressOf(instance), instance.info)
+        if (looked) watched.info = Object.fromEntries(fieldsOf(instance.info))
+        else this.take(addressOf(instance), instance.info)
       }
     }
     for (const [address, watched] of this.watched) {
@@ -88,7 +109,7 @@ export class Sampler {
   private of(address: string): Watched {
     let watched = this.watched.get(address)
     if (watched === undefined) {
-      watched = { series: { load: [], lag: [] }, infoAt: 0, conversation: null }
+      watched = { series: { load: [], lag: [] }, info: null, infoAt: 0, conversation: null }
       this.watched.set(address, watched)
     }
     return watched
@@ -106,12 +127,14 @@ export class Sampler {
       const info = await (await conversation).ask('INFO')
       if (typeof info === 'string') this.take(`${host}:${port}`, info)
     } catch {
+      watched.info = null
       if (watched.conversation === conversation || first) watched.conversation = null
     }
   }
 
   private take(address: string, info: string): void {
-    const fields = new Map(info.split('\r\n').map(line => line.split(/:(.*)/, 2) as [string, string]))
+    const fields = fieldsOf(info)
+    this.of(address).info = Object.fromEntries(fields)
     const number = (name: string): number => Number(fields.get(name) ?? 0)
     const now = Date.now()
     const { load } = this.of(address).series
@@ -128,6 +151,10 @@ export class Sampler {
       forget(lag, now)
     }
   }
+}
+
+function fieldsOf(info: string): Map<string, string> {
+  return new Map(info.split('\r\n').map(line => line.split(/:(.*)/, 2) as [string, string]))
 }
 
 function addressOf({ host, port }: Instance): string {

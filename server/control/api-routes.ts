@@ -23,6 +23,7 @@ import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { type BigKey, BigKeysWalk } from '../info/big-keys.ts'
 import { PERSISTENCE } from '../info/persistence.ts'
+import { QUORUM } from '../info/quorum.ts'
 import { REPLICATION } from '../info/replication.ts'
 import type { Subject } from '../info/subject.ts'
 import { serverTopology } from '../info/topology.ts'
@@ -112,6 +113,7 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   }
   view('/topology', STATE, 'The role, the primary, the replicas and their lag.', TOPOLOGY, serverTopology)
   view('/replication', STATE, 'The fields of INFO replication.', object, s => infoValues(REPLICATION, s))
+  view('/quorum', STATE, 'The fields of INFO quorum.', object, s => infoValues(QUORUM, s))
   view('/persistence', STATE, 'The fields of INFO persistence.', object, s => infoValues(PERSISTENCE, s))
   view('/latency', STATE, 'Spikes of the latency monitor; percentiles of commands.', LATENCY, latencyView)
   view(

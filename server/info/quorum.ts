@@ -65,6 +65,11 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     gauge('holdfast_quorum_generation', 'Rises when a loss is accepted, or the mode is switched on again.'),
   ),
   field(
+    'quorum_loss_accepted_time',
+    ofQuorum(({ leadership }) => Math.floor(leadership.lossAcceptedAt / 1000)),
+    gauge('holdfast_quorum_loss_accepted_timestamp_seconds', 'The last QUORUM ACCEPT-LOSS here; 0: none.'),
+  ),
+  field(
     'quorum_epoch',
     ofSet((_, { parts }) => parts.file.state.epoch),
     gauge('holdfast_quorum_epoch', 'The latest epoch that this server has promised.'),

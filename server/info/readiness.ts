@@ -5,6 +5,8 @@
 import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import type { Readiness } from '../../shared/info/readiness.ts'
 import { errors } from '../../shared/resp/errors.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { type QuorumState, troubleOf } from '../quorum/trouble.ts'
 import type { PrimaryInfo } from './replication-view.ts'
 import type { Subject } from './subject.ts'
 
@@ -21,6 +23,8 @@ export interface Condition {
   servesStale: boolean
   /** Null on a primary. */
   primary: PrimaryInfo | null
+  /** Why it cannot do its part in quorum writes; null if it can, or has none. */
+  outsideQuorum: string | null
 }
 
 export function conditionOf({ context, server, replication, primary }: Subject): Condition {
@@ -33,7 +37,15 @@ export function conditionOf({ context, server, replication, primary }: Subject):
     paused: pauses.until === 0 ? 'nothing' : pauses.all ? 'all' : 'writes',
     servesStale: settings.replicaServeStaleData,
     primary,
+    outsideQuorum: outsideQuorum(context.node.quorum),
   }
+}
+
+function outsideQuorum(quorum: Quorum): string | null {
+  if (!quorum.enforced || quorum.state === 'leader') return null
+  const counts = quorum.state === 'follower' && quorum.parts.holdings.intact
+  const trouble = troubleOf(quorum) ?? (counts ? null : 'it has not caught up with the leader')
+  return trouble && `quorum state ${quorum.state}: ${trouble}`
 }
 
 /**
@@ -41,25 +53,33 @@ export function conditionOf({ context, server, replication, primary }: Subject):
  * up, which requires a complete initial sync.
  */
 export function serverReadiness(condition: Condition): Readiness {
-  const { role, primary, paused, writesRefused } = condition
+  const { role, primary, paused, writesRefused, outsideQuorum } = condition
   const no = (reason: string): Readiness => ({ ready: false, role, reason })
   if (condition.shuttingDown) return no('shutting down')
   if (condition.loading) return no('loading the dataset in memory')
   if (paused === 'all') return no('all commands are paused')
   if (primary === null) {
     if (paused === 'writes') return no('writes are paused')
-    return writesRefused === null ? { ready: true, role, reason: 'loaded' } : no(writesRefused)
+    const refusal = writesRefused ?? outsideQuorum
+    return refusal === null ? { ready: true, role, reason: 'loaded' } : no(refusal)
   }
   if (primary.divergedAt !== null) return no(`could not apply the command '${primary.divergedAt}' of MASTER`)
   if (primary.waitsForDisk) return no('not following MASTER while the disk refuses writes')
   if (primary.syncInProgress) return no('MASTER <-> REPLICA sync in progress')
   if (!primary.linkUp) return no(condition.servesStale ? 'link with MASTER is down' : errors.masterDown)
-  return { ready: true, role, reason: 'link with MASTER is up' }
+  return outsideQuorum === null ? { ready: true, role, reason: 'link with MASTER is up' } : no(outsideQuorum)
 }
 
 /**
- * A primary gets clients whatever it refuses or delays: no other server can take them, and they need it to
- * read, and to delete what fills it. A replica gets them while it answers reads with its primary's data.
+ * A primary in these states answers no reads, and another server may lead. One that waits for its first
+ * members or for an election is not among them: the others may be started only when it is ready.
+ */
+const SUPERSEDED: readonly QuorumState[] = ['isolated', 'outsider']
+
+/**
+ * Any other primary gets clients whatever it refuses or delays: no other server can take them, and they need
+ * it to read, and to delete what fills it. A replica gets them while it answers reads with its primary's
+ * data.
  */
 export function serverServing(subject: Subject): Readiness {
   const condition = conditionOf(subject)
@@ -67,6 +87,7 @@ export function serverServing(subject: Subject): Readiness {
   const yes = (reason: string): Readiness => ({ ready: true, role, reason })
   const readiness = serverReadiness(condition)
   if (condition.shuttingDown || condition.loading) return readiness
+  if (SUPERSEDED.includes(subject.context.node.quorum.state)) return readiness
   if (primary === null) return yes(writeError(subject) ?? readiness.reason)
   if (readiness.ready || paused === 'all' || primary.syncInProgress) return readiness
   // All replicas lose their link when the primary dies; replica-serve-stale-data says whether reads go on.

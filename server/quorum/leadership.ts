@@ -16,6 +16,8 @@ export class Leadership {
   election: Election | null = null
   /** While this server becomes the leader, its other fields do not fit together. */
   takingOver = false
+  /** Of the last QUORUM ACCEPT-LOSS, Unix ms; 0: none since the start. */
+  lossAcceptedAt = 0
   /** The last replication ID that had an epoch. */
   private usedReplid = ''
   /** When a replica gives up its candidacy, and when a primary may stand by itself; monotonic ms. */
@@ -87,6 +89,7 @@ export class Leadership {
       `Quorum: going on with the data of this server, in generation ${generation}. Writes that it lacks ` +
         'are lost.',
     )
+    this.lossAcceptedAt = server.keyspace.state.now
     server.confirmation.commit.giveUp()
     this.lead(this.newSet(last, generation, false))
   }

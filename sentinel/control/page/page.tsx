@@ -6,10 +6,10 @@ import { type Told, told } from './event-words.ts'
 import { nothingPlotted, type Plotted, withPoints } from './history.ts'
 import { bytes, short, timeOfDay } from './numbers.ts'
 import { Plot } from './plot.tsx'
-import { type Latest, Sentinels, Servers, Sign } from './servers.tsx'
-import { askSeries, askTopology, followEvents, Refused } from './source.ts'
+import { type Latest, QuorumWrites, Sentinels, Servers, Sign } from './servers.tsx'
+import { askSeries, askSyncSets, askTopology, followEvents, Refused } from './source.ts'
 import { Timeline } from './timeline.tsx'
-import { type Master, type Topology, verdictOf } from './topology.ts'
+import { type Master, type SyncSet, type Topology, verdictOf } from './topology.ts'
 
 const PERIOD_MS = 1000
 /** Without a reply for this many ms, the page warns that it may be out of date. */
@@ -17,6 +17,7 @@ const STALE_MS = 5000
 
 interface Seen {
   topology: Topology | null
+  sets: Map<string, SyncSet>
   plotted: Plotted
   latest: Latest
   /** Time of the last reply, Unix ms. */
@@ -25,7 +26,14 @@ interface Seen {
   locked: string
 }
 
-const START: Seen = { topology: null, plotted: nothingPlotted(), latest: {}, at: 0, locked: '' }
+const START: Seen = {
+  topology: null,
+  sets: new Map(),
+  plotted: nothingPlotted(),
+  latest: {},
+  at: 0,
+  locked: '',
+}
 
 /** Queries the sentinel every second, and at once after an event. */
 function useSentinel(): [seen: Seen, events: Told[], look: () => void] {
@@ -34,7 +42,11 @@ function useSentinel(): [seen: Seen, events: Told[], look: () => void] {
   const current = useRef(START)
   const look = useRef(async () => {
     try {
-      const [topology, series] = await Promise.all([askTopology(), askSeries(current.current.plotted.newest)])
+      const [topology, sets, series] = await Promise.all([
+        askTopology(),
+        askSyncSets(),
+        askSeries(current.current.plotted.newest),
+      ])
       const plotted = withPoints(current.current.plotted, series)
       const latest: Latest = { ...current.current.latest }
       for (const [address, { load, lag }] of Object.entries(series)) {
@@ -43,7 +55,14 @@ function useSentinel(): [seen: Seen, events: Told[], look: () => void] {
         const behind = lag.at(-1) ?? before?.lag
         latest[address] = { ...(point && { load: point }), ...(behind && { lag: behind }) }
       }
-      current.current = { topology, plotted, latest, at: Date.now(), locked: '' }
+      current.current = {
+        topology,
+        sets: new Map(Object.entries(sets)),
+        plotted,
+        latest,
+        at: Date.now(),
+        locked: '',
+      }
     } catch (error) {
       const locked = error instanceof Refused && error.status === 401 ? error.message : ''
       current.current = { ...current.current, locked }
@@ -64,7 +83,7 @@ function useSentinel(): [seen: Seen, events: Told[], look: () => void] {
 }
 
 function Page() {
-  const [{ topology, plotted, latest, at, locked }, events, look] = useSentinel()
+  const [{ topology, sets, plotted, latest, at, locked }, events, look] = useSentinel()
   const [chosen, choose] = useState('')
   const [asking, ask] = useState(false)
   const masters = topology?.masters ?? []
@@ -94,9 +113,10 @@ function Page() {
       )}
       {locked === '' && master !== undefined && (
         <main class={stale ? 'stale' : ''}>
-          <Summary master={master} tilt={topology!.tilt} stale={stale} />
+          <Summary master={master} set={sets.get(master.name)} tilt={topology!.tilt} stale={stale} />
           <View
             master={master}
+            set={sets.get(master.name)}
             plotted={plotted}
             latest={latest}
             events={events}
@@ -110,10 +130,17 @@ function Page() {
   )
 }
 
-function Summary({ master, tilt, stale }: { master: Master; tilt: boolean; stale: boolean }) {
+interface SummaryGiven {
+  master: Master
+  set: SyncSet | undefined
+  tilt: boolean
+  stale: boolean
+}
+
+function Summary({ master, set, tilt, stale }: SummaryGiven) {
   const verdict = stale
     ? { level: 'bad' as const, title: 'This sentinel does not answer', detail: 'What you see below is old.' }
-    : verdictOf(master, tilt)
+    : verdictOf(master, tilt, set)
   useEffect(() => {
     document.title = `${verdict.level === 'good' ? '' : '⚠ '}${verdict.title} · ${master.name}`
   })
@@ -130,6 +157,7 @@ function Summary({ master, tilt, stale }: { master: Master; tilt: boolean; stale
 
 interface ViewGiven {
   master: Master
+  set: SyncSet | undefined
   plotted: Plotted
   latest: Latest
   events: Told[]
@@ -138,7 +166,7 @@ interface ViewGiven {
   onFailOver: () => void
 }
 
-function View({ master, plotted, latest, events, own, onFailOver }: ViewGiven) {
+function View({ master, set, plotted, latest, events, own, onFailOver }: ViewGiven) {
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
@@ -146,7 +174,8 @@ function View({ master, plotted, latest, events, own, onFailOver }: ViewGiven) {
   const common = { addresses, switches }
   return (
     <>
-      <Servers master={master} now={latest} addresses={addresses} onFailOver={onFailOver} />
+      <Servers master={master} set={set} now={latest} addresses={addresses} onFailOver={onFailOver} />
+      {set !== undefined && <QuorumWrites set={set} />}
       <div class="plots">
         <Plot {...common} title="Throughput" unit="commands a second" points={plotted.load} format={short} />
         <Plot

@@ -2,10 +2,20 @@
 import type { ComponentChildren } from 'preact'
 import type { LagPoint, LoadPoint } from './history.ts'
 import { bytes } from './numbers.ts'
-import { isAway, isDown, type Level, type Master, type Node, type Replica } from './topology.ts'
+import {
+  COUNTING,
+  isAway,
+  isDown,
+  type Level,
+  type Master,
+  type Node,
+  type Replica,
+  type SyncSet,
+} from './topology.ts'
 
 interface Given {
   master: Master
+  set: SyncSet | undefined
   now: Latest
   /** In the order of their colours. */
   addresses: readonly string[]
@@ -25,17 +35,18 @@ export function Sign({ level }: { level: Level }) {
   )
 }
 
-export function Servers({ master, now, addresses, onFailOver }: Given) {
+export function Servers({ master, set, now, addresses, onFailOver }: Given) {
   const { replicas } = master
   const down = master.status !== 'ok'
+  const stopped = set !== undefined && set.state !== 'serving' && set.state !== 'pending'
   const busy = master.failover_state !== 'none'
   return (
     <section class="servers" aria-label="Servers">
       <Server
         node={master}
         part="Primary"
-        level={down ? 'bad' : 'good'}
-        state={down ? 'does not answer' : 'takes writes'}
+        level={down || stopped ? 'bad' : 'good'}
+        state={stopped ? 'takes no writes' : down ? 'does not answer' : 'takes writes'}
         now={now}
         addresses={addresses}
       >
@@ -111,6 +122,36 @@ function Fact({ name, value }: { name: string; value: string | undefined }) {
       <dt>{name}</dt>
       <dd>{value ?? '–'}</dd>
     </div>
+  )
+}
+
+export function QuorumWrites({ set }: { set: SyncSet }) {
+  const { mode, members, needed, generation, epoch } = set
+  const ms = (value: number | null, digits: number) =>
+    value === null ? undefined : `${value.toFixed(digits)} ms`
+  return (
+    <section class="panel sync-set">
+      <h2>
+        Quorum writes: {mode}{' '}
+        {members.length > 0 && (
+          <small>
+            {needed} of {members.length} must have a write · generation {generation}, epoch {epoch}
+          </small>
+        )}
+      </h2>
+      <ul>
+        {members.map(({ address, state }) => (
+          <li key={address}>
+            <Sign level={COUNTING.includes(state) ? 'good' : 'bad'} /> {address} <small>{state}</small>
+          </li>
+        ))}
+      </ul>
+      <dl>
+        <Fact name="commit offset" value={set.commit_offset?.toLocaleString()} />
+        <Fact name="lease" value={ms(set.lease_milliseconds, 0)} />
+        <Fact name="average wait" value={ms(set.wait_milliseconds, 2)} />
+      </dl>
+    </section>
   )
 }
 

@@ -2,7 +2,7 @@
 import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
 import { shortenPods } from './pod-names.ts'
-import type { Topology } from './topology.ts'
+import type { SyncSet, Topology } from './topology.ts'
 
 const API = '../api/v1'
 const PATIENCE_MS = 4000
@@ -52,6 +52,8 @@ async function ask<Answer>(path: string, options: RequestInit = {}): Promise<Ans
 }
 
 export const askTopology = (): Promise<Topology> => ask('/topology')
+
+export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-sets')
 
 export const askSeries = (since: number): Promise<SeriesByServer> => ask(`/series?since=${since}`)
 

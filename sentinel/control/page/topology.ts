@@ -35,6 +35,20 @@ export interface Topology {
   masters: Master[]
 }
 
+/** An entry in the reply to GET /api/v1/sync-sets. */
+export interface SyncSet {
+  mode: string
+  state: 'serving' | 'leaderless' | 'halted' | 'pending' | 'forming'
+  trouble: string | null
+  generation: number
+  epoch: number
+  members: { address: string; state: string }[]
+  needed: number
+  commit_offset: number | null
+  lease_milliseconds: number | null
+  wait_milliseconds: number | null
+}
+
 export type Level = 'good' | 'warning' | 'bad'
 
 export interface Verdict {
@@ -59,7 +73,39 @@ export const isDown = ({ flags }: Node): boolean => flags.includes('s_down') || 
 export const isAway = (replica: Replica): boolean => isDown(replica) || !replica.link_up
 
 /** The sentence to read first, about the worst problem. */
-export function verdictOf(master: Master, tilt: boolean): Verdict {
+export function verdictOf(master: Master, tilt: boolean, set?: SyncSet): Verdict {
+  const usual = usualVerdict(master, tilt)
+  if (set === undefined) return usual
+  return standstill(set) ?? (usual.level === 'good' ? weakness(set) : null) ?? usual
+}
+
+const ACCEPT = '“holdfast failover --accept-loss” goes on with the latest data that is left.'
+
+/** What stops quorum writes, and no failover can mend. */
+function standstill({ state, trouble, members, needed }: SyncSet): Verdict | null {
+  const bad = (title: string, detail: string): Verdict => ({ level: 'bad', title, detail })
+  if (state === 'forming') return bad('Writes wait for a sync set', `There is none yet: ${trouble}.`)
+  if (state === 'halted') return bad('Writes have stopped', `Most members may have lost writes. ${ACCEPT}`)
+  const fit = members.filter(member => member.state === 'intact' || member.state === 'loading').length
+  if (state !== 'leaderless' || fit >= needed) return null
+  const lack = `${fit} of ${members.length} members can answer for their data, and ${needed} must.`
+  return bad('Writes have no quorum', `${lack} Start the others. If that is impossible, ${ACCEPT}`)
+}
+
+function weakness({ state, trouble, members }: SyncSet): Verdict | null {
+  const why = trouble === null ? '' : `${trouble[0]!.toUpperCase()}${trouble.slice(1)}.`
+  if (state === 'leaderless') return { level: 'bad', title: 'The servers have no leader', detail: why }
+  if (state === 'pending') return { level: 'warning', title: 'Writes are still asynchronous', detail: why }
+  const missing = members.filter(member => !COUNTING.includes(member.state))
+  if (missing.length === 0 && trouble === null) return null
+  const detail = [...missing.map(({ address }) => `${address} confirms no writes.`), why].join(' ').trim()
+  return { level: 'warning', title: 'The sync set is not complete', detail }
+}
+
+/** The states of members that confirm writes, or can elect a leader. */
+export const COUNTING: readonly string[] = ['leader', 'online', 'intact']
+
+function usualVerdict(master: Master, tilt: boolean): Verdict {
   const { replicas, sentinels, failover_state: phase } = master
   if (phase !== 'none') return { level: 'warning', title: 'Failing over', detail: PHASES[phase] ?? phase }
   // In TILT a sentinel does not update its opinion: servers that were down before may be up again.

@@ -96,3 +96,20 @@ test('a primary that dies: the page says who took over, why, and what is missing
   await servers[1]!.start()
   await untilShown('h1', 'All is well')
 })
+
+test('with quorum writes: the sync set, and what to do without a majority', async () => {
+  const switchOn = async () => {
+    const client = await servers[0]!.connect()
+    await client.send('CONFIG', 'SET', 'quorum-min-servers', '2')
+    return (await client.send('CONFIG', 'SET', 'quorum-writes', 'receipt').finally(() => client.close())).kind
+  }
+  await expect.poll(switchOn, { timeout: 60_000 }).not.toBe('error')
+  await untilShown('.sync-set', 'Quorum writes: receipt 2 of 2 must have a write')
+  await expect
+    .poll(() => shown('.sync-set dl'), { timeout: 60_000 })
+    .toMatch(/commit offset\s+\d.*lease\s+\d+ ms/s)
+  await shoot('quorum')
+  await servers[1]!.kill9()
+  await untilShown('h1', 'Writes have no quorum')
+  await untilShown('.primary', 'takes no writes')
+})

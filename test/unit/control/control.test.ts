@@ -71,6 +71,7 @@ const LINK = {
   divergedAt: null,
 }
 const PRIMARY: Condition = {
+  outsideQuorum: null,
   role: 'master',
   loading: false,
   shuttingDown: false,
@@ -87,7 +88,9 @@ test.each<[string, Condition, true | string]>([
   ['one that ends', { ...PRIMARY, shuttingDown: true }, 'shutting down'],
   ['one that refuses writes', { ...PRIMARY, writesRefused: 'NOREPLICAS' }, 'NOREPLICAS'],
   ['one whose writes wait', { ...PRIMARY, paused: 'writes' }, 'writes are paused'],
+  ['one that is not elected', { ...PRIMARY, outsideQuorum: 'candidate' }, 'candidate'],
   ['a replica in step', REPLICA, true],
+  ['one that does not count yet', { ...REPLICA, outsideQuorum: 'not caught up' }, 'not caught up'],
   ['a replica where clients cannot write', { ...REPLICA, writesRefused: 'READONLY', paused: 'writes' }, true],
   [
     'a replica without a link',

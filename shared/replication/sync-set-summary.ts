@@ -1,0 +1,106 @@
+/** Quorum writes of a whole deployment, from the INFO of its servers: for the tools and the topology page. */
+
+type Info = Readonly<Record<string, string | undefined>>
+
+export interface ServerInfo {
+  /** host:port */
+  readonly address: string
+  /** Null if it does not answer. */
+  readonly info: Info | null
+}
+
+interface MemberSummary {
+  readonly address: string
+  /**
+   * As the leader sees it: `leader`, `online`, `syncing`, `down`. Without a leader: `intact`, `not-intact`,
+   * `loading`, `down`.
+   */
+  readonly state: string
+}
+
+export interface SyncSetSummary {
+  readonly mode: string
+  /**
+   * `serving` with a leader, `leaderless` without, and `halted` if none can be elected whichever members
+   * return. `pending` and `forming` have no sync set yet; the first takes asynchronous writes.
+   */
+  readonly state: 'serving' | 'leaderless' | 'halted' | 'pending' | 'forming'
+  /** In the words of a server; null if nothing is wrong. */
+  readonly trouble: string | null
+  readonly generation: number
+  readonly epoch: number
+  readonly members: readonly MemberSummary[]
+  /** Members that must have a write. */
+  readonly needed: number
+  /** The rest is null without a leader. */
+  readonly leader: string | null
+  readonly commitOffset: number | null
+  /** What is left of the lease. */
+  readonly leaseMs: number | null
+  /** How long replies have waited for a majority, on average since the leader's start. */
+  readonly waitMs: number | null
+}
+
+const MEMBER = /^id=(\w+),ip=(.*),port=(\d+),state=(\w+)/
+
+function numberIn({ info }: ServerInfo, name: string): number {
+  return Number(info?.[name]) || 0
+}
+
+/** The servers that have a sync set, the one with the latest data first. Equal ones keep their order. */
+export function byLatestData<Server extends ServerInfo>(servers: readonly Server[]): Server[] {
+  const keys = ['quorum_generation', 'quorum_data_epoch', 'master_repl_offset', 'quorum_intact']
+  return servers
+    .filter(server => numberIn(server, 'quorum_generation') > 0)
+    .sort((a, b) => keys.reduce((order, key) => order || numberIn(b, key) - numberIn(a, key), 0))
+}
+
+/**
+ * Null with quorum writes off.
+ * @param servers the one that the sentinels name comes first
+ */
+export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary | null {
+  const holders = byLatestData(servers)
+  const leader = holders.find(({ info }) => info!.quorum_state === 'leader')
+  const source = leader ?? holders[0] ?? servers[0]
+  const info = source?.info
+  if (source === undefined || info?.quorum_state === undefined) return null
+  const members = membersOf(source, leader === undefined ? servers : null)
+  const needed = numberIn(source, 'quorum_members_needed')
+  const hopeful = members.filter(({ state }) => state !== 'not-intact').length
+  const unled = hopeful < needed ? 'halted' : 'leaderless'
+  const unfounded = info.quorum_state === 'pending' ? 'pending' : 'forming'
+  // A follower only knows that it hears no leader.
+  const standing = holders.find(each => ['candidate', 'isolated'].includes(each.info!.quorum_state!))
+  const waits = numberIn(source, 'quorum_waits')
+  return {
+    mode: info.quorum_mode ?? '',
+    state: leader !== undefined ? 'serving' : holders.length > 0 ? unled : unfounded,
+    trouble: (leader ?? standing ?? source).info!.quorum_trouble || null,
+    generation: numberIn(source, 'quorum_generation'),
+    epoch: numberIn(source, 'quorum_epoch'),
+    members,
+    needed,
+    leader: leader?.address ?? null,
+    commitOffset: leader ? numberIn(leader, 'quorum_commit_offset') : null,
+    leaseMs: leader ? numberIn(leader, 'quorum_lease_ms') : null,
+    waitMs: leader && waits > 0 ? Math.round(numberIn(leader, 'quorum_wait_usec') / waits) / 1000 : null,
+  }
+}
+
+/** @param servers where to look for the members' states; null: `source` knows them */
+function membersOf(source: ServerInfo, servers: readonly ServerInfo[] | null): MemberSummary[] {
+  const members = Object.entries(source.info!).flatMap(([name, line = '']) => {
+    const [, id, host, port, state] = (/^quorum_member\d+$/.test(name) && MEMBER.exec(line)) || []
+    if (state === undefined) return []
+    const address = host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+    if (servers === null) return [{ address, state }]
+    const own = servers.find(({ info }) => info?.quorum_member_id === id)
+    const info = (own ?? servers.find(server => server.address === address))?.info ?? null
+    if (info === null) return [{ address, state: 'down' }]
+    if (own !== undefined && info.loading === '1') return [{ address, state: 'loading' }]
+    // A server with another ID at the member's address has lost its disk.
+    return [{ address, state: own !== undefined && info.quorum_intact === '1' ? 'intact' : 'not-intact' }]
+  })
+  return members.sort((a, b) => (a.address < b.address ? -1 : 1))
+}
