@@ -33,8 +33,9 @@ test: $(INSTALLED) ## every check and test; installs the real servers to compare
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts
 
-up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data]
-	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)"
+up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no]
+	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" \
+	  $(if $(QUORUM_WRITES),--quorum-writes "$(QUORUM_WRITES)") $(if $(filter yes,$(ACCEPT_LOSS)),--accept-loss)
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
 	@exec $(BIN)/node cli/main.ts down --from-make --data "$(DATA)"

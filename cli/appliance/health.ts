@@ -1,5 +1,12 @@
 /* Queries the nodes about themselves and each other, with the same protocol that clients use. */
 import { Redis } from 'ioredis'
+import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import {
+  type ServerInfo,
+  type SyncSetSummary,
+  summarizeSyncSet,
+} from '../../shared/replication/sync-set-summary.ts'
+import { type Fields, parseInfo } from '../tools/connect/fields.ts'
 import { host, masterName, type Node } from './layout.ts'
 
 const reconnectMs = 100
@@ -71,18 +78,20 @@ interface ServerView {
   /** Whether a replica's link to its primary is up; true for a primary. */
   linkUp: boolean
   connectedReplicas: number
+  info: Fields
 }
 
 /** @returns undefined when the server does not reply (yet) */
 export async function askServer(probe: Probe<Probed>): Promise<ServerView | undefined> {
-  const [pong, info] = await Promise.all([probe.ask('PING'), probe.ask('INFO', 'replication')])
-  if (pong !== 'PONG' || typeof info !== 'string') return undefined
-  const field = (name: string) => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1]
-  const primary = field('role') === 'master'
+  const [pong, text] = await Promise.all([probe.ask('PING'), probe.ask('INFO', 'replication', 'quorum')])
+  if (pong !== 'PONG' || typeof text !== 'string') return undefined
+  const info = parseInfo(text)
+  const primary = info.role === 'master'
   return {
     role: primary ? 'primary' : 'replica',
-    linkUp: primary || field('master_link_status') === 'up',
-    connectedReplicas: Number(field('connected_slaves')),
+    linkUp: primary || info.master_link_status === 'up',
+    connectedReplicas: Number(info.connected_slaves),
+    info,
   }
 }
 
@@ -124,11 +133,13 @@ interface Health<N> {
   /** One phrase per problem; empty when everything is well. */
   problems: string[]
   primary: N | undefined
+  /** Null without quorum writes. */
+  syncSet: SyncSetSummary | null
 }
 
 /**
- * Queries every node. Healthy means: one primary, all links up, and sentinels that agree and know each
- * other.
+ * Queries every node. Healthy means: one primary, all links up, a sync set with a leader if there are
+ * quorum writes, and sentinels that agree and know each other.
  */
 export async function health<N extends Probed>(
   probes: Probe<N>[],
@@ -138,10 +149,13 @@ export async function health<N extends Probed>(
   const sentinels = probes.filter(probe => probe.node.kind === 'sentinel')
   const problems: string[] = []
   const primaries: N[] = []
+  const infos: ServerInfo[] = []
 
   for (const probe of servers) {
-    const { name } = probe.node
+    const { name, port } = probe.node
     const view = await askServer(probe)
+    const seen = { address: `${host}:${port}`, info: view?.info ?? null }
+    infos.splice(view?.role === 'primary' ? 0 : infos.length, 0, seen)
     if (!view) problems.push(`${name} does not answer`)
     else if (!view.linkUp) problems.push(`${name} has no link to its primary`)
     if (view?.role !== 'primary') continue
@@ -151,6 +165,8 @@ export async function health<N extends Probed>(
   }
   const primary = primaries[0]
   if (primaries.length !== 1) problems.push(`there are ${primaries.length} primaries`)
+  const syncSet = summarizeSyncSet(infos)
+  if (syncSet !== null) problems.push(...syncSetProblems(syncSet, infos))
 
   for (const probe of sentinels) {
     const { name } = probe.node
@@ -164,5 +180,12 @@ export async function health<N extends Probed>(
       problems.push(`${name} knows ${view.otherSentinels} other sentinels`)
     }
   }
-  return { problems, primary }
+  return { problems, primary, syncSet }
+}
+
+function syncSetProblems({ state, trouble, members }: SyncSetSummary, servers: ServerInfo[]): string[] {
+  if (state !== 'serving') return [`the sync set is ${state}${trouble === null ? '' : ` (${trouble})`}`]
+  const counting = members.filter(member => member.state === 'leader' || member.state === 'online').length
+  const wanted = Math.min(servers.length, MEMBERS_MAX)
+  return counting < wanted ? [`${counting} of ${wanted} servers confirm writes`] : []
 }

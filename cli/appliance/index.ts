@@ -6,6 +6,8 @@ interface Options {
   readonly port?: string
   readonly sentinelPort?: string
   readonly data: string
+  readonly quorumWrites?: string
+  readonly acceptLoss?: boolean
   readonly fromMake?: boolean
 }
 
@@ -29,6 +31,11 @@ export function addAppliance(program: Command): void {
   declare('up', 'run a primary, two replicas and three sentinels on loopback')
     .option('-p, --port <port>', firstOf('servers', USUAL.port))
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
+    .option(
+      '--quorum-writes <mode>',
+      'receipt, fsync, optional or no (default: that of the last run, else receipt)',
+    )
+    .option('--accept-loss', 'go on with the data that is left after a power failure')
     .action(async (options: Options) => (await import('./up.ts')).up(options, wordsOf(options)))
   declare('down', 'stop the appliance that "holdfast up" runs').action(async (options: Options) =>
     (await import('./down.ts')).down(options.data, wordsOf(options)),

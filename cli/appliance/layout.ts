@@ -38,7 +38,13 @@ export interface Layout {
   nodes: Node[]
 }
 
-export function layout(firstPort: number, firstSentinelPort: number, dataDirectory: string): Layout {
+/** @param mode `quorum-writes` in the first configuration */
+export function layout(
+  firstPort: number,
+  firstSentinelPort: number,
+  dataDirectory: string,
+  mode = 'no',
+): Layout {
   const nodes: Node[] = []
   const token = randomBytes(9).toString('base64url')
   for (const kind of ['server', 'sentinel'] as const) {
@@ -56,7 +62,7 @@ export function layout(firstPort: number, firstSentinelPort: number, dataDirecto
         configPath: join(directory, kind === 'server' ? 'redis.conf' : 'sentinel.conf'),
         logPath: join(directory, 'log'),
         pidPath: join(directory, 'pid'),
-        firstConfig: configOf(port, firstPort) + controlConfig(port, token),
+        firstConfig: configOf(port, firstPort, mode) + controlConfig(port, token),
       })
     }
   }
@@ -79,7 +85,7 @@ export function portProblem(settings: Settings, words: Words): string | undefine
   return `${both} share ports; choose them further apart.`
 }
 
-function serverConfig(port: number, primaryPort: number): string {
+function serverConfig(port: number, primaryPort: number, mode: string): string {
   const lines = [
     '# Written by the first `holdfast up` and kept from then on: failovers rewrite it.',
     `bind ${host}`,
@@ -87,6 +93,8 @@ function serverConfig(port: number, primaryPort: number): string {
     '# Every write is on the disk within a second; with always it is there before its reply.',
     'appendonly yes',
     'appendfsync everysec',
+    '# With receipt a write is acknowledged when two servers have it; no is asynchronous, as in Redis.',
+    `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',
     'repl-diskless-sync-delay 0',
   ]

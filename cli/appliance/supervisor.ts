@@ -17,7 +17,15 @@ const restartDelayMs = 5000
 /** A running process that has not replied for this long is reported. */
 const silenceMs = 1500
 
+/** The servers are asked one after the other, so a single look may be wrong about a halted sync set. */
+const haltedLooks = 5
+
 export class Supervisor {
+  /** `quorum-writes`, once it is healthy. */
+  mode = 'no'
+  /** The sync set cannot elect a leader until a loss is accepted. */
+  halted = false
+  private haltedFor = 0
   private readonly processes: NodeProcess[]
   private readonly probes: Probe[]
   private readonly restarts = new Set<NodeJS.Timeout>()
@@ -46,9 +54,16 @@ export class Supervisor {
     const why =
       (await this.startNodes('server', limit, () => this.silentServers())) ??
       (await this.startNodes('sentinel', limit, () => this.problems()))
-    if (why !== undefined) return why
+    return why ?? this.supervise()
+  }
+
+  /** Waits until the nodes are healthy after a change; returns like `start`. */
+  async settle(): Promise<string | undefined> {
+    return (await this.until(performance.now() + healthyWithinMs, () => this.problems())) ?? this.supervise()
+  }
+
+  private supervise(): undefined {
     for (const process of this.processes) process.onDeath = why => this.died(process, why)
-    return undefined
   }
 
   /**
@@ -68,10 +83,15 @@ export class Supervisor {
       }
       process.start()
     }
+    return this.until(limit, look)
+  }
+
+  private async until(limit: number, look: () => Promise<string[]>): Promise<string | undefined> {
     for (;;) {
       await sleep(pollMs)
       const problems = await look()
       if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
+      if (this.halted) return `Not healthy: ${problems.join(', ')}.`
       if (performance.now() > limit) {
         return `Not healthy within ${healthyWithinMs / 1000} s: ${problems.join(', ')}.`
       }
@@ -85,8 +105,13 @@ export class Supervisor {
   }
 
   private async problems(): Promise<string[]> {
-    const { problems, primary } = await health(this.probes)
+    const { problems, primary, syncSet } = await health(this.probes)
     this.primary = primary
+    this.mode = syncSet?.mode ?? 'no'
+    // Accepting the loss needs the sentinels.
+    const stuck = syncSet?.state === 'halted' && !problems.some(text => text.endsWith('does not answer'))
+    this.haltedFor = stuck ? this.haltedFor + 1 : 0
+    this.halted = this.haltedFor >= haltedLooks
     return problems
   }
 

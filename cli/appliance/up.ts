@@ -2,8 +2,10 @@
 import { existsSync } from 'node:fs'
 import { relative } from 'node:path'
 import { isatty } from 'node:tty'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { Mistake } from '../mistake.ts'
+import { attempt } from '../tools/failure.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
   directoryProblem,
@@ -19,8 +21,9 @@ import {
   writePid,
 } from './directory.ts'
 import { host, type Layout, layout, masterName, portProblem } from './layout.ts'
+import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
-import { commandFor, type Settings, USUAL, type Words } from './wording.ts'
+import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
 
@@ -29,14 +32,25 @@ interface Given {
   readonly port?: string
   readonly sentinelPort?: string
   readonly data: string
+  readonly quorumWrites?: string
+  readonly acceptLoss?: boolean
 }
 
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
+  const mode = given.quorumWrites ?? 'receipt'
+  if (!QUORUM_MODES.some(known => known === mode)) {
+    throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
+  }
   const kept = keptPorts(dataDirectory)
   const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
   const settings = { port: portOf('port'), sentinelPort: portOf('sentinelPort'), data: given.data }
-  const plan = layout(settings.port, settings.sentinelPort, dataDirectory)
+  const plan = layout(
+    settings.port,
+    settings.sentinelPort,
+    dataDirectory,
+    kept.port === undefined ? mode : 'no',
+  )
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 
@@ -60,10 +74,10 @@ export async function up(given: Given, words: Words): Promise<void> {
   stopWithStarter(stop, words.program === 'make')
 
   console.log('Starting three servers and three sentinels ...')
-  const whyNot = await supervisor.start()
-  if (whyNot !== undefined) {
+  const failure = await attempt(startInMode(supervisor, given, settings, words))
+  if (failure instanceof Mistake && !stopped) {
     await stop()
-    throw new Mistake(whyNot)
+    throw failure
   }
   if (!stopped) {
     welcome(supervisor, plan, settings, words)
@@ -125,6 +139,7 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const primary = supervisor.primaryProcess
   const watching = plan.nodes.filter(node => node.kind === 'sentinel')
   const sentinels = watching.map(node => node.port)
+  console.log(`\n${describeMode(supervisor.mode, words)}`)
   console.log(`\nOpen the dashboard: ${pageLink(watching[0]!)}`)
   if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${settings.sentinelPort}`)
   console.log(

@@ -10,29 +10,36 @@ export const USUAL: Settings = { port: 6379, sentinelPort: 26379, data: 'data' }
 
 export interface Words {
   readonly program: 'holdfast' | 'make'
-  readonly names: Readonly<Record<keyof Settings, string>>
+  readonly names: Readonly<Record<keyof Settings | 'quorumWrites', string>>
   /** Between a name and its value. */
   readonly separator: string
+  readonly acceptLoss: string
   /** A program that sends a command to a server. */
   readonly client: string
 }
 
 export const holdfastWords: Words = {
   program: 'holdfast',
-  names: { port: '--port', sentinelPort: '--sentinel-port', data: '--data' },
+  names: { port: '--port', sentinelPort: '--sentinel-port', data: '--data', quorumWrites: '--quorum-writes' },
+  acceptLoss: '--accept-loss',
   separator: ' ',
   client: 'holdfast cli',
 }
 
 export const makeWords: Words = {
   program: 'make',
-  names: { port: 'PORT', sentinelPort: 'SENTINEL_PORT', data: 'DATA' },
+  names: { port: 'PORT', sentinelPort: 'SENTINEL_PORT', data: 'DATA', quorumWrites: 'QUORUM_WRITES' },
+  acceptLoss: 'ACCEPT_LOSS=yes',
   separator: '=',
   client: 'redis-cli',
 }
 
 /** `--port 7001` or `PORT=7001`, quoted for a shell. */
-export function setting({ names, separator }: Words, name: keyof Settings, value: string | number): string {
+export function setting(
+  { names, separator }: Words,
+  name: keyof Words['names'],
+  value: string | number,
+): string {
   const text = String(value)
   const quoted = /^[\w./~+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
   return `${names[name]}${separator}${quoted}`

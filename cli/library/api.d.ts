@@ -64,6 +64,11 @@ export interface ApplianceOptions {
   password?: string | undefined
   /** The password of the sentinels' default user. */
   sentinelPassword?: string | undefined
+  /**
+   * With `receipt` or `fsync` no failover loses an acknowledged write; a majority of the servers must run. It
+   * needs two replicas or more. Default: `no`, asynchronous replication.
+   */
+  quorumWrites?: 'no' | 'optional' | 'receipt' | 'fsync' | undefined
   /** For every server. `appendonly` is on unless you turn it off. */
   config?: Directives | undefined
   /** How long a primary may be silent. A killed one is noticed sooner. Default: 5000. */

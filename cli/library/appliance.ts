@@ -1,10 +1,11 @@
 /* startAppliance(). The sentinels decide everything; this only asks them, and waits. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { askSentinel, askServer, health, Probe } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
 import type { Kind } from '../become.ts'
 import type * as api from './api.d.ts'
-import { checkDirectives, checkOptions, directives, integer, TIMEOUT_MS, text } from './options.ts'
+import { checkDirectives, checkOptions, directives, integer, oneOf, TIMEOUT_MS, text } from './options.ts'
 import { reservePort } from './ports.ts'
 import { TestNode } from './test-node.ts'
 import { Workspace } from './workspace.ts'
@@ -23,11 +24,15 @@ export const startAppliance: typeof api.startAppliance = async (options: api.App
     sentinels: integer(1, NODES_MAX),
     password: text,
     sentinelPassword: text,
+    quorumWrites: oneOf(QUORUM_MODES),
     config: directives,
     downAfterMs: integer(1),
     timeoutMs: integer(1),
   })
   checkDirectives(options.config ?? {})
+  if (hasQuorumWrites(options) && options.replicas === 1) {
+    throw new TypeError('The option quorumWrites needs two replicas: with one, any failure stops the writes.')
+  }
   const appliance = new TestAppliance(options)
   try {
     await appliance.start()
@@ -36,6 +41,10 @@ export const startAppliance: typeof api.startAppliance = async (options: api.App
     await appliance.stop()
     throw error
   }
+}
+
+function hasQuorumWrites({ quorumWrites = 'no' }: api.ApplianceOptions): boolean {
+  return quorumWrites !== 'no'
 }
 
 /** What a wait is for, or else what stands in its way. */
@@ -67,11 +76,20 @@ class TestAppliance implements api.Appliance {
   }
 
   async start(): Promise<void> {
-    const { replicas = 2, sentinels = 3, password, sentinelPassword } = this.#given
+    const {
+      replicas = 2,
+      sentinels = 3,
+      password,
+      sentinelPassword,
+      quorumWrites,
+      downAfterMs = 0,
+    } = this.#given
+    const quorum = { 'quorum-writes': quorumWrites, 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
     const config = {
       appendonly: true,
       'repl-diskless-sync-delay': 0,
       masterauth: password,
+      ...(hasQuorumWrites(this.#given) ? quorum : {}),
       ...this.#given.config,
     }
     const primary = await this.#add('server', password, config)
@@ -126,8 +144,8 @@ class TestAppliance implements api.Appliance {
   async kill(node?: api.Server): Promise<TestNode> {
     const victim = node === undefined ? await this.primary() : this.#own(node)
     await victim.kill()
-    const canElect = this.sentinels.filter(each => each.active).length > this.sentinels.length / 2
-    if (victim.kind === 'server' && canElect && this.#hasReplica(victim)) await this.#healthy()
+    const canLead = hasQuorumWrites(this.#given) ? mostAreActive(this.servers) : this.#hasReplica(victim)
+    if (victim.kind === 'server' && mostAreActive(this.sentinels) && canLead) await this.#healthy()
     return victim
   }
 
@@ -231,6 +249,10 @@ class TestAppliance implements api.Appliance {
       for (const probe of probes) probe.close()
     }
   }
+}
+
+function mostAreActive(nodes: readonly TestNode[]): boolean {
+  return nodes.filter(node => node.active).length > nodes.length / 2
 }
 
 /** Waits for all, also if one fails. */

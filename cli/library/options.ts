@@ -23,6 +23,10 @@ export const directives: Rule = {
   accepts: value => typeof value === 'object' && value !== null && !Array.isArray(value),
 }
 
+export function oneOf(words: readonly string[]): Rule {
+  return { wanted: `one of ${words.join(', ')}`, accepts: value => words.includes(value as string) }
+}
+
 export function integer(min: number, max = 2 ** 31 - 1): Rule {
   return {
     wanted: `an integer from ${min} to ${max}`,

@@ -13,11 +13,13 @@ import { readTarget, type Target } from './connect/target.ts'
 import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print, printJson, warn } from './output.ts'
+import { acceptLoss } from './quorum/accept-loss.ts'
 import { answerOf, askSentinels, isSameServer, type View } from './status/survey.ts'
 
 interface FailoverFlags extends TargetFlags {
   readonly to?: string
   readonly coordinated?: boolean
+  readonly acceptLoss?: boolean
   /** Seconds. */
   readonly wait: number
   readonly json?: boolean
@@ -30,6 +32,8 @@ interface Plan {
   readonly sentinels: readonly Address[]
   /** What the first one said before. */
   readonly before: View
+  /** One of them runs a failover. */
+  readonly busy: boolean
 }
 
 const POLL_MS = 100
@@ -50,6 +54,11 @@ export async function failover(argument: string | undefined, flags: FailoverFlag
     return exitCodes.ok
   }
   const successor = wanted === null ? null : await findServer(wanted, plan)
+  if (flags.acceptLoss) {
+    const primary = await acceptLoss({ ...plan.target, name }, successor && whereIs(successor), flags.wait)
+    return tell(primary, false, `The primary of ${name} is ${primary}, and it takes writes again.`)
+  }
+  if (plan.busy) throw new Mistake(REFUSALS.INPROG!)
   if (successor === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
   const coordinated = await withLeader(plan, leader => begin(leader, plan, successor, flags))
   const deadline = performance.now() + flags.wait * 1000
@@ -85,11 +94,15 @@ async function makePlan(target: Target): Promise<Plan> {
     if (info.sentinel_tilt === '1') return -1
     return isOurs(info) ? 2 : Number(info.valkey_version !== undefined)
   }
-  if (answering.some(({ view }) => hasFlag(view.primary, 'failover_in_progress'))) {
-    throw new Mistake(REFUSALS.INPROG!)
-  }
+  const busy = answering.some(({ view }) => hasFlag(view.primary, 'failover_in_progress'))
   answering.sort((a, b) => epoch(b.view) - epoch(a.view) || skill(b.view) - skill(a.view))
-  return { target, name, sentinels: answering.map(({ address }) => address), before: answering[0]!.view }
+  return {
+    target,
+    name,
+    sentinels: answering.map(({ address }) => address),
+    before: answering[0]!.view,
+    busy,
+  }
 }
 
 /** The sentinel's row about the server that the user means, who may know it by another name. */
@@ -137,8 +150,21 @@ async function begin(leader: Session, plan: Plan, successor: Fields | null, flag
   if (flags.coordinated) throw new Mistake(`${why}, so nothing was changed.`)
   const plainError = await request()
   if (plainError !== null) throw refused(plainError)
-  warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost.`)
+  if (!(await hasSyncSet(plan))) {
+    warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost.`)
+  }
   return false
+}
+
+/** Whether the replicas elect the primary, so that no failover loses what a quorum has confirmed. */
+async function hasSyncSet({ target, before }: Plan): Promise<boolean> {
+  const infos = await Promise.all(
+    before.replicas.map(row => attempt(Session.with(addressIn(row), 'server', target, each => each.info()))),
+  )
+  return infos.some(
+    info =>
+      !(info instanceof Mistake) && Number(info.quorum_generation) > 0 && info.quorum_mode !== 'optional',
+  )
 }
 
 /** Waits until the leader has ended the failover, and returns its row about the new primary. */

@@ -1,5 +1,6 @@
 /* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { printable } from '../../shared/bytes/printable.ts'
 import { Mistake } from '../mistake.ts'
 import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
@@ -8,8 +9,17 @@ import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
 const CLOSED_PIPE = 141
 
 export function addTools(program: Command): void {
-  for (const add of [addStatus, addFailover, addBackup, addRestore, addCli, addCheck, addFileChecks])
-    add(program)
+  const tools = [
+    addStatus,
+    addFailover,
+    addQuorumWrites,
+    addBackup,
+    addRestore,
+    addCli,
+    addCheck,
+    addFileChecks,
+  ]
+  for (const add of tools) add(program)
 }
 
 /** A subcommand whose errors do not repeat a password that was typed in the wrong place. */
@@ -64,9 +74,28 @@ function addFailover(program: Command): void {
     .argument('[sentinels]', 'the target: one or more sentinels')
     .option('--to <address>', 'the replica to promote')
     .option('--coordinated', 'refuse a failover that could lose writes')
+    .addOption(
+      new Option(
+        '--accept-loss',
+        'when quorum writes have stopped: go on with the latest data that is left',
+      ).conflicts('coordinated'),
+    )
     .option('--wait <seconds>', 'how long to wait for its end', seconds, 60)
     .option('--json', 'print the result as JSON')
     .action((target, flags) => run(async () => (await import('./failover.ts')).failover(target, flags)))
+  addTargetFlags(command)
+}
+
+function addQuorumWrites(program: Command): void {
+  const summary = 'switch quorum writes on or off while the deployment serves'
+  const codes = '0 done, 2 done but not saved on every server, 1 otherwise'
+  const command = tool(program, 'quorum-writes', summary, codes)
+    .addArgument(new Argument('<mode>', 'the value of quorum-writes').choices(QUORUM_MODES))
+    .argument('[sentinels]', 'the target: one or more sentinels')
+    .option('--wait <seconds>', 'how long to wait for the servers', seconds, 60)
+    .action((mode, target, flags) =>
+      run(async () => (await import('./quorum/switch-mode.ts')).quorumWrites(mode, target, flags)),
+    )
   addTargetFlags(command)
 }
 

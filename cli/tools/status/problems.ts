@@ -1,41 +1,23 @@
-/**
- * What is wrong with a deployment. A problem is critical if writes fail or may be lost now, or if a failover
- * would not work.
- */
+/** What is wrong with a deployment. */
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs } from '../connect/fields.ts'
 import { count, size } from '../output.ts'
+import { critical, type Problem, type Problems, warning } from './problem.ts'
+import { ofQuorumWrites } from './quorum-problems.ts'
 import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
 import { type Asked, answerOf, isSameServer, type Survey } from './survey.ts'
-
-export interface Problem {
-  readonly severity: 'critical' | 'warning'
-  /** For scripts; docs/cli.md lists them. */
-  readonly code: string
-  readonly address: string | null
-  readonly message: string
-}
 
 export interface LagLimits {
   readonly maxLag: number
   readonly maxLagBytes: number
 }
 
-type Problems = Generator<Problem, void>
-
-function critical(code: string, address: string | null, message: string): Problem {
-  return { severity: 'critical', code, address, message }
-}
-
-function warning(code: string, address: string | null, message: string): Problem {
-  return { severity: 'warning', code, address, message }
-}
-
 /** The critical ones come first. */
 export function problemsOf(survey: Survey, report: Report, limits: LagLimits): Problem[] {
   const [primary, ...replicas] = survey.servers
   const all = [
+    ...ofQuorumWrites(survey, report.quorumWrites),
     ...ofPrimary(survey, report),
     ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
     ...survey.servers.flatMap(server => [...ofServer(server, server === primary ? critical : warning)]),
@@ -82,7 +64,8 @@ function* ofReplica(
     else yield warning('unreachable', where, info.message)
     if (row.link === 'down') yield warning('link-down', where, `${replica} has no link to its primary.`)
   } else if (row.role === 'primary') {
-    if (ofPrimary?.role === 'master') {
+    // Of the members of a sync set, only the leader takes writes.
+    if (ofPrimary?.role === 'master' && !(Number(info.quorum_generation) > 0)) {
       yield critical('two-primaries', where, `Both ${primary.where} and ${where} are primaries.`)
     } else
       yield warning('wrong-primary', where, `${where} is a primary, but the sentinels name ${primary.where}.`)

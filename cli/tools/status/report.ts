@@ -1,8 +1,9 @@
 /** A survey as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
+import { type SyncSetSummary, summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, keyCount, listedReplicas, product } from '../connect/fields.ts'
-import { type Asked, answerOf, type Survey } from './survey.ts'
+import { type Asked, answerOf, infosOf, type Survey } from './survey.ts'
 
 export interface ServerRow {
   readonly address: string
@@ -45,6 +46,8 @@ export interface Report {
     readonly known: number
     readonly reachable: boolean
   }
+  /** Null if they are off. */
+  readonly quorumWrites: SyncSetSummary | null
 }
 
 export function reportOf(survey: Survey): Report {
@@ -61,6 +64,7 @@ export function reportOf(survey: Survey): Report {
     replicas: servers.slice(1).map(server => replicaRow(survey, server)),
     sentinels,
     quorum: { configured, needed, usable, known, reachable: usable >= needed && newest.noQuorum === null },
+    quorumWrites: summarizeSyncSet(infosOf(survey)),
   }
 }
 

@@ -1,11 +1,13 @@
 /** `holdfast status`: prints a deployment and its problems, once or again and again. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../../mistake.ts'
 import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { count, print, printJson, size, table } from '../output.ts'
-import { type LagLimits, type Problem, problemsOf } from './problems.ts'
+import type { Problem } from './problem.ts'
+import { type LagLimits, problemsOf } from './problems.ts'
 import { type ReplicaRow, type Report, reportOf, type ServerRow } from './report.ts'
 import { surveyAll } from './survey.ts'
 
@@ -72,7 +74,7 @@ function linesOf({ error, deployments }: Status): string[] {
   return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [error]
 }
 
-function describe({ name, primary, replicas, sentinels, quorum, problems }: Judged): string[] {
+function describe({ name, primary, replicas, sentinels, quorum, quorumWrites, problems }: Judged): string[] {
   const keys = ({ keys }: ServerRow) => (keys === null ? '' : count(keys, 'key'))
   const server = (role: string, row: ServerRow) => [
     role,
@@ -91,8 +93,23 @@ function describe({ name, primary, replicas, sentinels, quorum, problems }: Judg
     ...table(rows).map(line => `  ${line}`),
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
+    ...(quorumWrites === null ? [] : describeSyncSet(quorumWrites)),
     ...problems.map(({ severity, message }) => `${severity}: ${message}`),
   ]
+}
+
+function describeSyncSet(set: SyncSetSummary): string[] {
+  const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set
+  const facts = [
+    state,
+    commitOffset !== null && `commit offset ${commitOffset}`,
+    leaseMs !== null && `lease ${leaseMs} ms`,
+    waitMs !== null && `replies wait ${waitMs.toFixed(2)} ms on average`,
+  ]
+  const first = `  quorum writes ${mode}: ${facts.filter(Boolean).join(', ')}`
+  if (members.length === 0) return [first]
+  const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
+  return [first, `  sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`]
 }
 
 function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {

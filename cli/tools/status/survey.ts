@@ -3,6 +3,7 @@
  * target names lead to the other sentinels, and all of them to the servers.
  */
 
+import type { ServerInfo } from '../../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
@@ -38,6 +39,10 @@ export interface Survey {
 
 export function answerOf<T>({ answer }: Asked<T>): T | null {
   return answer instanceof Mistake ? null : answer
+}
+
+export function infosOf({ servers }: Survey): ServerInfo[] {
+  return servers.map(server => ({ address: server.where, info: answerOf(server) }))
 }
 
 export async function surveyAll(target: Target): Promise<Survey[]> {

@@ -3,14 +3,16 @@
  * again.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
+import { fakeReboot } from '../../support/reboot.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const port = await freePorts(3)
@@ -46,9 +48,9 @@ async function make(verb: string, directory = data): Promise<{ code: number; sai
   }
 }
 
-function up(): void {
+function up(...settings: string[]): void {
   output = ''
-  running = spawn('make', makeArguments('up'), { cwd: root, detached: true })
+  running = spawn('make', [...makeArguments('up'), ...settings], { cwd: root, detached: true })
   for (const stream of [running.stdout, running.stderr]) {
     stream?.on('data', chunk => {
       output += chunk
@@ -76,6 +78,26 @@ async function withClient<T>(clientPort: number, use: (redis: Redis) => Promise<
   } finally {
     redis.disconnect()
   }
+}
+
+/** The supervisor first, so that it starts nothing again. */
+async function killEverything(): Promise<void> {
+  const supervisor = Number(readFileSync(join(data, 'appliance.pid'), 'utf8'))
+  const nodes = table()
+  for (const pid of [supervisor, ...nodes.map(node => node.pid)]) process.kill(pid, 'SIGKILL')
+  await expect.poll(() => running?.exitCode, { timeout: 60_000 }).not.toBeNull()
+  const ports = nodes.flatMap(({ port }) => [port, port + 3000])
+  await expect.poll(() => Promise.all(ports.map(listens)), { timeout: 60_000 }).not.toContain(true)
+}
+
+function listens(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1')
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy())
 }
 
 test('a busy port is named before anything starts', async () => {
@@ -122,6 +144,7 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
     await redis.set('greeting', 'hello')
     expect(await redis.wait(2, 5000)).toBe(2)
     expect(await redis.config('GET', 'appendonly')).toEqual(['appendonly', 'yes'])
+    expect(await redis.info('quorum')).toMatch(/quorum_mode:receipt\s+quorum_state:leader/)
   })
   const stopped = table()[2]?.pid as number
   process.kill(stopped, 'SIGSTOP')
@@ -145,6 +168,27 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
   expect(table().find(({ role }) => role === 'primary')?.port).toBe(promoted)
   for (const server of [port, port + 1, port + 2])
     expect(await withClient(server, redis => redis.get('greeting'))).toBe('hello')
+
+  await killEverything()
+  up()
+  await said(/^Clients ask the sentinels/m)
+  await killEverything()
+  const directories = [1, 2, 3].map(n => join(data, `server-${n}`))
+  for (const directory of directories) fakeReboot(directory)
+  const halted = await make('up')
+  expect(halted.code).not.toBe(0)
+  expect(halted.said).toContain('The servers may have lost acknowledged writes')
+  expect(halted.said).toContain(`make ${makeArguments('up').join(' ')} ACCEPT_LOSS=yes\n`)
+
+  up('ACCEPT_LOSS=yes', 'QUORUM_WRITES=no')
+  await said(/^Clients ask the sentinels/m)
+  expect(output).toContain('Going on with the data of')
+  await withClient(table().find(({ role }) => role === 'primary')!.port, async redis => {
+    expect(await redis.append('greeting', '!')).toBe(6)
+    expect(await redis.info('quorum')).toContain('quorum_mode:no')
+  })
+  for (const directory of directories)
+    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain('quorum-writes receipt')
   // Ctrl-C would signal the whole foreground group of a terminal; this signals only make.
   running?.kill('SIGTERM')
   await said(/^Stopped\.$/m)

@@ -71,6 +71,7 @@ test.each([
   [startServer, { config: { 'a\nb': 1 } }, 'is not the name of a directive'],
   [startServer, { config: { save: null } }, 'The directive save takes strings, numbers and booleans'],
   [startAppliance, { replicas: 0 }, 'The option replicas must be an integer from 1 to 16, not 0.'],
+  [startAppliance, { replicas: 1, quorumWrites: 'receipt' }, 'quorumWrites needs two replicas'],
   [startAppliance, { name: 'm', config: { appendfsync: 'often' } }, /server-1 did not start.*appendfsync/s],
 ])('a start that fails says why and leaves nothing: %#', async (starter, options, why) => {
   await expect(starter(options)).rejects.toThrow(why)
@@ -158,4 +159,15 @@ test('an appliance that cannot fail over says so, and comes back with its data',
   expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')
   await appliance.stop()
   await expect(appliance.primary()).rejects.toThrow('has been stopped')
+})
+
+test('with quorum writes a write outlasts its primary, and an appliance without a majority comes back', async () => {
+  await using appliance = await startAppliance({ quorumWrites: 'receipt', sentinels: 1 })
+  const [first] = appliance.servers
+  expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
+  await ask(first.url, 'SET', 'key', 'value')
+  await appliance.kill()
+  await appliance.kill()
+  await appliance.restart()
+  expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')
 })

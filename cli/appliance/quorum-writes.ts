@@ -1,0 +1,59 @@
+/*
+ * Quorum writes in `holdfast up`. The mode of an existing directory is changed on the running servers, like
+ * that of any deployment, because their state files count for more than their configuration.
+ */
+import { Mistake } from '../mistake.ts'
+import { readTarget } from '../tools/connect/target.ts'
+import { acceptLoss } from '../tools/quorum/accept-loss.ts'
+import { switchMode } from '../tools/quorum/switch-mode.ts'
+import { host, masterName } from './layout.ts'
+import type { Supervisor } from './supervisor.ts'
+import { commandFor, type Settings, setting, type Words } from './wording.ts'
+
+const waitSeconds = 60
+
+interface Wishes {
+  readonly quorumWrites?: string
+  readonly acceptLoss?: boolean
+}
+
+/** @throws Mistake if the appliance does not become healthy in the mode that is wished */
+export async function startInMode(
+  supervisor: Supervisor,
+  wishes: Wishes,
+  settings: Settings,
+  words: Words,
+): Promise<void> {
+  const target = () => readTarget(`${host}:${settings.sentinelPort}`, { name: masterName }, 'sentinel')
+  const mode = wishes.quorumWrites
+  let whyNot = await supervisor.start()
+  if (supervisor.halted) {
+    if (!wishes.acceptLoss) throw new Mistake(explainHalt(settings, words))
+    await acceptLoss(target(), null, waitSeconds)
+    whyNot = await supervisor.settle()
+  }
+  if (whyNot === undefined && mode !== undefined && mode !== supervisor.mode) {
+    await switchMode(target(), mode, waitSeconds)
+    whyNot = await supervisor.settle()
+  }
+  if (whyNot !== undefined) throw new Mistake(whyNot)
+}
+
+function explainHalt(settings: Settings, words: Words): string {
+  return [
+    'The servers may have lost acknowledged writes, so they take no new ones. That happens when the machine',
+    'goes down while the appliance runs (about the last second may be missing), or when files are removed.',
+    'Nothing was changed. To go on with the latest data that is left:',
+    '',
+    `  ${commandFor(words, 'up', settings)} ${words.acceptLoss}`,
+    '',
+    `With ${setting(words, 'quorumWrites', 'fsync')} writes wait for the disk, and outlast a power failure.`,
+  ].join('\n')
+}
+
+export function describeMode(mode: string, words: Words): string {
+  const flag = (other: string) => setting(words, 'quorumWrites', other)
+  if (mode === 'no') return `A failover may lose the last writes; with ${flag('receipt')} it loses none.`
+  if (mode === 'optional') return 'A failover loses no write of a connection that has sent CLIENT QUORUM ON.'
+  return `Quorum writes (${mode}): a failover loses no acknowledged write. ${flag('no')} turns them off.`
+}

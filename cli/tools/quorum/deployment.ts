@@ -1,0 +1,29 @@
+/** What the tools for quorum writes share: one deployment, and waiting for a change in it. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Mistake } from '../../mistake.ts'
+import type { Target } from '../connect/target.ts'
+import { type Survey, surveyAll } from '../status/survey.ts'
+
+const POLL_MS = 100
+
+export async function surveyOne(target: Target): Promise<Survey> {
+  const surveys = await surveyAll(target)
+  if (surveys.length === 1) return surveys[0]!
+  throw new Mistake(
+    `The sentinels monitor ${surveys.map(({ name }) => name).join(', ')}; choose one with --name.`,
+  )
+}
+
+/** Surveys until `obstacleIn` finds none. Returns null, or the one that is left after `seconds`. */
+export async function awaitSurvey(
+  target: Target,
+  seconds: number,
+  obstacleIn: (survey: Survey) => string | null,
+): Promise<string | null> {
+  const deadline = performance.now() + seconds * 1000
+  for (;;) {
+    const obstacle = obstacleIn(await surveyOne(target))
+    if (obstacle === null || performance.now() > deadline) return obstacle
+    await sleep(POLL_MS)
+  }
+}

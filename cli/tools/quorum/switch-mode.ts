@@ -1,0 +1,75 @@
+/**
+ * `holdfast quorum-writes`: changes the mode of a deployment while it serves. The primary decides, and
+ * refuses a mode that it cannot keep; the rest only makes the configuration files agree.
+ */
+import { Mistake } from '../../mistake.ts'
+import { Session } from '../connect/session.ts'
+import { readTarget, type Target } from '../connect/target.ts'
+import { attempt, exitCodes, sentence } from '../failure.ts'
+import type { TargetFlags } from '../flags.ts'
+import { print, warn } from '../output.ts'
+import { answerOf, type Survey } from '../status/survey.ts'
+import { awaitSurvey, surveyOne } from './deployment.ts'
+
+interface SwitchFlags extends TargetFlags {
+  /** Seconds. */
+  readonly wait: number
+}
+
+export async function quorumWrites(mode: string, argument: string | undefined, flags: SwitchFlags) {
+  const { name, complete } = await switchMode(readTarget(argument, flags, 'sentinel'), mode, flags.wait)
+  print(`Quorum writes of ${name} are ${mode === 'no' ? 'off' : `on: ${mode}`}.`)
+  return complete ? exitCodes.ok : exitCodes.problems
+}
+
+/** `complete`: every server has the mode, also in its file. The others are named on stderr. */
+export async function switchMode(target: Target, mode: string, seconds: number) {
+  const { name, servers } = await surveyOne(target)
+  const { address, where, answer: info } = servers[0]!
+  if (info instanceof Mistake) throw new Mistake(`The primary does not answer. ${info.message}`)
+  if (info.role !== 'master')
+    throw new Mistake(`The sentinels name ${where}, but it is a replica; try again.`)
+  if (info.quorum_mode === undefined) {
+    throw new Mistake(
+      `The primary ${where} is Redis, Valkey or an earlier Holdfast: it has no quorum writes.`,
+    )
+  }
+  const setMode = async (session: Session) => {
+    const error = await session.errorOf('CONFIG', 'SET', 'quorum-writes', mode)
+    const reason = error?.replace(/^ERR CONFIG SET failed .*?\) - /, '')
+    if (reason !== undefined)
+      throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
+  }
+  const lacking = mode === 'fsync' && servers.find(server => answerOf(server)?.aof_enabled === '0')
+  if (lacking) throw new Mistake(`The mode fsync needs 'appendonly yes' on ${lacking.where}.`)
+  await Session.with(address, 'server', target, setMode)
+  const obstacle = await awaitSurvey(target, seconds, survey => obstacleTo(mode, survey))
+  if (obstacle !== null) throw new Mistake(sentence(`${where} has taken the mode ${mode}, but ${obstacle}`))
+  let complete = true
+  for (const server of servers) {
+    const saved = await attempt(
+      Session.with(server.address, 'server', target, async session => {
+        if (server.where !== where) await setMode(session)
+        await session.ask('CONFIG', 'REWRITE')
+      }),
+    )
+    if (!(saved instanceof Mistake)) continue
+    warn(`${saved.message} Put "quorum-writes ${mode}" into the configuration of ${server.where}.`)
+    complete = false
+  }
+  return { name, complete }
+}
+
+/** Null when the primary keeps the mode, and its members that answer have heard of it. */
+function obstacleTo(mode: string, { servers }: Survey): string | null {
+  const primary = answerOf(servers[0]!)
+  if (primary === null) return 'the primary does not answer'
+  if (primary.quorum_mode !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {
+    return primary.quorum_trouble || `the primary has the mode ${primary.quorum_mode}`
+  }
+  const behind = servers.find(server => {
+    const info = answerOf(server)
+    return info?.quorum_state === 'follower' && info.quorum_mode !== mode
+  })
+  return behind === undefined ? null : `${behind.where} has not heard of it`
+}

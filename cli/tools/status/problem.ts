@@ -1,0 +1,19 @@
+/** A problem is critical if writes fail or may be lost now, or if a failover would not work. */
+
+export interface Problem {
+  readonly severity: 'critical' | 'warning'
+  /** For scripts; docs/cli.md lists them. */
+  readonly code: string
+  readonly address: string | null
+  readonly message: string
+}
+
+export type Problems = Generator<Problem, void>
+
+export function critical(code: string, address: string | null, message: string): Problem {
+  return { severity: 'critical', code, address, message }
+}
+
+export function warning(code: string, address: string | null, message: string): Problem {
+  return { severity: 'warning', code, address, message }
+}

@@ -1,0 +1,8 @@
+/* A reboot, as a stopped server with quorum writes sees it: its state file is from another boot. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+export function fakeReboot(directory: string): void {
+  const path = join(directory, 'quorum.state')
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), bootId: 'earlier' }))
+}
