@@ -269,6 +269,82 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} dropped {{ $labels.class }} clients"
           description: "They did not take their replies as fast as they were made, up to client-output-buffer-limit."
           runbook_url: "docs/runbook.md#holdfastoutputbufferdrops"
+  - name: "holdfast-quorum-writes"
+    rules:
+      - alert: "HoldfastNoLeader"
+        expr: |-
+          max by (namespace, job) (holdfast_quorum_lease_seconds) == 0
+          and on (namespace, job) max by (namespace, job) (holdfast_quorum_members) > 0
+        for: "30s"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "The sync set of {{ $labels.job }} has no leader"
+          description: "Requests get NOREPLICAS: most members are down, cut off, or may have lost writes."
+          runbook_url: "docs/runbook.md#holdfastnoleader"
+      - alert: "HoldfastNoSyncSet"
+        expr: "max by (namespace, job) (holdfast_quorum_members) == 0"
+        for: "15m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ $labels.job }} is set to quorum writes, but has no sync set"
+          description: "Writes are still asynchronous (pending), or refused (forming)."
+          runbook_url: "docs/runbook.md#holdfastnosyncset"
+      - alert: "HoldfastMemberDown"
+        expr: "holdfast_quorum_members_online < holdfast_quorum_members"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "Only {{ $value }} members of the sync set of {{ $labels.job }} confirm writes"
+          description: "With three members, the next failure stops the writes."
+          runbook_url: "docs/runbook.md#holdfastmemberdown"
+      - alert: "HoldfastMemberNotIntact"
+        expr: |-
+          holdfast_quorum_intact == 0
+          and on (namespace, job, instance) holdfast_quorum_members > 0
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} does not count in elections"
+          description: "It may have lost writes that it had confirmed, and has not caught up with a leader."
+          runbook_url: "docs/runbook.md#holdfastmembernotintact"
+      - alert: "HoldfastQuorumSlow"
+        expr: "rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m]) > 0.05"
+        for: "10m"
+        labels:
+          severity: "warning"
+          component: "performance"
+        annotations:
+          summary: "Replies of {{ $labels.instance }} wait {{ $value | humanizeDuration }} for a majority"
+          description: "The network to most members is slow, or they are busy, or their disks are slow."
+          runbook_url: "docs/runbook.md#holdfastquorumslow"
+      - alert: "HoldfastUnconfirmedRequests"
+        expr: "increase(holdfast_quorum_closed_connections_total[5m]) > 0"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} closed connections that waited for a majority"
+          description: "Their clients do not know whether their last writes were applied."
+          runbook_url: "docs/runbook.md#holdfastunconfirmedrequests"
+      - alert: "HoldfastLossAccepted"
+        expr: "time() - holdfast_quorum_loss_accepted_timestamp_seconds < 3600"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ $labels.job }} goes on with the data of {{ $labels.instance }}"
+          description: "An operator has sent QUORUM ACCEPT-LOSS. Acknowledged writes may be missing."
+          runbook_url: "docs/runbook.md#holdfastlossaccepted"
   - name: "holdfast-sentinel"
     rules:
       - alert: "HoldfastPrimaryDown"

@@ -11,13 +11,22 @@ import { persistenceMemory } from './dashboards/persistence-memory.ts'
 import { replicationFailover } from './dashboards/replication-failover.ts'
 import { availability, performance } from './rules/availability.ts'
 import { memory, persistence } from './rules/data.ts'
+import { quorumWrites } from './rules/quorum.ts'
 import { recordings } from './rules/recording.ts'
 import { replication, sentinels } from './rules/replication.ts'
 import { type Alert, expression } from './rules/rule.ts'
 
 export const dashboards = [overview, replicationFailover, persistenceMemory]
 
-export const alertGroups = [availability, performance, replication, sentinels, persistence, memory]
+export const alertGroups = [
+  availability,
+  performance,
+  replication,
+  quorumWrites,
+  sentinels,
+  persistence,
+  memory,
+]
 
 export { recordings }
 

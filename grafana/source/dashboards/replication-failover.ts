@@ -5,6 +5,7 @@
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
 import { of, rate, seen } from '../selectors.ts'
+import { quorumWrites } from './quorum.ts'
 import { slo } from './slo.ts'
 
 const byInstance = '{{instance}} {{master_name}}'
@@ -288,5 +289,6 @@ export const replicationFailover: DashboardSpec = {
     { title: 'Sentinels', panels: sentinels },
     { title: 'Failovers', panels: failovers },
     { title: 'Replication', panels: replication },
+    quorumWrites,
   ],
 }

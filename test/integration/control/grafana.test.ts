@@ -46,6 +46,21 @@ async function storm(server: ServerProcess): Promise<void> {
   client.close()
 }
 
+/** Switches quorum writes on, and writes to whichever is the primary until its waits have been scraped. */
+async function joinQuorum(servers: ServerProcess[]): Promise<void> {
+  const requests = ['CONFIG SET quorum-min-servers 2', 'CONFIG SET quorum-writes receipt', 'INCR n']
+  const written = async () => {
+    for (const server of servers) {
+      const client = await server.connect()
+      // A sentinel that changes the role of a server closes its clients.
+      await send(client, ...requests).catch(() => {})
+      client.close()
+    }
+    return hasNumber(await prometheus.range('rate(holdfast_quorum_waits_total[1m]) > 0', began))
+  }
+  await until('replies have waited for a quorum', written, Boolean)
+}
+
 /** Waits until INFO of all servers has such a line. */
 async function untilInfo(servers: ServerProcess[], section: string, line: RegExp): Promise<void> {
   const info = async (server: ServerProcess) => {
@@ -106,6 +121,7 @@ beforeAll(async () => {
   await first.start()
   await untilInfo([first], 'replication', /master_link_status:up/)
   await use(second)
+  await joinQuorum([first, second])
 })
 
 afterAll(async () => {

@@ -390,4 +390,60 @@ const data: Record<string, AlertCase> = {
   },
 }
 
-export const alertCases: Record<string, AlertCase> = { ...availability, ...replication, ...sentinel, ...data }
+const quorum: Record<string, AlertCase> = {
+  HoldfastNoLeader: {
+    series: { 'holdfast_quorum_lease_seconds{@}': flat(0), 'holdfast_quorum_members{@}': flat(3) },
+    quiet: { 'holdfast_quorum_lease_seconds{@}': flat(0.9) },
+    at: '3m',
+    only: group,
+    summary: 'The sync set of JOB has no leader',
+  },
+  HoldfastNoSyncSet: {
+    series: { 'holdfast_quorum_lease_seconds{@}': flat(0), 'holdfast_quorum_members{@}': flat(0) },
+    quiet: { 'holdfast_quorum_lease_seconds{@}': flat(0.9), 'holdfast_quorum_members{@}': flat(3) },
+    at: '17m',
+    only: group,
+    summary: 'JOB is set to quorum writes, but has no sync set',
+  },
+  HoldfastMemberDown: {
+    series: { 'holdfast_quorum_members_online{@}': flat(2), 'holdfast_quorum_members{@}': flat(3) },
+    quiet: { 'holdfast_quorum_members_online{@}': flat(3) },
+    at: '4m',
+    summary: 'Only 2 members of the sync set of JOB confirm writes',
+  },
+  HoldfastMemberNotIntact: {
+    series: { 'holdfast_quorum_intact{@}': flat(0), 'holdfast_quorum_members{@}': flat(3) },
+    quiet: { 'holdfast_quorum_intact{@}': flat(1) },
+    at: '7m',
+    summary: 'a:1 of JOB does not count in elections',
+  },
+  HoldfastQuorumSlow: {
+    series: {
+      'holdfast_quorum_wait_seconds_total{@}': rising(10),
+      'holdfast_quorum_waits_total{@}': rising(40),
+    },
+    quiet: { 'holdfast_quorum_waits_total{@}': rising(10_000) },
+    at: '20m',
+    summary: 'Replies of a:1 wait 250ms for a majority',
+  },
+  HoldfastUnconfirmedRequests: {
+    series: { 'holdfast_quorum_closed_connections_total{@}': stepping(20) },
+    quiet: { 'holdfast_quorum_closed_connections_total{@}': flat(4) },
+    at: '7m',
+    summary: 'a:1 of JOB closed connections that waited for a majority',
+  },
+  HoldfastLossAccepted: {
+    series: { 'holdfast_quorum_loss_accepted_timestamp_seconds{@}': flat(3000) },
+    quiet: { 'holdfast_quorum_loss_accepted_timestamp_seconds{@}': flat(0) },
+    at: '61m',
+    summary: 'JOB goes on with the data of a:1',
+  },
+}
+
+export const alertCases: Record<string, AlertCase> = {
+  ...availability,
+  ...replication,
+  ...quorum,
+  ...sentinel,
+  ...data,
+}

@@ -1,0 +1,83 @@
+/* Alerts about quorum writes. With the mode off, servers export none of these series. */
+import { type Alert, type Group, target } from './rule.ts'
+
+const ofJob = (metric: string) => `max by (namespace, job) (${metric})`
+
+export const quorumWrites: Group<Alert> = {
+  name: 'holdfast-quorum-writes',
+  rules: [
+    {
+      name: 'HoldfastNoLeader',
+      of: ofJob('holdfast_quorum_lease_seconds'),
+      when: '== 0',
+      and: [`on (namespace, job) ${ofJob('holdfast_quorum_members')} > 0`],
+      for: '30s',
+      severity: 'critical',
+      component: 'availability',
+      summary: 'The sync set of {{ $labels.job }} has no leader',
+      description: 'Requests get NOREPLICAS: most members are down, cut off, or may have lost writes.',
+    },
+    {
+      name: 'HoldfastNoSyncSet',
+      of: ofJob('holdfast_quorum_members'),
+      when: '== 0',
+      // A rolling restart that switches the mode on takes some minutes.
+      for: '15m',
+      severity: 'warning',
+      component: 'replication',
+      summary: '{{ $labels.job }} is set to quorum writes, but has no sync set',
+      description: 'Writes are still asynchronous (pending), or refused (forming).',
+    },
+    {
+      name: 'HoldfastMemberDown',
+      of: 'holdfast_quorum_members_online',
+      when: '< holdfast_quorum_members',
+      for: '2m',
+      severity: 'warning',
+      component: 'replication',
+      summary: 'Only {{ $value }} members of the sync set of {{ $labels.job }} confirm writes',
+      description: 'With three members, the next failure stops the writes.',
+    },
+    {
+      name: 'HoldfastMemberNotIntact',
+      of: 'holdfast_quorum_intact',
+      when: '== 0',
+      and: [`on (${target}) holdfast_quorum_members > 0`],
+      for: '5m',
+      severity: 'warning',
+      component: 'replication',
+      summary: '{{ $labels.instance }} of {{ $labels.job }} does not count in elections',
+      description: 'It may have lost writes that it had confirmed, and has not caught up with a leader.',
+    },
+    {
+      name: 'HoldfastQuorumSlow',
+      of: 'rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m])',
+      when: '> 0.05',
+      for: '10m',
+      severity: 'warning',
+      component: 'performance',
+      summary: 'Replies of {{ $labels.instance }} wait {{ $value | humanizeDuration }} for a majority',
+      description: 'The network to most members is slow, or they are busy, or their disks are slow.',
+    },
+    {
+      name: 'HoldfastUnconfirmedRequests',
+      of: 'increase(holdfast_quorum_closed_connections_total[5m])',
+      when: '> 0',
+      for: '0m',
+      severity: 'warning',
+      component: 'availability',
+      summary: '{{ $labels.instance }} of {{ $labels.job }} closed connections that waited for a majority',
+      description: 'Their clients do not know whether their last writes were applied.',
+    },
+    {
+      name: 'HoldfastLossAccepted',
+      of: 'time() - holdfast_quorum_loss_accepted_timestamp_seconds',
+      when: '< 3600',
+      for: '0m',
+      severity: 'warning',
+      component: 'replication',
+      summary: '{{ $labels.job }} goes on with the data of {{ $labels.instance }}',
+      description: 'An operator has sent QUORUM ACCEPT-LOSS. Acknowledged writes may be missing.',
+    },
+  ],
+}
