@@ -8,6 +8,7 @@ import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConnectionOptions } from 'node:tls'
 import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { parseInfo } from '../tools/connect/fields.ts'
 import { peerOf, readSecret, readSecure, required } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000
@@ -41,6 +42,14 @@ export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void)
       ),
     ],
   ]
+  const mode = env.HOLDFAST_QUORUM_WRITES
+  if (mode) {
+    const work = asking(peer('HOLDFAST_PRIMARY_SERVICE'), async c => {
+      const info = parseInfo(String(await c.ask('INFO', 'quorum')))
+      return info.quorum_trouble || expected(`${info.quorum_mode} ${info.quorum_state}`, `${mode} leader`)
+    })
+    steps.push([`the primary leads a sync set in the mode ${mode}`, work])
+  }
   if (env.HOLDFAST_REPLICA_SERVICE) {
     const work = asking(peer('HOLDFAST_REPLICA_SERVICE'), async c => {
       const [role] = (await c.ask('ROLE')) as Answer[]

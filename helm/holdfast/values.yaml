@@ -60,6 +60,9 @@ tls:
 server:
   # -- Number of servers: one primary, the rest replicas. 1 to 7.
   replicas: 3
+  # -- `receipt`: a write is acknowledged when a majority of the servers has it, so no failover loses it; `fsync`: when
+  # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
+  quorumWrites: "no"
   # -- Port that clients use.
   port: 6379
   # -- Port of the pods to which the primary's Service leads. A replica relays it to the primary.

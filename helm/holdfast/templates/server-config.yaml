@@ -23,6 +23,11 @@ data:
     maxmemory-policy {{ .Values.server.maxmemoryPolicy }}
     appendonly {{ ternary "yes" "no" .Values.server.persistence.appendonly }}
     appendfsync {{ .Values.server.persistence.appendfsync }}
+    {{- with include "holdfast.quorumWrites" . }}
+    quorum-writes {{ . }}
+    {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}
+    quorum-min-servers 3
+    {{- end }}
     repl-diskless-sync-delay 0
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover

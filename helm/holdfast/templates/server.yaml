@@ -1,4 +1,6 @@
 {{- $server := .Values.server }}
+{{- $checksum := (include (print $.Template.BasePath "/server-config.yaml") . | fromYaml).data | toJson | sha256sum }}
+{{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -34,7 +36,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        checksum/config: {{ (include (print $.Template.BasePath "/server-config.yaml") . | fromYaml).data | toJson | sha256sum }}
+        checksum/config: {{ $checksum }}
         {{- with $server.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -10,9 +10,12 @@ import type { Replication } from '../../replication/replication.ts'
 const roles = channel(ROLE_CHANNEL)
 const starts = channel(START_CHANNEL)
 
-/** Before the data is loaded: a subscriber may make this primary a replica instead. */
+/**
+ * Before the data is loaded: a subscriber may make this primary a replica instead. A member of a sync set
+ * does not wait for that: it takes no write unless it is elected, and the election may need its vote.
+ */
 export async function confirmRole(replication: Replication): Promise<void> {
-  if (replication.isReplica() || !starts.hasSubscribers) return
+  if (replication.isReplica() || replication.wiring.consensus.governs || !starts.hasSubscribers) return
   const news: StartNews = { confirm: null }
   starts.publish(news)
   const primary = await news.confirm?.()

@@ -48,7 +48,7 @@ const matrix: Record<string, Values> = {
     'tls.enabled': true,
     'tls.existingSecret': 'certificate',
   },
-  TLS: { 'tls.enabled': true },
+  TLS: { 'tls.enabled': true, 'server.quorumWrites': 'fsync' },
   'no volumes': { 'server.persistence.enabled': false, 'sentinel.persistence.enabled': false },
   bare: {
     'binding.enabled': false,
@@ -288,6 +288,16 @@ test.each<[Values, string]>([
     'server.maxmemory: 33gb is more',
   ],
   [{ 'metrics.podMonitor.enabled': true, 'metrics.serviceMonitor.enabled': true }, 'scraped twice'],
+  [{ 'server.quorumWrites': 'receipt', 'server.replicas': 2 }, 'receipt needs 3 servers or more'],
+  [
+    { 'server.quorumWrites': 'fsync', 'server.persistence.appendonly': false },
+    'fsync needs server.persistence',
+  ],
+  [{ 'server.quorumWrites': 'receipt', 'server.config.quorum-min-servers': 4 }, 'cannot have 4 servers'],
+  [
+    { 'server.quorumWrites': 'receipt', 'server.podDisruptionBudget.maxUnavailable': '40%' },
+    'without 2 of 3 servers',
+  ],
   [{ 'server.port': 9379 }, 'server.controlPort: 9379 is the port of clients, too'],
   [{ 'server.primaryPort': 6379 }, 'server.primaryPort: 6379 is another port'],
   [{ 'sentinel.controlPort': 26379 }, 'sentinel.controlPort: 26379 is'],

@@ -49,6 +49,7 @@ async function chooseValues(): Promise<Values> {
     'sentinel.downAfterMilliseconds': 2500,
     'server.config.replica-lineage-guard-seconds': 20,
     'server.config.warm-up': 'no',
+    'server.config.quorum-timeout': 60_000,
   }
 }
 
@@ -168,6 +169,19 @@ async function moveTo(name: string): Promise<void> {
   await cluster.until('a failover begins', request, reply => reply === 'OK')
   await cluster.until(`${name} is the primary`, settled, pod => pod.name === name)
 }
+
+/** Waits until the primary's INFO has all these lines about quorum writes, and returns it. */
+async function untilQuorum(...lines: string[]): Promise<PodProcess> {
+  const look = async () => {
+    const primary = await settled()
+    return { primary, info: String(await ask(primary, 'INFO', 'quorum')) }
+  }
+  const hasAll = ({ info }: { info: string }) => lines.every(line => info.includes(`quorum_${line}\r\n`))
+  return (await cluster.until(lines.join(), look, hasAll)).primary
+}
+
+const leading = (members: number) =>
+  untilQuorum('state:leader', `members:${members}`, `members_online:${members}`)
 
 /** The number of cluster events that were already checked. */
 let told = 0
@@ -350,7 +364,7 @@ test('a sync that replaces no server leaves the primary where it is', async () =
   expect((await settled()).name).toBe('holdfast-2')
 })
 
-test('a rolling update replaces the replicas first and the primary last, without a loss or an error', async () => {
+test('a rolling update to quorum writes: the replicas first and the primary last, without a loss or an error', async () => {
   const volumes = servers().map(pod => pod.ip)
   await watched()
   await moveTo('holdfast-2')
@@ -361,9 +375,9 @@ test('a rolling update replaces the replicas first and the primary last, without
     expect(statSync(join(cluster.volume(pod.name), 'holdfast.conf')).mode & 0o777).toBe(0o600)
   }
   const errors = [...load.errors, ...informed.errors]
-  values = { ...values, 'server.maxmemoryPolicy': 'allkeys-lru' }
+  values = { ...values, 'server.maxmemoryPolicy': 'allkeys-lru', 'server.quorumWrites': 'receipt' }
   await upgrade()
-  const primary = await settled()
+  const primary = await leading(3)
   expect(await ask(primary, 'CONFIG', 'GET', 'maxmemory-policy')).toEqual(['maxmemory-policy', 'allkeys-lru'])
   expect(await account('rolling update', primary)).toBe(0)
   expect(updated).toEqual(['holdfast-2 slave', 'holdfast-1 slave', 'holdfast-0 master'])
@@ -371,20 +385,55 @@ test('a rolling update replaces the replicas first and the primary last, without
   expect(servers().map(pod => pod.ip)).not.toEqual(volumes)
 })
 
+test('quorum writes: all pods are killed, and the primary loses its volume', async () => {
+  const { name } = await settled()
+  await watched()
+  const names = [...cluster.pods.keys()]
+  await Promise.all(names.map(name => cluster.pod(name).remove(0)))
+  rmSync(cluster.volume(name), { recursive: true })
+  await Promise.all(names.map(name => cluster.replace(name, 0)))
+  expect(await account('everything killed, with quorum writes', await leading(3))).toBe(0)
+})
+
+test('quorum writes: a primary whose vote is needed starts although the sentinels see it down', async () => {
+  const primary = await settled()
+  await watched()
+  const replica = servers().find(pod => pod !== primary)!
+  await Promise.all([primary.remove(0), replica.remove(0)])
+  const seen = () => ask(sentinels()[0]!, 'SENTINEL', 'MASTER', 'mymaster')
+  await cluster.until('the primary is down', seen, fields => String(fields).includes('o_down'))
+  await cluster.replace(primary.name, 0)
+  await load.more(2)
+  await cluster.replace(replica.name, 0)
+  expect(await account('two of three killed, with quorum writes', await leading(3))).toBe(0)
+})
+
 test('more servers, then fewer: without the hook, a primary that is removed hands over to pod 0', async () => {
   values = { ...values, 'server.replicas': 4, 'server.primaryLastHook': false }
   await cluster.upgrade(manifest())
-  await settled()
-  expect(servers()).toHaveLength(4)
+  await leading(4)
   await watched()
   await moveTo('holdfast-3')
   cluster.api.delayMs = 100
-  values = { ...values, 'server.replicas': 2 }
+  values = { ...values, 'server.replicas': 3 }
   await upgrade()
   const primary = await settled()
   expect(primary.name).toBe('holdfast-0')
-  expect(await account('scaled from 4 to 2, by an API that takes 100 ms', primary)).toBe(0)
+  expect(await account('scaled from 4 to 3, by an API that takes 100 ms', primary)).toBe(0)
   cluster.api.delayMs = 0
+  // The leader removes a member after ten leases.
+  await ask(primary, 'CONFIG', 'SET', 'quorum-lease', '300')
+  await ask(await leading(3), 'CONFIG', 'SET', 'quorum-lease', '1000')
+})
+
+test('a rolling update switches quorum writes off, after which two servers are enough', async () => {
+  await watched()
+  values = { ...values, 'server.quorumWrites': 'no' }
+  await upgrade()
+  expect(await account('quorum writes off', await untilQuorum('mode:no'))).toBe(0)
+  values = { ...values, 'server.replicas': 2 }
+  await upgrade()
+  expect(await account('scaled from 3 to 2', await settled())).toBe(0)
 })
 
 test('everything is killed and starts from old volumes, at other addresses: one primary, all data', async () => {
@@ -445,9 +494,9 @@ test('the hook lets an upgrade go on if it cannot move the primary', async () =>
   expect(code).toBe(0)
 })
 
-test('with TLS helm test gets everywhere, and a new password needs no pause', async () => {
-  const few = { 'server.replicas': 2, 'sentinel.replicas': 3, 'tls.enabled': true }
-  const values = { ...(await chooseValues()), 'auth.usersSecret': '', 'auth.controlToken': 'token', ...few }
+test('with TLS and quorum writes helm test gets everywhere, and a new password needs no pause', async () => {
+  const own = { 'server.quorumWrites': 'receipt', 'tls.enabled': true }
+  const values = { ...(await chooseValues()), 'auth.usersSecret': '', 'auth.controlToken': 'token', ...own }
   const make = (changed: Values) => [...render({ ...values, ...changed }), certificate]
   const secure = new Cluster(make({}))
   const passes = async () => {

@@ -1,7 +1,7 @@
 /*
  * The Secrets that the chart creates: once, if helm has access to the cluster, and never again; not at all if
  * a tool renders without access, because each rendering would create different ones. The cluster is an HTTP
- * server that has only Secrets.
+ * server that has only Secrets, and for the guard of a sync set the servers of an earlier release.
  */
 import { execFile } from 'node:child_process'
 import { createServer, type Server } from 'node:http'
@@ -25,6 +25,8 @@ type Data = Record<string, string>
 /** Data of the cluster's Secrets by name, base64. */
 let secrets: Map<string, Data>
 let cluster: Server
+/** Other objects in the cluster. */
+let installed: Manifest
 
 const secretOf = (name: string, data: Data) => {
   const namespace = 'default'
@@ -74,6 +76,10 @@ function answerTo(path: string): object | undefined {
     const items = [...secrets].map(([name, data]) => secretOf(name, data))
     return { kind: 'SecretList', apiVersion: 'v1', metadata: {}, items }
   }
+  const object = installed.find(({ kind, metadata }) =>
+    path.endsWith(`/${kind.toLowerCase()}s/${metadata.name}`),
+  )
+  if (object !== undefined) return object
   const name = path.startsWith(`${all}/`) ? path.slice(all.length + 1) : ''
   const data = secrets.get(name)
   return data && secretOf(name, data)
@@ -81,6 +87,7 @@ function answerTo(path: string): object | undefined {
 
 beforeEach(async () => {
   secrets = new Map()
+  installed = []
   cluster = createServer((request, response) => {
     const path = request.url!.split('?', 1)[0]!
     const answer = answerTo(path)
@@ -162,4 +169,17 @@ test('without a cluster every rendering is the same, and makes no secret', () =>
   expect(render(given)).toEqual(render(given))
   const { password, 'control-token': token } = dataOf(find(render(given), 'Secret', 'holdfast-auth'))
   expect(token).not.toBe(password)
+})
+
+test('an upgrade does not take the majority from a running sync set', async () => {
+  const values = { 'auth.password': 'x', 'server.quorumWrites': 'receipt', 'server.replicas': 7 }
+  const annotations = secretOf('', {}).metadata.annotations
+  installed = render(values)
+    .filter(({ kind }) => kind === 'StatefulSet' || kind === 'ConfigMap')
+    .map(object => ({ ...object, metadata: { ...object.metadata, annotations } }))
+  const upgrade = (replicas: number, more: Values = {}) =>
+    renderInCluster({ ...values, 'server.replicas': replicas, ...more })
+  await expect(upgrade(3, { 'server.quorumWrites': 'no' })).rejects.toThrow(/3 of the 7 .* Go to 4 first/)
+  await expect(upgrade(4, { 'server.maxmemory': '100mb' })).rejects.toThrow('a bare majority')
+  expect(find(await upgrade(4), 'StatefulSet', 'holdfast').spec).toMatchObject({ replicas: 4 })
 })

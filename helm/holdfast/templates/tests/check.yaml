@@ -24,6 +24,10 @@ spec:
         - name: HOLDFAST_REPLICA_SERVICE
           value: {{ $name }}-replica.{{ $domain }}:{{ .Values.services.replica.port }}
         {{- end }}
+        {{- with include "holdfast.quorumWrites" . }}
+        - name: HOLDFAST_QUORUM_WRITES
+          value: {{ . }}
+        {{- end }}
         - name: HOLDFAST_CONTROL
           value: {{ $name }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
         {{- if .Values.auth.enabled }}
