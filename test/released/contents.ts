@@ -62,6 +62,11 @@ export async function settingsOf(ask, names) {
   return pick(fieldsOf(await ask('CONFIG', 'GET', ...names)), ...names)
 }
 
+/** A server's place in its sync set. */
+export async function membershipOf(ask) {
+  return (await ask('INFO quorum')).match(/^quorum_(mode|state|member_id|generation|intact|members):.*/gm)
+}
+
 /** What a sentinel was told and has learned about the master `m`. */
 export async function memoryOf(ask) {
   const ports = async what => (await ask('SENTINEL', what, 'm')).map(each => fieldsOf(each).port).sort()

@@ -6,7 +6,7 @@ import { askServer, showingNote } from '../../cli/kubernetes/last-primary.ts'
 import { directoriesOfEachTest } from '../integration/persistence/saving-fixture.ts'
 import { freePorts } from '../support/free-port.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'
-import { dataOf, memoryOf, settingsOf, usersOf } from './contents.ts'
+import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { asker } from './tree.ts'
 
 const files = join(import.meta.dirname, 'files')
@@ -49,6 +49,14 @@ describe.each(readdirSync(files))('the files of %s', release => {
     const unasked = ['current-epoch 1', 'auth-user m watcher', 'auth-pass m pw', 'rename-command m config C']
     expect(saved).toEqual(expect.arrayContaining(unasked.map(line => `sentinel ${line}`)))
   })
+
+  if (contents.member !== undefined) {
+    test('the state of a member of a sync set', async () => {
+      const { ask } = await open(startHoldfast, 'quorum', 'redis.conf')
+      await expect.poll(() => membershipOf(ask)).toEqual(contents.member)
+      expect(await ask('INCR confirmed')).toBe(2)
+    })
+  }
 
   if (contents.note === undefined) return
   test("a pod's note of the last primary", async () => {

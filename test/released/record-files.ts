@@ -1,14 +1,15 @@
 /*
  * Has a release write its files into files/<name>, with contents.json: what that release says they hold.
  *
- *   node_modules/.bin/node test/released/record-files.ts <checkout> <name>
+ *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [quorum]
  *
+ * With `quorum` it writes only the files of a member of a sync set.
  * The files are as the release wrote them, except that `.` replaces the path of their directory. It needs the
  * ports 17001 to 17004; files.test.ts replaces them by free ones.
  */
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { dataOf, memoryOf, settingsOf, usersOf } from './contents.ts'
+import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { evaluate, run, until } from './tree.ts'
 
 const [root, name] = [resolve(process.argv[2]), process.argv[3]]
@@ -165,6 +166,16 @@ async function writeSentinels() {
   else rmSync(join(top, 'sentinel-state'), { recursive: true })
 }
 
+/** A sync set of one server. In the mode fsync its data also counts on another machine. */
+async function writeMember() {
+  const lines = ['save ""', 'appendonly yes', 'quorum-min-servers 1']
+  const { ask, stop } = await start('server', 'quorum', 17001, lines)
+  await ask('CONFIG SET quorum-writes fsync')
+  await until('it leads', () => ask('SET confirmed 1'))
+  contents.member = await membershipOf(ask)
+  await stop()
+}
+
 function writeNote() {
   const dataDirectory = join(top, 'pod')
   mkdirSync(dataDirectory)
@@ -177,19 +188,24 @@ function writeNote() {
   )
 }
 
-rmSync(top, { recursive: true, force: true })
-const appends = ['appendonly yes', 'appendfsync always']
-await writeData('rdb', [])
-await writeData('aof', appends)
-await writeData('aof-commands', [...appends, 'aof-use-rdb-preamble no', 'aof-timestamp-enabled yes'])
-await writeConfig('config', [])
-if (complete) {
-  mkdirSync(join(top, 'acl-file'))
-  writeFileSync(join(top, 'acl-file/users.acl'), '')
-  await writeConfig('acl-file', ['aclfile users.acl'], 'ACL SAVE')
-  writeNote()
+async function writeOthers() {
+  const appends = ['appendonly yes', 'appendfsync always']
+  await writeData('rdb', [])
+  await writeData('aof', appends)
+  await writeData('aof-commands', [...appends, 'aof-use-rdb-preamble no', 'aof-timestamp-enabled yes'])
+  await writeConfig('config', [])
+  if (complete) {
+    mkdirSync(join(top, 'acl-file'))
+    writeFileSync(join(top, 'acl-file/users.acl'), '')
+    await writeConfig('acl-file', ['aclfile users.acl'], 'ACL SAVE')
+    writeNote()
+  }
+  await writeSentinels()
 }
-await writeSentinels()
+
+rmSync(top, { recursive: true, force: true })
+if (process.argv[4] !== 'quorum') await writeOthers()
+if (existsSync(join(root, 'server/quorum'))) await writeMember()
 for (const path of globSync(join(top, '*/*.{conf,state}'))) {
   writeFileSync(path, readFileSync(path, 'latin1').replaceAll(join(path, '..'), '.'), 'latin1')
 }
