@@ -43,7 +43,7 @@ export function conditionOf({ context, server, replication, primary }: Subject):
 
 function outsideQuorum(quorum: Quorum): string | null {
   if (!quorum.enforced || quorum.state === 'leader') return null
-  const counts = quorum.state === 'follower' && quorum.parts.holdings.intact
+  const counts = quorum.state === 'follower' && quorum.parts.durability.intact
   const trouble = troubleOf(quorum) ?? (counts ? null : 'it has not caught up with the leader')
   return trouble && `quorum state ${quorum.state}: ${trouble}`
 }

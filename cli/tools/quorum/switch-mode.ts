@@ -40,8 +40,6 @@ export async function switchMode(target: Target, mode: string, seconds: number) 
     if (reason !== undefined)
       throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
   }
-  const lacking = mode === 'fsync' && servers.find(server => answerOf(server)?.aof_enabled === '0')
-  if (lacking) throw new Mistake(`The mode fsync needs 'appendonly yes' on ${lacking.where}.`)
   await Session.with(address, 'server', target, setMode)
   const obstacle = await awaitSurvey(target, seconds, survey => obstacleTo(mode, survey))
   if (obstacle !== null) throw new Mistake(sentence(`${where} has taken the mode ${mode}, but ${obstacle}`))

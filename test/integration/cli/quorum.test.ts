@@ -108,7 +108,8 @@ test('members fail, until the loss has to be accepted', async () => {
   await until('member-missing')
   await ask(primary, 'SET late 1')
   await second.kill9()
-  expect((await until('no-leader')).problems[0].message).toMatch(/1 of 3 members answer.* Start 127/)
+  const worst = async () => (await until('no-leader')).problems[0].message
+  await expect.poll(worst, PATIENCE).toMatch(/1 of 3 members answer.* Start 127/)
   expect(await probes(primary)).toEqual([503, 503])
   await primary.kill9()
   for (const { directory } of servers) fakeReboot(directory)
@@ -118,7 +119,8 @@ test('members fail, until the loss has to be accepted', async () => {
   const { code, out, err } = await holdfast('failover', target, '--accept-loss')
   expect(err).toMatch(/^Going on with the data of .*\nAcknowledged writes that .* may be lost/)
   expect([code, out]).toEqual([0, expect.stringContaining('it takes writes again')])
-  const [survivor] = await byRole()
+  await until()
+  const survivor = servers.find(server => err.includes(`data of ${at(server)} `))!
   expect(survivor).not.toBe(first)
   expect(await ask(survivor, 'INFO quorum')).toMatch(/quorum_generation:2\s+quorum_loss_accepted_time:\d{10}/)
   expect(await ask(first, 'GET late')).toBe('1')
