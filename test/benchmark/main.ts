@@ -8,6 +8,7 @@
  */
 import { availableParallelism } from 'node:os'
 import { appending } from './appending.ts'
+import { cluster } from './cluster.ts'
 import { collections } from './collections.ts'
 import { compaction } from './compaction.ts'
 import { failover } from './failover.ts'
@@ -29,6 +30,7 @@ import { valueSizes } from './value-sizes.ts'
 const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   throughput,
   'request-path': requestPath,
+  cluster,
   appending,
   memory,
   'value-sizes': valueSizes,

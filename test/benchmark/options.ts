@@ -5,6 +5,7 @@ import { isCalled, subjects } from './subjects.ts'
 export const parts = [
   'throughput',
   'request-path',
+  'cluster',
   'appending',
   'memory',
   'value-sizes',
