@@ -3,7 +3,7 @@
  * without a look at any other key.
  *
  * An object per slot would cost some 800 bytes, which is 13 per key at a million keys, and several cache
- * misses per request. So this is a flyweight: a slot is a segment and its size in two arrays, and `open`
+ * misses per request. So this is a flyweight: a slot is a segment and its size in one word, and `open`
  * loads them into the fields of `Table`, whose code then runs unchanged. Only a slot that outgrows one
  * segment (2,688 keys) has a directory, and an empty slot has no memory. `count`, the found record and the
  * state of a snapshot belong to the table as a whole.
@@ -25,8 +25,11 @@ import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segment
 export const SLOT_CURSOR_BITS = 46
 
 const TWO32 = 4294967296
-/** In `sizes`: the slot has a directory. */
+/** A segment is aligned to 128 bytes, so these bits of its reference are free for its `bits`. */
+const SIZE_BITS = 15
+/** Heads of a slot that has a directory, and of one without keys. */
 const SPLIT = 0
+const EMPTY = MIN_BITS
 /** `dismantle` frees slots until it has freed this many keys. */
 const DISMANTLE_KEYS = 2048
 
@@ -41,9 +44,8 @@ export class SlotTable extends Table {
    * A key that is found there needs no CRC; for any other the slot is computed.
    */
   expected: number
-  /** For each slot its only segment (0 for none), and that segment's `bits` or `SPLIT`. */
+  /** For each slot its only segment with that segment's `bits`, or `SPLIT`, or `EMPTY`. */
   private readonly heads: Int32Array
-  private readonly sizes: Uint8Array
   private readonly directories: (Directory | undefined)[]
   /** The directory of the open slot, if that has none of its own. */
   private single: Directory
@@ -65,8 +67,7 @@ export class SlotTable extends Table {
     super(arena)
     this.counts = new SlotCounts()
     this.expected = -1
-    this.heads = new Int32Array(SLOT_COUNT)
-    this.sizes = new Uint8Array(SLOT_COUNT).fill(MIN_BITS)
+    this.heads = new Int32Array(SLOT_COUNT).fill(EMPTY)
     this.directories = new Array(SLOT_COUNT)
     this.single = this.directory
     this.opened = 0
@@ -82,13 +83,14 @@ export class SlotTable extends Table {
 
   /** Makes the fields of `Table` describe a slot. */
   private open(slot: number): void {
-    let bits = this.sizes[slot]!
-    if (bits === SPLIT) {
+    const head = this.heads[slot]!
+    let bits = head & SIZE_BITS
+    if (head === SPLIT) {
       bits = MAX_BITS
       this.directory = this.directories[slot]!
     } else {
-      this.directory = this.single
-      this.single.segments[0] = this.heads[slot]!
+      if (this.directory !== this.single) this.directory = this.single
+      this.single.segments[0] = head & ~SIZE_BITS
     }
     this.opened = slot
     this.bits = bits
@@ -111,11 +113,11 @@ export class SlotTable extends Table {
     }
     if (directory.depth === 0) {
       if (directory !== this.single) this.directories[opened] = undefined
-      this.heads[opened] = directory.segments[0]!
-      this.sizes[opened] = this.bits
+      assert((directory.segments[0]! & SIZE_BITS) === 0, 'a segment is aligned')
+      this.heads[opened] = directory.segments[0]! | this.bits
     } else if (directory === this.single) {
       this.directories[opened] = directory
-      this.sizes[opened] = SPLIT
+      this.heads[opened] = SPLIT
       this.single = new Directory()
     }
   }
@@ -129,12 +131,16 @@ export class SlotTable extends Table {
       this.bytes -= BUCKET_BYTES << this.bits
     }
     this.directories[opened] = undefined
-    this.heads[opened] = 0
-    this.sizes[opened] = MIN_BITS
+    this.heads[opened] = EMPTY
   }
 
   override homeOf(hash: number, buf: Uint8Array, off: number, len: number): number {
-    this.open(keySlot(buf, off, len))
+    const slot = keySlot(buf, off, len)
+    const head = this.heads[slot]!
+    if (head === EMPTY) return 0
+    if (head !== SPLIT)
+      return (head & ~SIZE_BITS) + (((hash & 0xff) >>> (MAX_BITS - (head & SIZE_BITS))) << 3)
+    this.open(slot)
     return super.homeOf(hash, buf, off, len)
   }
 
@@ -256,10 +262,11 @@ export class SlotTable extends Table {
 
   /** Calls `visit` for every segment, with the log2 of its number of buckets. */
   private eachSegment(visit: (segment: number, bits: number) => void): void {
-    const { heads, sizes, directories } = this
+    const { heads, directories } = this
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      if (sizes[slot] === SPLIT) for (const segment of directories[slot]!.distinct()) visit(segment, MAX_BITS)
-      else if (heads[slot] !== 0) visit(heads[slot]!, sizes[slot]!)
+      const head = heads[slot]!
+      if (head === SPLIT) for (const segment of directories[slot]!.distinct()) visit(segment, MAX_BITS)
+      else if (head !== EMPTY) visit(head & ~SIZE_BITS, head & SIZE_BITS)
     }
   }
 

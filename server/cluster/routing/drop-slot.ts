@@ -26,15 +26,17 @@ export function dropSlot(
   const { databases, records, slots, state } = server.keyspace
   const db = databases[0]!
   const refs = slots.recordsOf(slot, most).filter(ref => ref !== except)
+  const logs = server.replicationLog.active && !state.applying && !state.loading
+  const needsNames = logs || state.events.changesWanted
   for (let from = 0; from < refs.length; from += BATCH) {
-    const keys = refs.slice(from, from + BATCH).map(ref => {
+    const keys: Uint8Array[] = []
+    slots.expected = slot
+    for (const ref of refs.slice(from, from + BATCH)) {
       db.writeRecord(ref)
-      const key = copyOf(records.bytes, records.keyAt, records.keyLength)
+      if (needsNames) keys.push(copyOf(records.bytes, records.keyAt, records.keyLength))
       db.remove()
-      return key
-    })
-    if (!state.applying && !state.loading) propagation.deleted(0, keys, true)
-    if (!state.events.changesWanted) continue
+    }
+    if (logs) propagation.deleted(0, keys, true)
     for (const key of keys) {
       state.events.touched(0, key, 0, key.length, false)
       if (notifies) state.events.noted(0, key, 0, key.length, 'g', 'del')

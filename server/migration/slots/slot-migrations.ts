@@ -147,13 +147,6 @@ export class SlotMigrations {
     }
     return true
   }
-
-  /** How urgently it needs slices, 0 to 1: an export must outrun the log, and clients wait for its end. */
-  urgency(): number {
-    return this.running.some(({ operation, state }) => operation === 'EXPORT' && state !== 'snapshotting')
-      ? 1
-      : 0.5
-  }
 }
 
 /** Ends a slice whose clock stands still. */

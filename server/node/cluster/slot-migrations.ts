@@ -29,7 +29,8 @@ export function createSlotMigrations(parts: SlotMigrationParts, cluster: Cluster
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store))
       return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
     },
-    wake: background.add({ slice: us => migrations.slice(us), urgency: () => migrations.urgency() }),
+    // An export must outrun the log, and holds up saves.
+    wake: background.add({ slice: us => migrations.slice(us), urgency: () => 1 }),
   })
   cron.listeners.push(() => migrations.tick())
   return migrations
