@@ -1,6 +1,6 @@
 /*
  * One conversation with two primaries, here and at Redis 7.0, Redis 8.8 and Valkey 9.1: each of our replies must
- * be one that a peer gives. The first node has the slots of `b` (3300) and `c`, the second that of `a`.
+ * be one that a peer gives. The first node has the slots of `06S` (0), `b` (3300) and `c`, the second that of `a`.
  */
 import { expect, test } from 'vitest'
 import { ClusterServer, formCluster } from '../support/cluster.ts'
@@ -61,9 +61,9 @@ w <
 s <
 2 CLUSTER SETSLOT 3300 NODE $2 | GET b
 w > BLPOP c 0
-1 CLUSTER DELSLOTS 15495
+1 CLUSTER DELSLOTS 0
 w <
-1 GET a | MGET a c | MGET c b | GET c | PING | SPUBLISH c x | EVAL return_redis.call('get','c') 0
+1 GET 06S | MGET 06S c | MGET c b | GET c | PING | SPUBLISH c x | EVAL return_redis.call('get','c') 0
 1 CONFIG SET cluster-allow-pubsubshard-when-down no cluster-allow-reads-when-down yes
 1 SPUBLISH c x | GET c | SET c 1 | GET b | EVAL return_redis.call('set','c',1) 1 c | EVAL #!lua\nreturn_1 1 c
 `
