@@ -175,6 +175,29 @@ const FINDS: [what: string, sign: string, plan: Plan][] = [
       ],
     },
   ],
+  [
+    'nor does it in a WAIT that ends before its old connection is found dead',
+    '10.0.1.1 Connection with replica 10.0.1.2:6379 lost',
+    {
+      seed: 14197,
+      setup: {
+        servers: 3,
+        sentinels: 3,
+        downAfterMs: 1000,
+        directives: ['save ""', 'min-replicas-to-write 1'],
+        lastNeverPromoted: false,
+      },
+      faults: [
+        { atMs: 1185, kind: 'power loss', ms: 3000, dice: 4407 },
+        { atMs: 1209, kind: 'power loss', ms: 3000, dice: 695 },
+        { atMs: 1213, kind: 'power loss', ms: 800, dice: 2728 },
+        { atMs: 2372, kind: 'power loss', ms: 3000, dice: 3814 },
+        { atMs: 2374, kind: 'power loss', ms: 1500, dice: 8102 },
+        { atMs: 3017, kind: 'power loss', ms: 5, dice: 6537 },
+        { atMs: 4802, kind: 'power loss', ms: 5, dice: 9362 },
+      ],
+    },
+  ],
 ]
 
 /** Any message more or less shifts the timing of a run, so the same faults are tried with further seeds. */
