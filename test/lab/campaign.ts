@@ -53,6 +53,7 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
         downAfterMs,
         directives: ['appendonly yes'],
       })
+      await sandbox.call('lowerPriorityOfNodeRedis')
       while (faults.length > 0) {
         fault = faults.shift()!
         onResult({ system, directory, ...(await sandbox.call('runFault', fault)) })

@@ -3,6 +3,7 @@
  * with a healthy appliance to whose primary all clients write.
  */
 import { appendFileSync } from 'node:fs'
+import { getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Appliance, type Settings } from './appliance/appliance.ts'
@@ -63,6 +64,16 @@ export class Experiment {
     const experiment = new Experiment(appliance, network, near, far, settings.directory)
     await experiment.untilHealthy()
     return experiment
+  }
+
+  /**
+   * node-redis computes for tens of milliseconds whenever it connects. That would delay the servers and the
+   * other clients, which in real life have machines of their own, just when the lab times them.
+   */
+  lowerPriorityOfNodeRedis(): void {
+    for (const { library, pid } of this.clients) {
+      if (library === 'node-redis') setPriority(pid, Math.min(getPriority() + 10, 19))
+    }
   }
 
   async run(name: FaultName, attemptsLeft = 5): Promise<Outcome> {

@@ -14,6 +14,7 @@ const calls = {
   async startExperiment(system: SystemName, settings: Settings) {
     experiment = await Experiment.start(systems[system], network, settings)
   },
+  lowerPriorityOfNodeRedis: async () => experiment.lowerPriorityOfNodeRedis(),
   runFault: (fault: FaultName) => experiment.run(fault),
   async startAppliance(system: SystemName, settings: Settings) {
     appliance = await Appliance.start(systems[system], network, settings)

@@ -59,6 +59,10 @@ export class Client {
     this.journal = openSync(`${path}.journal`, 'r')
   }
 
+  get pid(): number {
+    return this.child.pid!
+  }
+
   /** The writes that were acknowledged since the last `take`. */
   read(): readonly Write[] {
     if (this.child.exitCode !== null) throw new Error(`the client ${this.name} has exited`)
