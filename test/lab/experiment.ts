@@ -84,15 +84,14 @@ export class Experiment {
     const old = scene.victim.host.address
     this.log(`${name} of ${old}`)
     const called = now()
-    const began = (await fault.inject(scene)) ?? called
+    await fault.inject(scene)
     const injected = now()
 
     const endsOutage = ({ server, sent, acknowledged }: Write) =>
-      server === old ? fault.restarts === true && sent > injected : acknowledged > began
-    const outage = (writer: Client | Probe) =>
-      (writer.read().find(endsOutage)?.acknowledged ?? Infinity) - began
+      server === old ? fault.restarts === true && sent > injected : acknowledged > called
+    const resumed = (writer: Client | Probe) => writer.read().find(endsOutage)?.acknowledged ?? Infinity
     await until(() => {
-      const waiting = this.far.find(client => outage(client) === Infinity)
+      const waiting = this.far.find(client => resumed(client) === Infinity)
       return waiting && `${waiting.name} has not written again`
     })
     const missed =
@@ -103,6 +102,13 @@ export class Experiment {
     if (missed && attemptsLeft > 1) return this.run(name, attemptsLeft - 1)
     await this.untilHealthy()
 
+    const writers = [...this.clients, ...this.probes]
+    const first = Math.min(...writers.map(resumed))
+    const lastOfOld = (writer: Client | Probe) =>
+      writer.read().findLast(({ server, acknowledged }) => server === old && acknowledged < first)
+        ?.acknowledged ?? 0
+    const began = fault.planned ? Math.max(called, ...writers.map(lastOfOld)) : called
+    const outage = (writer: Client | Probe) => resumed(writer) - began
     const outageMs = Object.fromEntries(this.far.map(client => [client.library, outage(client)]))
     const directOutageMs = Math.min(...this.probes.map(outage))
     const outcome = { fault: name, outageMs, directOutageMs, ...(await this.check()) } as Outcome

@@ -1,7 +1,7 @@
 // What the lab does to the primary, and how it undoes it.
 import { type Appliance, masterName } from './appliance/appliance.ts'
 import type { Daemon } from './appliance/daemon.ts'
-import { now, until } from './clock.ts'
+import { until } from './clock.ts'
 import type { Direction, Host, Network } from './network.ts'
 
 export interface Scene {
@@ -14,14 +14,15 @@ export interface Scene {
 }
 
 export interface Fault {
-  /** @returns the time at which the fault began, if that is later than the call */
-  inject(scene: Scene): Promise<number | undefined> | Promise<void>
+  inject(scene: Scene): Promise<void>
   /** Runs when the clients of the majority write again. */
   repair?(scene: Scene): Promise<void> | void
   /** The victim starts again at once, so it may end the outage itself. */
   restarts?: true
   /** The victim keeps running, cut off from the majority. */
   isolates?: true
+  /** The victim serves until it is ready to hand over, so the outage begins with its last write. */
+  planned?: true
 }
 
 function partition(directions: (scene: Scene) => Direction[]): Fault {
@@ -36,16 +37,13 @@ function partition(directions: (scene: Scene) => Direction[]): Fault {
   }
 }
 
-/** A sentinel may refuse for a while after a failover; the outage counts from the request that it accepts. */
-async function handOver({ appliance }: Scene): Promise<number> {
+/** A sentinel may refuse for a while after a failover. */
+async function handOver({ appliance }: Scene): Promise<void> {
   const { connection } = appliance.sentinels[Math.floor(Math.random() * appliance.sentinels.length)]!
-  let asked = 0
   await until(async () => {
-    asked = now()
     const reply = await connection.ask('SENTINEL', 'FAILOVER', masterName, ...appliance.system.handover)
     return reply === 'OK' ? undefined : `SENTINEL FAILOVER still gets ${reply}`
   })
-  return asked
 }
 
 export const faults = {
@@ -58,7 +56,7 @@ export const faults = {
     [minority, majority],
     [majority, minority],
   ]),
-  handover: { inject: handOver },
+  handover: { planned: true, inject: handOver },
   'drop-outgoing': partition(({ minority, majority }) => [[minority, majority]]),
   'drop-incoming': partition(({ minority, majority }) => [[majority, minority]]),
   restart: {
