@@ -398,14 +398,18 @@ test('quorum writes: all pods are killed, and the primary loses its volume', asy
 test('quorum writes: a primary whose vote is needed starts although the sentinels see it down', async () => {
   const primary = await settled()
   await watched()
-  const replica = servers().find(pod => pod !== primary)!
-  await Promise.all([primary.remove(0), replica.remove(0)])
+  const [first, second] = servers().filter(pod => pod !== primary)
+  await Promise.all([first!.remove(0), second!.remove(0)])
   const seen = () => ask(sentinels()[0]!, 'SENTINEL', 'MASTER', 'mymaster')
-  await cluster.until('the primary is down', seen, fields => String(fields).includes('o_down'))
+  const states = async () => String(await Promise.all(servers().map(pod => ask(pod, 'INFO', 'quorum'))))
+  await cluster.until('the isolated primary counts as down', seen, fields =>
+    String(fields).includes('o_down'),
+  )
   await cluster.replace(primary.name, 0)
-  await load.more(2)
-  await cluster.replace(replica.name, 0)
-  expect(await account('two of three killed, with quorum writes', await leading(3))).toBe(0)
+  await cluster.replace(first!.name, 0)
+  await cluster.until('two of three elect a leader', states, text => text.includes('quorum_state:leader'))
+  await cluster.replace(second!.name, 0)
+  expect(await account('one after the other killed, with quorum writes', await leading(3))).toBe(0)
 })
 
 test('more servers, then fewer: without the hook, a primary that is removed hands over to pod 0', async () => {
