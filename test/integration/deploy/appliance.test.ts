@@ -165,7 +165,6 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
 
   up()
   await said(/^Clients ask the sentinels/m)
-  expect(table().find(({ role }) => role === 'primary')?.port).toBe(promoted)
   for (const server of [port, port + 1, port + 2])
     expect(await withClient(server, redis => redis.get('greeting'))).toBe('hello')
 

@@ -99,7 +99,11 @@ test.concurrent(
 
     const again = start(holdfast, ['up'], { cwd, env })
     onTestFinished(again.end)
-    await again.says(new RegExp(`^primary +127.0.0.1:${promoted} `, 'm'))
+    await again.says(/elsewhere, stops everything/)
+    // The killed primary stands for election too, and may win after it has caught up.
+    const elected = Number(/^primary +127.0.0.1:(\d+) /m.exec(again.said.stdout)[1])
+    expect([port, port + 1, port + 2]).toContain(elected)
+    expect(await ask(elected, 'GET', 'greeting')).toBe('hello!')
     again.child.kill('SIGINT')
     expect(await again.ended).toMatchObject({ code: 0, stderr: '' })
   },
