@@ -4,11 +4,13 @@
  *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [quorum]
  *
  * With `quorum` it writes only the files of a member of a sync set.
- * The files are as the release wrote them, except that `.` replaces the path of their directory. It needs the
- * ports 17001 to 17004; files.test.ts replaces them by free ones.
+ * The files are as the release wrote them, except that `.` replaces the path of their directory, and
+ * `earlier` the ID of the boot. It needs the ports 17001 to 17004; files.test.ts replaces them by free
+ * ones.
  */
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { fakeReboot } from '../support/reboot.ts'
 import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { evaluate, run, until } from './tree.ts'
 
@@ -174,6 +176,7 @@ async function writeMember() {
   await until('it leads', () => ask('SET confirmed 1'))
   contents.member = await membershipOf(ask)
   await stop()
+  fakeReboot(join(top, 'quorum'))
 }
 
 function writeNote() {
