@@ -21,11 +21,29 @@ const EAGER_DIALS = 3
 export function pingPeers(state: ClusterState): void {
   const idle = state.peers().filter(node => node.outbound?.isOpen && node.pingSent === null)
   const due = new Set(idle.filter(node => state.now - node.pongReceived > state.options.pingInterval))
+  const { primary } = state.myself
+  if (
+    primary !== null &&
+    idle.includes(primary) &&
+    !state.facts.isLinked() &&
+    !isPrimaryConfirmed(state, state.now)
+  ) {
+    due.add(primary)
+  }
   if (state.ticks % 10 === 0 && idle.length > 0) {
     const sample = Array.from({ length: PING_SAMPLE }, () => idle[state.random.below(idle.length)]!)
     due.add(sample.reduce((a, b) => (b.pongReceived < a.pongReceived ? b : a)))
   }
   for (const node of due) sendHeartbeat(state, node.outbound, 'ping')
+}
+
+/**
+ * Whether our primary has answered at its address since its stream ended. Otherwise its link on the bus may
+ * only seem to be open.
+ */
+export function isPrimaryConfirmed({ myself: { primary }, facts }: ClusterState, now: number): boolean {
+  if (primary === null || !primary.isPrimary || !primary.outbound?.isAnswered) return false
+  return now - primary.pongReceived < facts.dataAge()
 }
 
 /** The node has sent a PONG on our link to it. */

@@ -4,6 +4,7 @@
  * the bus; the server follows when it can, and meanwhile tells the core the truth through `Facts`.
  */
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
+import { isPrimaryConfirmed } from '../../cluster/core/detection.ts'
 import type { ClusterState, Facts } from '../../cluster/core/state.ts'
 import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Engine } from '../../engine/engine.ts'
@@ -41,10 +42,8 @@ export class Role implements Facts {
     this.replication = replication
     this.turns = turns
     // After a change of addresses, another shard's primary may be where ours was.
-    replication.wiring.isPrimaryConfirmed = () => {
-      const { primary } = this.state.myself
-      return this.isCurrent && primary?.isPrimary === true && primary.outbound?.isAnswered === true
-    }
+    replication.wiring.isPrimaryConfirmed = () =>
+      this.isCurrent && isPrimaryConfirmed(this.state, turns.nowMs())
     this.server.store.rewriteValue('replicaof', () => [])
   }
 

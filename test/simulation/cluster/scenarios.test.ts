@@ -105,6 +105,20 @@ test('a primary that returns empty before it was missed does not wipe its replic
   expect(a.node.server.keyspace.keys()).toBe(1)
 })
 
+test('a new, empty node at the address of a primary is not followed', () => {
+  const { shards, world, key, a, ofA } = formed({
+    nodeTimeoutMs: 2000,
+    directives: ['cluster-fast-failover no', 'replica-lineage-guard-seconds 0'],
+  })
+  shards.ask(a, `SADD ${key} kept`)
+  world.run(10)
+  a.kill()
+  a.replaceDisk('cluster-enabled yes')
+  a.boot()
+  timeUntilServed(shards, ofA, key)
+  expect(shards.ask(ofA, `SISMEMBER ${key} kept`)).toBe(':1')
+})
+
 test('a primary in a minority stops serving, also after a restart', () => {
   const { shards, world, key, a, ofA } = formed({ nodeTimeoutMs: 5000 })
   shards.isolate(a)

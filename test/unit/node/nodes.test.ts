@@ -216,3 +216,13 @@ test('a seed replays exactly', () => {
   expect(trace(8)).toEqual(trace(8))
   expect(trace(9)).not.toEqual(trace(8))
 })
+
+test('save points go on after the clock is set back', () => {
+  const world = new World(1)
+  const server = world.boot('10.0.0.1', 'save 1 1')
+  world.run(100)
+  server.skewMs = -3_600_000
+  new VirtualClient(world, server.host).ask('SET k v')
+  world.run(2000)
+  expect(server.log).toContain('Background saving terminated with success')
+})
