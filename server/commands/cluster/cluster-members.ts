@@ -138,11 +138,14 @@ function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
   if (refusal !== null) return reply.error(refusal)
   if (wasReplica) {
     const { keyspace } = server
-    ctx.node.replication.promote()
-    ctx.dirty += keyspace.keys() + 1
+    const { replication } = ctx.node
+    replication.promote()
+    server.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-    server.onReplaced('FLUSHALL')
-    ctx.logAs('FLUSHALL')
+    // FLUSHALL may have been renamed, so it is not logged: a new history begins, with a new append only file.
+    replication.history.renew()
+    server.replicationLog.reset(0)
+    server.onReplaced('CLUSTER RESET')
   }
   replyWhenSaved(ctx, cluster)
 }
