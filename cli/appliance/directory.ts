@@ -37,8 +37,21 @@ export function resolveDirectory(data: string, words: Words): string {
 /** The first ports of an earlier run in this directory. */
 export function keptPorts(dataDirectory: string): Record<'port' | 'sentinelPort', number | undefined> {
   const { nodes } = layout(0, 0, dataDirectory)
-  const first = (kind: Node['kind']) => keptPort(nodes.find(node => node.kind === kind)!.configPath)
+  // The first node may have lost its directory.
+  const first = (kind: Node['kind']): number | undefined =>
+    nodes
+      .filter(node => node.kind === kind)
+      .map(({ configPath }, index) => keptPort(configPath) && keptPort(configPath)! - index)
+      .find(port => port !== undefined)
   return { port: first('server'), sentinelPort: first('sentinel') }
+}
+
+/** `quorum-writes` of an earlier run in this directory, for a server that has lost its configuration. */
+export function keptMode(dataDirectory: string): string | undefined {
+  const modes = layout(0, 0, dataDirectory)
+    .nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
+    .map(({ configPath }) => /^quorum-writes[ \t]+(\w+)/m.exec(readEdited(configPath))?.[1] ?? 'no')
+  return modes.find(mode => mode !== 'no') ?? modes[0]
 }
 
 /** The sentinels' ports of the appliance that runs in the default directory here; else the default ports. */

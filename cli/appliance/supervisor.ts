@@ -5,6 +5,7 @@
  * It never repairs anything itself. Promotion is the task of the sentinels; the supervisor acts like an init
  * system, and waits before a restart so that a node returns after the failover has ended.
  */
+import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/config-files.ts'
 import { askSentinel, askServer, health, Probe, type SentinelView } from './health.ts'
@@ -195,6 +196,12 @@ export class Supervisor {
     this.tell(`${node.name}${role} ${why}; it is started again in ${restartDelayMs / 1000} s`)
     const restart = setTimeout(() => {
       this.restarts.delete(restart)
+      if (!existsSync(node.configPath)) {
+        this.tell(
+          `${node.name} stays down: ${node.configPath} is gone. A restart of the appliance writes it anew`,
+        )
+        return
+      }
       try {
         process.start()
       } catch (error) {

@@ -10,6 +10,7 @@ import { busyPorts } from './busy-ports.ts'
 import {
   directoryProblem,
   keptConfigProblem,
+  keptMode,
   keptPorts,
   orphans,
   pageLink,
@@ -45,12 +46,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   const kept = keptPorts(dataDirectory)
   const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
   const settings = { port: portOf('port'), sentinelPort: portOf('sentinelPort'), data: given.data }
-  const plan = layout(
-    settings.port,
-    settings.sentinelPort,
-    dataDirectory,
-    kept.port === undefined ? mode : 'no',
-  )
+  const plan = layout(settings.port, settings.sentinelPort, dataDirectory, keptMode(dataDirectory) ?? mode)
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 

@@ -39,7 +39,7 @@ interface Plan {
 const POLL_MS = 100
 
 const REFUSALS: Readonly<Record<string, string>> = {
-  INPROG: 'A failover is in progress already.',
+  INPROG: 'A failover is in progress already. If it does not end, "holdfast status" shows why.',
   NOGOODSLAVE: 'The sentinel finds no replica fit to be promoted; "holdfast status" shows why.',
 }
 
@@ -173,7 +173,10 @@ async function untilPromoted(leader: Session, { name, before }: Plan, deadline: 
     const row = parsePairs(await leader.ask('SENTINEL', 'MASTER', name))
     if (!hasFlag(row, 'failover_in_progress')) {
       if (!isSameServer(row, before.primary)) return row
-      throw new Mistake(`The sentinel ${leader.where} gave up, and ${whereIs(row)} is still the primary.`)
+      throw new Mistake(
+        `The sentinel ${leader.where} gave up, and ${whereIs(row)} is still the primary; ` +
+          '"holdfast status" may show why.',
+      )
     }
     if (performance.now() > deadline) {
       const state = row['failover-state']

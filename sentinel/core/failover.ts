@@ -21,7 +21,7 @@ import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
 import { clearFailover, greetAtOnce } from './switch.ts'
-import { leads, rivalLeader } from './sync-set.ts'
+import { isMember, leads, rivalLeader } from './sync-set.ts'
 import type { FailoverState, Instance, Master } from './types.ts'
 
 /** How long the leader waits for INFO newer than its candidacy, in order to compare current offsets, ms. */
@@ -189,7 +189,9 @@ function sendPromotion(step: Step, master: Master, chosen: Instance): boolean {
   // The leader of a sync set has the role already, and keeps its clients.
   if (!leads(master, chosen, step.now)) {
     const commands = slaveofTransaction(step.state, master, chosen, null, 0)
-    if (!step.send(chosen, 'promote', commands)) return false
+    // A member may never win, and is told again and again. Its clients can go on in either role.
+    const spared = isMember(master, chosen) ? commands.filter(words => words[1] !== 'KILL') : commands
+    if (!step.send(chosen, 'promote', spared)) return false
   }
   chosen.reconfSentTime = step.now
   askRole(step, master, chosen)

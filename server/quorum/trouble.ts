@@ -62,5 +62,7 @@ function troubleOfLeader(parts: Parts, leader: Leader, set: SyncSet): string | n
 /** An error that another server has answered, in brackets; or ''. */
 function failedLink({ links }: Parts): string {
   const link = links.all().find(({ failure }) => failure?.startsWith('-'))
-  return link === undefined ? '' : ` (${nameOf(link.address)} answers ${link.failure!.slice(1)})`
+  if (link === undefined) return ''
+  const hint = /^-NO(AUTH|PERM)/.test(link.failure!) ? ' See masteruser and masterauth on this server.' : ''
+  return ` (${nameOf(link.address)} answers ${link.failure!.slice(1)}${hint})`
 }

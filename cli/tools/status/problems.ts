@@ -42,7 +42,9 @@ function* ofPrimary({ servers, sentinels }: Survey, { primary, replicas }: Repor
     )
   } else if (seeing('s_down') + seeing('disconnected') > 0) {
     const who = `${Math.max(seeing('s_down'), seeing('disconnected'))} of ${views.length} sentinels`
-    yield warning('primary-suspected', where, `The primary ${where} answers here, but not to ${who}.`)
+    const unled = !['leader', 'pending', undefined].includes(answer.quorum_state)
+    const text = unled ? `has no quorum, so ${who} count it as down` : `answers here, but not to ${who}`
+    yield warning('primary-suspected', where, `The primary ${where} ${text}.`)
   }
   if (seeing('failover_in_progress') > 0) yield warning('failover', null, 'A failover is in progress.')
   if (!replicas.some(({ promotable }) => promotable)) {

@@ -4,11 +4,11 @@ import { type Appliance, SERVER_PORT } from './appliance.ts'
 export function intervene(appliance: Appliance): void {
   const { primaries, sentinels, servers } = appliance
   const ready = servers.filter(({ isReady }) => isReady)
-  // The last copy of the data is on a server with priority 0.
-  const [only, other] = ready.filter(({ node }) => node.server.keyspace.keys() > 0)
-  const barred = only?.node.server.settings.replicaPriority === 0
-  if (barred && other === undefined && !primaries.includes(only)) {
-    appliance.command(only, 'CONFIG SET replica-priority 100')
+  // The last copies of the data are on servers with priority 0.
+  const copies = ready.filter(({ node }) => node.server.keyspace.keys() > 0)
+  const barred = copies.every(({ node }) => node.server.settings.replicaPriority === 0)
+  if (barred && !copies.some(server => primaries.includes(server))) {
+    for (const server of copies) appliance.command(server, 'CONFIG SET replica-priority 100')
   }
   // A server does not follow the primary, and every sentinel that knew it has lost its disk.
   const masters = sentinels.map(({ state }) => state.masters.get('m')!)

@@ -246,6 +246,7 @@ describe('a promotion', () => {
     watch.agree = true
     watch.run(1500)
     expect(watch.orders).toContain(`${B} SLAVEOF NO ONE`)
+    expect(watch.orders).not.toContain(`${B} CLIENT KILL TYPE normal`)
     watch.orders.length = 0
     return watch
   }
