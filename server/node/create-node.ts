@@ -78,7 +78,7 @@ export function createNode(
 
   const links = new Links(turns, background, replication, ports)
   replication.attach(engine, gates, links)
-  server.onBusy = links.hold
+  server.onBusy = links.pause
   server.passOn = () => replication.primary.feedAhead()
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   const { router } = gates.checks

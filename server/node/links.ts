@@ -30,7 +30,7 @@ export class Links implements ReplicationWorld {
   private readonly replication: Replication
   private readonly ports: NodePorts
   private readonly links: Set<Link>
-  private held: boolean
+  private paused: boolean
 
   constructor(turns: Turns, background: Background, replication: Replication, ports: NodePorts) {
     this.turns = turns
@@ -50,13 +50,13 @@ export class Links implements ReplicationWorld {
       },
     }
     this.links = new Set()
-    this.held = false
+    this.paused = false
   }
 
   /** Stops or resumes reading from all links: what arrives may change the data. */
-  readonly hold = (held: boolean): void => {
-    this.held = held
-    for (const link of this.links) link.pause(held)
+  readonly pause = (paused: boolean): void => {
+    this.paused = paused
+    for (const link of this.links) link.pause(paused)
   }
 
   connect(host: string, port: number, events: LinkEvents): { destroy(): void } {
@@ -88,7 +88,7 @@ export class Links implements ReplicationWorld {
     const link = new Link(this.turns, this.background, this.ports.network, { ...to, source }, events)
     this.links.add(link)
     link.onClosed = () => this.links.delete(link)
-    if (this.held) link.pause(true)
+    if (this.paused) link.pause(true)
     return link
   }
 

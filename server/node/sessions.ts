@@ -61,7 +61,7 @@ export class Sessions {
   accept(connection: Accepted, unixPath: string | null): void {
     if (!this.policy.admit(connection)) return
     if (this.early === null) return this.open(connection, unixPath)
-    const release = this.policy.limit.hold()
+    const release = this.policy.limit.reserve()
     connection.onClose(release)
     this.early.push({ connection, unixPath, release })
   }

@@ -60,7 +60,7 @@ export class Handover {
     this.strays = false
     this.patience = 0
     this.until = 0
-    pauses.holds = (client, entry, flags) => this.holds(client, entry, flags)
+    pauses.postpones = (client, entry, flags) => this.postpones(client, entry, flags)
   }
 
   get running(): boolean {
@@ -159,8 +159,8 @@ export class Handover {
     this.wiring.wake()
   }
 
-  /** See `Pauses.holds`. */
-  private holds(client: Client, entry: CommandEntry, flags: number): boolean {
+  /** See `Pauses.postpones`. */
+  private postpones(client: Client, entry: CommandEntry, flags: number): boolean {
     if (this.phase === 'none' && this.primaryPort === null) return false
     const { role, wiring } = this
     const { waiting } = wiring.engine

@@ -1,6 +1,7 @@
 /** What is logged when the link to our primary is given up. */
 
-export const TOO_MUCH_HELD = 'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
+export const TOO_MUCH_DEFERRED =
+  'The stream that waits for the end of a pause exceeds client-query-buffer-limit'
 export const ENDLESS_LINE = 'Bad protocol from MASTER: a line without end that begins with'
 export const NOT_THE_LEADER = 'MASTER is not the leader that the sync set has elected'
 export const BULK_TIMEOUT =

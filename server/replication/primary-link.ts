@@ -15,7 +15,7 @@ import { Handshake, request, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
 import { LineReader } from './line-reader.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
-import { BULK_TIMEOUT, ENDLESS_LINE, NOT_THE_LEADER, TOO_MUCH_HELD } from './link-failures.ts'
+import { BULK_TIMEOUT, ENDLESS_LINE, NOT_THE_LEADER, TOO_MUCH_DEFERRED } from './link-failures.ts'
 import { LinkRecord } from './link-record.ts'
 import { guarded } from './our-lineage.ts'
 import { type Payload, readFraming } from './payload.ts'
@@ -161,7 +161,7 @@ export class PrimaryLink {
   work(): void {
     const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.mayConnect()
     if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
-    else if (this.applier?.heldBytes) this.stream(Buffer.alloc(0), 0, 0)
+    else if (this.applier?.deferredBytes) this.stream(Buffer.alloc(0), 0, 0)
   }
 
   /** The stream is not taken until our disk accepts writes again. A failover has to be completed anyway. */
@@ -433,7 +433,7 @@ export class PrimaryLink {
     const client = this.client!
     if (this.stops()) return
     if (this.around.paused()) {
-      if (!this.applier!.hold(chunk, at, n)) this.fail(TOO_MUCH_HELD, RETRY.max)
+      if (!this.applier!.defer(chunk, at, n)) this.fail(TOO_MUCH_DEFERRED, RETRY.max)
       return
     }
     this.applier!.feed(chunk, at, n)

@@ -18,8 +18,8 @@ const ENDED = clientState.closed | clientState.closeAfterReply
 
 export class StreamApplier {
   /** Bytes that have arrived during a pause and wait for its end. */
-  heldBytes: number
-  private held: Uint8Array[]
+  deferredBytes: number
+  private deferred: Uint8Array[]
   /** Log offset after the last byte that the parser has. */
   private fed: number
   private readonly wiring: Wiring
@@ -28,8 +28,8 @@ export class StreamApplier {
   private tail: Uint8Array[]
 
   constructor(wiring: Wiring, client: Client) {
-    this.heldBytes = 0
-    this.held = []
+    this.deferredBytes = 0
+    this.deferred = []
     this.fed = wiring.server.replicationLog.end
     this.wiring = wiring
     this.client = client
@@ -38,24 +38,24 @@ export class StreamApplier {
 
   /** Log offset after the last byte that arrived. */
   get received(): number {
-    return this.fed + this.heldBytes
+    return this.fed + this.deferredBytes
   }
 
   /** Keeps `chunk[off, end)` for the next `feed`; false when that is more than a client may have waiting. */
-  hold(chunk: Uint8Array, off: number, end: number): boolean {
-    if (end > off) this.held.push(withView(copyOf(chunk, off, end - off)))
-    this.heldBytes += end - off
-    return this.heldBytes <= this.wiring.server.settings.clientQueryBufferLimitBytes
+  defer(chunk: Uint8Array, off: number, end: number): boolean {
+    if (end > off) this.deferred.push(withView(copyOf(chunk, off, end - off)))
+    this.deferredBytes += end - off
+    return this.deferredBytes <= this.wiring.server.settings.clientQueryBufferLimitBytes
   }
 
-  /** Applies what was held, and then `chunk[off, end)`, up to a divergence. */
+  /** Applies what was deferred, and then `chunk[off, end)`, up to a divergence. */
   feed(chunk: Uint8Array, off: number, end: number): void {
-    if (this.heldBytes === 0) return this.apply(chunk, off, end)
-    this.hold(chunk, off, end)
-    const { held } = this
-    this.held = []
-    this.heldBytes = 0
-    for (const bytes of held) {
+    if (this.deferredBytes === 0) return this.apply(chunk, off, end)
+    this.defer(chunk, off, end)
+    const { deferred } = this
+    this.deferred = []
+    this.deferredBytes = 0
+    for (const bytes of deferred) {
       if (this.wiring.server.divergence.command === null) this.apply(bytes, 0, bytes.length)
     }
   }

@@ -86,7 +86,7 @@ export class Handshakes {
   private placeFor(raw: Socket): (() => void) | null {
     const fd = descriptorOf(raw)
     if (!this.limit.reached(fd)) {
-      const release = this.limit.hold()
+      const release = this.limit.reserve()
       raw.once('close', release)
       return release
     }

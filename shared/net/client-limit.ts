@@ -14,7 +14,7 @@ export class ClientLimit {
   others: () => number
   private readonly store: ConfigStore
   private readonly clients: Clients
-  private readonly held: Set<() => void>
+  private readonly reserved: Set<() => void>
 
   constructor(store: ConfigStore, clients: Clients, descriptors: DescriptorLimit, onRejected: () => void) {
     this.descriptors = descriptors
@@ -22,19 +22,19 @@ export class ClientLimit {
     this.others = () => 0
     this.store = store
     this.clients = clients
-    this.held = new Set()
+    this.reserved = new Set()
   }
 
   /** Whether there is no place for the connection that was just accepted with this descriptor. */
   reached(fd: number): boolean {
-    const taken = this.clients.byId.size + this.held.size + this.others()
+    const taken = this.clients.byId.size + this.reserved.size + this.others()
     return taken >= this.store.number('maxclients') || this.descriptors.scarce(fd)
   }
 
   /** Takes a place until the returned function is first called. */
-  hold(): () => void {
-    const release = (): void => void this.held.delete(release)
-    this.held.add(release)
+  reserve(): () => void {
+    const release = (): void => void this.reserved.delete(release)
+    this.reserved.add(release)
     return release
   }
 }

@@ -179,7 +179,7 @@ export class Checks {
   }
 
   /** Whether the request has to wait for keys that MIGRATE is moving to another server. */
-  held(client: Client, entry: CommandEntry, args: Args): boolean {
+  awaitsKeys(client: Client, entry: CommandEntry, args: Args): boolean {
     const { migratingKeys } = this.server
     if (migratingKeys.size === 0 || client.has(clientState.replica | clientState.master)) return false
     return migratingKeys.blocks(client, entry, args)

@@ -97,7 +97,7 @@ export class Gates {
   check(client: Client, entry: CommandEntry, args: Args): Verdict {
     const { checks } = this
     const flags = demandsOf(client, entry, args, this.ownDemands)
-    if (this.server.pauses.holds(client, entry, flags)) return 'postpone'
+    if (this.server.pauses.postpones(client, entry, flags)) return 'postpone'
     const redirect = checks.redirect(client, flags)
     // While a failover runs, the other server may send the client back.
     const pauses = redirect === null ? checks.mustPause(client, flags) : this.server.pauses.has('failover')
@@ -123,7 +123,7 @@ export class Gates {
     const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
     if (withoutQuorum !== null) return withoutQuorum
     if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name)) return 'queue'
-    return checks.held(client, entry, args) ? 'postpone' : 'run'
+    return checks.awaitsKeys(client, entry, args) ? 'postpone' : 'run'
   }
 
   /** The error that a client's write would get now, or null. Nothing is evicted to find out. */

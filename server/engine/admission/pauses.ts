@@ -35,7 +35,7 @@ export class Pauses {
    * Whether a request with these demands must wait for a handover, paused or not; set by replication. Every
    * request is asked about on a replica, and while `deferring`.
    */
-  holds: (client: Client, entry: CommandEntry, flags: number) => boolean
+  postpones: (client: Client, entry: CommandEntry, flags: number) => boolean
   /** True between `defer` and `enforce`. */
   deferring: boolean
   /** The server itself must add nothing to the log, although requests are not paused. */
@@ -47,7 +47,7 @@ export class Pauses {
     this.until = 0
     this.all = false
     this.changed = () => {}
-    this.holds = () => false
+    this.postpones = () => false
     this.deferring = false
     this.frozen = false
     this.state = state

@@ -105,7 +105,7 @@ export class ScriptChecks {
     const { checks, server } = this
     if (server.loading) return null
     const error = routeCall(checks.router!, client, entry, args, terms)
-    if (error !== null || !checks.held(client, entry, args)) return error
+    if (error !== null || !checks.awaitsKeys(client, entry, args)) return error
     return '-TRYAGAIN Script attempted to access an undeclared key that is being migrated'
   }
 
