@@ -53,7 +53,7 @@ export class Link {
   private ended: boolean
   private ready: boolean
   /** Replies still expected during login, in order. */
-  private readonly greeting: ('auth' | 'setname' | 'subscribe')[]
+  private readonly greeting: ('auth' | 'setinfo' | 'setname' | 'subscribe')[]
 
   constructor(open: OpenLink, events: LinkEvents, ports: LinkPorts, options: LinkOptions) {
     this.open = open
@@ -117,7 +117,7 @@ export class Link {
       this.greeting.push('auth')
       requests.push(user === null ? [authCommand, pass] : [authCommand, user, pass])
     }
-    this.greeting.push('setname', 'setname')
+    this.greeting.push('setinfo', 'setname')
     requests.push([clientCommand, 'SETINFO', 'LIB-NAME', SENTINEL_LIBRARY])
     requests.push([clientCommand, 'SETNAME', clientName])
     if (kind === 'pubsub') {
@@ -145,7 +145,7 @@ export class Link {
     else this.answered(reply)
   }
 
-  private greeted(step: 'auth' | 'setname' | 'subscribe', reply: Reply): void {
+  private greeted(step: 'auth' | 'setinfo' | 'setname' | 'subscribe', reply: Reply): void {
     const error = errorText(reply)
     if (error !== null && step === 'auth') this.events.authRefused(error)
     if (error !== null && step === 'subscribe') {

@@ -17,6 +17,8 @@ const INDEX_MAX = 2n ** 31n - 1n
 
 /** Their commands work on the selected database, and so does every command that has keys. */
 const OF_DATA = ['@keyspace', '@read', '@write']
+/** These move the keys of slots. */
+const OF_SLOTS = ['cluster|migrateslots', 'cluster|cancelslotmigrations']
 
 /** Immutable; `alldbs` needs no such object. */
 export class DatabaseList {
@@ -48,7 +50,7 @@ export class DatabaseList {
       const index = args.integer(at)
       if (index >= 0 && index < count && !this.allowed.has(index)) return at
     }
-    if (entry.name === 'swapdb' || !usesData(entry)) return -1
+    if (entry.name === 'swapdb' || !(usesData(entry) || OF_SLOTS.includes(entry.name))) return -1
     const all = entry.name === 'flushall' || selected === EVERY_DATABASE
     return (all ? this.hasFirst(count) : this.allowed.has(selected)) ? -1 : 0
   }

@@ -153,6 +153,11 @@ export class AofWriter implements LogReader {
     return this.syncing
   }
 
+  /** A new file's first lines count too: they have the offset of its base. */
+  private get isUnsynced(): boolean {
+    return this.durable < this.written || this.synced.size < this.size
+  }
+
   private get always(): boolean {
     return this.server.settings.appendfsync === 'always' || this.server.confirmation.quorumSyncs
   }
@@ -315,7 +320,7 @@ export class AofWriter implements LogReader {
     if (this.durable === this.written || this.events.syncsPaused()) this.target = limit
     const upTo = Math.min(this.target, limit)
     if (this.written < upTo) this.write(this.replicationLog.read(this.written, upTo - this.written), true)
-    else if (this.durable < this.written && !this.events.syncsPaused()) this.sync()
+    else if (this.isUnsynced && !this.events.syncsPaused()) this.sync()
     else this.settle()
   }
 
@@ -325,7 +330,7 @@ export class AofWriter implements LogReader {
     const turns = next !== null && this.written === next.at
     const flushed = flushing !== null && this.written >= flushing.at
     if ((!turns && !flushed) || this.syncing) return
-    if (this.durable < this.written || this.synced.size < this.size) this.sync()
+    if (this.isUnsynced) this.sync()
     else if (turns) this.turnOver(next)
     else this.endFlush(null)
   }

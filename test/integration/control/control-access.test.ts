@@ -8,7 +8,7 @@ import { plain, show } from '../../support/reply.ts'
 import { startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const DATA = ['slowlog', 'clients', 'big-keys', 'hot-keys', 'config', 'events', 'events/stream']
-const STATE = ['topology', 'replication', 'persistence', 'latency']
+const STATE = ['topology', 'replication', 'persistence', 'quorum', 'latency']
 
 const port = await freePort()
 const server = await startHoldfast({ args: ['--control-port', String(port)], openFiles: 200 })
@@ -181,5 +181,5 @@ test('a sentinel with a password shows its page and the topology, but not its se
   expect(await status('/api/v1/config', {}, at)).toBe(401)
   const config = JSON.parse(await text(get('/api/v1/config', login, at)))
   expect(config).toMatchObject({ requirepass: '(hidden)', masterauth: '(hidden)' })
-  expect(JSON.stringify(config)).not.toMatch(/hush|secret/)
+  expect(Object.values(config).join()).not.toMatch(/hush|secret/)
 })

@@ -10,6 +10,8 @@ import { SystemNetwork } from '../../../../shared/io/network.ts'
 import { SystemTimers } from '../../../../shared/io/timers.ts'
 
 const NO_LIMIT = { scarce: () => false, exhausted: () => false }
+/** The replies to CLIENT SETINFO, which Redis 7.0 does not know, and CLIENT SETNAME. */
+const NAMED = ['-ERR unknown subcommand\r\n', '+OK\r\n']
 const servers: Server[] = []
 const links: Link[] = []
 
@@ -99,10 +101,12 @@ function open(
 }
 
 test('it names itself, then carries requests; the last reply of each counts', async () => {
-  const { heard, handle } = answering('+OK\r\n', '+OK\r\n', '+QUEUED\r\n', '*1\r\n+OK\r\n', '-ERR x\r\n')
+  const { heard, handle } = answering(...NAMED, '+OK\r\n', '+QUEUED\r\n', '*1\r\n+OK\r\n', '-ERR x\r\n')
   const [link, told] = open(await serve(handle))
   expect(await told.next(/^up/)).toBe('up 127.0.0.1')
-  expect(heard[0]).toBe('*3\r\n$6\r\nCLIENT\r\n$7\r\nSETNAME\r\n$14\r\nsentinel-x-cmd\r\n')
+  expect(heard[0]!.match(/^[^*$\r\n].*/gm)!.join(' ')).toBe(
+    'CLIENT SETINFO LIB-NAME holdfast-sentinel CLIENT SETNAME sentinel-x-cmd',
+  )
   link.send({ type: 'send', link: 1, request: 7, commands: [['MULTI'], ['SLAVEOF', 'NO', 'ONE'], ['EXEC']] })
   link.send({ type: 'send', link: 1, request: 8, commands: [['NOSUCH']] })
   expect(await told.next(/^reply 8/)).toBe('reply 8 {"error":"ERR x"}')
@@ -110,7 +114,7 @@ test('it names itself, then carries requests; the last reply of each counts', as
 })
 
 test('a password that is refused is told, and the link goes on', async () => {
-  const { heard, handle } = answering('-ERR AUTH called without any password\r\n', '+OK\r\n')
+  const { heard, handle } = answering('-ERR AUTH called without any password\r\n', ...NAMED)
   const [, told] = open(await serve(handle), { user: 'me', pass: 'secret', authCommand: 'LOGIN' })
   await told.next(/^up/)
   expect(told.events[0]).toBe('auth ERR AUTH called without any password')
@@ -122,7 +126,7 @@ test('a subscriber hears hellos and nothing else', async () => {
   const subscribed = `*3\r\n$9\r\nsubscribe\r\n${channel}:1\r\n`
   const others = '*3\r\n$7\r\nmessage\r\n$1\r\nx\r\n$1\r\ny\r\n:3\r\n'
   const { handle } = answering(
-    '+OK\r\n',
+    ...NAMED,
     `${subscribed}${others}*3\r\n$7\r\nmessage\r\n${channel}$2\r\nhi\r\n`,
   )
   const [, told] = open(await serve(handle), { kind: 'pubsub' })
@@ -131,7 +135,7 @@ test('a subscriber hears hellos and nothing else', async () => {
 })
 
 test('a subscriber that is refused is down', async () => {
-  const { handle } = answering('+OK\r\n', '-NOAUTH Authentication required.\r\n')
+  const { handle } = answering(...NAMED, '-NOAUTH Authentication required.\r\n')
   const [, told] = open(await serve(handle), { kind: 'pubsub' })
   expect(await told.next(/^down/)).toBe('down NOAUTH Authentication required. false')
 })
@@ -149,7 +153,7 @@ test('a peer that says nothing is given up in time', async () => {
 })
 
 test('a peer that hangs up ends the link once', async () => {
-  const { handle } = answering('+OK\r\n')
+  const { handle } = answering(...NAMED)
   const port = await serve(socket => {
     handle(socket)
     socket.on('data', () => socket.end())
@@ -162,7 +166,7 @@ test('a peer that hangs up ends the link once', async () => {
 
 test.each([
   ['HTTP/1.1 400 Bad Request\r\n\r\n', /^down Protocol error/],
-  ['+OK\r\n+OK\r\n', /^down Protocol error: a reply that nobody asked for/],
+  ['+OK\r\n+OK\r\n+OK\r\n', /^down Protocol error: a reply that nobody asked for/],
 ])('nonsense ends it: %j', async (said, expected) => {
   const [, told] = open(await serve(answering(said).handle))
   await told.next(expected)
@@ -176,7 +180,7 @@ test('a closed link is silent', async () => {
 })
 
 test('host names are looked up, if they may be', async () => {
-  const port = await serve(answering('+OK\r\n').handle)
+  const port = await serve(answering(...NAMED).handle)
   const names = new Names(async name => {
     if (name === 'here') return '127.0.0.1'
     throw new Error('ENOTFOUND')
