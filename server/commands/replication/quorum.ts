@@ -21,6 +21,12 @@ const acceptLoss = command<NodeContext>({
     if (!quorum.enforced) return reply.error(OFF)
     if (quorum.state === 'leader')
       return reply.error('ERR this server has a quorum: there is no loss to accept')
+    // Its members would take the new set for that of another deployment.
+    if (!quorum.governs && quorum.state !== 'outsider') {
+      return reply.error(
+        'ERR this server knows no sync set: run this on a member, or lower quorum-min-servers',
+      )
+    }
     const { leader } = quorum.follower
     if (leader !== null) {
       return reply.error(

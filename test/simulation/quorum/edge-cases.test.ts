@@ -232,6 +232,13 @@ describe('writes go on', () => {
 })
 
 describe('the sync set', () => {
+  test('gets no rival from ACCEPT-LOSS on an empty server that has not heard of it', () => {
+    const it = new Trio()
+    const empty = it.world.boot('10.0.1.9', 'quorum-writes receipt')
+    it.world.run(100)
+    expect(it.ask(empty, 'QUORUM ACCEPT-LOSS')).toMatch(/^-ERR this server knows no sync set/)
+  })
+
   test('takes back a removed member that has promised a later epoch to itself', () => {
     const it = new Trio('quorum-writes receipt', 4)
     const [a, , , d] = it.servers
