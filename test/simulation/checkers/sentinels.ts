@@ -42,10 +42,12 @@ export class SentinelChecker {
   stepped(node: SentinelNode, actions: readonly Action[]): void {
     this.checks++
     // The step that confirms a handover announces the configuration before saving it; its epoch is on disk.
+    const unsaved = node.state.saving.settled < node.state.saving.asked
     const early =
       actions.some(({ type }) => type === 'persist') &&
       [...node.state.masters.values()].some(
-        ({ handover, configEpoch }) => handover !== 'no' && configEpoch !== this.held.get(node.host)?.config,
+        ({ handover, configEpoch }) =>
+          handover !== 'no' && (unsaved || configEpoch !== this.held.get(node.host)?.config),
       )
     for (const action of actions) {
       if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
