@@ -41,13 +41,12 @@ export class SentinelChecker {
 
   stepped(node: SentinelNode, actions: readonly Action[]): void {
     this.checks++
-    // The step that confirms a handover announces the configuration before saving it; its epoch is on disk.
-    const unsaved = node.state.saving.settled < node.state.saving.asked
+    // A handover announces the configuration before saving it; its epoch is on disk.
+    const { masters, saving } = node.state
     const early =
-      actions.some(({ type }) => type === 'persist') &&
-      [...node.state.masters.values()].some(
-        ({ handover, configEpoch }) =>
-          handover !== 'no' && (unsaved || configEpoch !== this.held.get(node.host)?.config),
+      saving.settled < saving.asked &&
+      [...masters.values()].some(
+        ({ handover, failoverState }) => handover !== 'no' && failoverState === 'reconf_slaves',
       )
     for (const action of actions) {
       if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
