@@ -75,12 +75,8 @@ export class Commit {
     const rule = this.rule!
     const offset = rule.isLogged() ? this.log.end : Number.POSITIVE_INFINITY
     waiter.uncommitted++
-    if (
-      this.pieces.push({ waiter, keeper, logged, offset, since: rule.now() }) === 1 ||
-      offset > this.log.end
-    ) {
-      rule.began()
-    }
+    this.pieces.push({ waiter, keeper, logged, offset, since: rule.now() })
+    if (this.pieces.length === 1 || offset > this.log.end) rule.began()
   }
 
   advance(offset: number): void {

@@ -200,10 +200,11 @@ export class Confirmation {
 
   /** A piece has waited for the quorum; the file has rarely been slower. */
   committed(keeper: Keeper, logged: number): void {
-    const offset = this.syncsEach ? Math.min(this.commit.offset, this.log.committed) : logged
+    const committed = Math.min(this.commit.offset, this.log.committed)
+    const offset = this.syncsEach ? Math.max(committed, logged) : logged
     const follows = this.held.some(reply => reply.keeper === keeper)
-    if (Math.max(offset, logged) <= this.confirmed && !follows) keeper.release()
-    else this.held.push({ keeper, offset: Math.max(offset, logged), logged })
+    if (offset <= this.confirmed && !follows) keeper.release()
+    else this.held.push({ keeper, offset, logged })
   }
 
   /** Must be called a few times a second: gives up held replies when the disk has failed for too long. */
