@@ -1,5 +1,5 @@
 /*
- * A cluster on one machine for the objects that the chart renders: StatefulSets as processes
+ * Kubernetes on one machine for the objects that the chart renders: StatefulSets as processes
  * (pod-process.ts), Services as proxies that select their pods by label and readiness, host names, volumes
  * that are kept when pods are deleted, an API. Each pod has its own address, and a new one each time it is
  * created.
@@ -20,7 +20,7 @@ const namespace = 'default'
 const PROXY_SYNC_MS = 1000
 /** A look at the cluster may open a connection to every pod. */
 const POLL_MS = 100
-const clusters = new Set<Cluster>()
+const clusters = new Set<Kubernetes>()
 
 interface StatefulSet {
   serviceName: string
@@ -35,7 +35,7 @@ interface ServiceSpec {
   ports: { name: string; port: number; targetPort: string }[]
 }
 
-export class Cluster {
+export class Kubernetes {
   readonly pods: Map<string, PodProcess>
   readonly api: ApiServer
   readonly hostsPath: string

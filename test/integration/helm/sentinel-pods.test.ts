@@ -1,57 +1,27 @@
 /*
- * The chart's pods as local processes, with their own commands, configurations, probes and signals:
- * installed, killed, updated, scaled, restarted from old volumes, with and without the Kubernetes API. An
- * application writes through the primary's Service all the time; the test prints how long it waited and what
- * was lost.
+ * The chart's servers and sentinels as local processes, with their own commands, configurations, probes and
+ * signals: installed, killed, updated, scaled, restarted from old volumes, with and without the Kubernetes
+ * API. An application writes through the primary's Service all the time; the test prints how long it waited
+ * and what was lost.
  */
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Conversation, type Peer } from '../../../shared/io/conversation.ts'
-import { freePort } from '../../support/free-port.ts'
-import { Cluster } from '../../support/kubernetes/cluster.ts'
+import { Kubernetes } from '../../support/kubernetes/kubernetes.ts'
 import { find, type Manifest, render, type Values } from '../../support/kubernetes/manifest.ts'
 import type { PodProcess } from '../../support/kubernetes/pod-process.ts'
 import { ServiceLoad } from '../../support/kubernetes/service-load.ts'
+import { password, sentinelValues } from './pod-values.ts'
 
-const password = 'a "password" of the test'
 const label = 'holdfast.io/role'
 const domain = 'default.svc.cluster.local'
 
 let values: Values
-let cluster: Cluster
+let cluster: Kubernetes
 let load: ServiceLoad
 /** Another application, which asks the sentinels for the primary. */
 let informed: ServiceLoad
-
-async function chooseValues(): Promise<Values> {
-  const [server, control, sentinel, sentinelControl] = await Promise.all([
-    freePort(),
-    freePort(),
-    freePort(),
-    freePort(),
-  ])
-  return {
-    listen: '$(POD_IP)',
-    'auth.password': password,
-    'auth.usersSecret': 'users',
-    'server.port': server,
-    'server.primaryPort': await freePort(),
-    'server.controlPort': control,
-    'sentinel.port': sentinel,
-    'sentinel.controlPort': sentinelControl,
-    'services.primary.port': server,
-    'services.replica.port': server,
-    'services.sentinel.port': sentinel,
-    'server.probes.readinessPeriodSeconds': 1,
-    'server.probes.readinessFailureThreshold': 2,
-    // On a machine that runs other tests, a server may not respond for a second.
-    'sentinel.downAfterMilliseconds': 2500,
-    'server.config.replica-lineage-guard-seconds': 20,
-    'server.config.warm-up': 'no',
-    'server.config.quorum-timeout': 60_000,
-  }
-}
 
 /** The objects that the chart renders, and the Secret that they refer to. */
 function manifest(): Manifest {
@@ -61,16 +31,6 @@ function manifest(): Manifest {
     'sentinel.acl': acl('user shop on >sesame +sentinel|get-master-addr-by-name'),
   }
   return [...render(values), { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'users' }, data }]
-}
-
-/** As cert-manager would create it: the chart creates none unless it has access to a cluster. */
-const pem = (name: string) =>
-  readFileSync(join(import.meta.dirname, '../../support/kubernetes', name)).toString('base64')
-const certificate = {
-  apiVersion: 'v1',
-  kind: 'Secret',
-  metadata: { name: 'holdfast-tls' },
-  data: { 'tls.crt': pem('api-cert.pem'), 'tls.key': pem('api-key.pem'), 'ca.crt': pem('api-cert.pem') },
 }
 
 async function ask(pod: PodProcess, ...words: string[]): Promise<unknown> {
@@ -216,8 +176,8 @@ async function upgrade(): Promise<void> {
 }
 
 beforeAll(async () => {
-  values = await chooseValues()
-  cluster = new Cluster(manifest())
+  values = await sentinelValues()
+  cluster = new Kubernetes(manifest())
 })
 
 // Each test continues with the state that the last one left.
@@ -496,39 +456,4 @@ test('the hook lets an upgrade go on if it cannot move the primary', async () =>
   const { code, output } = await cluster.runOnce(find(hook, 'Pod', 'holdfast-primary-last'))
   expect(output).toContain('The upgrade goes on')
   expect(code).toBe(0)
-})
-
-test('with TLS and quorum writes helm test gets everywhere, and a new password needs no pause', async () => {
-  const own = { 'server.quorumWrites': 'receipt', 'tls.enabled': true }
-  const values = { ...(await chooseValues()), 'auth.usersSecret': '', 'auth.controlToken': 'token', ...own }
-  const make = (changed: Values) => [...render({ ...values, ...changed }), certificate]
-  const secure = new Cluster(make({}))
-  const passes = async () => {
-    const { code, output } = await secure.runOnce(find(secure.manifest, 'Pod', 'holdfast-check'))
-    expect(output).not.toContain('FAILED')
-    expect(code, secure.report()).toBe(0)
-  }
-  try {
-    await secure.install()
-    await secure.untilReady('holdfast')
-    await passes()
-    const sets = ['holdfast-sentinel', 'holdfast']
-    const [sentinel] = secure.podsOf('holdfast-sentinel')
-    const change = ['node', '/app/kubernetes/main.js', 'password']
-    expect(sentinel!.exec(change, 'an "other" one\n')).toContain('All take the new password')
-    secure.manifest = make({ 'auth.password': 'an "other" one' })
-    // Pods that were started with the old password serve applications that already have the new one.
-    await passes()
-    for (const set of sets) {
-      for (const { name } of secure.podsOf(set).reverse()) {
-        await secure.replace(name)
-        await secure.untilReady(set)
-      }
-    }
-    await passes()
-    const [pod] = secure.podsOf('holdfast')
-    expect(pod!.exec(change, '')).toContain('as one line of input')
-  } finally {
-    await secure.close()
-  }
 })
