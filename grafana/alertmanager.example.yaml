@@ -23,6 +23,10 @@ inhibit_rules:
   - source_matchers: [alertname="HoldfastDown"]
     target_matchers: [alertname=~"HoldfastSentinelSeesReplicaDown|HoldfastSentinelMissing|HoldfastNoReplica"]
     equal: [namespace]
+  # While a cluster is down, none of its nodes is ready.
+  - source_matchers: [alertname="HoldfastClusterDown"]
+    target_matchers: [alertname=~"HoldfastNotReady|HoldfastErrorReplies"]
+    equal: [namespace, job]
   # More than a few failovers, each of which is told too.
   - source_matchers: [alertname="HoldfastFailoversRepeated"]
     target_matchers: [alertname="HoldfastFailover"]

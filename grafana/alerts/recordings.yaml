@@ -7,7 +7,12 @@ groups:
           sum by (namespace, job) (
             (redis_instance_info{role="master"} or 0 * redis_instance_info{role="slave"})
             and on (namespace, job, instance) holdfast_build_info
+            unless on (namespace, job, instance) holdfast_cluster_node_info
           )
+      - record: "instance:holdfast_shard:info"
+        expr: |-
+          group by (namespace, job, instance, shard_id) (holdfast_cluster_node_info)
+          or on (namespace, job, instance) group by (namespace, job, instance) (holdfast_build_info)
       - record: "namespace_job_master:holdfast_ckquorum:min"
         expr: |-
           min by (namespace, job, master_name) (
@@ -28,7 +33,7 @@ groups:
           and on (namespace, job, instance) holdfast_build_info
       - record: "instance:holdfast_error_replies:ratio_rate5m"
         expr: |-
-          sum without (err) (rate(redis_errors_total[5m]))
+          sum without (err) (rate(redis_errors_total{err!~"MOVED|ASK"}[5m]))
           / (rate(redis_commands_processed_total[5m]) > 0)
           and on (namespace, job, instance) holdfast_build_info
       - record: "instance:holdfast_hits:ratio_rate5m"

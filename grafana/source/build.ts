@@ -6,17 +6,19 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Document, visit } from 'yaml'
 import { buildDashboard } from './dashboard.ts'
+import { clusterDashboard } from './dashboards/cluster.ts'
 import { overview } from './dashboards/overview.ts'
 import { persistenceMemory } from './dashboards/persistence-memory.ts'
 import { replicationFailover } from './dashboards/replication-failover.ts'
 import { availability, performance } from './rules/availability.ts'
+import { cluster } from './rules/cluster.ts'
 import { memory, persistence } from './rules/data.ts'
 import { quorumWrites } from './rules/quorum.ts'
 import { recordings } from './rules/recording.ts'
 import { replication, sentinels } from './rules/replication.ts'
 import { type Alert, expression } from './rules/rule.ts'
 
-export const dashboards = [overview, replicationFailover, persistenceMemory]
+export const dashboards = [overview, replicationFailover, persistenceMemory, clusterDashboard]
 
 export const alertGroups = [
   availability,
@@ -24,6 +26,7 @@ export const alertGroups = [
   replication,
   quorumWrites,
   sentinels,
+  cluster,
   persistence,
   memory,
 ]

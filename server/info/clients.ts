@@ -8,7 +8,11 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
     s => s.clients.connected,
     gauge('redis_connected_clients', 'Client connections, replicas not counted.'),
   ),
-  field('cluster_connections', s => s.context.node.cluster?.bus.connectionCount ?? 0),
+  field(
+    'cluster_connections',
+    s => s.context.node.cluster?.bus.connectionCount ?? 0,
+    gauge('redis_cluster_connections', 'Links of the cluster bus.'),
+  ),
   field(
     'maxclients',
     s => s.server.settings.maxclients,

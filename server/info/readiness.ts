@@ -25,6 +25,8 @@ export interface Condition {
   primary: PrimaryInfo | null
   /** Why it cannot do its part in quorum writes; null if it can, or has none. */
   outsideQuorum: string | null
+  /** Whether it is a node of a cluster, and answers CLUSTERDOWN. */
+  clusterDown: boolean
 }
 
 export function conditionOf({ context, server, replication, primary }: Subject): Condition {
@@ -38,6 +40,7 @@ export function conditionOf({ context, server, replication, primary }: Subject):
     servesStale: settings.replicaServeStaleData,
     primary,
     outsideQuorum: outsideQuorum(context.node.quorum),
+    clusterDown: context.node.cluster?.topology.isUp === false,
   }
 }
 
@@ -58,6 +61,7 @@ export function serverReadiness(condition: Condition): Readiness {
   if (condition.shuttingDown) return no('shutting down')
   if (condition.loading) return no('loading the dataset in memory')
   if (paused === 'all') return no('all commands are paused')
+  if (condition.clusterDown) return no('the cluster is down')
   if (primary === null) {
     if (paused === 'writes') return no('writes are paused')
     const refusal = writesRefused ?? outsideQuorum
@@ -79,15 +83,19 @@ const SUPERSEDED: readonly QuorumState[] = ['isolated', 'outsider']
 /**
  * Any other primary gets clients whatever it refuses or delays: no other server can take them, and they need
  * it to read, and to delete what fills it. A replica gets them while it answers reads with its primary's
- * data.
+ * data. In a cluster, a primary without slots has nothing to serve; and a node keeps its clients while the
+ * cluster is down, because all nodes would lose them at once.
  */
 export function serverServing(subject: Subject): Readiness {
-  const condition = conditionOf(subject)
+  const condition = { ...conditionOf(subject), clusterDown: false }
   const { role, primary, paused } = condition
   const yes = (reason: string): Readiness => ({ ready: true, role, reason })
   const readiness = serverReadiness(condition)
   if (condition.shuttingDown || condition.loading) return readiness
   if (SUPERSEDED.includes(subject.context.node.quorum.state)) return readiness
+  if (primary === null && subject.context.node.cluster?.topology.myself.slotCount === 0) {
+    return { ready: false, role, reason: 'it has no slots, and follows no primary' }
+  }
   if (primary === null) return yes(writeError(subject) ?? readiness.reason)
   if (readiness.ready || paused === 'all' || primary.syncInProgress) return readiness
   // All replicas lose their link when the primary dies; replica-serve-stale-data says whether reads go on.

@@ -1,10 +1,10 @@
 /** All INFO fields of the server, in the sections and the order of INFO. */
 
-import { field, type InfoField } from '../../shared/info/field.ts'
 import type { Section } from '../../shared/info/info.ts'
 import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
 import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
+import { CLUSTER } from './cluster.ts'
 import { MEMORY } from './memory.ts'
 import { PERSISTENCE } from './persistence.ts'
 import { CPU, SERVER } from './process.ts'
@@ -13,10 +13,6 @@ import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
-
-const CLUSTER: readonly InfoField<Subject>[] = [
-  field('cluster_enabled', s => s.server.store.bool('cluster-enabled')),
-]
 
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, fields: [...SERVER, ...READINESS] },

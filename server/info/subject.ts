@@ -33,6 +33,7 @@ export class Subject {
   private counted: ClientCounts | null
   private scripted: ScriptingUsage | null
   private called: CommandEntry[] | null
+  private reported: ReadonlyMap<string, string> | null
 
   constructor(context: NodeContext) {
     const { server } = context
@@ -46,6 +47,7 @@ export class Subject {
     this.counted = null
     this.scripted = null
     this.called = null
+    this.reported = null
   }
 
   get memory(): MemoryUse {
@@ -71,6 +73,11 @@ export class Subject {
     }))
   }
 
+  /** The fields of CLUSTER INFO; none without cluster mode. */
+  get clusterInfo(): ReadonlyMap<string, string> {
+    return (this.reported ??= fieldsOf(this.context.node.cluster?.info() ?? ''))
+  }
+
   get replicas(): ReplicaInfo[] {
     return replicaInfo(this.replication)
   }
@@ -79,6 +86,10 @@ export class Subject {
   get primary(): PrimaryInfo | null {
     return primaryInfo(this.replication)
   }
+}
+
+function fieldsOf(text: string): Map<string, string> {
+  return new Map(text.matchAll(/^(.+):(.+)\r$/gm).map(([, name, value]) => [name!, value!]))
 }
 
 function countClients({ clients }: Server): ClientCounts {

@@ -1,31 +1,35 @@
 /* Alerts about quorum writes. With the mode off, servers export none of these series. */
 import { type Alert, type Group, target } from './rule.ts'
 
-const ofJob = (metric: string) => `max by (namespace, job) (${metric})`
+/** The labels of a sync set: a deployment has one, a cluster one in each shard. */
+const set = 'namespace, job, shard_id'
+const ofSet = (metric: string) =>
+  `max by (${set}) (${metric} * on (${target}) group_left (shard_id) instance:holdfast_shard:info)`
+const named = '{{ $labels.job }}{{ with $labels.shard_id }} (shard {{ . }}){{ end }}'
 
 export const quorumWrites: Group<Alert> = {
   name: 'holdfast-quorum-writes',
   rules: [
     {
       name: 'HoldfastNoLeader',
-      of: ofJob('holdfast_quorum_lease_seconds'),
+      of: ofSet('holdfast_quorum_lease_seconds'),
       when: '== 0',
-      and: [`on (namespace, job) ${ofJob('holdfast_quorum_members')} > 0`],
+      and: [`on (${set}) ${ofSet('holdfast_quorum_members')} > 0`],
       for: '30s',
       severity: 'critical',
       component: 'availability',
-      summary: 'The sync set of {{ $labels.job }} has no leader',
+      summary: `The sync set of ${named} has no leader`,
       description: 'Requests get NOREPLICAS: most members are down, cut off, or may have lost writes.',
     },
     {
       name: 'HoldfastNoSyncSet',
-      of: ofJob('holdfast_quorum_members'),
+      of: ofSet('holdfast_quorum_members'),
       when: '== 0',
       // A rolling restart that switches the mode on takes some minutes.
       for: '15m',
       severity: 'warning',
       component: 'replication',
-      summary: '{{ $labels.job }} is set to quorum writes, but has no sync set',
+      summary: `${named} is set to quorum writes, but has no sync set`,
       description: 'Writes are still asynchronous (pending), or refused (forming).',
     },
     {

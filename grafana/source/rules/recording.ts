@@ -2,7 +2,7 @@
  * Expressions that alerts and other people's dashboards would compute repeatedly, with names as Prometheus
  * recommends.
  */
-import { type Group, ours, type Recording } from './rule.ts'
+import { type Group, ours, type Recording, target, unlessCluster } from './rule.ts'
 
 const p99 = (histogram: string, window: string, without = '') => {
   const rate = `rate(${histogram}_bucket[${window}])`
@@ -14,11 +14,18 @@ export const recordings: Group<Recording>[] = [
     name: 'holdfast-recordings',
     rules: [
       {
-        // 0 when there are only replicas; no value when there is no server at all.
+        // 0 when there are only replicas; no value when there is no server at all, nor for a cluster.
         record: 'namespace_job:holdfast_primaries:sum',
         expr:
           'sum by (namespace, job) (\n  (redis_instance_info{role="master"} or 0 * redis_instance_info{role="slave"})\n' +
-          '  and on (namespace, job, instance) holdfast_build_info\n)',
+          `  and on (${target}) holdfast_build_info\n  ${unlessCluster}\n)`,
+      },
+      {
+        // 1 for every process, with the label shard_id on the nodes of a cluster.
+        record: 'instance:holdfast_shard:info',
+        expr:
+          `group by (${target}, shard_id) (holdfast_cluster_node_info)\n` +
+          `or on (${target}) group by (${target}) (holdfast_build_info)`,
       },
       {
         record: 'namespace_job_master:holdfast_ckquorum:min',
@@ -37,7 +44,9 @@ export const recordings: Group<Recording>[] = [
       {
         record: 'instance:holdfast_error_replies:ratio_rate5m',
         expr: ours(
-          'sum without (err) (rate(redis_errors_total[5m]))\n/ (rate(redis_commands_processed_total[5m]) > 0)',
+          // The redirects of a cluster are no failures.
+          'sum without (err) (rate(redis_errors_total{err!~"MOVED|ASK"}[5m]))\n' +
+            '/ (rate(redis_commands_processed_total[5m]) > 0)',
         ),
       },
       {

@@ -76,6 +76,7 @@ export const replication: Group<Alert> = {
       shared: true,
       when: '== 0',
       and: [`on (${target}) redis_instance_info{role="master"}`],
+      withoutCluster: true,
       for: '5m',
       severity: 'critical',
       component: 'replication',

@@ -23,10 +23,19 @@ export interface Alert {
   shared?: boolean
   /** Further expressions that must each have a series: `and on (...) x`, written without `and`. */
   and?: string[]
+  /** Whether it does not apply to the nodes of a cluster, which have an alert of their own. */
+  withoutCluster?: boolean
   for: string
   severity: Severity
   /** The label for routing. */
-  component: 'availability' | 'replication' | 'sentinel' | 'persistence' | 'memory' | 'performance'
+  component:
+    | 'availability'
+    | 'replication'
+    | 'sentinel'
+    | 'cluster'
+    | 'persistence'
+    | 'memory'
+    | 'performance'
   /** One line, with the labels of the series in it. */
   summary: string
   /** The consequences for users of the data. */
@@ -44,6 +53,9 @@ export const target = 'namespace, job, instance'
 /** Only series of our processes, because others export the same redis_ names through the common exporter. */
 const fromUs = `on (${target}) holdfast_build_info`
 
+/** Removes the series of cluster nodes from what precedes it. */
+export const unlessCluster = `unless on (${target}) holdfast_cluster_node_info`
+
 export function ours(expr: string): string {
   return `${expr}\nand ${fromUs}`
 }
@@ -52,7 +64,8 @@ export function ours(expr: string): string {
  * In PromQL, arithmetic binds tighter than comparison, and comparison tighter than `and`, so no parentheses
  * are needed.
  */
-export function expression({ of, when, shared = false, and = [] }: Alert): string {
+export function expression({ of, when, shared = false, and = [], withoutCluster = false }: Alert): string {
   const compared = when === 'absent' ? `absent(${of})` : `${of} ${when}`
-  return [compared, ...(shared ? [fromUs] : []), ...and].join('\nand ')
+  const all = [compared, ...(shared ? [fromUs] : []), ...and].join('\nand ')
+  return withoutCluster ? `${all}\n${unlessCluster}` : all
 }

@@ -99,6 +99,7 @@ spec:
 {{- end }}
 {{- if .Values.metrics.dashboards.enabled }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
+{{- if ne (base $path) "cluster.json" }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -112,5 +113,6 @@ metadata:
 data:
   {{ base $path }}: |-
     {{- $.Files.Get $path | nindent 4 }}
+{{- end }}
 {{- end }}
 {{- end }}

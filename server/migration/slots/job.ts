@@ -55,6 +55,7 @@ export abstract class Job {
   message = ''
   /** Whether it has its outcome. Keys may still have to be deleted. */
   isOver = false
+  outcome: Outcome | null = null
   /** Wall-clock ms. */
   readonly createdAt: number
   updatedAt: number
@@ -135,6 +136,7 @@ export abstract class Job {
     const { engine, leftovers } = this.parts
     const { logger } = engine.server
     this.isOver = true
+    this.outcome = outcome
     this.message = message
     const other = this.operation === 'EXPORT' ? `to ${this.targetId}` : `from ${this.sourceId}`
     const text = `Migration ${this.name} of ${this.slots.length} slots ${other}: ${outcome}.`

@@ -9,6 +9,11 @@ import { Leftovers } from './leftovers.ts'
 export class SlotMigrations {
   /** The oldest first. */
   readonly jobs: Job[] = []
+  /** How many have ended since the start. */
+  readonly ended = {
+    EXPORT: { success: 0, failed: 0, cancelled: 0 },
+    IMPORT: { success: 0, failed: 0, cancelled: 0 },
+  }
   private running: Job[] = []
   /** The latest import of each connection. */
   private readonly imports = new WeakMap<Client, SlotImport>()
@@ -131,6 +136,7 @@ export class SlotMigrations {
   /** Called several times a second, in a turn, outside scripts. */
   tick(): void {
     for (const job of this.running) if (!job.isOver) job.tick()
+    for (const { operation, outcome } of this.running) if (outcome !== null) this.ended[operation][outcome]++
     this.running = this.running.filter(({ isOver }) => !isOver)
     this.parts.leftovers.tick()
   }

@@ -1,10 +1,12 @@
 /*
  * The dashboards and rules with a live appliance: a real Prometheus scrapes a primary, a replica and three
- * sentinels during many evictions and a failover, and evaluates every expression of every panel and rule.
+ * sentinels during many evictions and a failover, and a cluster of one node. It evaluates every expression of
+ * every panel and rule.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
 import { until } from '../../support/appliance.ts'
+import { ClusterServer, eventually } from '../../support/cluster.ts'
 import { interpolated, readDashboards, ruleFiles } from '../../support/dashboard-files.ts'
 import { freePort } from '../../support/free-port.ts'
 import { Prometheus, type Series } from '../../support/prometheus.ts'
@@ -78,11 +80,23 @@ async function untilInfo(servers: ServerProcess[], section: string, line: RegExp
   await until(`INFO ${section} says ${line}`, all, texts => texts.every(text => line.test(text)))
 }
 
-/** A primary, its replica and three sentinels, and a Prometheus that scrapes them while they start. */
+async function startCluster(controlPort: number): Promise<void> {
+  const node = await ClusterServer.start('holdfast', ['--control-port', String(controlPort)])
+  expect(String(await node.ask('GET', 'key'))).toContain('CLUSTERDOWN')
+  await node.demand('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383)
+  await eventually(() => node.demand('SET', 'key', 'value'))
+}
+
+/** All processes, and a Prometheus that scrapes them while they start. */
 async function startAll() {
   const ports = await Promise.all([0, 1, 2, 3, 4].map(freePort))
   const at = ports.map(port => `127.0.0.1:${port}`)
-  const jobs = { holdfast: at.slice(0, 2), 'holdfast-sentinel': at.slice(2) }
+  const ofCluster = await freePort()
+  const jobs = {
+    holdfast: at.slice(0, 2),
+    'holdfast-sentinel': at.slice(2),
+    cluster: [`127.0.0.1:${ofCluster}`],
+  }
   const looking = Prometheus.start(jobs, ruleFiles)
   looking.catch(() => {})
   const base = (index: number) => `appendonly yes\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
@@ -97,6 +111,7 @@ async function startAll() {
   ]
   const sentinel = (port: number) => startSentinel({ config: [...watch, `control-port ${port}`].join('\n') })
   const [second, ...sentinels] = await Promise.all([startHoldfast(follow), ...ports.slice(2).map(sentinel)])
+  await startCluster(ofCluster)
   prometheus = await looking
   return { first, second: second!, sentinels }
 }

@@ -72,6 +72,7 @@ const LINK = {
 }
 const PRIMARY: Condition = {
   outsideQuorum: null,
+  clusterDown: false,
   role: 'master',
   loading: false,
   shuttingDown: false,

@@ -23,10 +23,10 @@ const samples = 480
 export const flat = (value: number) => `${value}+0x${samples}`
 
 /** A counter that grows by this much every 15 seconds. */
-const rising = (step: number) => `0+${step}x${samples}`
+export const rising = (step: number) => `0+${step}x${samples}`
 
 /** A counter that grows by one at the given samples of the first hour. */
-function stepping(...at: number[]): string {
+export function stepping(...at: number[]): string {
   let value = 0
   return Array.from({ length: 240 }, (_, sample) => (at.includes(sample) ? ++value : value)).join(' ')
 }
@@ -34,10 +34,10 @@ function stepping(...at: number[]): string {
 /** A process that disappears after the first minute. */
 const gone = '1 1 1 1 stale'
 
-const master = 'redis_instance_info{@,role="master"}'
+export const master = 'redis_instance_info{@,role="master"}'
 const about = '@,master_name="m",master_address="b:2"'
 const ofMaster = { master_name: 'm', master_address: 'b:2' }
-const group = { namespace: 'n', job: 'JOB' }
+export const group = { namespace: 'n', job: 'JOB' }
 
 /**
  * A histogram with every observation between `below` and `upTo`; all of them below a millisecond when `fast`.

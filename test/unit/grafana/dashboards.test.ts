@@ -27,8 +27,9 @@ test('what is committed is what the sources make: else say `npm run grafana`', (
   expect(committed.toSorted()).toEqual([...made.keys()].toSorted())
 })
 
-test('there are three boards, each with an address of its own', () => {
+test('there are four boards, each with an address of its own', () => {
   expect(dashboards.map(dashboard => dashboard.uid).toSorted()).toEqual([
+    'holdfast-cluster',
     'holdfast-overview',
     'holdfast-persistence-memory',
     'holdfast-replication-failover',
@@ -72,9 +73,9 @@ describe.each(dashboards)('$title', dashboard => {
     expect([row?.type, row?.title]).toEqual(['row', 'Service levels'])
     const until = rest.findIndex(panel => panel.type === 'row')
     expect(rest.slice(0, until).map(({ title }) => title)).toEqual([
-      'Primaries',
-      'Quorum',
-      'Last failover',
+      ...(dashboard.uid === 'holdfast-cluster'
+        ? ['State', 'Slots served', 'Failed nodes']
+        : ['Primaries', 'Quorum', 'Last failover']),
       'Snapshot pause, p99',
       'Fsync, p99',
       'Replication lag',

@@ -9,8 +9,10 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, alertRule } from '../../../grafana/source/build.ts'
 import { grafanaDirectory, ruleFiles } from '../../support/dashboard-files.ts'
-import { type AlertCase, alertCases, flat } from './alert-cases.ts'
+import { type AlertCase, alertCases as commonCases, flat } from './alert-cases.ts'
+import { clusterCases, healthyCluster, leaderlessShard } from './cluster-cases.ts'
 
+const alertCases = { ...commonCases, ...clusterCases }
 const alerts = alertGroups.flatMap(group => group.rules)
 let directory: string
 
@@ -65,8 +67,13 @@ test('every alert has its case', () => {
   expect(Object.keys(alertCases).toSorted()).toEqual(alerts.map(({ name }) => name).toSorted())
 })
 
-test('alerts fire, and are silent, as their cases say', () => {
+function expectToPass(tests: object[]): void {
   const file = join(directory, 'tests.json')
+  writeFileSync(file, JSON.stringify({ rule_files: ruleFiles, evaluation_interval: '1m', tests }))
+  expect(run('promtool', 'test', 'rules', file)).toContain('SUCCESS')
+}
+
+test('alerts fire, and are silent, as their cases say', () => {
   const { HoldfastAbsent: absent, ...others } = alertCases
   const cases = Object.entries(others)
   const absence = (fires: boolean, series: Texts) => ({
@@ -79,9 +86,19 @@ test('alerts fire, and are silent, as their cases say', () => {
     input_series: cases.flatMap(inputsOf),
     alert_rule_test: cases.map(([name, given]) => firing(name, given, name)),
   }
-  const tests = [together, absence(true, absent!.series), absence(false, absent!.quiet)]
-  writeFileSync(file, JSON.stringify({ rule_files: ruleFiles, evaluation_interval: '1m', tests }))
-  expect(run('promtool', 'test', 'rules', file)).toContain('SUCCESS')
+  expectToPass([together, absence(true, absent!.series), absence(false, absent!.quiet)])
+})
+
+test('a healthy cluster has no alert, and one shard without a leader is named', () => {
+  const silent = alerts.map(({ name }) => ({ eval_time: '45m', alertname: name, exp_alerts: [] }))
+  expectToPass([
+    { interval: '15s', input_series: inputs('x', healthyCluster), alert_rule_test: silent },
+    {
+      interval: '15s',
+      input_series: inputs('x', leaderlessShard.series),
+      alert_rule_test: [firing('HoldfastNoLeader', leaderlessShard, 'x')],
+    },
+  ])
 })
 
 test('promtool finds nothing wrong with the rules, nor with the example configuration', () => {

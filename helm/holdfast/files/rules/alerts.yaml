@@ -227,6 +227,7 @@ groups:
           redis_connected_slaves == 0
           and on (namespace, job, instance) holdfast_build_info
           and on (namespace, job, instance) redis_instance_info{role="master"}
+          unless on (namespace, job, instance) holdfast_cluster_node_info
         for: "5m"
         labels:
           severity: "critical"
@@ -273,24 +274,24 @@ groups:
     rules:
       - alert: "HoldfastNoLeader"
         expr: |-
-          max by (namespace, job) (holdfast_quorum_lease_seconds) == 0
-          and on (namespace, job) max by (namespace, job) (holdfast_quorum_members) > 0
+          max by (namespace, job, shard_id) (holdfast_quorum_lease_seconds * on (namespace, job, instance) group_left (shard_id) instance:holdfast_shard:info) == 0
+          and on (namespace, job, shard_id) max by (namespace, job, shard_id) (holdfast_quorum_members * on (namespace, job, instance) group_left (shard_id) instance:holdfast_shard:info) > 0
         for: "30s"
         labels:
           severity: "critical"
           component: "availability"
         annotations:
-          summary: "The sync set of {{ $labels.job }} has no leader"
+          summary: "The sync set of {{ $labels.job }}{{ with $labels.shard_id }} (shard {{ . }}){{ end }} has no leader"
           description: "Requests get NOREPLICAS: most members are down, cut off, or may have lost writes."
           runbook_url: "docs/runbook.md#holdfastnoleader"
       - alert: "HoldfastNoSyncSet"
-        expr: "max by (namespace, job) (holdfast_quorum_members) == 0"
+        expr: "max by (namespace, job, shard_id) (holdfast_quorum_members * on (namespace, job, instance) group_left (shard_id) instance:holdfast_shard:info) == 0"
         for: "15m"
         labels:
           severity: "warning"
           component: "replication"
         annotations:
-          summary: "{{ $labels.job }} is set to quorum writes, but has no sync set"
+          summary: "{{ $labels.job }}{{ with $labels.shard_id }} (shard {{ . }}){{ end }} is set to quorum writes, but has no sync set"
           description: "Writes are still asynchronous (pending), or refused (forming)."
           runbook_url: "docs/runbook.md#holdfastnosyncset"
       - alert: "HoldfastMemberDown"
@@ -445,6 +446,118 @@ groups:
           summary: "A failover of {{ $labels.master_name }} ended as {{ $labels.outcome }}"
           description: "The sentinel that led it could not complete it; it is tried again after failover-timeout."
           runbook_url: "docs/runbook.md#holdfastfailoverfailed"
+  - name: "holdfast-cluster"
+    rules:
+      - alert: "HoldfastClusterDown"
+        expr: "min by (namespace, job) (redis_cluster_state and on (namespace, job, instance) holdfast_cluster_slots_owned > 0) == 0"
+        for: "30s"
+        labels:
+          severity: "critical"
+          component: "cluster"
+        annotations:
+          summary: "The cluster {{ $labels.job }} is down"
+          description: "Primaries answer CLUSTERDOWN: they reach no majority, or a slot has no working owner."
+          runbook_url: "docs/runbook.md#holdfastclusterdown"
+      - alert: "HoldfastShardDown"
+        expr: "min by (namespace, job) ((redis_cluster_slots_assigned > 0) - redis_cluster_slots_ok and on (namespace, job, instance) holdfast_cluster_node_info) > 0"
+        for: "30s"
+        labels:
+          severity: "critical"
+          component: "cluster"
+        annotations:
+          summary: "{{ $value }} slots of {{ $labels.job }} have no working primary"
+          description: "Their keys cannot be reached. A failover should have ended this by now."
+          runbook_url: "docs/runbook.md#holdfastsharddown"
+      - alert: "HoldfastSlotsUnassigned"
+        expr: "16384 - max by (namespace, job) (redis_cluster_slots_assigned and on (namespace, job, instance) holdfast_cluster_node_info) > 0"
+        for: "2m"
+        labels:
+          severity: "critical"
+          component: "cluster"
+        annotations:
+          summary: "{{ $value }} slots of {{ $labels.job }} have no owner"
+          description: "Their keys can be neither read nor written, and by default no others either."
+          runbook_url: "docs/runbook.md#holdfastslotsunassigned"
+      - alert: "HoldfastSlotsWithoutReplica"
+        expr: |-
+          holdfast_cluster_slots_owned > 0
+          and on (namespace, job, instance) redis_connected_slaves == 0
+        for: "5m"
+        labels:
+          severity: "critical"
+          component: "cluster"
+        annotations:
+          summary: "The {{ $value }} slots of {{ $labels.instance }} of {{ $labels.job }} have no replica"
+          description: "Their data is on one machine, and there is nothing to fail over to."
+          runbook_url: "docs/runbook.md#holdfastslotswithoutreplica"
+      - alert: "HoldfastClusterNodeFailed"
+        expr: "max by (namespace, job) (redis_cluster_nodes_fail and on (namespace, job, instance) holdfast_cluster_node_info) > 0"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "{{ $value }} nodes of {{ $labels.job }} have failed"
+          description: "A node is away; or it is gone for good and the others still wait for it."
+          runbook_url: "docs/runbook.md#holdfastclusternodefailed"
+      - alert: "HoldfastClusterViewsDiffer"
+        expr: |-
+          max by (namespace, job) (redis_cluster_known_nodes and on (namespace, job, instance) holdfast_cluster_node_info)
+          - min by (namespace, job) (redis_cluster_known_nodes and on (namespace, job, instance) holdfast_cluster_node_info) > 0
+        for: "10m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "Some nodes of {{ $labels.job }} know {{ $value }} nodes fewer than others"
+          description: "A node has not joined the cluster, or only some have forgotten one."
+          runbook_url: "docs/runbook.md#holdfastclusterviewsdiffer"
+      - alert: "HoldfastSlotLeftOpen"
+        expr: |-
+          holdfast_cluster_open_slots > 0
+          and on (namespace, job, instance) changes(holdfast_cluster_slots_owned[5m]) == 0
+        for: "10m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has {{ $value }} slots left {{ $labels.direction }}"
+          description: "A resharding was interrupted. Requests with several keys of such a slot may get TRYAGAIN."
+          runbook_url: "docs/runbook.md#holdfastslotleftopen"
+      - alert: "HoldfastMigrationFailed"
+        expr: "increase(holdfast_cluster_migrations_ended_total{operation=\"export\",outcome=\"failed\"}[15m]) > 0"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "A slot migration from {{ $labels.instance }} of {{ $labels.job }} has failed"
+          description: "It was rolled back, so nothing is lost, but the slots have not moved."
+          runbook_url: "docs/runbook.md#holdfastmigrationfailed"
+      - alert: "HoldfastMigrationStuck"
+        expr: |-
+          holdfast_cluster_migrations{operation="export"} > 0
+          and on (namespace, job, instance) changes(holdfast_cluster_slots_owned[5m]) == 0
+        for: "55m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "A slot migration from {{ $labels.instance }} of {{ $labels.job }} has run for an hour"
+          description: "The target does not catch up, and holds a second copy of the keys meanwhile."
+          runbook_url: "docs/runbook.md#holdfastmigrationstuck"
+      - alert: "HoldfastShardFailover"
+        expr: |-
+          holdfast_cluster_slots_owned > 0
+          and on (namespace, job, instance) last_over_time(redis_instance_info{role="slave"}[10m])
+        for: "0m"
+        labels:
+          severity: "info"
+          component: "cluster"
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has become the primary of its shard"
+          description: "A failover, planned or not, took place within the last ten minutes."
+          runbook_url: "docs/runbook.md#holdfastshardfailover"
   - name: "holdfast-persistence"
     rules:
       - alert: "HoldfastSaveFailed"
