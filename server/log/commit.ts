@@ -59,6 +59,11 @@ export class Commit {
     this.log = log
   }
 
+  /** Whether quorum writes are on. */
+  get isEnforced(): boolean {
+    return this.rule !== null
+  }
+
   /** Number of pieces that wait. */
   get waiting(): number {
     return this.pieces.length

@@ -244,7 +244,7 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
 
   holds(): boolean {
     const { client, confirmation } = this
-    if (confirmation.commit.rule === null) return confirmation.holds(client.logged)
+    if (!confirmation.commit.isEnforced) return confirmation.holds(client.logged)
     const holds = confirmation.commit.holds(client)
     if (!holds && !confirmation.holds(client.logged)) return false
     this.needsCommit = holds

@@ -192,7 +192,7 @@ export class Replication {
     const { handover, replicationLog, server } = this
     // What a primary could not commit may be undone by the next one.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
-    if (!this.isReplica() && server.confirmation.commit.rule !== null) handover.depose()
+    if (!this.isReplica() && server.confirmation.commit.isEnforced) handover.depose()
     handover.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))
     if (!this.isReplica()) {

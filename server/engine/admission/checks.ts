@@ -126,7 +126,7 @@ export class Checks {
   noWrites(): string | null {
     const { confirmation, settings } = this.server
     // A member of a sync set would take its own changes into an election.
-    const readOnly = settings.replicaReadOnly || confirmation.commit.rule !== null
+    const readOnly = settings.replicaReadOnly || confirmation.commit.isEnforced
     return readOnly && this.admission.isReplica() ? errors.readOnly : null
   }
 
