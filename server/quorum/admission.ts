@@ -4,16 +4,15 @@
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
-import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
+import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
 import type { CommitRule } from '../log/commit.ts'
 import type { Parts } from './parts.ts'
 
-/** Commands that run scripts have `no_mandatory_keys`. */
-const DATA = flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.no_mandatory_keys
 const CHANGES = flagBit.write | flagBit.may_replicate
+const DATA = READS | CHANGES
 const OF_REPLICATION = clientState.master | clientState.replica
 /** These show data too. Like most commands that are not about keys, they have the flag `noscript`. */
 const OF_LIBRARIES = ['function|list', 'function|dump']

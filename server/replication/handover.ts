@@ -14,7 +14,7 @@
 
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
-import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
+import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts'
 import { isBlockingPop } from '../engine/waiting/consumers.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -26,8 +26,6 @@ const DRAIN_MS = 1000
  */
 const DRAIN_SHARE_MIN = 0.25
 const SETTLE_MS = 500
-/** Commands that run scripts have `no_mandatory_keys`. */
-const READS = flagBit.readonly | flagBit.no_mandatory_keys
 
 const CONTROL_PLANE = 'control-plane:0'
 

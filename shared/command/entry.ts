@@ -36,6 +36,9 @@ export const flagBit: Record<CommandFlag, number> = {
   touches_arbitrary_keys: 1 << 23,
 }
 
+/** The flags of commands that may read keys. Those that run scripts have `no_mandatory_keys`. */
+export const READS: number = flagBit.readonly | flagBit.no_mandatory_keys
+
 /** Every command has this bit, so that a test against all bits also matches one without flags (WAIT). */
 const COMMAND_BIT = 1 << 29
 
