@@ -4,6 +4,7 @@
  * and nothing that depends on a change can leave before it is on disk.
  */
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { plainText } from '../../shared/config/edited-text.ts'
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orMissing } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
@@ -98,7 +99,7 @@ export class StateFile {
   load(): string | null {
     const bytes = orMissing(() => this.files.readNow(this.path), null)
     if (bytes === null) return null
-    const state = parsed<MemberState>(latin1(bytes).replace(/^\xef\xbb\xbf/, ''), STATE)
+    const state = parsed<MemberState>(plainText(latin1(bytes)), STATE)
     if (state === null) {
       return (
         `The quorum state file ${this.path} is damaged, or from a later release. Remove it, and this ` +
