@@ -143,6 +143,8 @@ function createGates(server: Server, replication: Replication, { eviction }: Upk
     isReplica: () => replication.isReplica(),
     primary: () => replication.primaryAddress(),
     linkUp: () => replication.linkUp(),
+    awaitsData: () =>
+      server.settings.quorumWrites !== 'no' && !replication.history.known && server.keyspace.keys() === 0,
     goodReplicas: () => replication.goodReplicas(),
     makeRoom() {
       const room = eviction.makeRoom()

@@ -6,6 +6,8 @@ export interface AdmissionState {
   primary(): string
   /** The link to it is up and the data complete. */
   linkUp(): boolean
+  /** Under quorum writes: we are a replica without keys that has not got its primary's yet. */
+  awaitsData(): boolean
   /** How many replicas have answered within min-replicas-max-lag. */
   goodReplicas(): number
   /** Evicts keys by the configured policy; true when memory is below the limit afterwards. */

@@ -10,7 +10,7 @@ import { denial, denialText } from '../../../shared/acl/permission.ts'
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { isLocal } from '../../../shared/client/local.ts'
-import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { Router } from '../../cluster/routing/router.ts'
@@ -142,12 +142,13 @@ export class Checks {
 
   /**
    * The data is complete and the link to the primary is up, or the command does not need that (or
-   * replica-serve-stale-data allows stale reads).
+   * replica-serve-stale-data allows stale reads). Under quorum writes, no data is not stale data.
    */
   staleness(flags: number): string | null {
     const { admission } = this
-    if ((flags & flagBit.stale) !== 0 || this.server.settings.replicaServeStaleData) return null
-    return admission.isReplica() && !admission.linkUp() ? errors.masterDown : null
+    if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
+    const isEmpty = (flags & READS) !== 0 && admission.awaitsData()
+    return isEmpty || !this.server.settings.replicaServeStaleData ? errors.masterDown : null
   }
 
   /** The data set is loaded, or the command does not need it. */

@@ -33,6 +33,7 @@ function privateEngine(real: Engine): Engine {
     isReplica: () => false,
     primary: () => '',
     linkUp: () => true,
+    awaitsData: () => false,
     goodReplicas: () => 0,
     makeRoom: () => true,
     diskError: () => null,

@@ -128,6 +128,22 @@ describe('replies', () => {
     expect(subscriber.ask('PING')).toContain('pong')
   })
 
+  test('an emptied replica does not show its lack of keys as the data', () => {
+    const it = new Trio()
+    const [a, , c] = it.servers
+    it.ask(a, 'SET kept 1')
+    c.kill()
+    c.replaceDisk('quorum-writes receipt\nreplicaof 10.0.1.1 6379')
+    it.isolate(c)
+    c.boot()
+    it.world.run(500)
+    expect(it.ask(c, 'GET kept')).toMatch(/^-MASTERDOWN/)
+    expect(it.ask(c, 'PING')).toBe('+PONG')
+    it.world.network.heal()
+    it.until(c, 'intact', '1')
+    expect(it.ask(c, 'GET kept')).toBe(ONE)
+  })
+
   test('FUNCTION LIST shows no uncommitted library', () => {
     const it = new Trio()
     const [a] = it.servers
