@@ -8,11 +8,12 @@ import type { Accepted } from '../../shared/ports/network.ts'
 import { Bus } from './bus/bus.ts'
 import type { Publication } from './bus/packet.ts'
 import * as admin from './core/admin.ts'
-import { bumpEpoch } from './core/claims.ts'
+import { Canvass } from './core/canvass.ts'
 import { type OwnedRange, ownedRanges, wallTime } from './core/describe.ts'
 import { failureReports } from './core/detection.ts'
+import * as handover from './core/handover.ts'
 import type { Options } from './core/options.ts'
-import { publish, sendHeartbeat } from './core/packets.ts'
+import { publish } from './core/packets.ts'
 import { receive } from './core/receive.ts'
 import { type Action, ClusterState, Link, type Member } from './core/state.ts'
 import { advanceTo, configure, type Event, step } from './core/step.ts'
@@ -32,6 +33,8 @@ export class Cluster {
   readonly state: ClusterState
   readonly topology: Topology<Member>
   readonly bus: Bus
+  /** Called after each step, outside a turn. */
+  readonly onStep: (() => void)[] = []
   private readonly world: ClusterWorld
   private awaitingSave: { readonly change: number; done(failure: string | null): void }[] = []
 
@@ -53,6 +56,7 @@ export class Cluster {
     }
     this.perform(step(state, event, world.now()))
     world.stepped()
+    for (const listener of this.onStep) listener()
   }
 
   /** Takes a connection to the bus port. */
@@ -75,37 +79,57 @@ export class Cluster {
     return refusal
   }
 
-  /** Makes our config epoch the highest, without a vote, unless it is. */
-  raiseEpoch(): void {
-    this.change(state => {
-      bumpEpoch(state)
-      return null
-    })
+  /** Sends packets, and changes nothing that a step would act on. */
+  private speak<T>(say: (state: ClusterState) => T): T {
+    advanceTo(this.state, this.world.now())
+    const result = say(this.state)
+    this.perform(this.state.actions.splice(0))
+    return result
   }
 
-  /** Takes slots whose keys are all here, under our present epoch, and tells the cluster. */
+  canvass(): Canvass {
+    return this.speak(state => new Canvass(state))
+  }
+
+  /** False while a primary that has restarted waits to hear whether it has been replaced. */
+  get hasStarted(): boolean {
+    return this.state.startingAt === null
+  }
+
+  // For atomic slot migrations; see `core/handover.ts`.
+
   claimSlots(slots: readonly number[]): void {
-    this.change(state => admin.addSlots(state, slots))
-  }
-
-  /** Whether the owner of a slot has stopped claiming it, and no other has begun to. */
-  isUnclaimed(slot: number): boolean {
-    return this.state.unclaimed.has(slot)
-  }
-
-  /**
-   * Sends our claims to all voters, who correct those that they know to be out of date. Returns whether a
-   * majority has answered since.
-   */
-  canvass(): () => boolean {
-    const { state } = this
-    this.change(() => {
-      for (const node of state.voters()) sendHeartbeat(state, node.outbound, 'ping')
+    this.change(state => {
+      handover.claimSlots(state, slots)
       return null
     })
-    const since = state.now
-    const hasAnswered = (node: Member): boolean => node === state.myself || node.pongReceived >= since
-    return () => state.voters().filter(hasAnswered).length >= state.quorum()
+  }
+
+  ensureOwnShardId(): void {
+    this.change(state => {
+      handover.ensureOwnShardId(state)
+      return null
+    })
+  }
+
+  claimantOf(slot: number): Member | null {
+    return handover.claimantOf(this.state, slot)
+  }
+
+  mayBeOffering(node: Member): boolean {
+    return handover.mayBeOffering(node)
+  }
+
+  isAgreed(slots: readonly number[], asks: boolean): boolean {
+    return this.speak(state => handover.isAgreed(state, slots, asks))
+  }
+
+  primaryOfShard(shardId: string, epoch: bigint): Member | null {
+    return handover.primaryOfShard(this.state, shardId, epoch)
+  }
+
+  knowsShard(shardId: string): boolean {
+    return this.state.peers().some(node => node.shardId === shardId)
   }
 
   /** Whether nodes.conf lacks a change. */

@@ -9,6 +9,7 @@
  */
 import { wordsOf } from '../../shared/bytes/ascii.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { plainText } from '../../shared/config/edited-text.ts'
 import { NodeFlag } from './cluster-node.ts'
 import { BUS_PORT_OFFSET, isAddress, isHostname, isHumanName, isNodeId } from './names.ts'
 
@@ -105,10 +106,7 @@ function formatLine(node: NodeLine, tls: boolean, afterAddress: string[]): strin
  */
 export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
   const file = { nodes: [] as NodeLine[], currentEpoch: 0n, lastVoteEpoch: 0n }
-  const lines = text
-    .replace(/^\xef\xbb\xbf/, '')
-    .split('\n')
-    .map(wordsOf)
+  const lines = plainText(text).split('\n').map(wordsOf)
   if (lines.every(words => words.length === 0)) return null
   const ids = new Set<string>()
   lines.forEach((words, index) => {

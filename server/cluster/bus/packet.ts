@@ -39,6 +39,8 @@ export const HoldfastFlag = {
   orphaned: 1,
   /** A primary asks this replica to begin a manual failover. */
   takeOver: 2,
+  /** A primary has offered slots to another shard and awaits the outcome, or has not looked at its data yet. */
+  offering: 4,
 } as const
 
 export interface Header {

@@ -104,7 +104,9 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   if (lost.length === 0) return
   state.hasNews ||= shard === myself
   const isFailover = wasOfOurShard || lost.length === wanted.length
-  if (shard.slotCount === 0 && (isFailover || state.options.allowsReplicaMigration)) {
+  // A full sync would delete the keys of slots that we are about to claim again.
+  const mustStay = !wasOfOurShard && state.handovers.isTaking
+  if (shard.slotCount === 0 && !mustStay && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
     follow(state, claimant)
   } else if (shard === myself) state.actions.push({ kind: 'drop', slots: lost })

@@ -44,6 +44,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
     state.bitmap = { of: shard, version: topology.version, slots: bitmapOf(state, shard) }
   }
   const isPaused = state.manual?.replica != null && facts.isPaused()
+  const offering = myself.isPrimary && state.handovers.isOffering ? HoldfastFlag.offering : 0
   return {
     sender: myself.id,
     currentEpoch: state.currentEpoch,
@@ -56,7 +57,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
     flags: myself.flags | Capability.extensions | Capability.lightPublish,
     isDown: !topology.isUp,
     messageFlags: messageFlags | MessageFlag.extensions | (isPaused ? MessageFlag.paused : 0),
-    holdfastFlags: holdfastFlags | (state.isOrphaned ? HoldfastFlag.orphaned : 0),
+    holdfastFlags: holdfastFlags | offering | (state.isOrphaned ? HoldfastFlag.orphaned : 0),
   }
 }
 
@@ -67,7 +68,10 @@ export function sendHeartbeat(
   holdfastFlags = 0,
 ): void {
   if (link === null || !link.isOpen) return
-  if (type !== 'pong' && !link.isInbound) link.node!.pingSent ??= state.now
+  if (type !== 'pong' && !link.isInbound) {
+    link.node!.pingSent ??= state.now
+    link.pings++
+  }
   send(state, link, {
     type,
     header: header(state, 0, holdfastFlags),

@@ -80,6 +80,9 @@ export class Link {
   isAnswered = false
   /** The node's other link has brought a newer claim than this one has so far. */
   lags = false
+  /** Outbound: the numbers of our PINGs, and of their answers. */
+  pings = 0
+  pongs = 0
   lastPacketAt: number
 
   constructor(node: Member | null, now: number) {
@@ -119,6 +122,14 @@ export interface Facts {
   primaryLostData(): boolean
   keys(): number
   keysInSlot(slot: number): number
+}
+
+/** The atomic slot migrations that have passed the point of no return. */
+interface Handovers {
+  /** See `HoldfastFlag.offering`. */
+  readonly isOffering: boolean
+  /** We have the keys of slots on whose owner the nodes do not agree yet. */
+  readonly isTaking: boolean
 }
 
 export interface Election {
@@ -195,6 +206,7 @@ export class ClusterState {
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0
+  handovers: Handovers = { isOffering: false, isTaking: false }
   /** The slots in our last header, and what they were made from. */
   bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null
 

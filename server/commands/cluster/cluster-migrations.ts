@@ -5,10 +5,11 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import type { SourceRequest } from '../../migration/slots/slot-migrations.ts'
 import { formatRanges, parseRanges } from '../../migration/slots/slot-ranges.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
-import { CHANGES, readId, replyWhenSaved, subcommand } from './subcommand.ts'
+import { CHANGES, readId, subcommand } from './subcommand.ts'
 
 const NAME = /^[0-9a-f]{40}$/
 
@@ -118,39 +119,41 @@ const syncslots = subcommand({
   summary: 'An internal command with which a node sends slots to another.',
   complexity: 'Depends on the commands that it carries',
   flags: [...CHANGES, 'may_replicate'],
-  run(ctx, args, cluster) {
+  run(ctx, args) {
     // A Valkey primary tells its replicas of its imports. Their keys come as ordinary commands.
     if (ctx.client.has(clientState.master)) return ctx.reply.ok()
-    const error = ctx.inTransaction
-      ? 'ERR Command not allowed inside a transaction'
-      : synchronise(ctx, args, cluster)
-    if (error !== null) ctx.reply.error(error)
-    else if (args.is(2, 'PREPARE')) replyWhenSaved(ctx, cluster)
-    else ctx.reply.ok()
+    const line = ctx.inTransaction ? 'ERR Command not allowed inside a transaction' : synchronise(ctx, args)
+    if (/^(OK|TAKING|DONE|ABORTED)\b/.test(line)) ctx.reply.status(line)
+    else ctx.reply.error(line)
   },
 })
 
-/** One step of the protocol in `import.ts`; returns an error, or null. */
-function synchronise({ client, node }: NodeContext, args: Args, { topology }: Cluster): string | null {
+/** One step of the protocol in `import.ts`; returns a status or an error. */
+function synchronise({ client, node }: NodeContext, args: Args): string {
   const migrations = node.slotMigrations!
-  if (args.is(2, 'BEGIN') && args.argc === 6) {
-    const [name, slots] = [readId(args, 4), parseRanges(args.text(5))]
-    if (slots === null || !NAME.test(name)) return errors.syntax
-    return migrations.beginImport(client, readId(args, 3), name, slots)
+  if (args.is(2, 'DATA') && args.argc === 4) {
+    const job = migrations.importOf(client)
+    if (job === undefined || !job.isOpen) return `ERR ${job?.message || 'This connection imports no slots'}`
+    job.take(args.view(3))
+    return job.isOver ? `ERR ${job.message}` : 'OK'
   }
-  if (args.is(2, 'ESTABLISH') || args.is(2, 'CONF')) {
-    return 'ERR Holdfast imports slots atomically only from Holdfast: move them with redis-cli --cluster'
+  if (args.is(2, 'ESTABLISH') || args.is(2, 'CONF') || (args.is(2, 'BEGIN') && args.argc === 6)) {
+    return 'ERR Holdfast imports slots atomically only from its own version: move them with redis-cli --cluster'
   }
-  const isData = args.is(2, 'DATA') && args.argc === 4
-  const isPrepare = args.is(2, 'PREPARE') && args.argc === 3
-  if (!isData && !isPrepare && !(args.is(2, 'COMMIT') && args.argc === 4)) return errors.syntax
-  const job = migrations.importOf(client)
-  if (job === undefined || !job.isOpen) return `ERR ${job?.message || 'This connection imports no slots'}`
-  if (isData) job.take(args.view(3))
-  else if (isPrepare) migrations.prepareImport()
-  else if (args.text(3, 32) === String(topology.myself.configEpoch)) job.commit()
-  else return 'TRYAGAIN The config epoch has changed'
-  return job.message === '' ? null : `ERR ${job.message}`
+  if (args.argc !== 8 || !NAME.test(readId(args, 4))) return errors.syntax
+  const request: SourceRequest = {
+    client,
+    sourceId: readId(args, 3),
+    name: readId(args, 4),
+    targetId: readId(args, 5),
+    shardId: readId(args, 6),
+  }
+  const slots = args.is(2, 'BEGIN') ? parseRanges(args.text(7)) : null
+  if (slots !== null) return migrations.beginImport(request, slots) ?? 'OK'
+  const slot = args.is(2, 'COMMIT') ? slotArgument(args, 7) : null
+  if (slot === null) return errors.syntax
+  // The reason may quote the stream.
+  return migrations.commitImport(request, slot).replace(/[\r\n]/g, ' ')
 }
 
 export const migrationSubcommands: Command<NodeContext>[] = [

@@ -1,14 +1,15 @@
 /**
  * The target's end of an atomic slot migration. The source is a client, which sends CLUSTER SYNCSLOTS with:
  *
- *   BEGIN source name ranges   The slots, which must be empty here, are hidden from clients.
- *   DATA bytes                 A piece of a stream of commands; it may end anywhere.
- *   PREPARE                    This node takes the highest config epoch, and tells the cluster.
- *   COMMIT epoch               It claims the slots, if that is still its epoch; else TRYAGAIN.
+ *   BEGIN source name target shard ranges   The slots, which must be empty here, are hidden from clients.
+ *   DATA bytes                              A piece of a stream of commands; it may end anywhere.
+ *   COMMIT source name target shard slot    Take them (`claim.ts`). It is repeated, also on other connections,
+ *                                           until the reply is no longer TAKING, but DONE or ABORTED.
  *
- * The commands run as those of a file do, so nothing expires, and are logged as they came. Any error, and the
- * loss of the connection, deletes what was imported. The source knows the epoch of the claim beforehand, so
- * it can outbid a claim that it does not hear of, however late COMMIT is.
+ * TRYAGAIN is no answer: this node is not the one that is meant, or is not ready.
+ *
+ * The commands run as those of a file do, so nothing expires, and are logged as they came. Before COMMIT any
+ * error, and the loss of the connection, deletes what was imported.
  */
 import { withView } from '../../../shared/bytes/view.ts'
 import { Client, clientState } from '../../../shared/client/client.ts'
@@ -16,15 +17,16 @@ import { NullTransport } from '../../../shared/client/null-transport.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { slotOfRequest } from '../../cluster/routing/request-keys.ts'
 import { arityError } from '../../engine/admission/unknown-command.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
-import { Job, type MigrationParts } from './job.ts'
-import { writeMarker } from './marker.ts'
+import { SlotClaim } from './claim.ts'
+import type { MigrationParts } from './job.ts'
+import { handoverWith, writeMarker } from './marker.ts'
 
-export class SlotImport extends Job {
-  readonly operation = 'IMPORT'
+export class SlotImport extends SlotClaim {
   /** The source's connection. */
   readonly client: Client
   /** Runs the commands. */
@@ -43,7 +45,7 @@ export class SlotImport extends Job {
     this.applier.set(clientState.master)
     this.applier.parser.maxBulk = LOGGED_BULK_MAX
     for (const slot of slots) parts.engine.server.keyspace.slots.setHidden(slot, true)
-    writeMarker(parts.engine, slots)
+    writeMarker(parts.engine, { slots, handover: null })
     this.enter('receiving')
   }
 
@@ -107,48 +109,27 @@ export class SlotImport extends Job {
     return null
   }
 
-  /** The requests for the slots wait, and the marker stays, until nodes.conf says that they are ours. */
-  commit(): void {
-    const { cluster, engine, gates } = this.parts
-    const { server } = engine
+  /** COMMIT, on the connection that has brought the keys. */
+  accept(source: ClusterNode): void {
+    const { engine } = this.parts
     this.review()
     if (this.applier.parser.heldBytes() > 0) this.end('failed', 'The stream ends inside a command')
     if (this.isOver) return
-    this.enter('claiming')
-    server.migratingKeys.pause(this.slots, true)
-    gates.refresh()
-    cluster.claimSlots(this.slots)
-    const saved = (): void => {
-      const isOurs = cluster.topology.isOfOurShard(this.slots[0]!)
-      if (isOurs) this.end('success')
-      else this.end('failed', 'Another node has a newer claim on the slots')
-    }
-    if (cluster.isUnsaved) cluster.whenSaved(() => server.outsideScript(saved))
-    else saved()
+    writeMarker(engine, { slots: this.slots, handover: handoverWith(source, 'taken', this.name) })
+    this.commit()
   }
 
-  /** Whether the slots are not ours yet. */
+  /** Whether it still takes data. */
   get isOpen(): boolean {
-    return !this.isOver && this.state !== 'claiming'
+    return !this.isOver && !this.isCommitted
   }
 
-  override review(): void {
-    if (this.isOpen) super.review()
-  }
-
-  protected pass(): void {
+  protected override pass(): void {
     const { clients, settings } = this.parts.engine.server
     if (!this.isOpen) return
     if (!clients.byId.has(this.client.id)) this.end('failed', 'Lost the source')
     else if (this.silentMs > settings.replTimeoutSeconds * 1000) {
       this.end('failed', 'The source has sent nothing within repl-timeout')
     }
-  }
-
-  protected release(): boolean {
-    const { engine, gates } = this.parts
-    engine.server.migratingKeys.pause(this.slots, false)
-    gates.refresh()
-    return true
   }
 }

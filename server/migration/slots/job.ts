@@ -1,24 +1,20 @@
 /** What both ends of an atomic slot migration have: its slots, its state, and the parts that it uses. */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import type { Topology } from '../../cluster/topology.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Canvass } from '../../cluster/core/canvass.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { SlotTable } from '../../keyspace/slot-table.ts'
 import type { ImageForm, ImageSink } from '../../rdb/image.ts'
 import type { Leftovers } from './leftovers.ts'
 
-/** What a migration needs of the bus. */
-interface MigratingCluster {
-  readonly topology: Topology
-  readonly isUnsaved: boolean
-  node(id: string): ClusterNode | null
-  isUnclaimed(slot: number): boolean
-  raiseEpoch(): void
-  canvass(): () => boolean
-  claimSlots(slots: readonly number[]): void
-  whenSaved(done: () => void): void
+/** The log of this node's shard, in which the markers decide a handover. */
+export interface ShardLog {
+  /** Whether this node may add to it now. */
+  mayLog(): boolean
+  /** Calls `done`, possibly at once, when what is logged so far will survive a failover. */
+  secure(done: () => void): void
 }
 
 /** Writes commands to a sink: those that recreate keys (`form`), and others as they are. */
@@ -31,7 +27,8 @@ export interface CommandStream {
 export interface MigrationParts {
   readonly engine: Engine
   readonly gates: Gates
-  readonly cluster: MigratingCluster
+  readonly cluster: Cluster
+  readonly shardLog: ShardLog
   readonly leftovers: Leftovers
   readonly dial: Dial
   commandStream(sink: ImageSink): CommandStream
@@ -43,6 +40,8 @@ export type Outcome = 'success' | 'failed' | 'cancelled'
 
 /** A tick counts for at most this long: a process that was stopped has not listened meanwhile. */
 const TICK_MAX_MS = 1000
+/** How often the nodes that disagree get a PING without a wait for the next tick. */
+const EAGER_PINGS = 8
 
 export abstract class Job {
   abstract readonly operation: 'EXPORT' | 'IMPORT'
@@ -56,6 +55,8 @@ export abstract class Job {
   /** Whether it has its outcome. Keys may still have to be deleted. */
   isOver = false
   outcome: Outcome | null = null
+  /** Whether the handover has begun, which neither end can call off alone. */
+  isCommitted = false
   /** Wall-clock ms. */
   readonly createdAt: number
   updatedAt: number
@@ -65,6 +66,9 @@ export abstract class Job {
   protected readonly members: Uint8Array
   /** For how long nothing was heard of the other node. */
   protected silentMs = 0
+  private securing: 'no' | 'begun' | 'done' = 'no'
+  private canvass: Canvass | null = null
+  private pingsLeft = EAGER_PINGS
   private tickedAt: number
   private readonly table: SlotTable
 
@@ -121,8 +125,13 @@ export abstract class Job {
     const elapsedMs = Math.min(steadyNow - this.tickedAt, TICK_MAX_MS)
     this.tickedAt = steadyNow
     this.silentMs += elapsedMs
+    this.pingsLeft = Math.max(1, this.pingsLeft)
     if (this.checkData()) this.pass(elapsedMs)
+    this.parts.wake()
   }
+
+  /** Works for some tens of microseconds; false when there is nothing to do now. */
+  abstract step(): boolean
 
   /** Time has passed. */
   protected abstract pass(elapsedMs: number): void
@@ -145,6 +154,52 @@ export abstract class Job {
     const isMarked = this.release()
     this.enter(isMarked ? 'cleaning-up' : outcome)
     if (isMarked) leftovers.add(this.slots, () => this.enter(outcome))
+  }
+
+  /** Whether what was logged before the first call will survive a failover. */
+  protected isSecure(): boolean {
+    const { shardLog, wake } = this.parts
+    if (this.securing === 'no' && shardLog.mayLog()) {
+      this.securing = 'begun'
+      shardLog.secure(() => {
+        this.securing = 'done'
+        wake()
+      })
+    }
+    return this.securing === 'done'
+  }
+
+  /** Its slots that are not ours. */
+  protected foreign(): number[] {
+    const { topology } = this.parts.cluster
+    return this.slots.filter(slot => topology.owner(slot) !== topology.myself)
+  }
+
+  /** Returns those slots. */
+  protected hideForeign(): number[] {
+    const { topology } = this.parts.cluster
+    for (const slot of this.slots) this.table.setHidden(slot, topology.owner(slot) !== topology.myself)
+    return this.foreign()
+  }
+
+  /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
+  protected isAgreed(): boolean {
+    const { cluster } = this.parts
+    return !cluster.isUnsaved && cluster.isAgreed(this.slots, this.pingsLeft-- > 0)
+  }
+
+  /**
+   * Claims slots once a majority has answered, and returns whether it has. The new epoch covers all our slots,
+   * so a primary that has been replaced, or is being, must not take one.
+   */
+  protected claim(slots: readonly number[]): boolean {
+    const { cluster, shardLog } = this.parts
+    this.canvass = shardLog.mayLog() ? (this.canvass ?? cluster.canvass()) : null
+    if (!this.canvass?.hasMajority) return false
+    this.canvass = null
+    cluster.claimSlots(slots)
+    if (!this.isOver) this.review()
+    return true
   }
 
   protected enter(state: string): void {

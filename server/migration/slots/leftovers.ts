@@ -1,16 +1,14 @@
 /**
  * Deletes, in slices, what migrations leave behind on a primary: the keys of the slots that it has given
- * away or has failed to import, which are hidden meanwhile, and last their marker. A node that begins to
- * serve as a primary searches for the markers that a crash has left.
+ * away or has failed to import, which are hidden meanwhile, and last their marker.
  */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
 import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Topology } from '../../cluster/topology.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { markerKey, readMarker, removeMarker } from './marker.ts'
 
 const KEYS_PER_STEP = 128
-const SEARCHED_PER_STEP = 32
 
 interface Leftover {
   /** The slot of the marker. */
@@ -20,31 +18,28 @@ interface Leftover {
   done(): void
 }
 
-interface Owners {
-  readonly topology: Topology
-  isUnclaimed(slot: number): boolean
+interface Parts {
+  readonly engine: Engine
+  readonly cluster: Cluster
+  readonly shardLog: { mayLog(): boolean }
+  wake(): void
 }
 
 export class Leftovers {
+  private readonly parts: Parts
   private readonly engine: Engine
   private readonly topology: Topology
-  private readonly owners: Owners
   /** Whether a running job has this slot. */
   private readonly isMoving: (slot: number) => boolean
-  private readonly wake: () => void
   private readonly queue: Leftover[] = []
-  /** The next slot in which to look for a marker. */
-  private searched = SLOT_COUNT
-  private wasServing = false
   /** The slots of markers that were found while some of their slots had no owner that claims them. */
   private readonly undecided = new Set<number>()
 
-  constructor(engine: Engine, owners: Owners, isMoving: (slot: number) => boolean, wake: () => void) {
-    this.engine = engine
-    this.topology = owners.topology
-    this.owners = owners
+  constructor(parts: Parts, isMoving: (slot: number) => boolean) {
+    this.parts = parts
+    this.engine = parts.engine
+    this.topology = parts.cluster.topology
     this.isMoving = isMoving
-    this.wake = wake
   }
 
   /** Takes the slots of a marker. */
@@ -52,8 +47,7 @@ export class Leftovers {
     const table = this.engine.server.keyspace.slots
     for (const slot of slots) table.setHidden(slot, this.isForeign(slot))
     this.queue.push({ first: slots[0]!, slots: slots.filter(slot => this.isForeign(slot)), done })
-    this.review()
-    this.wake()
+    this.parts.wake()
   }
 
   private isForeign(slot: number): boolean {
@@ -61,61 +55,48 @@ export class Leftovers {
     return topology.owner(slot) !== topology.myself && !topology.importing.has(slot)
   }
 
-  /** After a change of the topology. A replica's keys are its primary's business. */
+  /** A replica's keys are its primary's business. */
+  forget(): void {
+    this.undecided.clear()
+    for (const { slots, done } of this.queue.splice(0)) {
+      for (const slot of slots) this.engine.server.keyspace.slots.setHidden(slot, false)
+      done()
+    }
+  }
+
+  /** After a change of the topology. */
   review(): void {
-    if (!this.topology.myself.isPrimary) {
-      for (const { slots, done } of this.queue.splice(0)) {
-        for (const slot of slots) this.engine.server.keyspace.slots.setHidden(slot, false)
-        done()
-      }
-    } else if (this.queue.some(({ slots }) => slots.some(slot => !this.isForeign(slot)))) {
-      // The slot is back, and must not have old keys.
+    const isBack = this.queue.some(({ slots }) => slots.some(slot => !this.isForeign(slot)))
+    if (isBack && this.parts.shardLog.mayLog()) {
+      // It must not have old keys.
       while (this.queue.length > 0) this.dropSome()
     }
   }
 
-  /** When the data is loaded: finds the markers before the bus draws conclusions from the keys. */
-  recover(): void {
-    if (!this.isPrimary) return
-    for (this.searched = 0; this.searched < SLOT_COUNT; ) this.searchSome()
+  /** Whether the marker in this slot is still to be deleted. */
+  has(slot: number): boolean {
+    return this.queue.some(({ first }) => first === slot)
   }
 
   /** Leaves nothing of earlier migrations in these slots. */
   clear(slots: readonly number[]): void {
-    const { keyspace } = this.engine.server
     this.tick()
-    const isUsed = (slot: number): boolean => keyspace.keysInSlot(slot) > 0 && this.isForeign(slot)
-    if (slots.some(isUsed)) while (this.searched < SLOT_COUNT) this.searchSome()
     const wanted = new Set(slots)
     const overlaps = ({ first, slots: own }: Leftover): boolean =>
       [first, ...own].some(slot => wanted.has(slot))
     while (this.queue.some(overlaps)) this.dropSome()
   }
 
-  private get isPrimary(): boolean {
-    const { keyspace, loading } = this.engine.server
-    return this.topology.myself.isPrimary && !keyspace.state.isReplica && !loading
-  }
-
   /** Called several times a second. */
   tick(): void {
-    const isServing = this.isPrimary && this.topology.isUp
-    if (isServing && !this.wasServing) this.searched = 0
-    this.wasServing = isServing
-    if (isServing) for (const slot of [...this.undecided]) this.inspect(slot)
-    if (this.hasWork) this.wake()
-  }
-
-  private get hasWork(): boolean {
-    const any = this.queue.length > 0 || this.searched < SLOT_COUNT
-    return any && this.isPrimary && this.engine.server.pauses.until === 0
+    if (this.topology.isUp) for (const slot of [...this.undecided]) this.inspect(slot)
+    if (this.queue.length > 0) this.parts.wake()
   }
 
   /** Works for some tens of microseconds; false when there is nothing to do now. */
   step(): boolean {
-    if (!this.hasWork) return false
-    if (this.queue.length > 0) this.dropSome()
-    else this.searchSome()
+    if (this.queue.length === 0 || !this.parts.shardLog.mayLog()) return false
+    this.dropSome()
     return true
   }
 
@@ -136,25 +117,14 @@ export class Leftovers {
     table.setHidden(slots.pop()!, false)
   }
 
-  private searchSome(): void {
-    const { counts } = this.engine.server.keyspace.slots
-    for (let n = 0; n < SEARCHED_PER_STEP; n++) {
-      const slot = counts.next(this.searched)
-      this.searched = Math.min(slot + 1, SLOT_COUNT)
-      if (slot === SLOT_COUNT) return
-      this.inspect(slot)
-    }
-  }
-
   /** Takes on the marker in a slot, if it has one that belongs to no job. */
-  private inspect(first: number): void {
+  inspect(first: number): void {
     const { keyspace, logger } = this.engine.server
-    const isKnown = this.isMoving(first) || this.queue.some(leftover => leftover.first === first)
-    const slots = isKnown ? null : readMarker(keyspace, first)
+    const slots = this.isMoving(first) || this.has(first) ? undefined : readMarker(keyspace, first)?.slots
     this.undecided.delete(first)
-    if (slots === null) return
+    if (slots === undefined) return
     // Ours may be the only copy, until the operator gives the slots an owner.
-    if (slots.some(slot => this.topology.owner(slot) === null || this.owners.isUnclaimed(slot))) {
+    if (slots.some(slot => this.parts.cluster.claimantOf(slot) === null)) {
       this.undecided.add(first)
       return
     }

@@ -1,16 +1,39 @@
 /**
  * The marker of a migration is a key in its first slot, whose value lists its slots. It says that their keys
  * may stay only if this shard owns them. As a key it reaches the replicas and the files together with the
- * data that it speaks of, so whoever is the primary after a crash can finish the rollback.
+ * data that it speaks of, so whoever is the primary after a crash can finish the migration or its rollback.
+ *
+ *   ranges[;offered|taken name peer-id peer-shard peer-epoch]
  */
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { type } from '../../values/type-numbers.ts'
 import { formatRanges, parseRanges } from './slot-ranges.ts'
 
+/** The last step of a migration, as one end has recorded it. */
+export interface Handover {
+  readonly state: 'offered' | 'taken'
+  readonly name: string
+  /** The node at the other end, with its shard and its config epoch at that time. */
+  readonly peerId: string
+  readonly peerShard: string
+  readonly peerEpoch: bigint
+}
+
+export interface Marker {
+  readonly slots: readonly number[]
+  readonly handover: Handover | null
+}
+
+export function handoverWith(peer: ClusterNode, state: Handover['state'], name: string): Handover {
+  return { state, name, peerId: peer.id, peerShard: peer.shardId, peerEpoch: peer.configEpoch }
+}
+
+const HANDOVER = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (\d{1,19})$/
 const PREFIX = 'holdfast:slot-migration:'
 const DIGITS = 14
 
@@ -38,10 +61,11 @@ export function markerKey(slot: number): Uint8Array {
   return nameOf(numbers[slot]!)
 }
 
-export function writeMarker({ server, propagation }: Engine, slots: readonly number[]): void {
+export function writeMarker({ server, propagation }: Engine, { slots, handover: h }: Marker): void {
   const db = server.keyspace.databases[0]!
   const key = markerKey(slots[0]!)
-  const value = latin1Bytes(formatRanges(slots))
+  const more = h === null ? '' : `;${h.state} ${h.name} ${h.peerId} ${h.peerShard} ${h.peerEpoch}`
+  const value = latin1Bytes(formatRanges(slots) + more)
   db.writeKey(key, 0, key.length)
   db.set(value, 0, value.length, -1)
   server.dirty++
@@ -57,11 +81,16 @@ export function removeMarker({ server, propagation }: Engine, slot: number): voi
   propagation.deleted(0, [key], false)
 }
 
-/** The slots of the marker in a slot; null if there is none. */
-export function readMarker({ slots: table, records }: Keyspace, slot: number): number[] | null {
+/** The marker in a slot; null if there is none. */
+export function readMarker({ slots: table, records }: Keyspace, slot: number): Marker | null {
   const ref = table.peek(markerKey(slot))
   if (ref === 0 || records.type(ref) !== type.string) return null
   records.load(ref)
-  const slots = parseRanges(latin1(records.valueBytes, records.valueAt, records.valueLength))
-  return slots?.[0] === slot ? slots : null
+  const [ranges, more = ''] = latin1(records.valueBytes, records.valueAt, records.valueLength).split(';')
+  const slots = parseRanges(ranges!)
+  if (slots?.[0] !== slot) return null
+  const fields = HANDOVER.exec(more) as [string, Handover['state'], string, string, string, string] | null
+  if (fields === null) return { slots, handover: null }
+  const [, state, name, peerId, peerShard, epoch] = fields
+  return { slots, handover: { state, name, peerId, peerShard, peerEpoch: BigInt(epoch) } }
 }

@@ -1,10 +1,25 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import { SlotClaim } from './claim.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
 import type { Job, MigrationParts } from './job.ts'
 import { Leftovers } from './leftovers.ts'
+import { readMarker } from './marker.ts'
+import { SlotOffer } from './offer.ts'
+
+/** What BEGIN and COMMIT have in common; see `import.ts`. */
+export interface SourceRequest {
+  readonly client: Client
+  readonly sourceId: string
+  readonly name: string
+  readonly targetId: string
+  readonly shardId: string
+}
+
+const NOT_READY = 'TRYAGAIN The target is not ready'
 
 export class SlotMigrations {
   /** The oldest first. */
@@ -18,38 +33,65 @@ export class SlotMigrations {
   /** The latest import of each connection. */
   private readonly imports = new WeakMap<Client, SlotImport>()
   private readonly parts: MigrationParts
+  /** Whether we have looked for markers since we became a primary. */
+  private isRecovered = false
 
   constructor(parts: Omit<MigrationParts, 'leftovers'>) {
-    const { topology } = parts.cluster
-    const leftovers = new Leftovers(
-      parts.engine,
-      parts.cluster,
-      slot => this.jobOf(slot) !== undefined,
-      parts.wake,
-    )
+    const { topology, onStep } = parts.cluster
+    const leftovers = new Leftovers(parts, slot => this.jobOf(slot) !== undefined)
     this.parts = { ...parts, leftovers }
     topology.onChange.push(() => {
       for (const job of this.running) if (!job.isOver) job.review()
-      leftovers.review()
+      if (topology.myself.isPrimary) leftovers.review()
+      else this.forget()
     })
+    onStep.push(() => this.running.some(isHandingOver) && parts.wake())
   }
 
-  /** See `Leftovers.recover`. */
+  /** When a primary has its data, before it serves a request: takes on the markers that it finds. */
   recover(): void {
-    this.parts.leftovers.recover()
+    const { cluster, engine, leftovers } = this.parts
+    const { keyspace } = engine.server
+    if (!cluster.topology.myself.isPrimary || keyspace.state.isReplica) return
+    const { counts } = keyspace.slots
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      const marker = counts.of(slot) === 0 ? null : readMarker(keyspace, slot)
+      if (marker === null || leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
+      const { slots, handover } = marker
+      if (handover === null) leftovers.inspect(slot)
+      else
+        this.add((handover.state === 'offered' ? SlotOffer : SlotClaim).resume(this.parts, slots, handover))
+    }
+    this.isRecovered = true
+  }
+
+  /** When this node no longer speaks for its shard: the markers stay, for the one that does. */
+  forget(): void {
+    this.isRecovered = false
+    for (const job of this.running) job.end('failed', 'This node has been replaced')
+    this.parts.leftovers.forget()
+  }
+
+  get isOffering(): boolean {
+    return !this.isRecovered || this.running.some(job => job instanceof SlotOffer && isHandingOver(job))
+  }
+
+  get isTaking(): boolean {
+    return this.running.some(job => job instanceof SlotClaim && isHandingOver(job))
   }
 
   private jobOf(slot: number): Job | undefined {
     return this.running.find(job => !job.isOver && job.has(slot))
   }
 
-  /** Why these slots cannot begin to move, or null. */
+  /** Why these slots cannot begin to move, or null. An export waits for the end of their import. */
   private obstacle(slots: readonly number[]): string | null {
     const { topology } = this.parts.cluster
     if (!topology.myself.isPrimary) return 'ERR Slot migration can only be used on primary nodes.'
     const open = slots.find(slot => topology.migrating.has(slot) || topology.importing.has(slot))
     if (open !== undefined) return `ERR Slot ${open} was opened with CLUSTER SETSLOT.`
-    const moving = slots.find(slot => this.jobOf(slot) !== undefined)
+    const rivals = this.running.filter(job => !job.isOver && !(job instanceof SlotClaim && job.isCommitted))
+    const moving = slots.find(slot => rivals.some(job => job.has(slot)))
     return moving === undefined ? null : `ERR I am already migrating slot ${moving}.`
   }
 
@@ -66,22 +108,38 @@ export class SlotMigrations {
   }
 
   beginExport(slots: readonly number[], target: ClusterNode): void {
-    this.parts.leftovers.clear(slots)
-    this.add(new SlotExport(this.parts, slots, target))
+    this.add(new SlotExport(this.parts, slots, target, () => !this.isBeingHandedOver(slots)))
+  }
+
+  private isBeingHandedOver(slots: readonly number[]): boolean {
+    return this.running.some(job => isHandingOver(job) && slots.some(slot => job.has(slot)))
+  }
+
+  /** Whether the source means this node, and it can answer for its shard. */
+  private isReadyFor({ targetId, shardId }: SourceRequest): boolean {
+    const { cluster, shardLog } = this.parts
+    const { myself } = cluster.topology
+    const isMeant = myself.id === targetId && myself.shardId === shardId
+    return isMeant && this.isRecovered && cluster.hasStarted && shardLog.mayLog()
   }
 
   /** Returns an error, or null. */
-  beginImport(client: Client, sourceId: string, name: string, slots: readonly number[]): string | null {
+  beginImport(request: SourceRequest, slots: readonly number[]): string | null {
     const { cluster, engine, gates, leftovers } = this.parts
+    const { client, sourceId, name, targetId } = request
+    const { topology } = cluster
+    if (targetId !== topology.myself.id) return 'ERR Another node is at the address of the target.'
     if (this.importOf(client)?.isOpen) return 'ERR This connection is importing slots already.'
     // A source has one job per slot, so it has given up the earlier one.
     for (const job of this.running) {
       const isStale = job instanceof SlotImport && job.isOpen && job.sourceId === sourceId
       if (isStale && slots.some(slot => job.has(slot))) job.end('failed', 'The source has begun again')
     }
+    if (this.isBeingHandedOver(slots)) return 'TRYAGAIN An earlier migration of these slots has not ended'
     const obstacle = this.obstacle(slots) ?? gates.writesRefused()
     if (obstacle !== null) return obstacle
-    const { topology } = cluster
+    cluster.ensureOwnShardId()
+    if (!this.isReadyFor(request)) return NOT_READY
     const other = slots.find(slot => topology.owner(slot)?.id !== sourceId || topology.isOfOurShard(slot))
     if (other !== undefined) return `ERR As far as the target knows, slot ${other} is not the source's.`
     leftovers.clear(slots)
@@ -94,14 +152,26 @@ export class SlotMigrations {
     return null
   }
 
-  /** PREPARE. A new epoch would void the claim that an export of ours waits for; the source asks again. */
-  prepareImport(): void {
-    if (!this.isHandingOver) this.parts.cluster.raiseEpoch()
-  }
-
-  /** Whether an export waits for its target's claim. */
-  get isHandingOver(): boolean {
-    return this.running.some(job => job instanceof SlotExport && job.isCommitted)
+  /** COMMIT for the migration whose first slot this is. Returns a status, or an error that begins with TRYAGAIN. */
+  commitImport(request: SourceRequest, slot: number): string {
+    const { cluster, leftovers, wake } = this.parts
+    const { topology } = cluster
+    const source = cluster.node(request.sourceId)
+    if (source === null || !this.isReadyFor(request)) return NOT_READY
+    const job = this.jobs.findLast(each => each.operation === 'IMPORT' && each.name === request.name)
+    if (job instanceof SlotImport && job.isOpen) {
+      // Another connection is that of a successor, or of a restarted source: it may have served the slots since.
+      if (job.client === request.client) job.accept(source)
+      else job.end('failed', 'Lost the source')
+    }
+    if (job instanceof SlotClaim && !job.isOver) {
+      job.sourceShard = source.shardId
+      wake()
+      return 'TAKING'
+    }
+    if (topology.owner(slot) !== topology.myself)
+      return `ABORTED ${job?.message || 'It does not have the keys'}`
+    return leftovers.has(slot) ? 'TAKING' : 'DONE'
   }
 
   importOf(client: Client): SlotImport | undefined {
@@ -111,26 +181,28 @@ export class SlotMigrations {
   private add(job: Job): void {
     const { jobs } = this
     const { logger, store } = this.parts.engine.server
+    const verb = job.isCommitted ? 'goes on' : 'begins'
     logger.notice(
-      `Migration ${job.name} of ${job.slots.length} slots begins: ${job.sourceId} to ${job.targetId}.`,
+      `Migration ${job.name} of ${job.slots.length} slots ${verb}: ${job.sourceId} to ${job.targetId}.`,
     )
     const ended = jobs.filter(({ isOver }) => isOver)
     const surplus = Math.max(0, ended.length - store.number('cluster-slot-migration-log-max-len'))
     for (const old of ended.slice(0, surplus)) jobs.splice(jobs.indexOf(old), 1)
     jobs.push(job)
     this.running.push(job)
+    this.parts.wake()
   }
 
   /** Cancels the exports that can still be; returns whether any was running. */
   cancel(why: string): boolean {
-    const exports = this.running.filter(job => job instanceof SlotExport).filter(({ isOver }) => !isOver)
+    const exports = this.running.filter(job => job instanceof SlotOffer).filter(({ isOver }) => !isOver)
     for (const job of exports) if (!job.isCommitted) job.end('cancelled', why)
     return exports.length > 0
   }
 
   /** Whether keys of this slot are being imported. */
   isImporting(slot: number): boolean {
-    return this.jobOf(slot) instanceof SlotImport
+    return this.jobOf(slot) instanceof SlotClaim
   }
 
   /** Called several times a second, in a turn, outside scripts. */
@@ -147,12 +219,16 @@ export class SlotMigrations {
     const untilUs = clock.monotonicUs() + budgetUs
     for (let steps = 0; steps < STEPS_MAX; steps++) {
       let more = this.parts.leftovers.step()
-      for (const job of this.running) if (job instanceof SlotExport && job.step()) more = true
+      for (const job of this.running) if (!job.isOver && job.step()) more = true
       if (!more) return false
       if (clock.monotonicUs() >= untilUs) break
     }
     return true
   }
+}
+
+function isHandingOver({ isCommitted, isOver }: Job): boolean {
+  return isCommitted && !isOver
 }
 
 /** Ends a slice whose clock stands still. */

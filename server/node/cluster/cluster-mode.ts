@@ -12,7 +12,6 @@ import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
 import type { SlotMigrations } from '../../migration/slots/slot-migrations.ts'
-import type { Replication } from '../../replication/replication.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { ShutdownStep } from '../shutdown/shutdown.ts'
@@ -21,11 +20,6 @@ import { leaveCluster } from './hand-over.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
-
-interface Parts extends SlotMigrationParts {
-  readonly replication: Replication
-  readonly turns: Turns
-}
 
 export class ClusterMode implements BusPort {
   readonly cluster: Cluster
@@ -38,7 +32,7 @@ export class ClusterMode implements BusPort {
   private readonly role: Role
   private readonly file: ClusterConfigFile
 
-  constructor(parts: Parts, ports: NodePorts) {
+  constructor(parts: SlotMigrationParts, ports: NodePorts) {
     const { engine, replication, turns } = parts
     const { server } = engine
     const { store } = server
@@ -53,7 +47,6 @@ export class ClusterMode implements BusPort {
     this.role.state = cluster.state
     this.role.onPaused = () => cluster.handle({ kind: 'review' })
     this.migrations = createSlotMigrations(parts, cluster)
-    this.role.isHandingOver = () => this.migrations.isHandingOver
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))

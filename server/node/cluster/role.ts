@@ -21,8 +21,6 @@ export class Role implements Facts {
   state!: ClusterState
   /** Called after writes were paused. */
   onPaused: () => void = () => {}
-  /** A manual failover waits while slots are being handed over: the replica would claim them too. */
-  isHandingOver: () => boolean = () => false
   private readonly engine: Engine
   private readonly server: Server
   private readonly replication: Replication
@@ -90,7 +88,7 @@ export class Role implements Facts {
   }
 
   private get wantsPause(): boolean {
-    return this.state.manual?.replica != null && !this.isHandingOver()
+    return this.state.manual?.replica != null
   }
 
   private get mayDrop(): boolean {

@@ -3,12 +3,19 @@ import type { Dial } from '../../../shared/ports/dial.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
+import type { OffsetWaiter } from '../../log/confirmation.ts'
 import { mayLogEval } from '../../log/renamed-commands.ts'
+import type { ShardLog } from '../../migration/slots/job.ts'
 import { SlotMigrations } from '../../migration/slots/slot-migrations.ts'
 import { commandForm } from '../../persistence/commands/command-image.ts'
 import { CommandWriter } from '../../persistence/commands/command-writer.ts'
+import type { Replication } from '../../replication/replication.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
+import type { Turns } from '../scheduler/turns.ts'
+
+/** The requests for the slots wait meanwhile, so a replica that is later than this is not waited for. */
+const SECURE_MAX_MS = 1000
 
 export interface SlotMigrationParts {
   readonly engine: Engine
@@ -16,15 +23,18 @@ export interface SlotMigrationParts {
   readonly background: Background
   readonly cron: ServerCron
   readonly dial: Dial
+  readonly replication: Replication
+  readonly turns: Turns
 }
 
 export function createSlotMigrations(parts: SlotMigrationParts, cluster: Cluster): SlotMigrations {
-  const { engine, gates, background, cron, dial } = parts
+  const { engine, gates, background, cron, dial, replication } = parts
   const migrations: SlotMigrations = new SlotMigrations({
     engine,
     gates,
     cluster,
     dial,
+    shardLog: shardLogOf(parts),
     commandStream(sink) {
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store))
       return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
@@ -33,5 +43,28 @@ export function createSlotMigrations(parts: SlotMigrationParts, cluster: Cluster
     wake: background.add({ slice: us => migrations.slice(us), urgency: () => 1 }),
   })
   cron.listeners.push(() => migrations.tick())
+  replication.onRole.push(() => migrations.recover())
+  cluster.state.handovers = migrations
   return migrations
+}
+
+function shardLogOf({ engine: { server }, replication, turns }: SlotMigrationParts): ShardLog {
+  const { confirmation, pauses, replicationLog, settings } = server
+  return {
+    mayLog: () => !replication.isReplica() && !server.loading && pauses.until === 0 && !pauses.frozen,
+    secure(done) {
+      const replicas = confirmation.replicasWith(0, false)
+      const local = settings.appendfsync === 'always' && confirmation.file.progress !== null
+      if (replicas === 0 && !local) return done()
+      const settle = (): void => {
+        timer.cancel()
+        confirmation.waiters.delete(waiter)
+        done()
+      }
+      const waiter: OffsetWaiter = { offset: replicationLog.end, local, replicas, synced: false, settle }
+      const timer = turns.after(SECURE_MAX_MS, settle)
+      confirmation.waiters.add(waiter)
+      replication.primary.requestAcks()
+    },
+  }
 }

@@ -53,6 +53,16 @@ class Scene extends Shards {
     this.world.runUntil(holds)
   }
 
+  /** A primary without slots. */
+  join(): Machine {
+    const server = this.addServer()
+    server.boot()
+    this.until(() => server.isReady)
+    this.demand(server, `CLUSTER MEET ${this.source.host} ${PORT}`)
+    this.settle()
+    return server
+  }
+
   keysOf(server: Machine): number {
     return server.node.server.keyspace.keys()
   }
@@ -172,7 +182,7 @@ describe('a migration is rolled back, and can be repeated', () => {
   })
 })
 
-test('requests wait during the handover, and a claim that comes after the rollback takes nothing', () => {
+test('requests wait while the target of a handover is cut off, and no other requests do', () => {
   const scene = new Scene(3)
   const { source, target, servers, world } = scene
   scene.load(source, ['SET b old'])
@@ -182,17 +192,109 @@ test('requests wait during the handover, and a claim that comes after the rollba
   scene.isolate(target)
   client.send('GET b')
   expect(scene.ask(source, `SET ${scene.keys[0]} served`)).toBe('+OK')
-  world.run(700)
-  expect(client.replies).toEqual([])
-  scene.reach(source, 'failed')
-  expect([scene.ask(source, 'SET b new'), client.replies]).toEqual(['+OK', ['$3\r\nold']])
-  expect(clusterOf(target).topology.isOfOurShard(SLOT)).toBe(true)
+  world.run(5000)
+  const moved = (to: Machine): string => `-MOVED ${SLOT} ${to.host}:${PORT}`
+  expect([client.replies, scene.ask(target, 'SET b lost')]).toEqual([[], moved(source)])
   world.network.heal()
-  scene.settle()
-  expect([scene.ask(source, 'GET b'), servers.map(each => scene.keysOf(each))]).toEqual([
-    '$3\r\nnew',
-    [2, 0, 0],
-  ])
+  scene.reach(source, 'success')
+  expect([client.replies, scene.ask(target, 'GET b')]).toEqual([[moved(target)], '$3\r\nold'])
+  expect(servers.map(each => scene.keysOf(each))).toEqual([1, 1, 0])
+})
+
+describe('what the target has acknowledged stays', () => {
+  /** The target serves the slots, and nobody in the source's shard knows. */
+  function handOverUnheard(scene: Scene, target: Machine, ...deaf: Machine[]): void {
+    scene.load(scene.source, ['SADD b old'])
+    scene.begin('3000 3999', scene.source, target)
+    scene.reach(target, 'claiming')
+    scene.isolate(...deaf)
+    scene.until(() => clusterOf(target).topology.isOfOurShard(SLOT))
+    expect(scene.ask(target, 'SADD b new')).toBe(':1')
+  }
+
+  function expectMoved(scene: Scene, target: Machine): void {
+    scene.world.network.heal()
+    scene.reach(target, 'success')
+    scene.settle()
+    expect([scene.owner('b')?.host, scene.ask(target, 'SCARD b')]).toEqual([target.host, ':2'])
+    scene.until(() =>
+      scene.servers.every(each => scene.keysOf(each) === Number(clusterOf(each).topology.isOfOurShard(SLOT))),
+    )
+  }
+
+  test.each(['has other slots', 'has no other'])(
+    'if the source takes a higher epoch, and the target %s',
+    kind => {
+      const scene = new Scene(3)
+      const target = kind === 'has no other' ? scene.join() : scene.target
+      handOverUnheard(scene, target, scene.source)
+      const { state } = clusterOf(scene.source)
+      state.currentEpoch += 5n
+      expect(scene.ask(scene.source, 'CLUSTER BUMPEPOCH')).toContain('BUMPED')
+      expectMoved(scene, target)
+    },
+  )
+
+  test("if the source's replica takes over, which does not serve the slots", () => {
+    const scene = new Scene(6)
+    const { source, target, servers, world } = scene
+    const replica = servers[3]!
+    handOverUnheard(scene, target, source, replica)
+    clusterOf(replica).state.currentEpoch += 5n
+    scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
+    const client = new VirtualClient(world, replica.host)
+    client.send('SADD b lost')
+    world.run(500)
+    expectMoved(scene, target)
+    expect(client.replies).toEqual([`-MOVED ${SLOT} ${target.host}:${PORT}`])
+  })
+
+  test('if it dies, and its replica has the keys but has not heard of the claim', () => {
+    const scene = new Scene(6)
+    const { target, servers, world } = scene
+    const replica = servers[4]!
+    clusterOf(replica).bus.droppedType = -2
+    handOverUnheard(scene, target)
+    world.run(10)
+    target.kill()
+    scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
+    clusterOf(replica).bus.droppedType = -1
+    scene.bootIn(target, 5000)
+    expectMoved(scene, replica)
+  })
+})
+
+test('an offer to a node that never returns ends with CLUSTER FORGET', () => {
+  const scene = new Scene(3)
+  const { source, world } = scene
+  const target = scene.join()
+  scene.load(source, ['SET b old'])
+  scene.begin('3000 3999', source, target)
+  scene.reach(target, 'claiming')
+  target.kill()
+  world.run(1000)
+  expect(scene.job(source)!.state).toBe('committing')
+  scene.demand(source, `CLUSTER FORGET ${idOf(target)}`)
+  scene.reach(source, 'failed')
+  expect([scene.ask(source, 'GET b'), scene.keysOf(source)]).toEqual(['$3\r\nold', 1])
+})
+
+test('slots can move on, and back, as soon as they have arrived', () => {
+  const scene = new Scene(6)
+  const { source, target, servers } = scene
+  scene.fill()
+  const before = dataOf(source)
+  for (const [from, to] of [
+    [source, target],
+    [target, source],
+    [source, servers[2]!],
+  ] as const) {
+    scene.begin('3000 3999', from, to)
+    for (let n = 0; n < 100_000 && scene.owner('b') !== to; n++) scene.world.run(0.1)
+    scene.until(() => clusterOf(from).topology.owner(SLOT)?.id === idOf(to))
+  }
+  scene.reach(source, 'success')
+  expect([dataOf(servers[2]!), scene.keysOf(source), scene.keysOf(target)]).toEqual([before, 0, 0])
 })
 
 test('a source that is cut off during the handover does not serve the slots again', () => {
@@ -269,10 +371,12 @@ test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports',
   const scene = new Scene(3)
   const { source, target, world } = scene
   scene.demand(target, 'ACL SETUSER mover on nopass +cluster|syncslots +set ~{b}*')
+  const { shardId } = clusterOf(target).topology.myself
+  const ends = `${idOf(source)} ${'0'.repeat(40)} ${idOf(target)} ${shardId}`
   const attempt = (data: string, user = 'default'): string | null => {
     const client = new VirtualClient(world, target.host)
     client.ask(`AUTH ${user} any`)
-    expect(client.ask(`CLUSTER SYNCSLOTS BEGIN ${idOf(source)} ${'0'.repeat(40)} 3000-3999`)).toBe('+OK')
+    expect(client.ask(`CLUSTER SYNCSLOTS BEGIN ${ends} 3000-3999`)).toBe('+OK')
     return client.ask(`CLUSTER SYNCSLOTS DATA ${data}`)
   }
   const resp = (...words: string[]): string =>
@@ -284,7 +388,8 @@ test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports',
   }
   expect(attempt(resp('SET'))).toContain('wrong number of arguments')
   expect(attempt('*1\r\n!\r\n')).toContain('Protocol error')
-  expect(scene.ask(target, 'CLUSTER SYNCSLOTS COMMIT 1')).toBe('-ERR This connection imports no slots')
+  expect(scene.ask(target, 'CLUSTER SYNCSLOTS DATA x')).toBe('-ERR This connection imports no slots')
+  expect(scene.ask(target, `CLUSTER SYNCSLOTS COMMIT ${ends} 3000`)).toMatch(/^\+ABORTED Protocol error/)
   scene.until(() => scene.keysOf(target) === 0)
 })
 

@@ -1,0 +1,41 @@
+/**
+ * A PING to every primary, with our claims in it. One that knows of a newer claim sends it before its PONG,
+ * and the PONG has its current epoch. So a node that a majority has answered has not been replaced, and
+ * the next epoch that it takes is the highest.
+ */
+import { sendHeartbeat } from './packets.ts'
+import type { ClusterState, Link, Member } from './state.ts'
+
+/** After this long any PONG counts: the PING may have been dropped, or the node may be new. */
+const ANY_PONG_MS = 1000
+
+export class Canvass {
+  private readonly state: ClusterState
+  private readonly since: number
+  /** The link on which each was asked, and the number of that PING. */
+  private readonly asked = new Map<Member, { readonly link: Link | null; readonly ping: number }>()
+
+  constructor(state: ClusterState) {
+    this.state = state
+    this.since = state.now
+    for (const node of state.peers().filter(({ isPrimary }) => isPrimary)) {
+      const link = node.outbound
+      sendHeartbeat(state, link, 'ping')
+      this.asked.set(node, { link, ping: Math.max(1, link?.pings ?? 0) })
+    }
+  }
+
+  /** The answer to an earlier PING does not count: it may have waited while this process was stopped. */
+  hasAnswered(node: Member): boolean {
+    const { outbound } = node
+    const asked = this.asked.get(node)
+    if (node === this.state.myself || node.pongReceived > this.since + ANY_PONG_MS) return true
+    if (asked === undefined || outbound === null) return false
+    return outbound.pongs >= (outbound === asked.link ? asked.ping : 1)
+  }
+
+  get hasMajority(): boolean {
+    const voters = this.state.voters()
+    return voters.length === 0 || voters.filter(node => this.hasAnswered(node)).length > voters.length / 2
+  }
+}

@@ -1,0 +1,76 @@
+/** What the two ends of an atomic slot migration learn from the bus, and tell it. */
+import { type Header, HoldfastFlag, hasSlot } from '../bus/packet.ts'
+import { ID_LENGTH } from '../names.ts'
+import { assignSlot } from './members.ts'
+import { sendHeartbeat } from './packets.ts'
+import { changed, claimed } from './saving.ts'
+import type { ClusterState, Member } from './state.ts'
+
+/** The owner of a slot, unless it has stopped claiming it. */
+export function claimantOf({ topology, unclaimed }: ClusterState, slot: number): Member | null {
+  return unclaimed.has(slot) ? null : topology.owner(slot)
+}
+
+/** Whether a primary may have offered slots that it still claims. */
+export function mayBeOffering({ claim }: Member): boolean {
+  return ((claim?.holdfastFlags ?? 0) & HoldfastFlag.offering) !== 0
+}
+
+/** The latest primary of a shard, if it has had at least that epoch. */
+export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigint): Member | null {
+  let latest: Member | null = null
+  for (const node of state.peers()) {
+    if (node.isPrimary && node.shardId === shardId && node.configEpoch >= (latest?.configEpoch ?? epoch))
+      latest = node
+  }
+  return latest
+}
+
+/**
+ * Whether the slots have working owners, and no node that could claim them thinks otherwise. A failing replica
+ * cannot: the voters would correct it. With `asks`, those that think otherwise get a PING.
+ */
+export function isAgreed(state: ClusterState, slots: readonly number[], asks: boolean): boolean {
+  if (slots.some(slot => claimantOf(state, slot)?.isFailing !== false)) return false
+  const differs = (header: Header): boolean => {
+    const shard = header.primary ?? header.sender
+    return slots.some(slot => hasSlot(header.slots, slot) !== (state.topology.owner(slot)!.id === shard))
+  }
+  const dissenters = state
+    .peers()
+    .filter(({ claim, isFailing, isVoter }) =>
+      claim === null ? !isFailing : (isVoter || !isFailing) && differs(claim),
+    )
+  if (asks)
+    for (const node of dissenters) if (node.pingSent === null) sendHeartbeat(state, node.outbound, 'ping')
+  return dissenters.length === 0
+}
+
+/** Always under a new epoch, so that whoever has not heard of the claim can be told so. */
+export function claimSlots(state: ClusterState, slots: readonly number[]): void {
+  const { myself } = state
+  for (const slot of slots) {
+    state.topology.setImporting(slot, null)
+    assignSlot(state, slot, myself)
+  }
+  myself.configEpoch = ++state.currentEpoch
+  claimed(state)
+  state.log.notice(`Claiming ${slots.length} slots with configEpoch ${myself.configEpoch}`)
+}
+
+/**
+ * A failover may leave the former primary with slots that its successor had not heard of. Both then have one
+ * shard ID, and a source could not tell which of them has its slots.
+ */
+export function ensureOwnShardId(state: ClusterState): void {
+  const { myself } = state
+  const isRival = (node: Member): boolean =>
+    node.isPrimary &&
+    node.shardId === myself.shardId &&
+    (node.isVoter || node.configEpoch >= myself.configEpoch)
+  if (!state.peers().some(isRival)) return
+  const shardId = state.random.hex(ID_LENGTH)
+  for (const node of [myself, ...myself.replicas]) node.shardId = shardId
+  changed(state)
+  state.hasNews = true
+}

@@ -1,0 +1,74 @@
+/**
+ * The target's half of a handover, from the moment in which it has written the marker `taken`: it claims the
+ * slots, and keeps the marker until all nodes agree. Until then a node of the source's shard that has not
+ * heard of the claim may outbid it; the keys are then hidden, and the slots claimed again. Any primary of
+ * the shard that finds the marker goes on from here.
+ */
+import type { Canvass } from '../../cluster/core/canvass.ts'
+import { Job, type MigrationParts } from './job.ts'
+import type { Handover } from './marker.ts'
+
+export class SlotClaim extends Job {
+  readonly operation = 'IMPORT'
+  /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
+  sourceShard: string | null = null
+  private inquiry: Canvass | null = null
+
+  /** Takes on the marker that an earlier primary has left. */
+  static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
+    const job = new SlotClaim(parts, name, slots, peerId, parts.cluster.topology.myself.id)
+    job.commit()
+    return job
+  }
+
+  protected commit(): void {
+    this.isCommitted = true
+    this.enter('claiming')
+    this.review()
+  }
+
+  override review(): void {
+    if (!this.isCommitted) return super.review()
+    const { topology } = this.parts.cluster
+    if (topology.myself.isPrimary) {
+      if (this.checkData()) this.hideForeign()
+    } else if (this.slots.every(slot => topology.isOfOurShard(slot))) this.end('success')
+    else this.end('failed', 'This node has become a replica')
+  }
+
+  step(): boolean {
+    if (!this.isCommitted || !this.isSecure() || this.isOver) return false
+    const foreign = this.foreign()
+    const wanted = foreign.filter(slot => this.mayClaim(slot))
+    if (wanted.length > 0) return this.claim(wanted)
+    if (foreign.length > 0 && !this.areKept(foreign)) return false
+    if (!this.isAgreed()) return false
+    if (foreign.length === 0) this.end('success')
+    else this.end('failed', 'Another node has the slots')
+    return false
+  }
+
+  private mayClaim(slot: number): boolean {
+    const { cluster } = this.parts
+    const { myself } = cluster.topology
+    const owner = cluster.claimantOf(slot)
+    if (owner === null) return true
+    // Our predecessor, whose last claim had not reached us.
+    if (owner.shardId === myself.shardId) return owner.configEpoch < myself.configEpoch
+    return owner.shardId === this.sourceShard
+  }
+
+  /** Whether their owners have just shown that they will not ask us to take them. */
+  private areKept(slots: readonly number[]): boolean {
+    const { cluster } = this.parts
+    const inquiry = (this.inquiry ??= cluster.canvass())
+    const owners = new Set(slots.map(slot => cluster.claimantOf(slot)!))
+    return owners.values().every(owner => inquiry.hasAnswered(owner) && !cluster.mayBeOffering(owner))
+  }
+
+  protected pass(): void {}
+
+  protected release(): boolean {
+    return true
+  }
+}
