@@ -3,6 +3,7 @@ import { Command, CommanderError } from 'commander'
 import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { addAppliance } from './appliance/index.ts'
+import { addCluster } from './cluster/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
 import { addTools } from './tools/index.ts'
@@ -30,6 +31,7 @@ function holdfast(): Command {
   addAppliance(program)
   addNodes(program)
   addTools(program)
+  addCluster(program)
   addVersion(program)
   return program
 }

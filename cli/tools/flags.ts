@@ -44,7 +44,7 @@ List several sentinels with commas. The default is HOLDFAST_URL, else what "hold
 
 export function addTargetFlags(command: Command, hostFlags = '--host <host>'): Command {
   const collect = (value: string, before: string[] = []) => [...before, value]
-  return command
+  command
     .optionsGroup('Target:')
     .option('-u, --url <target>', 'the target')
     .option(hostFlags, 'its host (default: 127.0.0.1)')
@@ -52,11 +52,18 @@ export function addTargetFlags(command: Command, hostFlags = '--host <host>'): C
     .option('-s, --socket <path>', 'its unix socket')
     .option('--sentinel <address>', 'a sentinel to ask; may be repeated', collect)
     .option('--name <name>', "the primary's name, if the sentinels monitor several (HOLDFAST_NAME)")
+    .option('--sentinel-user <user>', 'the user on sentinels (HOLDFAST_SENTINEL_USER)')
+    .option('--sentinel-password <password>', 'its password (HOLDFAST_SENTINEL_PASSWORD)')
+  return addLoginFlags(command).addHelpText('after', TARGET_HELP)
+}
+
+/** How to connect to servers, for a tool that takes their addresses as arguments. */
+export function addLoginFlags(command: Command): Command {
+  return command
+    .optionsGroup('Target:')
     .option('--user <user>', 'the user on servers (HOLDFAST_USER)')
     .option('-a, --password <password>', 'its password (HOLDFAST_PASSWORD, REDISCLI_AUTH)')
     .addOption(new Option('--pass <password>').hideHelp())
-    .option('--sentinel-user <user>', 'the user on sentinels (HOLDFAST_SENTINEL_USER)')
-    .option('--sentinel-password <password>', 'its password (HOLDFAST_SENTINEL_PASSWORD)')
     .option('--tls', 'connect with TLS')
     .option('--cacert <file>', "the CA that signed the servers' certificates")
     .option('--cert <file>', 'a client certificate')
@@ -68,5 +75,4 @@ export function addTargetFlags(command: Command, hostFlags = '--host <host>'): C
         .env('HOLDFAST_TIMEOUT')
         .argParser(seconds),
     )
-    .addHelpText('after', TARGET_HELP)
 }

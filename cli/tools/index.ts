@@ -1,12 +1,8 @@
 /* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
-import { printable } from '../../shared/bytes/printable.ts'
-import { Mistake } from '../mistake.ts'
 import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
-
-/** The exit code of a process that SIGPIPE has ended. */
-const CLOSED_PIPE = 141
+import { addStatusFlags, run, tool } from './subcommand.ts'
 
 export function addTools(program: Command): void {
   const tools = [
@@ -22,50 +18,12 @@ export function addTools(program: Command): void {
   for (const add of tools) add(program)
 }
 
-/** A subcommand whose errors do not repeat a password that was typed in the wrong place. */
-function tool(program: Command, name: string, summary: string, exitCodes: string): Command {
-  const command = program
-    .command(name)
-    .description(summary)
-    .addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
-  const { outputError } = command.configureOutput()
-  const withoutSecrets = (text: string) =>
-    text
-      .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
-      .replace(/(too many arguments.* but got \d+).*/s, '$1')
-      .replace(/:\/\/.*@/, '://')
-  return command.configureOutput({
-    outputError: (text, write) => outputError!(printable(withoutSecrets(text), '\n'), write),
-  })
-}
-
-/** Runs a tool, which returns its exit code. */
-async function run(work: () => Promise<number | undefined>): Promise<void> {
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(CLOSED_PIPE)
-    console.error(`Cannot write the output: ${error.message}.`)
-    process.exit(1)
-  })
-  // Progress that nobody reads is no reason to stop half way.
-  process.stderr.on('error', () => {})
-  try {
-    process.exitCode = (await work()) ?? process.exitCode
-  } catch (error) {
-    throw error instanceof Mistake ? new Mistake(printable(error.message), error.exitCode) : error
-  }
-}
-
 function addStatus(program: Command): void {
-  const summary = 'show the primary, replicas and sentinels, and what is wrong'
-  const command = tool(program, 'status', summary, '0 healthy, 2 problems, 1 no sentinel could be asked')
-    .argument('[sentinels]', 'the target: one or more sentinels of Holdfast, Redis or Valkey')
-    .option('--json', 'print JSON; with --watch one line each time')
-    .option('-w, --watch', 'repeat until interrupted')
-    .option('-i, --interval <seconds>', 'the pause of --watch', seconds, 1)
-    .option('--max-lag <seconds>', 'the longest silence of a replica that is no problem', seconds, 10)
-    .option('--max-lag-bytes <bytes>', 'the largest lag that is no problem', wholeNumber, 64 * 1024 * 1024)
+  const summary = 'show the primary, replicas and sentinels, or the shards of a cluster, and what is wrong'
+  const command = tool(program, 'status', summary, '0 healthy, 2 problems, 1 nobody could be asked')
+    .argument('[target]', 'sentinels, or nodes of a cluster, of Holdfast, Redis or Valkey')
     .action((target, flags) => run(async () => (await import('./status/status.ts')).status(target, flags)))
-  addTargetFlags(command)
+  addTargetFlags(addStatusFlags(command))
 }
 
 function addFailover(program: Command): void {

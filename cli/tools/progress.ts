@@ -6,6 +6,49 @@ import { size, warn } from './output.ts'
 const LINE_EVERY_MS = 5000
 const BAR_COLUMNS = 24
 
+export class Progress {
+  private readonly label: string
+  private readonly amount: (done: number) => string
+  private readonly bar: SingleBar | null = null
+  private toldAt = performance.now()
+
+  /**
+   * @param total null if unknown
+   * @param unit writes an amount
+   */
+  constructor(label: string, total: number | null, unit: (amount: number) => string) {
+    this.label = label
+    this.amount = done =>
+      total === null
+        ? unit(done)
+        : `${Math.floor((100 * done) / (total || 1))}%, ${unit(done)} of ${unit(total)}`
+    if (!process.stderr.isTTY) {
+      warn(total === null ? `${label} ...` : `${label} (${unit(total)}) ...`)
+      return
+    }
+    this.bar = new SingleBar({
+      stream: process.stderr,
+      // Cuts long lines. Otherwise the terminal's wrapping is switched off, and stays so after Ctrl-C.
+      linewrap: true,
+      format: (_, { value, progress }) =>
+        `${printable(label)} [${total === null ? sweep() : filled(progress)}] ${this.amount(value)}`,
+    })
+    this.bar.start(total ?? Number.MAX_SAFE_INTEGER, 0)
+  }
+
+  advance(done: number): void {
+    if (this.bar !== null) this.bar.update(done)
+    else if (performance.now() - this.toldAt >= LINE_EVERY_MS) {
+      this.toldAt = performance.now()
+      warn(`${this.label}: ${this.amount(done)}`)
+    }
+  }
+
+  stop(): void {
+    this.bar?.stop()
+  }
+}
+
 /**
  * Runs `work`, which reports how many bytes it has done.
  * @param total in bytes; null if unknown
@@ -14,32 +57,11 @@ export async function withProgress<T>(
   { label, total, quiet }: { label: string; total: number | null; quiet: boolean },
   work: (advance: (done: number) => void) => Promise<T>,
 ): Promise<T> {
-  if (quiet) return work(() => {})
-  const amount = (done: number) =>
-    total === null
-      ? size(done)
-      : `${Math.floor((100 * done) / (total || 1))}%, ${size(done)} of ${size(total)}`
-  if (!process.stderr.isTTY) {
-    warn(total === null ? `${label} ...` : `${label} (${size(total)}) ...`)
-    let toldAt = performance.now()
-    return work(done => {
-      if (performance.now() - toldAt < LINE_EVERY_MS) return
-      toldAt = performance.now()
-      warn(`${label}: ${amount(done)}`)
-    })
-  }
-  const bar = new SingleBar({
-    stream: process.stderr,
-    // Cuts long lines. Otherwise the terminal's wrapping is switched off, and stays so after Ctrl-C.
-    linewrap: true,
-    format: (_, { value, progress }) =>
-      `${printable(label)} [${total === null ? sweep() : filled(progress)}] ${amount(value)}`,
-  })
-  bar.start(total ?? Number.MAX_SAFE_INTEGER, 0)
+  const progress = quiet ? null : new Progress(label, total, size)
   try {
-    return await work(done => bar.update(done))
+    return await work(done => progress?.advance(done))
   } finally {
-    bar.stop()
+    progress?.stop()
   }
 }
 

@@ -21,13 +21,16 @@ export interface Located {
   readonly through: { readonly sentinel: Address; readonly name: string } | null
 }
 
+/** The process is a server. */
+export class NotASentinel extends Mistake {}
+
 async function askSentinel(session: Session): Promise<Watcher> {
   const reply = await session.request(['SENTINEL', 'MASTERS'])
   if (!(reply instanceof Declined)) return { address: session.address, primaries: parseRows(reply) }
   if (!reply.text.startsWith('ERR unknown command')) {
     throw new Mistake(`${session.where} refused SENTINEL MASTERS: ${reply.text}.`)
   }
-  throw new Mistake(
+  throw new NotASentinel(
     `${session.where} is a server, not a sentinel; sentinels usually have port ${SENTINEL_PORT}.`,
   )
 }

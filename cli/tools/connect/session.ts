@@ -80,9 +80,22 @@ export class Session {
     }
   }
 
+  get isOpen(): boolean {
+    return this.failure === null
+  }
+
+  /** What its host name was resolved to; '' for a unix socket. */
+  get remoteIp(): string {
+    return this.socket.remoteAddress ?? ''
+  }
+
   /** The reply to a request, with strings decoded as UTF-8, or as Buffers if `binary`. */
-  async request<T>([name, ...args]: readonly (string | Buffer)[], binary = false): Promise<T | Declined> {
-    const cancel = deadline(this.timeoutMs, () => this.fail(silent(this.where, this.timeoutMs)))
+  async request<T>(
+    [name, ...args]: readonly (string | Buffer)[],
+    binary = false,
+    timeoutMs = this.timeoutMs,
+  ): Promise<T | Declined> {
+    const cancel = deadline(timeoutMs, () => this.fail(silent(this.where, timeoutMs)))
     try {
       const reply = await this.redis[binary ? 'callBuffer' : 'call'](String(name), args)
       this.answered = true

@@ -3,27 +3,21 @@ import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs } from '../connect/fields.ts'
 import { count, size } from '../output.ts'
-import { critical, type Problem, type Problems, warning } from './problem.ts'
+import { critical, criticalFirst, type LagLimits, type Problem, type Problems, warning } from './problem.ts'
 import { ofQuorumWrites } from './quorum-problems.ts'
 import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
 import { type Asked, answerOf, isSameServer, type Survey } from './survey.ts'
 
-export interface LagLimits {
-  readonly maxLag: number
-  readonly maxLagBytes: number
-}
-
 /** The critical ones come first. */
 export function problemsOf(survey: Survey, report: Report, limits: LagLimits): Problem[] {
   const [primary, ...replicas] = survey.servers
-  const all = [
+  return criticalFirst([
     ...ofQuorumWrites(survey, report.quorumWrites),
     ...ofPrimary(survey, report),
     ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
     ...survey.servers.flatMap(server => [...ofServer(server, server === primary ? critical : warning)]),
     ...ofSentinels(survey, report),
-  ]
-  return all.toSorted((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'))
+  ])
 }
 
 function* ofPrimary({ servers, sentinels }: Survey, { primary, replicas }: Report): Problems {
@@ -53,7 +47,7 @@ function* ofPrimary({ servers, sentinels }: Survey, { primary, replicas }: Repor
   }
 }
 
-function* ofReplica(
+export function* ofReplica(
   { where, answer: info }: Asked<Fields>,
   row: ReplicaRow,
   primary: Asked<Fields>,
@@ -103,7 +97,7 @@ function* ofReplica(
 }
 
 /** @param problem how bad it is on this server */
-function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeof critical): Problems {
+export function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeof critical): Problems {
   if (info instanceof Mistake) return
   const fails = (field: string) => info[field] !== undefined && info[field] !== 'ok'
   if (info.loading === '1') yield problem('loading', where, `${where} is loading its data.`)

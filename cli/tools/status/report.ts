@@ -8,7 +8,7 @@ import { type Asked, answerOf, infosOf, type Survey } from './survey.ts'
 export interface ServerRow {
   readonly address: string
   readonly role: 'primary' | 'replica' | null
-  /** `unknown`: it did not answer us, but the sentinels see it up. */
+  /** `unknown`: it did not answer us, but the sentinels or the other nodes see it up. */
   readonly state: 'up' | 'loading' | 'down' | 'unknown'
   readonly version: string | null
   readonly keys: number | null
@@ -60,8 +60,12 @@ export function reportOf(survey: Survey): Report {
   const usable = Math.min(known - down, sentinels.filter(({ state }) => state !== 'down').length)
   return {
     name,
-    primary: serverRow(servers[0]!, newest.primary),
-    replicas: servers.slice(1).map(server => replicaRow(survey, server)),
+    primary: serverRow(servers[0]!, seenIn(newest.primary)),
+    replicas: servers.slice(1).map(server => {
+      const row = rowAt(newest.replicas, server.where)
+      const priority = numberOf(answerOf(server)?.slave_priority ?? row?.['slave-priority'])
+      return replicaRow(server, servers[0]!, row && seenIn(row), priority)
+    }),
     sentinels,
     quorum: { configured, needed, usable, known, reachable: usable >= needed && newest.noQuorum === null },
     quorumWrites: summarizeSyncSet(infosOf(survey)),
@@ -80,10 +84,23 @@ function numberOf(text: string | undefined): number | null {
   return text === undefined || !Number.isFinite(Number(text)) ? null : Number(text)
 }
 
-/** @param seen what a sentinel says about it */
-function serverRow({ where: address, answer: info }: Asked<Fields>, seen: Fields | undefined): ServerRow {
+/** What those who watch a server say about it. */
+export interface Seen {
+  readonly isDown: boolean
+  /** Whether a replica has a link to its primary; null if they do not know. */
+  readonly isLinked: boolean | null
+}
+
+function seenIn(row: Fields): Seen {
+  return { isDown: isDown(row), isLinked: row['master-link-status'] === 'ok' }
+}
+
+export function serverRow(
+  { where: address, answer: info }: Asked<Fields>,
+  seen: Seen | undefined,
+): ServerRow {
   if (info instanceof Mistake) {
-    const state = seen === undefined || isDown(seen) ? 'down' : 'unknown'
+    const state = seen === undefined || seen.isDown ? 'down' : 'unknown'
     return { address, role: null, state, version: null, keys: null, offset: null }
   }
   return {
@@ -96,18 +113,21 @@ function serverRow({ where: address, answer: info }: Asked<Fields>, seen: Fields
   }
 }
 
-function replicaRow({ newest, servers }: Survey, server: Asked<Fields>): ReplicaRow {
-  const seen = rowAt(newest.replicas, server.where)
+export function replicaRow(
+  server: Asked<Fields>,
+  itsPrimary: Asked<Fields>,
+  seen: Seen | undefined,
+  priority: number | null,
+): ReplicaRow {
   const row = serverRow(server, seen)
   const info = answerOf(server)
-  const primary = answerOf(servers[0]!)
+  const primary = answerOf(itsPrimary)
   const listed = primary === null ? undefined : rowAt(listedReplicas(primary), server.where)
   const link = row.state === 'down' ? null : linkOf(info, seen)
   const end = numberOf(primary?.master_repl_offset)
   const follows = link === 'up' && (listed !== undefined || info?.master_replid === primary?.master_replid)
   // The two were asked at different moments: each knows a lower bound of what the replica has.
   const reached = Math.max(row.offset ?? 0, numberOf(listed?.offset) ?? 0)
-  const priority = numberOf(info?.slave_priority ?? seen?.['slave-priority'])
   const hasData =
     link === 'up' || (info !== null && info.master_link_down_since_seconds !== '-1') || !!row.keys
   const isReady = link !== null && link !== 'syncing' && row.state !== 'loading' && hasData
@@ -118,12 +138,12 @@ function replicaRow({ newest, servers }: Survey, server: Asked<Fields>): Replica
     lagSeconds: listed?.state === 'online' ? numberOf(listed.lag) : null,
     priority,
     promotable:
-      isReady && priority !== 0 && (seen === undefined ? info?.replica_announced === '0' : !isDown(seen)),
+      isReady && priority !== 0 && (seen === undefined ? info?.replica_announced === '0' : !seen.isDown),
   }
 }
 
-function linkOf(info: Fields | null, seen: Fields | undefined): ReplicaRow['link'] {
-  if (info === null) return seen?.['master-link-status'] === 'ok' ? 'up' : 'down'
+function linkOf(info: Fields | null, seen: Seen | undefined): ReplicaRow['link'] {
+  if (info === null) return seen?.isLinked === null ? null : seen?.isLinked ? 'up' : 'down'
   if (info.role === 'master') return null
   if (info.master_link_status === 'up') return 'up'
   return info.master_sync_in_progress === '1' ? 'syncing' : 'down'

@@ -1,15 +1,20 @@
-/** `holdfast status`: prints a deployment and its problems, once or again and again. */
+/** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
+import { clusterProblems } from '../../cluster/problems.ts'
+import { type ClusterReport, clusterReport, describeCluster } from '../../cluster/report.ts'
+import type { ClusterView } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
-import { readTarget, type Target } from '../connect/target.ts'
+import { NotASentinel } from '../connect/locate.ts'
+import { readTarget } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
-import { count, print, printJson, size, table } from '../output.ts'
-import type { Problem } from './problem.ts'
-import { type LagLimits, problemsOf } from './problems.ts'
-import { type ReplicaRow, type Report, reportOf, type ServerRow } from './report.ts'
-import { surveyAll } from './survey.ts'
+import { count, print, printJson, table } from '../output.ts'
+import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
+import type { LagLimits, Problem } from './problem.ts'
+import { problemsOf } from './problems.ts'
+import { type Report, reportOf } from './report.ts'
+import { type Survey, surveyAll } from './survey.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
   readonly json?: boolean
@@ -24,27 +29,49 @@ interface Judged extends Report {
 interface Status {
   readonly ok: boolean
   readonly time: string
-  /** Why no sentinel could be asked. */
+  /** Why nobody could be asked. */
   readonly error: string | null
   readonly deployments: readonly Judged[]
+  readonly cluster?: ClusterReport
 }
 
 const CLEAR_SCREEN = '\x1b[H\x1b[2J'
 
 export async function status(argument: string | undefined, flags: StatusFlags): Promise<number> {
   const target = readTarget(argument, flags, 'sentinel')
-  if (flags.watch) return watch(target, flags)
-  const found = await look(target, flags)
+  const cluster = new LiveCluster(target)
+  let isCluster = false
+  return show(flags, async () => {
+    if (isCluster) return judgeCluster(await attempt(cluster.read()), flags)
+    const surveys = await attempt(surveyAll(target))
+    if (!(surveys instanceof NotASentinel)) return judge(surveys, flags)
+    const view = await attempt(cluster.read())
+    isCluster = !(view instanceof Standalone)
+    return isCluster ? judgeCluster(view, flags) : judge(surveys, flags)
+  }).finally(() => cluster.close())
+}
+
+/** `holdfast cluster check`. */
+export function clusterStatus(argument: string, flags: StatusFlags): Promise<number> {
+  const cluster = new LiveCluster(readTarget(argument, flags, 'server'))
+  return show(flags, async () => judgeCluster(await attempt(cluster.read()), flags)).finally(() =>
+    cluster.close(),
+  )
+}
+
+async function show(flags: StatusFlags, look: () => Promise<Status>): Promise<number> {
+  if (flags.watch) return watch(flags, look)
+  const found = await look()
   if (flags.json) printJson(found)
   if (found.error !== null) throw new Mistake(found.error)
   if (!flags.json) print(...linesOf(found))
   return found.ok ? exitCodes.ok : exitCodes.problems
 }
 
-/** Runs until it is interrupted, also while no sentinel answers. */
-async function watch(target: Target, flags: StatusFlags): Promise<never> {
+/** Runs until it is interrupted, also while nobody answers. */
+async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<never> {
   for (;;) {
-    const found = await look(target, flags)
+    const found = await look()
     if (flags.json) printJson(found, 0)
     else {
       if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
@@ -54,8 +81,13 @@ async function watch(target: Target, flags: StatusFlags): Promise<never> {
   }
 }
 
-async function look(target: Target, limits: LagLimits): Promise<Status> {
-  const surveys = await attempt(surveyAll(target))
+function judgeCluster(view: ClusterView | Mistake, limits: LagLimits): Status {
+  if (view instanceof Mistake) return judge(view, limits)
+  const cluster = clusterReport(view, clusterProblems(view, limits))
+  return { ...judge([], limits), ok: cluster.problems.length === 0, cluster }
+}
+
+function judge(surveys: Survey[] | Mistake, limits: LagLimits): Status {
   const time = new Date().toISOString()
   if (surveys instanceof Mistake) return { ok: false, time, error: surveys.message, deployments: [] }
   const deployments = surveys.map(survey => {
@@ -70,51 +102,23 @@ async function look(target: Target, limits: LagLimits): Promise<Status> {
   return { ok: deployments.every(({ problems }) => problems.length === 0), time, error: null, deployments }
 }
 
-function linesOf({ error, deployments }: Status): string[] {
+function linesOf({ error, deployments, cluster }: Status): string[] {
+  if (cluster !== undefined) return describeCluster(cluster)
   return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [error]
 }
 
 function describe({ name, primary, replicas, sentinels, quorum, quorumWrites, problems }: Judged): string[] {
-  const keys = ({ keys }: ServerRow) => (keys === null ? '' : count(keys, 'key'))
-  const server = (role: string, row: ServerRow) => [
-    role,
-    row.address,
-    row.state,
-    row.version ?? '',
-    keys(row),
-  ]
   const rows = [
-    server('primary', primary),
-    ...replicas.map(row => [...server(row.role ?? 'replica', row), replication(row)]),
+    serverCells('primary', primary),
+    ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
   ]
   return [
-    `${name}: ${problems.length === 0 ? 'healthy' : count(problems.length, 'problem')}`,
+    headline(name, problems),
     ...table(rows).map(line => `  ${line}`),
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
-    ...(quorumWrites === null ? [] : describeSyncSet(quorumWrites)),
-    ...problems.map(({ severity, message }) => `${severity}: ${message}`),
+    ...describeMode(quorumWrites).map(line => `  ${line}`),
+    ...describeProblems(problems),
   ]
-}
-
-function describeSyncSet(set: SyncSetSummary): string[] {
-  const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set
-  const facts = [
-    state,
-    commitOffset !== null && `commit offset ${commitOffset}`,
-    leaseMs !== null && `lease ${leaseMs} ms`,
-    waitMs !== null && `replies wait ${waitMs.toFixed(2)} ms on average`,
-  ]
-  const first = `  quorum writes ${mode}: ${facts.filter(Boolean).join(', ')}`
-  if (members.length === 0) return [first]
-  const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
-  return [first, `  sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`]
-}
-
-function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {
-  const lag = [lagBytes === null ? '' : size(lagBytes), lagSeconds === null ? '' : `${lagSeconds} s`]
-  const known = lag.filter(Boolean).join(' / ')
-  const parts = [link && `link ${link}`, known && `lag ${known}`, priority === 0 && 'priority 0']
-  return parts.filter(Boolean).join(', ')
 }

@@ -1,13 +1,10 @@
 /* A cluster grows and shrinks, by redis-cli and by MIGRATESLOTS, under three client libraries. */
-import { execFile, spawn } from 'node:child_process'
-import { createInterface } from 'node:readline'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { Cluster } from 'ioredis'
-import { createCluster } from 'redis'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { ClusterServer, eventually, untilAgreed } from '../../support/cluster.ts'
+import { calmRound, startClients } from './clients.ts'
 
 /** The slots that move. */
 const SLOTS = 8
@@ -18,91 +15,6 @@ const TAGS: string[] = []
 for (let n = 0; Object.keys(TAGS).length < SLOTS; n++) {
   const slot = keySlot(Buffer.from(String(n)), 0, String(n).length)
   if (slot < SLOTS) TAGS[slot] ??= `{${n}}`
-}
-
-/** A client that increments counters in turn. Each reply must be the next number, and none may fail. */
-interface Counting {
-  /** How many increments it has made. */
-  count(): number
-  stop(): Promise<void>
-}
-
-const keysOf = (library: string): string[] => [0, 1, 2].flatMap(n => TAGS.map(tag => `${tag}${library}${n}`))
-
-function counting(library: string, incr: (key: string) => Promise<number>): Counting {
-  const keys = keysOf(library)
-  let count = 0
-  let goesOn = true
-  const done = (async () => {
-    for (; goesOn; count++) {
-      expect(await incr(keys[count % keys.length]!), library).toBe(1 + Math.floor(count / keys.length))
-      await sleep(1)
-    }
-  })()
-  let failure: unknown = null
-  done.catch(error => (failure = error))
-  return {
-    count() {
-      if (failure !== null) throw failure
-      return count
-    },
-    stop() {
-      goesOn = false
-      return done
-    },
-  }
-}
-
-const PYTHON = `
-import sys, threading, time
-from redis.cluster import RedisCluster
-client, keys = RedisCluster(host="127.0.0.1", port=int(sys.argv[1]), username="app", password=sys.argv[2]), sys.argv[3:]
-over = threading.Thread(target=sys.stdin.readline, daemon=True)
-over.start()
-count = 0
-while over.is_alive():
-    assert client.incr(keys[count % len(keys)]) == 1 + count // len(keys)
-    count += 1
-    print(count, flush=True)
-    time.sleep(0.001)
-`
-
-function viaRedisPy(port: number): Counting {
-  const child = spawn('/usr/bin/python3', ['-c', PYTHON, String(port), PASSWORD, ...keysOf('redis-py')])
-  onTestFinished(() => void child.kill())
-  let count = 0
-  let wrong = ''
-  createInterface(child.stdout).on('line', line => (count = Number(line)))
-  child.stderr.on('data', chunk => (wrong += chunk))
-  const ended = new Promise(resolve => child.on('close', resolve))
-  return {
-    count() {
-      expect(child.exitCode, wrong).toBe(null)
-      return count
-    },
-    async stop() {
-      child.stdin.write('\n')
-      expect(await ended, wrong).toBe(0)
-    },
-  }
-}
-
-async function startClients(port: number): Promise<Counting[]> {
-  const login = { username: 'app', password: PASSWORD }
-  const ioredis = new Cluster([{ host: '127.0.0.1', port }], { redisOptions: login })
-  const nodeRedis = createCluster({ rootNodes: [{ url: `redis://127.0.0.1:${port}` }], defaults: login })
-  // Both report the connections that they lose when a node leaves; a failed request is an exception.
-  ioredis.on('error', () => {})
-  await nodeRedis.on('error', () => {}).connect()
-  onTestFinished(() => {
-    ioredis.disconnect()
-    nodeRedis.destroy()
-  })
-  return [
-    counting('ioredis', key => ioredis.incr(key)),
-    counting('node-redis', key => nodeRedis.incr(key)),
-    viaRedisPy(port),
-  ]
 }
 
 test('slots move without a failed request or a lost write', async () => {
@@ -133,12 +45,12 @@ test('slots move without a failed request or a lost write', async () => {
   // node-redis and redis-py follow ASK only to a node that they know to have a slot.
   await cli(`reshard ${at} --cluster-from ${second.id} --cluster-to ${added.id} --cluster-slots 1`)
   await untilSound()
-  const clients = await startClients(first.port)
-  /** Until each client has written each of its keys again. */
-  const round = async (): Promise<void> => {
-    const before = clients.map(client => client.count())
-    while (clients.some((client, i) => client.count() <= before[i]! + 3 * SLOTS)) await sleep(10)
-  }
+  const clients = await startClients(
+    first.port,
+    { username: 'app', password: PASSWORD },
+    [0, 1, 2].flatMap(n => TAGS.map(tag => `${tag}${n}`)),
+  )
+  const round = (): Promise<void> => calmRound(clients)
   await round()
   const keys = await keysAt(first)
   expect(keys).toBe(9 * SLOTS)
@@ -182,4 +94,5 @@ test('slots move without a failed request or a lost write', async () => {
   await round()
   expect(await first.lineOf(added)).toBe('')
   for (const client of clients) await client.stop()
+  expect(clients.flatMap(({ surprises }) => surprises)).toEqual([])
 })

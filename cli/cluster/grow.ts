@@ -1,0 +1,226 @@
+/** Makes a cluster of blank nodes, and adds nodes to one. */
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { Mistake } from '../mistake.ts'
+import { type Address, addressText } from '../tools/connect/address.ts'
+import { keyCount, parseRows } from '../tools/connect/fields.ts'
+import { attempt } from '../tools/failure.ts'
+import { count } from '../tools/output.ts'
+import type { LiveCluster, Pending } from './live-cluster.ts'
+import { evenSlots } from './plan.ts'
+import {
+  type Answer,
+  type ClusterView,
+  dissentersOnMembers,
+  dissentersOnSlots,
+  heardFrom,
+  type NodeView,
+  ownLine,
+  shardOf,
+  slotsOf,
+  slotsText,
+} from './view.ts'
+
+/** A node that the user has named, with an IP address at which the others can meet it. */
+interface Named extends NodeView {
+  readonly answer: Answer
+  readonly ip: string
+}
+
+/**
+ * Divides the slots evenly among the first nodes of `shards`, and makes the others their replicas. If the
+ * nodes are such a cluster already, its slots and primaries stay as they are.
+ * @param cluster its target has some of these addresses
+ */
+export async function create(cluster: LiveCluster, shards: readonly (readonly Address[])[]): Promise<void> {
+  const nodes = await questionAll(cluster, shards.flat())
+  const rest = [...nodes]
+  const groups = shards.map(({ length }) => rest.splice(0, length))
+  for (const node of nodes) refuseStranger(node, nodes)
+  const [local, remote] = [true, false].map(wanted => nodes.find(({ ip }) => isLoopback(ip) === wanted))
+  if (local !== undefined && remote !== undefined) {
+    throw new Mistake(`${remote.where} cannot reach ${local.where}: name every node as the others reach it.`)
+  }
+  const primaries = groups.map(group => group.find(({ line }) => line.slots.length > 0) ?? group[0]!)
+  const planned = evenSlots(groups.length)
+  const taken = nodes.flatMap(({ line }) => slotsOf(line))
+  const isDivided =
+    taken.length === SLOT_COUNT &&
+    new Set(taken).size === SLOT_COUNT &&
+    primaries.every(({ line }) => line.slots.length > 0)
+  for (const node of nodes) {
+    const own = slotsOf(node.line)
+    const shard = primaries.indexOf(node)
+    if (own.length === 0) refuseKeys(node)
+    else if (shard < 0 || !(isDivided || String(own) === String(planned[shard]))) {
+      const remedy = '"holdfast cluster add-shard" and "add-replica" extend a cluster'
+      throw new Mistake(`${node.where} has the slots ${slotsText(own)} already; ${remedy}.`)
+    }
+  }
+  for (const [at, node] of nodes.entries()) {
+    // Equal epochs would be told apart too, but one by one.
+    const isBlank = node.answer.lines.length === 1 && node.line.configEpoch === 0n
+    if (isBlank) await cluster.ask(node, 'CLUSTER', 'SET-CONFIG-EPOCH', at + 1)
+  }
+  for (const [shard, node] of primaries.entries()) {
+    if (node.line.slots.length > 0) continue
+    cluster.tell(`${node.where} gets the slots ${slotsText(planned[shard]!)}.`)
+    await cluster.ask(node, 'CLUSTER', 'ADDSLOTS', ...planned[shard]!)
+  }
+  await Promise.all(nodes.map((node, at) => meet(cluster, node, nodes.slice(0, at))))
+  await Promise.all(
+    groups.flatMap((group, shard) => group.map(node => follow(cluster, node, primaries[shard]!))),
+  )
+  await untilJoined(cluster, nodes)
+}
+
+/**
+ * Adds a primary without slots and its replicas, and returns the primary's ID. It is the first node, unless
+ * they are a shard already.
+ */
+export async function addShard(cluster: LiveCluster, addresses: readonly Address[]): Promise<string> {
+  const view = await cluster.readServing()
+  const nodes = await questionAll(cluster, addresses)
+  const isLeading = ({ id }: Named) => nodes.some(({ line }) => line.primary === id)
+  const primary = nodes.find(node => node.line.slots.length > 0) ?? nodes.find(isLeading) ?? nodes[0]!
+  for (const node of nodes) {
+    refuseOutsider(node, view, nodes)
+    const shard = shardOf(view, node.id)
+    if (shard === undefined || shard.primary.id === primary.id) continue
+    if (shard.primary.id === node.id && shard.slots.length === 0) continue
+    throw new Mistake(`${node.where} belongs to the shard of ${shard.primary.where}; remove it first.`)
+  }
+  if (primary.line.slots.length === 0) await copyFunctions(cluster, view.shards[0]!.primary, primary)
+  await join(cluster, view, nodes)
+  await Promise.all(nodes.map(node => follow(cluster, node, primary)))
+  await untilJoined(cluster, nodes)
+  return primary.id
+}
+
+/**
+ * Makes a blank node, a primary without slots or a replica of another shard a replica.
+ * @param memberId any node of the shard
+ */
+export async function addReplica(cluster: LiveCluster, address: Address, memberId: string): Promise<void> {
+  const view = await cluster.readServing()
+  const [node] = (await questionAll(cluster, [address])) as [Named]
+  const primary = shardOf(view, memberId)?.primary
+  if (primary === undefined) throw new Mistake(`No shard of the cluster has the node ${memberId}.`)
+  refuseOutsider(node, view, [node])
+  const own = view.shards.find(shard => shard.primary.id === node.id && shard.primary !== primary)
+  if (own !== undefined && own.slots.length + own.replicas.length > 0) {
+    throw new Mistake(`${node.where} is the primary of another shard; remove it first.`)
+  }
+  await join(cluster, view, [node])
+  await follow(cluster, node, primary)
+  await untilJoined(cluster, [node])
+}
+
+async function questionAll(cluster: LiveCluster, addresses: readonly Address[]): Promise<Named[]> {
+  const nodes = await Promise.all(
+    addresses.map(async (address): Promise<Named> => {
+      const where = addressText(address)
+      if ('path' in address) throw new Mistake(`${where} is a unix socket; name a new node as host:port.`)
+      const answer = await cluster.question(address)
+      const line = ownLine(answer)
+      if (line === undefined) throw new Mistake(`${where} is loading its data.`)
+      return { id: line.id, address, where, line, answer, ip: (await cluster.session(address)).remoteIp }
+    }),
+  )
+  for (const node of nodes) {
+    const twin = nodes.find(({ id }) => id === node.id)!
+    if (twin !== node) throw new Mistake(`${twin.where} and ${node.where} are the same node, ${node.id}.`)
+  }
+  return nodes
+}
+
+function isLoopback(ip: string): boolean {
+  return ip === '::1' || ip.startsWith('127.')
+}
+
+function refuseStranger({ where, answer }: Named, known: readonly NodeView[]): void {
+  const other = answer.lines.find(line => !known.some(({ id }) => id === line.id))
+  if (other === undefined) return
+  const otherWhere = addressText({ host: other.ip, port: other.tcpPort })
+  throw new Mistake(`${where} is in a cluster with ${otherWhere}; CLUSTER RESET takes a node out of one.`)
+}
+
+function refuseKeys({ where, line, answer }: Named): void {
+  const keys = keyCount(answer.info)
+  if (keys === 0 || line.primary !== null) return
+  throw new Mistake(`${where} has ${count(keys, 'key')}; a new node must be empty.`)
+}
+
+/** A node that is no member yet must be blank, or know only the members and its companions. */
+function refuseOutsider(node: Named, view: ClusterView, companions: readonly Named[]): void {
+  if (view.nodes.some(({ id }) => id === node.id)) return
+  refuseStranger(node, [...view.nodes, ...companions])
+  refuseKeys(node)
+  if (node.line.slots.length > 0) throw new Mistake(`${node.where} has slots, so it is a cluster of its own.`)
+}
+
+/** As source code, because not every maker reads the others' FUNCTION DUMP. */
+async function copyFunctions(cluster: LiveCluster, from: NodeView, to: NodeView): Promise<void> {
+  const reply = await attempt(cluster.ask(from, 'FUNCTION', 'LIST', 'WITHCODE'))
+  if (reply instanceof Mistake && !/unknown command/.test(reply.message)) throw reply
+  for (const { library_code = '' } of parseRows(reply)) {
+    await cluster.ask(to, 'FUNCTION', 'LOAD', 'REPLACE', library_code)
+  }
+}
+
+async function join(cluster: LiveCluster, view: ClusterView, nodes: readonly Named[]): Promise<void> {
+  const members = await Promise.all(
+    view.nodes.filter(heardFrom).map(async node => {
+      // A node that has never met another does not know its address.
+      const ip = node.line.ip || (await cluster.session(node.address)).remoteIp
+      return { ...node, ip }
+    }),
+  )
+  await Promise.all(nodes.map((node, at) => meet(cluster, node, [...members, ...nodes.slice(0, at)])))
+}
+
+/** Gossip would introduce them too, but takes seconds. */
+async function meet(
+  cluster: LiveCluster,
+  node: Named,
+  others: readonly (NodeView & { readonly ip: string })[],
+): Promise<void> {
+  for (const { id, ip, line } of others) {
+    if (node.answer.lines.some(known => known.id === id)) continue
+    await cluster.ask(node, 'CLUSTER', 'MEET', ip, line.tcpPort, line.busPort)
+  }
+}
+
+async function follow(cluster: LiveCluster, node: Named, primary: NodeView): Promise<void> {
+  if (node.id === primary.id || node.line.primary === primary.id) return
+  await cluster.until(async () => {
+    const { lines } = await cluster.question(node.address)
+    return lines.some(({ id }) => id === primary.id) ? null : unmet(node, primary)
+  })
+  cluster.tell(`${node.where} becomes a replica of ${primary.where}.`)
+  await cluster.ask(node, 'CLUSTER', 'REPLICATE', primary.id)
+}
+
+function unmet(node: NodeView, other: NodeView): Pending {
+  const needs = `the bus port ${other.line.busPort} must be open, and tls-cluster and cluster-secret the same`
+  return { lacks: `${node.where} has not met ${other.where}; ${needs}` }
+}
+
+/** Waits until all that answer know these nodes in their roles, and the replicas among them have the data. */
+async function untilJoined(cluster: LiveCluster, joining: readonly Named[]): Promise<void> {
+  await cluster.untilView(view => {
+    for (const named of joining) {
+      const node = view.nodes.find(({ id }) => id === named.id)
+      if (node === undefined) return unmet(named, view.nodes[0]!)
+      if (node.answer instanceof Mistake) return { lacks: node.answer.message }
+      const { info, clusterInfo } = node.answer
+      const primary = heardFrom(shardOf(view, node.id)?.primary ?? node)?.info ?? {}
+      if (info.loading === '1' || (info.role !== 'master' && info.master_link_status !== 'up')) {
+        const signs = [info.loading, info.master_sync_in_progress, primary.rdb_bgsave_in_progress]
+        return { lacks: `${node.where} has no link to its primary; see its log`, isBusy: signs.includes('1') }
+      }
+      if (clusterInfo.cluster_state !== 'ok') return { lacks: `${node.where} says that the cluster is down` }
+    }
+    const [dissenter] = [...dissentersOnMembers(view), ...dissentersOnSlots(view)]
+    return dissenter === undefined ? null : { lacks: `${dissenter.where} does not see all nodes as they are` }
+  })
+}

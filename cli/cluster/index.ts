@@ -1,0 +1,64 @@
+/* `holdfast cluster` and its subcommands. Their code is loaded when one runs. */
+import { type Command, InvalidArgumentError } from 'commander'
+import { addLoginFlags, seconds, wholeNumber } from '../tools/flags.ts'
+import { addStatusFlags, run, tool } from '../tools/subcommand.ts'
+
+const DONE = '0 done, 1 otherwise; run it again to go on'
+const CLUSTER = 'a node of the cluster: host:port or a URL; several with commas'
+const NODE = 'host:port, or the ID'
+
+const commands = () => import('./commands.ts')
+
+export function addCluster(program: Command): void {
+  const cluster = program.command('cluster').description('create, check, grow, shrink or rebalance a cluster')
+  const change = (name: string, summary: string): Command =>
+    tool(cluster, name, summary, DONE)
+      .option('--wait <seconds>', 'the longest wait for the nodes to agree', seconds, 60)
+      .option('-q, --quiet', 'print only errors')
+  const moving = (name: string, summary: string): Command =>
+    change(name, summary)
+      .argument('<cluster>', CLUSTER)
+      .option('--ignore-memory', 'move slots even if a shard is likely to exceed its maxmemory')
+
+  change('create', 'make a cluster of empty nodes')
+    .argument('<nodes...>', 'host:port of each, as the nodes reach each other')
+    .option('--replicas <number>', 'the replicas of each shard', wholeNumber, 1)
+    .action((nodes, flags) => run(async () => (await commands()).createCluster(nodes, flags)))
+  const codes = '0 healthy, 2 problems, 1 no node could be asked'
+  addStatusFlags(tool(cluster, 'check', 'show the shards, and what is wrong', codes))
+    .argument('<cluster>', CLUSTER)
+    .action((target, flags) =>
+      run(async () => (await import('../tools/status/status.ts')).clusterStatus(target, flags)),
+    )
+  moving('add-shard', 'add a primary with its replicas, and give it its share of the slots')
+    .argument('<nodes...>', 'host:port of each empty node, the primary first')
+    .action((target, nodes, flags) => run(async () => (await commands()).growByShard(target, nodes, flags)))
+  change('add-replica', 'add a replica to a shard')
+    .argument('<cluster>', CLUSTER)
+    .argument('<node>', 'host:port of an empty node')
+    .option('--of <node>', 'a node of the shard (default: the shard with the fewest replicas)')
+    .action((target, node, flags) => run(async () => (await commands()).growByReplica(target, node, flags)))
+  moving('remove-shard', 'move the slots of a shard to the others, and remove its nodes')
+    .argument('<primary>', NODE)
+    .action((target, node, flags) => run(async () => (await commands()).removeShard(target, node, flags)))
+  moving('remove-node', 'remove nodes; a primary first hands over to a replica, or gives its slots away')
+    .argument('<nodes...>', NODE)
+    .action((target, nodes, flags) => run(async () => (await commands()).removeNamed(target, nodes, flags)))
+  moving('rebalance', 'divide the slots evenly, or by weight')
+    .option('--weight <node=number>', "a shard's weight, else 1, or 0 without slots; may be repeated", weight)
+    .option('--dry-run', 'print the moves, and change nothing')
+    .action((target, flags) => run(async () => (await commands()).rebalanceCluster(target, flags)))
+  change('failover', 'make a replica the primary of its shard, without losing writes')
+    .argument('<replica>', 'host:port or a URL')
+    .action((target, flags) => run(async () => (await commands()).promote(target, flags)))
+  change('fix', 'finish the moves of slots that an interrupted reshard has left open')
+    .argument('<cluster>', CLUSTER)
+    .action((target, flags) => run(async () => (await commands()).fix(target, flags)))
+  for (const command of cluster.commands) addLoginFlags(command)
+}
+
+function weight(text: string, before: [string, number][] = []): [string, number][] {
+  const [, node, value] = /^(.+)=(\d{1,6}(?:\.\d{1,6})?)$/.exec(text) ?? []
+  if (node !== undefined) return [...before, [node, Number(value)]]
+  throw new InvalidArgumentError('It must be a node and a number from 0 to 999999, as in 10.0.0.5:6379=2.')
+}

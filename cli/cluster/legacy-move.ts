@@ -1,0 +1,107 @@
+/**
+ * Moves a slot key by key, as every node of Redis and Valkey can: SETSLOT opens it at both ends, MIGRATE
+ * sends the keys, and SETSLOT names the new owner. Each step may be repeated, so the same function finishes a
+ * move that was interrupted.
+ */
+import { Mistake } from '../mistake.ts'
+import { linesOf } from '../tools/connect/fields.ts'
+import { Declined, type Session } from '../tools/connect/session.ts'
+import { attempt, sentence } from '../tools/failure.ts'
+import type { LiveCluster } from './live-cluster.ts'
+import { type ClusterView, heardFrom, type NodeView, shardOf } from './view.ts'
+
+/** Redis serves nobody while it sends them. */
+const KEYS_AT_ONCE = 100
+
+export async function moveByKeys(
+  cluster: LiveCluster,
+  { shards }: ClusterView,
+  source: NodeView,
+  target: NodeView,
+  slot: number,
+): Promise<void> {
+  const [database] = linesOf(heardFrom(source)?.info ?? {}, /^db([1-9]\d*)$/)[0] ?? []
+  if (database !== undefined) {
+    throw new Mistake(`${source.where} has keys in database ${database}; only those of database 0 can move.`)
+  }
+  const setSlot = (node: NodeView, ...words: string[]) =>
+    cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, ...words)
+  await setSlot(target, 'IMPORTING', source.id)
+  await setSlot(source, 'MIGRATING', target.id)
+  const refusal = await sendKeys(cluster, await cluster.session(source.address), target, slot)
+  if (refusal !== null) {
+    // The target stops taking keys first, so that its count is final.
+    await setSlot(target, 'STABLE')
+    const isUntouched = (await cluster.ask(target, 'CLUSTER', 'COUNTKEYSINSLOT', slot)) === 0
+    await (isUntouched ? setSlot(source, 'STABLE') : setSlot(target, 'IMPORTING', source.id))
+    const state = isUntouched ? 'It stays where it was' : 'It stays open, and is served by both'
+    const hint = /payload|Bad data/.test(refusal) ? ' The target cannot read what this source writes.' : ''
+    const what = `The slot ${slot} cannot move from ${source.where} to ${target.where}: ${refusal}`
+    throw new Mistake(`${sentence(what)}${hint} ${state}.`)
+  }
+  await setSlot(target, 'NODE', target.id)
+  // The bus tells them too, and a source that has heard of the loss of its last slot is a replica by now.
+  await attempt(setSlot(source, 'NODE', target.id))
+  const others = shards.map(({ primary }) => primary).filter(node => node !== source && node !== target)
+  await Promise.all(others.filter(heardFrom).map(node => attempt(setSlot(node, 'NODE', target.id))))
+}
+
+/** Returns the error of MIGRATE, or null when the slot is empty. */
+async function sendKeys(
+  { target: { logins, patienceMs, timeoutMs } }: LiveCluster,
+  source: Session,
+  { line, address }: NodeView,
+  slot: number,
+): Promise<string | null> {
+  const { user, password } = logins.server ?? {}
+  const login = password === undefined ? [] : user ? ['AUTH2', user, password] : ['AUTH', password]
+  const host = line.ip || ('host' in address ? address.host : '')
+  // A key that both have is left from a MIGRATE without an answer, and the source's is the one in use.
+  const words = ['MIGRATE', host, `${line.tcpPort}`, '', '0', `${Math.ceil(patienceMs)}`, 'REPLACE', ...login]
+  for (;;) {
+    const keys = await source.request<Buffer[]>(
+      ['CLUSTER', 'GETKEYSINSLOT', `${slot}`, `${KEYS_AT_ONCE}`],
+      true,
+    )
+    if (keys instanceof Declined) return keys.text
+    if (keys.length === 0) return null
+    const reply = await source.request([...words, 'KEYS', ...keys], false, patienceMs + timeoutMs)
+    if (reply instanceof Declined) return reply.text
+  }
+}
+
+/** A slot that a primary has marked as migrating or importing. */
+interface OpenSlot {
+  readonly slot: number
+  readonly marked: readonly NodeView[]
+  readonly owner: NodeView | undefined
+  /** The primaries besides the owner that may have keys of it. */
+  readonly targets: readonly NodeView[]
+}
+
+export function openSlots(view: ClusterView): OpenSlot[] {
+  const marks = view.shards.flatMap(({ primary: node }) => [
+    ...node.line.importing.map(([slot]) => ({ slot, node, target: node })),
+    ...node.line.migrating.map(([slot, id]) => ({ slot, node, target: shardOf(view, id)?.primary })),
+  ])
+  return [...Map.groupBy(marks, ({ slot }) => slot)].map(([slot, own]) => {
+    const owner = view.shards.find(({ slots }) => slots.includes(slot))?.primary
+    const targets = own.flatMap(({ target }) => (target === undefined || target === owner ? [] : [target]))
+    return { slot, marked: own.map(({ node }) => node), owner, targets: [...new Set(targets)] }
+  })
+}
+
+/** Finishes the move, or removes the marks of one that is over. */
+export async function closeSlot(cluster: LiveCluster, view: ClusterView, open: OpenSlot): Promise<void> {
+  const { slot, marked, owner, targets } = open
+  if (owner === undefined || targets.length > 1) {
+    const why = owner === undefined ? 'has no owner' : 'is open to several nodes'
+    throw new Mistake(`The slot ${slot} ${why}; "redis-cli --cluster fix" gathers its keys.`)
+  }
+  const [target] = targets
+  if (target !== undefined) {
+    cluster.tell(`Finishing the move of slot ${slot} from ${owner.where} to ${target.where}.`)
+    await moveByKeys(cluster, view, owner, target, slot)
+  }
+  for (const node of marked) await attempt(cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, 'STABLE'))
+}

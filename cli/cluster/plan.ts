@@ -1,0 +1,84 @@
+/** Which node gets which role, and which slots move where. Nothing here talks to a node. */
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+
+export interface Holding {
+  readonly id: string
+  /** In ascending order. */
+  readonly slots: readonly number[]
+  readonly weight: number
+}
+
+export interface Move {
+  readonly from: string
+  readonly to: string
+  /** In ascending order. */
+  readonly slots: readonly number[]
+}
+
+/** The slots of each of so many shards of a new cluster. */
+export function evenSlots(shards: number): number[][] {
+  const first = (shard: number): number => Math.round((shard * SLOT_COUNT) / shards)
+  return Array.from({ length: shards }, (_, shard) =>
+    Array.from({ length: first(shard + 1) - first(shard) }, (_, at) => first(shard) + at),
+  )
+}
+
+/**
+ * Divides nodes into shards of `1 + replicas`, the primary first. No shard has a host twice if that is
+ * possible, and the primaries are spread over the hosts. Where the hosts do not decide, the first nodes are
+ * the primaries.
+ */
+export function placeNodes<Node>(
+  nodes: readonly Node[],
+  replicas: number,
+  hostOf: (node: Node) => string,
+): Node[][] {
+  const count = nodes.length / (1 + replicas)
+  const byHost = [...Map.groupBy(nodes, hostOf).values()].flat()
+  const leading: string[] = []
+  return Array.from({ length: count }, (_, shard) => {
+    const dealt = byHost.filter((_, at) => at % count === shard)
+    const loads = dealt.map(node => leading.filter(host => host === hostOf(node)).length)
+    const [primary] = dealt.splice(loads.indexOf(Math.min(...loads)), 1) as [Node]
+    leading.push(hostOf(primary))
+    return [primary, ...dealt]
+  })
+}
+
+/** The fewest moves after which the slots are divided by weight. Some weight must be above 0. */
+export function planBalance(holdings: readonly Holding[]): Move[] {
+  const quotas = quotasOf(holdings)
+  const surplus = holdings.map(({ id, slots }, at) => ({ id, slots: slots.slice(quotas[at]) }))
+  const moves: Move[] = []
+  for (const [at, { id: to, slots }] of holdings.entries()) {
+    let lacking = quotas[at]! - slots.length
+    for (const donor of surplus) {
+      const given = donor.slots.splice(0, Math.max(0, lacking))
+      if (given.length > 0) moves.push({ from: donor.id, to, slots: given })
+      lacking -= given.length
+    }
+  }
+  return moves
+}
+
+/** Moves only the slots of those without weight, to those that have the fewest. */
+export function planDrain(holdings: readonly Holding[]): Move[] {
+  const quotas = quotasOf(holdings)
+  const involved = holdings.filter(({ slots, weight }, at) => weight === 0 || slots.length <= quotas[at]!)
+  return involved.length === holdings.length ? planBalance(holdings) : planDrain(involved)
+}
+
+/** What rounding leaves over stays where it is if it can, so a balanced cluster has no plan. */
+function quotasOf(holdings: readonly Holding[]): number[] {
+  const total = holdings.reduce((sum, { slots }) => sum + slots.length, 0)
+  const weights = holdings.reduce((sum, { weight }) => sum + weight, 0)
+  const shares = holdings.map(({ weight }) => (total * weight) / weights)
+  const quotas = shares.map(Math.floor)
+  const above = (at: number): number => holdings[at]!.slots.length - quotas[at]!
+  const takers = [...holdings.keys()]
+    .filter(at => shares[at]! > quotas[at]!)
+    .sort((a, b) => above(b) - above(a))
+  const left = total - quotas.reduce((sum, quota) => sum + quota, 0)
+  for (const at of takers.slice(0, left)) quotas[at]!++
+  return quotas
+}

@@ -1,0 +1,89 @@
+/** A cluster as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
+import { NodeFlag } from '../../server/cluster/cluster-node.ts'
+import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
+import { Mistake } from '../mistake.ts'
+import type { Fields } from '../tools/connect/fields.ts'
+import { count, table } from '../tools/output.ts'
+import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
+import type { Problem } from '../tools/status/problem.ts'
+import { type ReplicaRow, replicaRow, type Seen, type ServerRow, serverRow } from '../tools/status/report.ts'
+import { type Asked, answerOf } from '../tools/status/survey.ts'
+import {
+  type ClusterView,
+  has,
+  heardFrom,
+  membersOf,
+  type NodeView,
+  rangesOf,
+  rangesText,
+  type Shard,
+} from './view.ts'
+
+interface ShardRow {
+  readonly slots: readonly (readonly [first: number, last: number])[]
+  readonly slotCount: number
+  readonly primary: ServerRow & { readonly id: string }
+  readonly replicas: readonly (ReplicaRow & { readonly id: string })[]
+  /** Null if they are off. */
+  readonly quorumWrites: SyncSetSummary | null
+}
+
+export interface ClusterReport {
+  readonly shards: readonly ShardRow[]
+  readonly problems: readonly Problem[]
+}
+
+export function infoOf({ address, where, answer }: NodeView): Asked<Fields> {
+  return { address, where, answer: answer instanceof Mistake ? answer : answer.info }
+}
+
+/** The nodes that have no link to this one, or that take it for failing. */
+export function suspectersOf({ nodes }: ClusterView, { id }: NodeView): NodeView[] {
+  return nodes.filter(other => {
+    const line = heardFrom(other)?.lines.find(each => each.id === id)
+    return line !== undefined && (!line.isConnected || has(line, NodeFlag.pfail | NodeFlag.fail))
+  })
+}
+
+export function shardRow(view: ClusterView, shard: Shard): ShardRow {
+  const { primary, replicas, slots } = shard
+  const seen = (node: NodeView): Seen => ({ isDown: suspectersOf(view, node).length > 0, isLinked: null })
+  return {
+    slots: rangesOf(slots),
+    slotCount: slots.length,
+    primary: { id: primary.id, ...serverRow(infoOf(primary), seen(primary)) },
+    replicas: replicas.map(node => {
+      // A cluster does not read `replica-priority`.
+      const priority = has(node.line, NodeFlag.noFailover) ? 0 : null
+      return { id: node.id, ...replicaRow(infoOf(node), infoOf(primary), seen(node), priority) }
+    }),
+    quorumWrites: summarizeSyncSet(
+      membersOf(shard).map(node => ({ address: node.where, info: answerOf(infoOf(node)) })),
+    ),
+  }
+}
+
+export function clusterReport(view: ClusterView, problems: readonly Problem[]): ClusterReport {
+  return { shards: view.shards.map(shard => shardRow(view, shard)), problems }
+}
+
+export function describeCluster({ shards, problems }: ClusterReport): string[] {
+  const cells = (role: string, row: ShardRow['primary']) => [...serverCells(role, row), row.id.slice(0, 8)]
+  const rows = table(
+    shards.flatMap(({ primary, replicas }) => [
+      cells('primary', primary),
+      ...replicas.map(row => [...cells('replica', row), replication(row)]),
+    ]),
+  )
+  const isOff = shards.every(({ quorumWrites }) => quorumWrites === null)
+  return [
+    headline('cluster', problems),
+    ...shards.flatMap(({ slots, slotCount, replicas, quorumWrites }) => [
+      `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
+      ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
+      ...(isOff ? [] : describeMode(quorumWrites).map(line => `    ${line}`)),
+    ]),
+    ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
+    ...describeProblems(problems),
+  ]
+}

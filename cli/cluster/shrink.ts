@@ -1,0 +1,140 @@
+/** Takes nodes out of a cluster, and primaries out of their role, without the loss of a slot or a write. */
+import { Mistake } from '../mistake.ts'
+import { keyCount } from '../tools/connect/fields.ts'
+import { attempt } from '../tools/failure.ts'
+import type { LiveCluster } from './live-cluster.ts'
+import { planDrain } from './plan.ts'
+import { reshard } from './reshard.ts'
+import {
+  type ClusterView,
+  dissentersOnMembers,
+  dissentersOnSlots,
+  heardFrom,
+  membersOf,
+  type NodeView,
+  type Shard,
+  shardOf,
+} from './view.ts'
+
+/** A node gives a manual failover up after five seconds, and its primary pauses for up to ten. */
+const FAILOVER_AGAIN_MS = 12_000
+
+/** Makes a replica the primary of its shard, after it has got all writes. */
+export async function failOver(cluster: LiveCluster, id: string): Promise<void> {
+  let askedAt = Number.NEGATIVE_INFINITY
+  await cluster.untilView(async view => {
+    const node = view.nodes.find(each => each.id === id)
+    const shard = shardOf(view, id)
+    if (node === undefined) throw new Mistake(`The cluster has no node ${id}.`)
+    if (node.answer instanceof Mistake) throw node.answer
+    if (shard === undefined) return { lacks: `${node.where} has no known primary` }
+    if (shard.primary === node) {
+      const [dissenter] = [...dissentersOnSlots(view), ...dissentersOnMembers(view)]
+      return dissenter === undefined ? null : { lacks: `${dissenter.where} has not heard of the failover` }
+    }
+    if (shard.slots.length === 0) throw new Mistake(`The shard of ${node.where} has no slots to take over.`)
+    if (shard.primary.answer instanceof Mistake) {
+      const remedy = `CLUSTER FAILOVER FORCE on ${node.where} promotes it, and may lose writes`
+      throw new Mistake(`${shard.primary.answer.message} ${remedy}.`)
+    }
+    const { info } = node.answer
+    if (info.master_link_status !== 'up') {
+      const isBusy = info.loading === '1' || info.master_sync_in_progress === '1'
+      return { lacks: `${node.where} has no link to its primary`, isBusy }
+    }
+    if (performance.now() - askedAt > FAILOVER_AGAIN_MS) {
+      if (await cluster.ask(node, 'CLUSTER', 'FAILOVER').then(() => true, isTransient)) {
+        askedAt = performance.now()
+        cluster.tell(`${node.where} takes over from ${shard.primary.where}.`)
+      }
+    }
+    return { lacks: `${node.where} has not been elected; see its log` }
+  })
+}
+
+/** A replica whose link of the bus is not open yet takes its primary for down. */
+function isTransient(error: Error): false {
+  if (/is down or failed|send CLUSTER FAILOVER to a replica/.test(error.message)) return false
+  throw error
+}
+
+/**
+ * Removes nodes, which end blank and with new IDs. A shard of which all nodes leave gives its slots to the
+ * others first; any other primary hands over to a replica that stays. IDs that nobody knows are done.
+ */
+export async function removeNodes(cluster: LiveCluster, ids: readonly string[]): Promise<void> {
+  const leaves = ({ id }: NodeView): boolean => ids.includes(id)
+  const view = await cluster.read()
+  if (!view.nodes.some(leaves)) return
+  const headless = view.shards.filter(({ primary }) => leaves(primary))
+  const ending = headless.filter(shard => membersOf(shard).every(leaves))
+  refuseRemoval(view, headless, leaves)
+  for (const { replicas } of headless.filter(shard => !ending.includes(shard))) {
+    const staying = replicas.filter(node => !leaves(node))
+    const linked = staying.find(node => heardFrom(node)?.info.master_link_status === 'up')
+    await failOver(cluster, (linked ?? staying[0]!).id)
+  }
+  const drained = ending.filter(({ slots }) => slots.length > 0).flatMap(membersOf)
+  // Else they would copy all data of the shard that gets their last slot. A user may lack CONFIG.
+  for (const node of drained.filter(heardFrom)) {
+    await attempt(cluster.ask(node, 'CONFIG', 'SET', 'cluster-allow-replica-migration', 'no'))
+  }
+  await reshard(cluster, new Map(drained.map(({ id }) => [id, 0])), planDrain)
+  await dismiss(cluster, leaves)
+}
+
+function refuseRemoval(view: ClusterView, headless: Shard[], leaves: (node: NodeView) => boolean): void {
+  if (!view.shards.some(shard => shard.slots.length > 0 && !membersOf(shard).every(leaves))) {
+    throw new Mistake('No shard would be left for the slots; the last one cannot be removed.')
+  }
+  for (const node of view.nodes) {
+    if (leaves(node) || !(node.answer instanceof Mistake)) continue
+    const remedy = 'It would bring the others back when it returns: start it, or remove it too'
+    throw new Mistake(`${node.answer.message} ${remedy}.`)
+  }
+  for (const { primary, replicas, slots } of headless) {
+    if (slots.length > 0 && primary.answer instanceof Mistake) {
+      throw new Mistake(`${primary.answer.message} It has slots: start it, or let a replica take over.`)
+    }
+    const staying = replicas.find(node => !leaves(node))
+    if (slots.length === 0 && staying !== undefined) {
+      throw new Mistake(`${staying.where} would have no primary; remove it together with ${primary.where}.`)
+    }
+  }
+}
+
+/**
+ * The nodes forget the cluster before it forgets them, and keep their IDs until then: as long as anybody
+ * knows them, the next run finds them. The cluster refuses a forgotten ID for a minute, so they get new ones.
+ */
+async function dismiss(cluster: LiveCluster, leaves: (node: NodeView) => boolean): Promise<void> {
+  const view = await cluster.untilView(view => {
+    for (const { primary, replicas, slots } of view.shards.filter(shard => leaves(shard.primary))) {
+      if (slots.length > 0 || !replicas.every(leaves)) {
+        throw new Mistake(`${primary.where} has got slots or a replica meanwhile; run this again.`)
+      }
+      const keys = keyCount(heardFrom(primary)?.info ?? {})
+      if (keys > 0) return { lacks: `${primary.where} still has keys, though it has no slots` }
+    }
+    const dissenter = dissentersOnSlots(view).find(node => !leaves(node))
+    return dissenter === undefined ? null : { lacks: `${dissenter.where} disagrees about the slots' owners` }
+  })
+  const leaving = view.nodes.filter(leaves)
+  const alive = leaving.filter(heardFrom).sort((a, b) => Number(!a.line.primary) - Number(!b.line.primary))
+  for (const node of alive) await cluster.ask(node, 'CLUSTER', 'RESET', 'SOFT')
+  await cluster.untilView(async ({ nodes }) => {
+    const knowing = nodes.filter(node => !leaves(node) && heardFrom(node) !== null)
+    const asked = knowing.flatMap(node =>
+      leaving
+        .filter(({ id }) => heardFrom(node)!.lines.some(line => line.id === id))
+        .map(({ id }) => attempt(cluster.ask(node, 'CLUSTER', 'FORGET', id))),
+    )
+    const refusal = (await Promise.all(asked)).find(reply => reply instanceof Mistake)
+    return asked.length === 0 ? null : { lacks: refusal?.message ?? 'the nodes are still known' }
+  })
+  for (const node of alive) await cluster.ask(node, 'CLUSTER', 'RESET', 'HARD')
+  for (const node of leaving) {
+    const state = alive.includes(node) ? 'is blank, and can be stopped' : 'must not start with its nodes.conf'
+    cluster.tell(`${node.where} has left the cluster. It ${state}.`)
+  }
+}

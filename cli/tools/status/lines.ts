@@ -1,0 +1,40 @@
+/** The parts of the text of `status` that deployments with sentinels and clusters have in common. */
+import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+import { count, size } from '../output.ts'
+import type { Problem } from './problem.ts'
+import type { ReplicaRow, ServerRow } from './report.ts'
+
+export function headline(name: string, problems: readonly Problem[]): string {
+  return `${name}: ${problems.length === 0 ? 'healthy' : count(problems.length, 'problem')}`
+}
+
+export function describeProblems(problems: readonly Problem[]): string[] {
+  return problems.map(({ severity, message }) => `${severity}: ${message}`)
+}
+
+export function serverCells(role: string, { address, state, version, keys }: ServerRow): string[] {
+  return [role, address, state, version ?? '', keys === null ? '' : count(keys, 'key')]
+}
+
+export function describeMode(set: SyncSetSummary | null): string[] {
+  if (set === null)
+    return ['quorum writes off: replication is asynchronous, and a failover may lose the last writes']
+  const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set
+  const facts = [
+    state,
+    commitOffset !== null && `commit offset ${commitOffset}`,
+    leaseMs !== null && `lease ${leaseMs} ms`,
+    waitMs !== null && `replies wait ${waitMs.toFixed(2)} ms on average`,
+  ]
+  const first = `quorum writes ${mode}: ${facts.filter(Boolean).join(', ')}`
+  if (members.length === 0) return [first]
+  const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
+  return [first, `sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`]
+}
+
+export function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {
+  const lag = [lagBytes === null ? '' : size(lagBytes), lagSeconds === null ? '' : `${lagSeconds} s`]
+  const known = lag.filter(Boolean).join(' / ')
+  const parts = [link && `link ${link}`, known && `lag ${known}`, priority === 0 && 'priority 0']
+  return parts.filter(Boolean).join(', ')
+}

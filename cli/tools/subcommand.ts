@@ -1,0 +1,61 @@
+/* What the subcommands of the tools have in common. */
+import type { Command } from 'commander'
+import { printable } from '../../shared/bytes/printable.ts'
+import { Mistake } from '../mistake.ts'
+import { seconds, wholeNumber } from './flags.ts'
+import { LAG_LIMITS } from './status/problem.ts'
+
+/** The exit code of a process that SIGPIPE has ended. */
+const CLOSED_PIPE = 141
+
+/** A subcommand whose errors do not repeat a password that was typed in the wrong place. */
+export function tool(program: Command, name: string, summary: string, exitCodes: string): Command {
+  const command = program
+    .command(name)
+    .description(summary)
+    .addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
+  const { outputError } = command.configureOutput()
+  const withoutSecrets = (text: string) =>
+    text
+      .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
+      .replace(/(too many arguments.* but got \d+).*/s, '$1')
+      .replace(/:\/\/.*@/, '://')
+  return command.configureOutput({
+    outputError: (text, write) => outputError!(printable(withoutSecrets(text), '\n'), write),
+  })
+}
+
+/** Runs a tool, which returns its exit code. */
+export async function run(work: () => Promise<number | undefined>): Promise<void> {
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code === 'EPIPE') process.exit(CLOSED_PIPE)
+    console.error(`Cannot write the output: ${error.message}.`)
+    process.exit(1)
+  })
+  // Progress that nobody reads is no reason to stop half way.
+  process.stderr.on('error', () => {})
+  try {
+    process.exitCode = (await work()) ?? process.exitCode
+  } catch (error) {
+    throw error instanceof Mistake ? new Mistake(printable(error.message), error.exitCode) : error
+  }
+}
+
+export function addStatusFlags(command: Command): Command {
+  return command
+    .option('--json', 'print JSON; with --watch one line each time')
+    .option('-w, --watch', 'repeat until interrupted')
+    .option('-i, --interval <seconds>', 'the pause of --watch', seconds, 1)
+    .option(
+      '--max-lag <seconds>',
+      'the longest silence of a replica that is no problem',
+      seconds,
+      LAG_LIMITS.maxLag,
+    )
+    .option(
+      '--max-lag-bytes <bytes>',
+      'the largest lag that is no problem',
+      wholeNumber,
+      LAG_LIMITS.maxLagBytes,
+    )
+}
