@@ -82,6 +82,7 @@ function noFiles(): Files {
     readNow: missing,
     openNow: missing,
     truncateNow: missing,
+    writeAgainNow: missing,
     makeDirectoryNow: missing,
     syncDirectoryNow: missing,
     renameNow: missing,

@@ -58,6 +58,7 @@ const FLAGS: Readonly<Record<OpenMode, number>> = {
   'create-append': APPEND | O_CREAT | O_EXCL,
 }
 const PERMISSIONS = 0o644
+const PIECE = 256 * 1024
 
 function fileError(error: Partial<NodeJS.ErrnoException>): FileError {
   return new FileError(error.code ?? '', systemReason(error))
@@ -120,6 +121,19 @@ export class SystemFiles implements Files {
 
   truncateNow(path: string, length: number): void {
     now(() => truncateSync(path, length))
+  }
+
+  writeAgainNow(path: string, start: number, end: number): void {
+    const piece = Buffer.allocUnsafe(Math.min(end - start, PIECE))
+    const fd = now(() => openSync(path, 'r+'))
+    try {
+      for (let at = start, n = 1; at < end && n > 0; at += n) {
+        const read = now(() => readSync(fd, piece, 0, Math.min(end - at, piece.length), at))
+        n = now(() => writeSync(fd, piece, 0, read, at))
+      }
+    } finally {
+      now(() => closeSync(fd))
+    }
   }
 
   makeDirectoryNow(path: string): string | null {

@@ -76,6 +76,8 @@ export interface Files {
   readNow(path: string): Uint8Array
   openNow(path: string, mode: OpenMode): OpenFile
   truncateNow(path: string, length: number): void
+  /** Reads the bytes `[start, end)` and writes them back in place, so that the next sync covers them. */
+  writeAgainNow(path: string, start: number, end: number): void
   /** Creates a directory with its parents; returns the first that was missing, or null. */
   makeDirectoryNow(path: string): string | null
   /** Makes the new, renamed and removed names in a directory durable. */

@@ -15,6 +15,8 @@ import type { Turns } from '../scheduler/turns.ts'
  */
 const RESERVE = 1024 * 1024
 const RESERVE_MIN = RESERVE / 2
+/** The most bytes that are written again after a failed sync; clients wait meanwhile. */
+const AGAIN_MAX = 64 * 1024 * 1024
 
 export const NOT_REGULAR = 'Not a regular file'
 const IN_USE =
@@ -55,19 +57,20 @@ export class AppendFiles implements AppendDisk {
   }
 
   open(name: string, done: Opened): void {
-    this.files.open(this.files.resolve(name), 'append', (error, file) => this.opened(error ?? file, done))
+    const path = this.files.resolve(name)
+    this.files.open(path, 'append', (error, file) => this.opened(path, error ?? file, done))
   }
 
   make(name: string, done: Opened): void {
     const { files } = this
     const path = files.resolve(name)
     const directory = directoryOf(path)
-    const fail = (error: FileError): void => this.opened(error, done)
+    const fail = (error: FileError): void => this.opened(path, error, done)
     const create = (): void => {
       files.open(path, 'create-append', (error, file) => {
         if (error !== null) return fail(error)
         files.syncDirectory(directory, error => {
-          if (error === null) this.opened(file, done)
+          if (error === null) this.opened(path, file, done)
           else file.close(() => fail(error))
         })
       })
@@ -82,7 +85,7 @@ export class AppendFiles implements AppendDisk {
   makeNow(name: string): AppendFile | Refused {
     return orRefused(() => {
       this.files.makeDirectoryNow(directoryOf(name))
-      return new Appending(this.files.openNow(name, 'create-append'), this.turns)
+      return this.appending(this.files.resolve(name), this.files.openNow(name, 'create-append'))
     })
   }
 
@@ -105,12 +108,16 @@ export class AppendFiles implements AppendDisk {
     })
   }
 
-  private opened(file: OpenFile | FileError, done: Opened): void {
+  private opened(path: string, file: OpenFile | FileError, done: Opened): void {
     this.turns.begin()
     if (file instanceof FileError) return done(null, file.message)
-    if (file.infoNow().isFile) return done(new Appending(file, this.turns), null)
+    if (file.infoNow().isFile) return done(this.appending(path, file), null)
     file.closeNow()
     done(null, NOT_REGULAR)
+  }
+
+  private appending(path: string, file: OpenFile): AppendFile {
+    return new Appending(file, this.turns, (start, end) => this.files.writeAgainNow(path, start, end))
   }
 }
 
@@ -128,9 +135,18 @@ class Appending implements AppendFile {
   /** Number of calls under way. */
   private busy: number
   private closed: boolean
+  private readonly writeAgain: (start: number, end: number) => void
+  /** The size up to which the file is durable, and whether a sync of more has failed. */
+  private synced: number
+  private dropped = false
+  /** A sync says nothing about the size if a truncation has overlapped it. */
+  private truncating = false
+  private truncations = 0
 
-  constructor(file: OpenFile, turns: Turns) {
+  constructor(file: OpenFile, turns: Turns, writeAgain: (start: number, end: number) => void) {
     this.file = file
+    this.writeAgain = writeAgain
+    this.synced = file.infoNow().size
     this.turns = turns
     this.reserved = 0
     this.noRoom = null
@@ -179,16 +195,34 @@ class Appending implements AppendFile {
     return false
   }
 
+  /**
+   * Linux keeps the bytes of a failed sync in its cache, but no later sync writes them. A loss of power would
+   * then leave a hole in the middle of the file, so they are written again first, if that is possible.
+   */
   sync(done: (error: string | null) => void): void {
+    const { synced, truncating, truncations } = this
+    const { size } = this.file.infoNow()
+    if (this.dropped && !truncating && size - synced <= AGAIN_MAX)
+      attempt(() => this.writeAgain(synced, size))
     this.busy++
-    this.file.sync('data', error => this.answer(error, done))
+    this.file.sync('data', error => {
+      if (error !== null) this.dropped = true
+      else if (truncations === this.truncations && !truncating) {
+        this.dropped = false
+        this.synced = size
+      }
+      this.answer(error, done)
+    })
   }
 
   truncate(length: number, done: (error: string | null) => void): void {
     this.busy++
+    this.truncating = true
+    this.truncations++
     this.file.truncate(length, error => {
-      if (error !== null) this.answer(error, done)
-      else this.file.sync('all', error => this.answer(error, done))
+      this.truncating = false
+      if (error === null) this.synced = Math.min(this.synced, length)
+      this.answer(error, done)
     })
   }
 

@@ -480,7 +480,6 @@ export class AofWriter implements LogReader {
     this.segment.file.truncate(this.synced.size, refusal => {
       this.writing = false
       if (this.gone) return
-      // The file may be shorter all the same, so nothing can go on before this has succeeded.
       if (refusal !== null) return this.failed(`Fail to fsync the AOF file: ${refusal}`, false)
       this.rewinding = false
       this.size = this.synced.size

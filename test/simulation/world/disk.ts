@@ -225,6 +225,12 @@ export class VirtualFiles implements Files {
     this.openNow(path, 'append').truncateNow(length)
   }
 
+  writeAgainNow(path: string, from: number, to: number): void {
+    this.checkAlive()
+    const inode = this.fileAt(path)
+    inode.dropped = inode.dropped.filter(([start, end]) => start < from || end > to)
+  }
+
   makeDirectoryNow(path: string): string | null {
     if (this.find(path) instanceof Inode) fail('EEXIST')
     if (this.existsNow(path)) return null
