@@ -159,8 +159,8 @@ export class RdbSaver {
     const { server, now } = this
     if (!this.lastOk && Math.abs(now - this.triedAt) < RETRY_MS) return
     const points = savePoints(server)
-    // After a failure a replica takes no writes, so it might never reach a save point.
-    if (this.scheduled || (!this.lastOk && server.keyspace.state.isReplica && points.length > 0)) {
+    // After a failure the server takes no writes, so it might never reach a save point.
+    if (this.scheduled || (!this.lastOk && points.length > 0)) {
       this.begin()
       return
     }

@@ -362,11 +362,11 @@ export class Aof implements LogFile {
   }
 
   private mayBegin(): boolean {
-    const { keyspace, logger } = this.server
+    const { keyspace, logger, shuttingDown } = this.server
     // Only one manifest may be written at a time.
     const naming = this.files.busy || this.writer?.turning || this.retiring.size > 0
     if (this.rewrite !== null || naming || !this.mayWalk()) return false
-    return this.history.limit(keyspace.state.now, logger)
+    return this.history.limit(keyspace.state.now, logger, shuttingDown)
   }
 
   /** At start the data is complete, although clients still get LOADING errors. */

@@ -1,12 +1,13 @@
 /**
  * INFO's fields about rewrites, and the delay after failures: the first two retries come at once, the third
- * after a minute, and then the delay doubles up to an hour, as in Redis.
+ * after a minute, and then the delay doubles up to an hour, as in Redis. A shutdown waits only a second.
  */
 import type { Log } from '../../../shared/ports/log.ts'
 
 const FREE_FAILURES = 3
 const MINUTE_MS = 60_000
 const MOST_MINUTES = 60
+const AWAITED_MS = 1000
 
 export class RewriteHistory {
   begun: number
@@ -17,6 +18,7 @@ export class RewriteHistory {
   /** Minutes to wait after the last failure; and until when, wall-clock ms, 0 for no limit. */
   private minutes: number
   private until: number
+  private endedAt = 0
 
   constructor() {
     this.begun = 0
@@ -35,6 +37,7 @@ export class RewriteHistory {
   ended(startedAt: number, now: number, ok: boolean): void {
     this.lastSeconds = Math.max(0, Math.floor((now - startedAt) / 1000))
     this.lastOk = ok
+    this.endedAt = now
     this.consecutiveFailures = ok ? 0 : this.consecutiveFailures + 1
     if (ok) {
       this.minutes = 0
@@ -42,9 +45,10 @@ export class RewriteHistory {
     }
   }
 
-  /** Whether an automatic rewrite may begin; safe to call at any time. */
-  limit(now: number, logger: Log): boolean {
+  /** Whether an automatic rewrite may begin; safe to call at any time. `awaited`: by a shutdown. */
+  limit(now: number, logger: Log, awaited: boolean): boolean {
     if (this.consecutiveFailures < FREE_FAILURES) return true
+    if (awaited) return Math.abs(now - this.endedAt) >= AWAITED_MS
     // A time further away than that shows that the clock was set back.
     if (this.until > 0) return now >= this.until || this.until - now > MOST_MINUTES * MINUTE_MS
     this.minutes = Math.min(MOST_MINUTES, Math.max(1, this.minutes * 2))
