@@ -20,6 +20,7 @@ import { openLinks } from './links.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { queueReconfScript } from './scripts.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
+import { hasCurrentInfo } from './state.ts'
 import { clearFailover, greetAtOnce } from './switch.ts'
 import { isMember, leads, rivalLeader } from './sync-set.ts'
 import type { FailoverState, Instance, Master } from './types.ts'
@@ -186,6 +187,8 @@ function promote(step: Step, master: Master): void {
 }
 
 function sendPromotion(step: Step, master: Master, chosen: Instance): boolean {
+  // A new connection may lead to another process.
+  if (!hasCurrentInfo(chosen) && !isMember(master, chosen)) return false
   // The leader of a sync set has the role already, and keeps its clients.
   if (!leads(master, chosen, step.now)) {
     const commands = slaveofTransaction(step.state, master, chosen, null, 0)
@@ -218,6 +221,17 @@ function waitForPromotion(step: Step, master: Master): void {
   const again = master.handover === 'no' && now - chosen.reconfSentTime >= PROMOTION_RESEND_MS
   if (again) sendPromotion(step, master, chosen)
   else if (now - chosen.lastInfoSent >= ROLE_POLL_MS) askRole(step, master, chosen)
+}
+
+/**
+ * Another process answers at the address of the chosen replica. It may have less data, or priority 0, so the
+ * choice is made again. A member of a sync set catches up before it serves.
+ */
+export function promotedRebooted(step: Step, master: Master, chosen: Instance): void {
+  const open = master.failoverState === 'send_slaveof_noone' || master.failoverState === 'wait_promotion'
+  if (!open || isMember(master, chosen)) return
+  if (master.handover !== 'no' || master.primaryPaused) endPause(step, master)
+  abort(step, master, '-failover-abort-slave-timeout', retryDelay(step, master))
 }
 
 /** Whether another member of the sync set has won the servers' election; ours is not asked to stand again. */

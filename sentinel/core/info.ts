@@ -2,7 +2,7 @@
 import { isDatabase, LINEAGE_FIELDS, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Step } from './context.ts'
 import type { Reply } from './events.ts'
-import { askRole, confirmPromotion, requestInfo } from './failover.ts'
+import { askRole, confirmPromotion, promotedRebooted, requestInfo } from './failover.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
 import { noteReconfProgress } from './reconf.ts'
@@ -53,6 +53,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   if (role === 'slave') {
     inst.replicaRunId = inst.runId
     noteFollowing(step, inst, following.host, following.port)
+    noteLink(inst, now)
   }
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
@@ -76,10 +77,18 @@ function noteField(inst: Instance, name: string, value: string): void {
   else if (name === 'replica_announced') inst.replicaAnnounced = value !== '0'
 }
 
+/** A replica counts the time without a link by its wall clock, which may have jumped. */
+function noteLink(inst: Instance, now: number): void {
+  if (inst.masterLinkUp) inst.masterLinkSeenAt = now
+  else if (inst.masterLinkSeenAt !== 0)
+    inst.masterLinkDownMs = Math.min(inst.masterLinkDownMs, now - inst.masterLinkSeenAt)
+}
+
 function noteRunId(step: Step, master: Master, inst: Instance, runId: string): void {
   if (inst.runId !== '' && inst.runId !== runId) {
     step.event('notice', '+reboot', master, inst)
     inst.shutdownAt = 0
+    if (inst === master.promoted) promotedRebooted(step, master, inst)
     if (inst.kind === 'master' && master.masterRebootDownAfterPeriod !== 0) inst.rebootSince = step.now
     if (inst.kind === 'master') {
       primaryRebooted(step, master)

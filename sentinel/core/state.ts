@@ -111,6 +111,7 @@ export function createInstance(
     masterPort: 0,
     masterLinkUp: false,
     masterLinkDownMs: 0,
+    masterLinkSeenAt: 0,
     confChangeTime: now,
     priority: 100,
     replOffset: 0,

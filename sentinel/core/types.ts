@@ -97,6 +97,8 @@ export interface Instance {
   masterPort: number
   masterLinkUp: boolean
   masterLinkDownMs: number
+  /** When it last reported a link; 0: never. */
+  masterLinkSeenAt: number
   /** When masterHost/masterPort last changed, or the primary that they should name. */
   confChangeTime: number
   priority: number
