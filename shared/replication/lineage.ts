@@ -140,7 +140,10 @@ export function isBehind(primary: Lineage, replica: Lineage): boolean {
   if (replica.id === '' || replica.loading || replica.keys === 0) return false
   const shared = sharedOffset(primary, replica)
   if (shared >= 0) return replica.offset > shared
-  if (primary.keys === 0 || (primary.loadedKeys === 0 && !primary.appendOnly)) return true
+  if (primary.keys === 0) return true
+  // The replica has missed two promotions: offsets go on, and the last one came after all that it has.
+  if (primary.secondOffset > replica.offset) return false
+  if (primary.loadedKeys === 0 && !primary.appendOnly) return true
   const wanted = replica.keys - replica.volatileKeys
   return primary.keys - primary.volatileKeys < (primary.appendOnly ? wanted / 2 : wanted)
 }
