@@ -1,19 +1,26 @@
-/* The two situations in which sentinels are right to wait for an operator, and what the operator does. */
+/* The situations in which sentinels are right to wait for an operator, and what the operator does. */
+import type { Machine } from '../world/machine.ts'
 import { type Appliance, SERVER_PORT } from './appliance.ts'
 
 export function intervene(appliance: Appliance): void {
   const { primaries, sentinels, servers } = appliance
   const ready = servers.filter(({ isReady }) => isReady)
-  // The last copies of the data are on servers with priority 0.
-  const copies = ready.filter(({ node }) => node.server.keyspace.keys() > 0)
+  const masters = sentinels.map(({ state }) => state.masters.get('m')!)
+  const strangersTo = (server: Machine) =>
+    masters.filter(({ primary, replicas }) =>
+      [primary, ...replicas.values()].every(({ host }) => host !== server.host),
+    )
+  const unknown = ready.filter(server => strangersTo(server).length > masters.length / 2)
+  // The last copies of the data that the sentinels know are on servers with priority 0.
+  const known = ready.filter(server => !unknown.includes(server))
+  const copies = known.filter(({ node }) => node.server.keyspace.keys() > 0)
   const barred = copies.every(({ node }) => node.server.settings.replicaPriority === 0)
   if (barred && !copies.some(server => primaries.includes(server))) {
-    for (const server of copies) appliance.command(server, 'CONFIG SET replica-priority 100')
+    for (const server of copies.length > 0 ? copies : known)
+      appliance.command(server, 'CONFIG SET replica-priority 100')
   }
-  // A server does not follow the primary, and every sentinel that knew it has lost its disk.
-  const masters = sentinels.map(({ state }) => state.masters.get('m')!)
-  const known = masters.flatMap(({ primary, replicas }) => [primary, ...replicas.values()])
-  for (const server of ready.filter(server => known.every(({ host }) => host !== server.host))) {
-    appliance.command(server, `REPLICAOF ${masters[0]!.primary.host} ${SERVER_PORT}`)
+  // A server does not follow the primary, and most sentinels have forgotten it with their disks.
+  for (const server of unknown) {
+    appliance.command(server, `REPLICAOF ${strangersTo(server)[0]!.primary.host} ${SERVER_PORT}`)
   }
 }
