@@ -40,8 +40,8 @@ up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [D
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
 	@exec $(BIN)/node cli/main.ts down --from-make --data "$(DATA)"
 
-bench: $(INSTALLED) ## measure side by side with redis-server
-	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts
+bench: $(INSTALLED) ## measure side by side with Valkey and Redis: make bench [ARGS="--quick --rows get,set"]; ARGS=--help says more
+	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts $(ARGS)
 
 # Each run leaves some 25 MB of buffers, for which V8 would otherwise collect the whole heap every other run.
 sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum|cluster]; one seed shows its trace

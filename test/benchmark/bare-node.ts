@@ -1,44 +1,78 @@
 /*
- * The lower bound for the cost of a request: a Node process whose sockets reply PONG to every PING, and which
- * does nothing else. Its cost is that of the kernel and of Node, which every server in Node has.
+ * The floor: a Node process that reads as many bytes as a pipeline has, writes the replies that it was given,
+ * and does nothing else. It reads and writes in the cheapest way that Node has, so its cost is that of the
+ * kernel and of Node.
  */
-import { type ChildProcess, fork } from 'node:child_process'
+import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer } from 'node:net'
-import { freePort } from '../support/free-port.ts'
-import { encodeRequest } from '../support/raw-client.ts'
+import { type AddressInfo, createServer, Socket, type SocketConstructorOpts } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
+import { readBuffer, writeDirectly } from './closed-load.ts'
 
-const ping = encodeRequest(['PING']).length
-const pong = '+PONG\r\n'
-const deepest = 64
-const pongs = Buffer.from(pong.repeat(deepest))
+interface Exchange {
+  requestBytes: number
+  replies: Uint8Array
+}
 
 export interface BareNode {
   port: number
   pid: number
+  /** Sets what it does from now on. */
+  answer(exchange: Exchange): Promise<void>
   stop(): void
 }
 
-export async function startBareNode(): Promise<BareNode> {
-  const port = await freePort()
-  const child: ChildProcess = fork(import.meta.filename, [String(port)])
-  const stop = () => void child.kill()
-  process.once('exit', stop)
-  await once(child, 'message')
-  return { port, pid: child.pid!, stop }
+export async function startBareNode(tls?: { cert: string; key: string }): Promise<BareNode> {
+  const child = fork(import.meta.filename, tls ? [tls.cert, tls.key].map(btoa) : [], {
+    serialization: 'advanced',
+  })
+  const heard = async () => (await once(child, 'message', { signal: AbortSignal.timeout(60_000) }))[0]
+  return {
+    port: await heard(),
+    pid: child.pid!,
+    answer: exchange => {
+      child.send(exchange)
+      return heard()
+    },
+    stop: () => void child.kill(),
+  }
 }
 
-/** Replies once to anything that is not a pipeline of PINGs, such as redis-benchmark's CONFIG GET. */
-function serve(port: number): void {
-  const server = createServer({ noDelay: true }, socket => {
-    socket.on('error', () => socket.destroy())
-    socket.on('data', (bytes: Buffer) => {
-      const count = bytes.latin1Slice(0, 2) === '*1' ? bytes.length / ping : 1
-      socket.write(pongs.subarray(0, count * pong.length))
-    })
+function serve([cert, key]: string[]): void {
+  let requestBytes = 0
+  let replies = Buffer.alloc(0)
+  const reader = (socket: () => Socket) => {
+    let received = 0
+    return (length: number) => {
+      received += length
+      if (received < requestBytes) return
+      received = 0
+      writeDirectly(socket(), replies)
+    }
+  }
+  const plain = (accepted: Socket) => {
+    // Only the constructor takes `onread`, so the handle moves to a second socket.
+    const holder = accepted as unknown as { _handle: unknown }
+    const options = { handle: holder._handle, onread: { buffer: readBuffer, callback: reader(() => socket) } }
+    holder._handle = null
+    const socket: Socket = new Socket(options as SocketConstructorOpts)
+    socket.on('error', () => socket.destroy()).resume()
+  }
+  const encrypted = (socket: Socket) => {
+    const read = reader(() => socket)
+    socket.on('error', () => socket.destroy()).on('data', bytes => read(bytes.length))
+  }
+  const server =
+    cert === undefined
+      ? createServer({ noDelay: true, pauseOnConnect: true }, plain)
+      : createTlsServer({ noDelay: true, cert, key }, encrypted)
+  server.listen(0, '127.0.0.1', () => process.send!((server.address() as AddressInfo).port))
+  process.on('message', (exchange: Exchange) => {
+    requestBytes = exchange.requestBytes
+    replies = Buffer.from(exchange.replies)
+    process.send!('ready')
   })
-  server.listen(port, '127.0.0.1', () => process.send!('listening'))
   process.once('disconnect', () => process.exit())
 }
 
-if (process.argv[1] === import.meta.filename) serve(Number(process.argv[2]))
+if (process.argv[1] === import.meta.filename) serve(process.argv.slice(2).map(atob))

@@ -6,10 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { freePort } from '../support/free-port.ts'
 import { hasOracles } from '../support/oracles.ts'
-import type { Arg } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type Maker, type ServerProcess, startServer } from '../support/server-process.ts'
-import { info } from './contestants.ts'
+import { ask, info } from './contestants.ts'
 import type { Options } from './options.ts'
 import { redisBenchmark } from './redis-benchmark.ts'
 import { median, type Row, ratioGoal } from './table.ts'
@@ -17,14 +16,6 @@ import { median, type Row, ratioGoal } from './table.ts'
 const KEYS = 1_000_000
 const MOVED_SLOTS = 1000
 const DEBUG = ['--enable-debug-command', 'yes']
-
-async function ask(server: ServerProcess, ...request: Arg[]): Promise<string> {
-  const client = await server.connect()
-  const reply = plain(await client.send(...request))
-  client.close()
-  if (reply instanceof Error) throw reply
-  return String(reply)
-}
 
 async function until(server: ServerProcess, subcommand: string, text: RegExp): Promise<void> {
   for (let tries = 0; !text.test(await ask(server, 'CLUSTER', subcommand)); tries++) {

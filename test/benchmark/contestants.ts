@@ -1,5 +1,6 @@
 // The two servers that are compared, and the questions that both are asked in the same way.
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Arg } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/server-process.ts'
 
@@ -20,6 +21,15 @@ export async function stopBoth({ redis, holdfast }: Contestants): Promise<void> 
 /** Both servers; the first one changes from round to round. */
 export function inTurn({ redis, holdfast }: Contestants, round: number): ServerProcess[] {
   return round % 2 === 0 ? [redis, holdfast] : [holdfast, redis]
+}
+
+/** One request on a connection of its own; an error reply is thrown. */
+export async function ask(server: ServerProcess, ...request: Arg[]): Promise<string> {
+  const client = await server.connect()
+  const reply = plain(await client.send(...request))
+  client.close()
+  if (reply instanceof Error) throw reply
+  return String(reply)
 }
 
 /** A numeric field of INFO, such as used_memory. */

@@ -1,13 +1,13 @@
 /*
- * `make bench`: compares Holdfast with redis-server in one run, and prints a Markdown table. It only
- * measures: the exit code is 0 whatever the results are.
+ * `make bench`: compares Holdfast with its peers, and prints Markdown. Verdicts do not change the exit code:
+ * it is 1 if a row of the comparison could not be measured, and 2 for a wrong command line.
  *
- * Server and load generator share the cores of this machine, without pinning, for both servers alike. So on
- * two cores, the requests per second are those of a server with one core and a client with the other; the CPU
- * time per request varies less.
+ * Servers and load share the cores of this machine, without pinning. So on two cores, the requests per second
+ * are those of a server with one core and a client with the other; the CPU time per request varies less.
  */
-import { availableParallelism } from 'node:os'
-import { appending } from './appending.ts'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { availableParallelism, cpus, loadavg } from 'node:os'
+import { join } from 'node:path'
 import { cluster } from './cluster.ts'
 import { collections } from './collections.ts'
 import { compaction } from './compaction.ts'
@@ -17,8 +17,8 @@ import { gc } from './gc.ts'
 import { handover } from './handover.ts'
 import { memory } from './memory.ts'
 import { openLoad } from './open-load.ts'
-import { type Options, type Part, readOptions } from './options.ts'
-import { requestPath } from './request-path.ts'
+import { type Comparison, type Options, type Part, readOptions } from './options.ts'
+import { report, withReport } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
 import { slicing } from './slicing.ts'
@@ -28,10 +28,7 @@ import { throughput } from './throughput.ts'
 import { valueSizes } from './value-sizes.ts'
 
 const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
-  throughput,
-  'request-path': requestPath,
   cluster,
-  appending,
   memory,
   'value-sizes': valueSizes,
   compaction,
@@ -47,7 +44,22 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   handover,
 }
 
-async function run(options: Options): Promise<void> {
+async function compare(comparison: Comparison): Promise<void> {
+  const { rounds, keys, against, write } = comparison
+  const args = process.argv.slice(2).filter(word => word !== '--write')
+  const origin =
+    `\`make bench${args.length === 0 ? '' : ` ARGS="${args.join(' ')}"`}\`: ${rounds} rounds, ` +
+    `${keys.toLocaleString('en')} keys, Node ${process.versions.node}.\n${availableParallelism()} cores of ` +
+    `${cpus()[0]?.model}, with a load average of ${loadavg()[0]!.toFixed(1)} at the start.`
+  const results = await throughput(comparison)
+  const text = `${origin}\n\n${report(results, against !== undefined)}`
+  console.log(`${text}\n`)
+  const page = join(import.meta.dirname, '../../docs/performance.md')
+  if (write) writeFileSync(page, withReport(readFileSync(page, 'utf8'), text))
+  if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
+}
+
+async function runParts(options: Options): Promise<void> {
   const rows: Row[] = []
   for (const part of options.only) {
     console.error(`measuring ${part} ...`)
@@ -72,12 +84,13 @@ async function run(options: Options): Promise<void> {
   console.log(markdown(rows))
 }
 
-let options: Options | undefined
 try {
-  options = readOptions(process.argv.slice(2))
+  const options = readOptions(process.argv.slice(2))
+  if (options.comparison.rows.length > 0) await compare(options.comparison)
+  if (options.only.length > 0) await runParts(options)
 } catch (error) {
   console.error((error as Error).message)
   process.exitCode = 2
 }
-if (options) await run(options)
-process.exit()
+// Exiting drops what a pipe has not taken yet.
+process.stdout.write('', () => process.exit())

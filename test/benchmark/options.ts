@@ -1,12 +1,17 @@
 // The command line of the benchmark.
 import { parseArgs } from 'node:util'
-import { isCalled, subjects } from './subjects.ts'
+import { type Setup, setups } from './lineup.ts'
+import { idOf, isCalled, type Workload, workloads } from './workloads.ts'
+
+/** The parts that are selections of the comparison's rows, by setup. */
+const selections: Record<string, Partial<Record<Setup, string[]>>> = {
+  throughput: { appliance: ['standard', 'traffic', 'weak', 'threads'], bare: ['standard'] },
+  'request-path': { bare: ['ping'] },
+  appending: { appliance: ['set', 'spop', 'xadd', 'xreadgroup'] },
+}
 
 export const parts = [
-  'throughput',
-  'request-path',
   'cluster',
-  'appending',
   'memory',
   'value-sizes',
   'compaction',
@@ -23,41 +28,103 @@ export const parts = [
 ] as const
 export type Part = (typeof parts)[number]
 
-export interface Options {
-  /** Fewer operations, keys and rounds: a rough result in a minute or two. */
-  quick: boolean
-  only: readonly Part[]
-  /** The commands whose throughput is measured; all by default. */
-  commands?: readonly string[]
-  /** Rounds of the measurements that are repeated; their results are medians over these. */
+export interface Comparison {
+  rows: { workload: Workload; setup: Setup }[]
   rounds: number
+  keys: number
+  /** Multiplies the requests of a round. */
+  scale: number
+  /** A commit that takes the place of the peers. */
+  against: string | undefined
+  write: boolean
 }
 
-const usage =
-  `usage: node test/benchmark/main.ts [--quick] [--only ${parts.join(',')}] [--rounds N]\n` +
-  '  [--commands hset,zadd,lrange-600,...] measures the throughput of these commands, and nothing else by itself'
+export interface Options {
+  /** Fewer operations, keys and rounds. */
+  quick: boolean
+  only: readonly Part[]
+  /** Rounds of the measurements that are repeated; their results are medians over these. */
+  rounds: number
+  comparison: Comparison
+}
 
-/** @throws an Error with the usage as its message */
+const partNames = [...Object.keys(selections), ...parts]
+const groups = Map.groupBy(workloads, ({ group }) => group)
+
+const usage = `usage: make bench ARGS="..."
+  --quick           fewer rounds, requests and keys; the comparison only as an appliance
+  --only PARTS      all, or some of ${partNames.join(',')}; throughput by default
+  --rounds N        11 in the comparison (5 if quick), 5 in other parts (2 if quick)
+For the comparison (part throughput):
+  --rows NAMES      all, groups, rows, or their first words: standard,tls,get-p16; also --commands
+  --setup SETUPS    ${setups.join(',')}
+  --against COMMIT  compares this tree with a commit, in place of Valkey and Redis
+  --keys N          1000000 (200000 if quick)
+  --scale FACTOR    multiplies the requests of a round: 1 (0.4 if quick)
+  --write           puts the tables into docs/performance.md
+Groups and their rows:
+${[...groups].map(([group, rows]) => `  ${group}: ${rows.map(idOf).join(' ')}`).join('\n')}`
+
+function names(flag: string, text: string | undefined, isKnown: (word: string) => boolean) {
+  const words = text?.toLowerCase().split(',')
+  const unknown = words?.find(word => !isKnown(word))
+  if (unknown !== undefined) throw new Error(`--${flag} does not know '${unknown}'; --help lists the names`)
+  return words
+}
+
+function count(flag: string, text: string | undefined, least: number, most: number): number | undefined {
+  if (text === undefined) return undefined
+  const number = Number(text)
+  if (Number.isInteger(number) && number >= least && number <= most) return number
+  throw new Error(`--${flag} takes a whole number from ${least} to ${most}, not '${text}'`)
+}
+
+/** @throws an Error that says what is wrong, or has the usage as its message */
 export function readOptions(argv: readonly string[]): Options {
   const text = { type: 'string' } as const
+  const flag = { type: 'boolean', default: false } as const
   const { values } = parseArgs({
     args: [...argv],
     options: {
-      help: { type: 'boolean' },
-      quick: { type: 'boolean' },
-      only: text,
-      rounds: text,
-      commands: text,
+      ...{ help: flag, quick: flag, write: flag },
+      ...{ only: text, rounds: text, rows: text, commands: text, setup: text },
+      ...{ against: text, keys: text, scale: text },
     },
   })
+  const { quick, write, against } = values
   if (values.help) throw new Error(usage)
-  const commands = values.commands?.toLowerCase().split(',')
-  const only = values.only?.split(',') ?? (commands === undefined ? [...parts] : ['throughput'])
-  const quick = values.quick ?? false
-  const rounds = Number(values.rounds ?? (quick ? 2 : 5))
-  const known = only.filter((part): part is Part => (parts as readonly string[]).includes(part))
-  const called = commands?.every(word => subjects.some(subject => isCalled(subject, word))) ?? true
-  if (!called || known.length !== only.length || !Number.isInteger(rounds) || rounds < 1)
-    throw new Error(usage)
-  return { quick, only: known, rounds, ...(commands === undefined ? {} : { commands }) }
+  const named = names('only', values.only, word => word === 'all' || partNames.includes(word))
+  const only = named?.includes('all') ? partNames : (named ?? ['throughput'])
+  const words = names('rows', values.rows ?? values.commands, word => workloads.some(w => isCalled(w, word)))
+  const chosenSetups = names('setup', values.setup, word => setups.includes(word as Setup))
+  const rounds = count('rounds', values.rounds, 1, 1000)
+  const keys = count('keys', values.keys, 1000, 20_000_000) ?? (quick ? 200_000 : 1_000_000)
+  const scale = Number(values.scale ?? (quick ? 0.4 : 1))
+  if (!(scale > 0 && scale <= 20))
+    throw new Error(`--scale takes a number above 0, up to 20, not '${values.scale}'`)
+
+  /** The words that select a part's rows in a setup. */
+  const selection = (part: string, setup: Setup): string[] => {
+    const usual = selections[part]
+    if (usual === undefined || chosenSetups?.includes(setup) === false) return []
+    if (chosenSetups) return words ?? Object.values(usual).flat()
+    if (usual[setup] === undefined || (quick && part === 'throughput' && setup === 'bare')) return []
+    return words ?? usual[setup]
+  }
+  const rows = setups.flatMap(setup => {
+    const wanted = only.flatMap(part => selection(part, setup))
+    return workloads
+      .filter(w => wanted.some(word => isCalled(w, word)))
+      .map(workload => ({ workload, setup }))
+  })
+  if (rows.length === 0 && (write || against !== undefined))
+    throw new Error('--write and --against need the part throughput')
+  if (write && against !== undefined)
+    throw new Error('--write is for the comparison with the peers, not --against')
+  return {
+    quick,
+    only: parts.filter(part => only.includes(part)),
+    rounds: rounds ?? (quick ? 2 : 5),
+    comparison: { rows, rounds: rounds ?? (quick ? 5 : 11), keys, scale, against, write },
+  }
 }

@@ -19,7 +19,7 @@ function bulk(text: string | number): string {
   return `$${bytes.length}\r\n${bytes}\r\n`
 }
 
-function digits(at: number): string {
+export function digits(at: number): string {
   return String(at).padStart(12, '0')
 }
 

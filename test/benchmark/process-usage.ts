@@ -1,16 +1,44 @@
 /* The resources that a process has used, as the kernel reports them in /proc (Linux only). */
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The kernel's unit for CPU time. */
 const tickUs = 10_000
 
-/** User and system time of all its threads so far, in microseconds. */
-export function cpuUs(pid: number): number {
+/** User and system time of all its threads so far, in microseconds, but in steps of 10 ms. */
+function sampledUs(pid: number): [number, number] {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
   // The name of the process, in parentheses, may contain spaces; the fields after it do not.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  return (Number(fields[11]) + Number(fields[12])) * tickUs
+  return [Number(fields[11]) * tickUs, Number(fields[12]) * tickUs]
+}
+
+/** Their sum. */
+export function cpuUs(pid: number): number {
+  const [user, system] = sampledUs(pid)
+  return user + system
+}
+
+export interface CpuTimes {
+  /** Exact, of the threads that exist. */
+  allUs: number
+  mainThreadUs: number
+  /** In steps of 10 ms. */
+  userUs: number
+  systemUs: number
+}
+
+export function cpuTimes(pid: number): CpuTimes {
+  const ranUs = (thread: string | number) => threadTimes(`/proc/${pid}/task/${thread}/schedstat`).ran * 1000
+  const allUs = readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + ranUs(thread), 0)
+  const [userUs, systemUs] = sampledUs(pid)
+  return { allUs, mainThreadUs: ranUs(pid), userUs, systemUs }
+}
+
+export function cpuTimesSince(pid: number, before: CpuTimes): CpuTimes {
+  const times = cpuTimes(pid)
+  for (const name of Object.keys(times) as (keyof CpuTimes)[]) times[name] -= before[name]
+  return times
 }
 
 /** How long the host has kept this virtual machine's processors waiting so far, in milliseconds. */

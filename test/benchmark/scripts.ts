@@ -7,9 +7,6 @@
  */
 import { createHash } from 'node:crypto'
 import type { ServerProcess } from '../support/server-process.ts'
-import { flushAll } from './contestants.ts'
-import { countingLoad } from './counting-load.ts'
-import type { Subject } from './subjects.ts'
 
 const value = 'x'.repeat(64)
 
@@ -35,42 +32,37 @@ for i = 1, #fields, 2 do if fields[i] == 'data' then data = cjson.decode(fields[
 return {cjson.encode({id = id, to = data.to, tries = #data.tries}), id, opts.limiter.max}
 `
 
-const scripts: { name: string; code: string; words: string[]; requests: number; speed: string }[] = [
-  { name: 'EVALSHA of nothing', code: 'return 1', words: ['0'], requests: 1_000_000, speed: '>= 1.2x' },
+const sources: { name: string; code: string; words: string[]; weight: number }[] = [
+  { name: 'EVALSHA of nothing', code: 'return 1', words: ['0'], weight: 1 },
   {
     name: 'EVALSHA of one GET',
     code: "return redis.call('GET', KEYS[1])",
     words: ['1', 'text'],
-    requests: 1_000_000,
-    speed: '>= 1.2x',
+    weight: 1,
   },
   {
     name: 'EVALSHA of ten GETs',
     code: "for i = 1, 10 do redis.call('GET', KEYS[1]) end return 1",
     words: ['1', 'text'],
-    requests: 300_000,
-    speed: '>= 1.2x',
+    weight: 3,
   },
   {
     name: 'EVALSHA that takes a job',
     code: takeJob,
     words: ['7', ...['wait', 'active', 'events', 'stalled', 'job:', 'meta', 'prioritized'], '1700000000000'],
-    requests: 50_000,
-    speed: '>= 1.0x',
+    weight: 20,
   },
   {
-    name: 'EVALSHA of 10,000 additions',
+    name: 'EVALSHA of 10000 additions',
     code: 'local s = 0 for i = 1, 10000 do s = s + i * 2 end return s',
     words: ['0'],
-    requests: 20_000,
-    speed: '>= 0.8x',
+    weight: 50,
   },
 ]
 
-async function prepare(server: ServerProcess): Promise<void> {
-  await flushAll(server)
+export async function prepareScripts(server: ServerProcess): Promise<void> {
   const client = await server.connect()
-  for (const { code } of scripts) await client.send('SCRIPT', 'LOAD', code)
+  for (const { code } of sources) await client.send('SCRIPT', 'LOAD', code)
   await client.send('SET', 'text', value)
   const data = JSON.stringify({ to: 'somebody@example.com', text: value, tries: [1, 2, 3] })
   await client.send('HSET', 'job:1', 'data', data, 'name', 'mail', 'ats', 1_000_000)
@@ -78,12 +70,8 @@ async function prepare(server: ServerProcess): Promise<void> {
   client.close()
 }
 
-export const scriptSubjects: Subject[] = scripts.map(({ name, code, words, requests, speed }) => ({
+export const scripts = sources.map(({ name, code, words, weight }) => ({
   name,
   words: ['EVALSHA', createHash('sha1').update(code).digest('hex'), ...words],
-  requests: { 16: requests },
-  cpu: '<= 0.9x',
-  speed,
-  prepare,
-  load: countingLoad,
+  weight,
 }))

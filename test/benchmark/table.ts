@@ -35,7 +35,10 @@ export function markdown(rows: readonly Row[]): string {
     target,
     met === undefined ? '' : met ? 'yes' : 'NO',
   ])
-  const head = ['what', 'redis-server', 'Holdfast', 'ratio', 'target', 'met']
+  return markdownTable(['what', 'redis-server', 'Holdfast', 'ratio', 'target', 'met'], cells)
+}
+
+export function markdownTable(head: readonly string[], cells: readonly (readonly string[])[]): string {
   const widths = head.map((name, column) =>
     Math.max(name.length, ...cells.map(row => (row[column] ?? '').length)),
   )

@@ -32,6 +32,8 @@ export interface ProcessOptions {
   openFiles?: number
   /** Environment variables in addition to those of this process. */
   env?: Readonly<Record<string, string>>
+  /** The file that Node runs as Holdfast; this tree's by default. */
+  program?: string
   /** An error reply to PING such as NOAUTH or MASTERDOWN also counts as ready, LOADING does not. */
   readyWithinMs?: number
 }
@@ -59,6 +61,7 @@ export class ServerProcess {
   private readonly args: readonly string[]
   private readonly openFiles: number | undefined
   private readonly env: Readonly<Record<string, string>>
+  private readonly program: string | undefined
   private readonly ownsDirectory: boolean
   private child: ChildProcess | undefined
   private exit: Promise<void> = Promise.resolve()
@@ -73,6 +76,7 @@ export class ServerProcess {
     this.port = port
     this.openFiles = options.openFiles
     this.env = options.env ?? {}
+    this.program = options.program
     this.ownsDirectory = options.directory === undefined
     this.directory = options.directory ?? mkdtempSync(join(tmpdir(), `holdfast-test-${maker}-`))
     this.configPath = join(this.directory, sentinel ? 'sentinel.conf' : 'redis.conf')
@@ -182,7 +186,7 @@ export class ServerProcess {
   private commandLine(): [string, string[]] {
     if (this.maker === 'redis') return [this.sentinel ? 'redis-sentinel' : 'redis-server', []]
     if (this.maker !== 'holdfast') return [oracleProgram(this.maker), []]
-    return [node, [program(this.sentinel ? 'sentinel' : 'server')]]
+    return [node, [this.program ?? program(this.sentinel ? 'sentinel' : 'server')]]
   }
 
   private hear(text: string): void {
