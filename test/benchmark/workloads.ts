@@ -137,7 +137,7 @@ const cache: Details = {
     await ask(server, 'CONFIG', 'SET', 'maxmemory', cacheBytes, 'maxmemory-policy', 'allkeys-lru')
     const client = await server.connect()
     // The replies are ignored: Redis 8.8 refuses a write now and then while it fills up.
-    for (let rank = Math.round((1.2 * cacheBytes) / page.length); rank > 500; rank -= 500) {
+    for (let rank = 120_000; rank > 0; rank -= 500) {
       client.write(Array.from({ length: 500 }, (_, i) => encode(store(rank - i))).join(''))
       for (let i = 0; i < 500; i++) await client.next()
     }
