@@ -19,6 +19,8 @@ export class TargetLink implements TargetUser {
   private readonly expected: Answered[] = []
   /** The requests that wait for the connection. */
   private readonly unsent: Uint8Array[] = []
+  /** The elements of a list, as WAITAOF returns it, that are still to come. Its last one is the reply. */
+  private elements = 0
 
   /** `parts.wake` is called after each reply, and at the loss. */
   constructor({ engine, dial, wake }: MigrationParts, node: ClusterNode) {
@@ -53,6 +55,8 @@ export class TargetLink implements TargetUser {
   }
 
   replied(line: string): void {
+    this.elements = line.startsWith('*') ? Number(line.slice(1)) : Math.max(0, this.elements - 1)
+    if (this.elements > 0) return
     const answered = this.expected.shift()
     this.waitedMs = 0
     if (answered === undefined) this.destroy()

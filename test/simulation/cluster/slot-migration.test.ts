@@ -118,6 +118,14 @@ test('values of every type arrive as they are, with the changes meanwhile, also 
   expect(scene.job(target)!.state).toBe('success')
 })
 
+test('slots move to a target with an append only file, whose reply to WAITAOF has several lines', () => {
+  const scene = new Scene(3, ['appendonly yes'])
+  scene.fill()
+  scene.begin()
+  scene.until(() => scene.job(scene.source)!.isOver)
+  expect(scene.job(scene.source)).toMatchObject({ outcome: 'success', message: '' })
+})
+
 test('the target neither shows, expires nor evicts what it imports', () => {
   const scene = new Scene(3, ['maxmemory-policy allkeys-lru'])
   const { source, target, world } = scene
