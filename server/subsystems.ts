@@ -22,10 +22,19 @@ export interface Subsystems {
   readonly routing: Routing | null
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
+  readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl
 }
 
 export type NodeContext = ServerContext<Subsystems>
+
+/** Writes the configuration back to its file. The result is null, or the system's reason for a failure. */
+export interface ConfigRewriter {
+  /** With `all`, also the directives at their defaults. */
+  rewriteNow(all: boolean): string | null
+  /** Clients are served meanwhile. */
+  rewrite(done: (failure: string | null) => void): void
+}
 
 export interface ShutdownOptions {
   save: boolean | null

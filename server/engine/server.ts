@@ -4,7 +4,7 @@
  * the constructor.
  */
 
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { Clients } from '../../shared/client/clients.ts'
 import type { CommandHost } from '../../shared/command/context.ts'
@@ -50,7 +50,7 @@ interface Piece {
 export interface World {
   /** Information about the process: pid, memory, processor time, paths; see `ProcessInfo`. */
   process(): ProcessInfo
-  /** Writes a file completely and durably (CONFIG REWRITE); returns an error text, or null. */
+  /** Writes a file completely and durably (ACL SAVE); returns an error text, or null. */
   writeFile(path: string, bytes: Uint8Array): string | null
   readFile(path: string): Uint8Array | null
   /** Ends the process with the signal of a segmentation fault (DEBUG SEGFAULT). */
@@ -305,18 +305,6 @@ export class Server implements ReplySink {
     const free = client.transport.send(buf, start, end)
     if (client.transport.pending() > 0) this.onBackpressure(client)
     return free
-  }
-
-  /**
-   * Writes the configuration back to its file, with `all` including directives at their defaults; returns an
-   * error text, or null.
-   */
-  rewriteConfig(all: boolean): string | null {
-    const { world } = this.parts
-    const path = world.process().configFile
-    const old = world.readFile(path)
-    const text = this.store.rewrite(old === null ? '' : latin1(old), all)
-    return world.writeFile(path, latin1Bytes(text))
   }
 
   /** CONFIG RESETSTAT. */

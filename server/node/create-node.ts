@@ -5,6 +5,7 @@
  * The parts are created from the bottom up. Where a lower one has to call a higher one, it has a hook, which
  * is set here once both exist.
  */
+
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
 import { ClusterNode, NodeFlag } from '../cluster/cluster-node.ts'
@@ -22,6 +23,7 @@ import { Scripting } from '../scripting/scripting.ts'
 import type { Subsystems } from '../subsystems.ts'
 import type { NodeConfig } from './config.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
+import { ConfigFile } from './disk/config-file.ts'
 import { reportLink } from './link-status.ts'
 import { Links } from './links.ts'
 import { applyConfig } from './live-config.ts'
@@ -32,6 +34,7 @@ import { ServerCron } from './scheduler/server-cron.ts'
 import { runTask } from './scheduler/task.ts'
 import { Turns } from './scheduler/turns.ts'
 import { Sessions } from './sessions.ts'
+import { awaitRewrites } from './shutdown/await-rewrites.ts'
 import { finalSave } from './shutdown/final-save.ts'
 import { awaitFirstBase, flushAof } from './shutdown/flush-aof.ts'
 import { handOver } from './shutdown/hand-over.ts'
@@ -103,9 +106,11 @@ export function createNode(
   const clusterMode = server.topology && ClusterMode ? new ClusterMode(clusterParts, ports) : null
   const cluster = clusterMode?.cluster ?? null
   const listeners = network.listeners(sessions, replication, clusterMode)
+  const configFile = new ConfigFile(server, turns, ports)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
     clusterMode?.shutdownStep ?? handOver(replication, turns, listeners, network),
     waitForReplicas(replication, turns),
+    awaitRewrites(configFile, turns),
     awaitFirstBase(aof, turns, log),
     finalSave(persistence, replication, disks.saves, turns, ports.process),
     flushAof(aof, replication, quorum, turns, log),
@@ -119,6 +124,7 @@ export function createNode(
     routing,
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
+    configFile,
     shutdown,
   }
   engine.ctx.node = subsystems

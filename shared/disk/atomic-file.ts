@@ -1,4 +1,4 @@
-/** Writes a new file synchronously: it gets its name only when it is complete and durable. */
+/** Writes a new file: it gets its name only when it is complete and durable. */
 import type { Files, OpenFile } from '../ports/files.ts'
 import { attempt, directoryOf, failureOf } from './attempt.ts'
 
@@ -43,14 +43,27 @@ export class AtomicFile {
   }
 
   commit(done: (error: string | null) => void): void {
+    this.error ??= failureOf(() => this.file!.syncNow('all'))
+    this.rename()
+    this.error ??= failureOf(() => this.files.syncDirectoryNow(directoryOf(this.name)))
+    done(this.error)
+  }
+
+  /** The first step of a commit that does not block: the system's threads make the bytes durable. */
+  sync(done: () => void): void {
+    this.file!.sync('all', error => {
+      this.error = error?.message ?? null
+      done()
+    })
+  }
+
+  /** The second step. The name is durable once the directory is synced. */
+  rename(): void {
     this.error ??= failureOf(() => {
-      this.file!.syncNow('all')
       this.close()
       this.files.renameNow(this.temporary, this.name)
-      this.files.syncDirectoryNow(directoryOf(this.name))
     })
     if (this.error !== null) this.abandon()
-    done(this.error)
   }
 
   abandon(): void {

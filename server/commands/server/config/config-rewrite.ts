@@ -1,9 +1,10 @@
 /** CONFIG REWRITE: writes the current configuration back to its file. */
 
 import { command } from '../../../../shared/command/command.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { Log } from '../../../../shared/ports/log.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
-export const configRewrite = command<ServerContext>({
+export const configRewrite = command<NodeContext>({
   name: 'REWRITE',
   group: 'server',
   since: '2.8.0',
@@ -12,18 +13,29 @@ export const configRewrite = command<ServerContext>({
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-  run({ reply, server }) {
+  run(ctx) {
+    const { reply, server, node, engine } = ctx
     if (server.parts.world.process().configFile === '') {
-      reply.error('ERR The server is running without a config file')
-      return
+      return reply.error('ERR The server is running without a config file')
     }
-    const failure = server.rewriteConfig(false)
-    if (failure === null) {
-      server.logger.notice('CONFIG REWRITE executed with success.')
-      reply.ok()
-      return
+    if (!ctx.mayWait() || server.shuttingDown) {
+      const error = logged(server.logger, node.configFile.rewriteNow(false))
+      return error === null ? reply.ok() : reply.error(error)
     }
-    server.logger.warning(`CONFIG REWRITE failed: ${failure}`)
-    reply.error(`ERR Rewriting config file: ${failure}`)
+    const outcome = ctx.waitForOutcome()
+    node.configFile.rewrite(failure => {
+      const error = logged(server.logger, failure)
+      server.outsideScript(() => {
+        if (error === null) engine.waiting.finish(outcome, '+OK\r\n')
+        else engine.waiting.fail(outcome, error)
+      })
+    })
   },
 })
+
+/** Returns the error for the client, or null. */
+function logged(log: Log, failure: string | null): string | null {
+  if (failure === null) log.notice('CONFIG REWRITE executed with success.')
+  else log.warning(`CONFIG REWRITE failed: ${failure}`)
+  return failure === null ? null : `ERR Rewriting config file: ${failure}`
+}

@@ -1,13 +1,13 @@
 /** CONFIG: reads and changes the configuration while the server runs. */
 import { command } from '../../../../shared/command/command.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import { configGet } from './config-get.ts'
 import { configHelp } from './config-help.ts'
 import { configResetstat } from './config-resetstat.ts'
 import { configRewrite } from './config-rewrite.ts'
 import { configSet } from './config-set.ts'
 
-export const config = command<ServerContext>({
+export const config = command<NodeContext>({
   name: 'CONFIG',
   group: 'server',
   since: '2.0.0',

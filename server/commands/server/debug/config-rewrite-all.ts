@@ -10,10 +10,10 @@ export const debugConfigRewriteAll: DebugSubcommand = {
     '    Like CONFIG REWRITE but writes all configuration options, including',
     '    keywords not listed in original configuration file or default values.',
   ],
-  run({ reply, server }) {
+  run({ reply, server, node }) {
     // Without a configuration file Redis replies with the system's error text.
     const none = server.parts.world.process().configFile === '' ? 'Bad address' : null
-    const failure = none ?? server.rewriteConfig(true)
+    const failure = none ?? node.configFile.rewriteNow(true)
     if (failure === null) reply.ok()
     else reply.error(`ERR CONFIG-REWRITE-FORCE-ALL failed: ${failure}`)
   },

@@ -15,7 +15,7 @@ function restart(ctx: NodeContext, args: Args, orderly: boolean): void {
   if (delayMs === null) return reply.error(errors.notInteger)
   const { configFile } = server.parts.world.process()
   if (orderly && configFile !== '') {
-    const failure = server.rewriteConfig(false)
+    const failure = node.configFile.rewriteNow(false)
     if (failure !== null) {
       server.logger.warning(`Can't restart: configuration rewrite process failed: ${failure}`)
       return reply.error(FAILED)

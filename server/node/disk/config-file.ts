@@ -1,0 +1,68 @@
+/** The configuration file, as CONFIG REWRITE replaces it: completely and durably, or not at all. */
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
+import { directoryOf, orNull } from '../../../shared/disk/attempt.ts'
+import type { Server } from '../../engine/server.ts'
+import type { ConfigRewriter } from '../../subsystems.ts'
+import type { NodePorts } from '../ports.ts'
+import type { Turns } from '../scheduler/turns.ts'
+
+export class ConfigFile implements ConfigRewriter {
+  /** Number of rewrites that wait for the disk. */
+  pending = 0
+  /** Rewrites are numbered, because one must not replace the file of a later one that was faster. */
+  private begun = 0
+  private latest = 0
+  private readonly server: Server
+  private readonly turns: Turns
+  private readonly ports: NodePorts
+
+  constructor(server: Server, turns: Turns, ports: NodePorts) {
+    this.server = server
+    this.turns = turns
+    this.ports = ports
+  }
+
+  private get path(): string {
+    return this.ports.process.info().configFile
+  }
+
+  rewriteNow(all: boolean): string | null {
+    const file = this.write(all)
+    file.commit(() => {})
+    if (file.error === null) this.latest = this.begun
+    return file.error
+  }
+
+  rewrite(done: (failure: string | null) => void): void {
+    const file = this.write(false)
+    const number = this.begun
+    const end = (failure: string | null): void => {
+      this.turns.begin()
+      this.pending--
+      done(failure)
+    }
+    this.pending++
+    if (file.error !== null) {
+      file.abandon()
+      return this.turns.soon(() => end(file.error))
+    }
+    file.sync(() => {
+      if (number > this.latest) file.rename()
+      else file.abandon()
+      if (file.error !== null) return end(file.error)
+      this.latest = Math.max(this.latest, number)
+      this.ports.files.syncDirectory(directoryOf(this.path), error => end(error?.message ?? null))
+    })
+  }
+
+  private write(all: boolean): AtomicFile {
+    const { path } = this
+    const { files, process } = this.ports
+    const old = orNull(() => files.readNow(path))
+    const bytes = latin1Bytes(this.server.store.rewrite(old === null ? '' : latin1(old), all))
+    const file = new AtomicFile(files, `${path}.${process.pid}.${++this.begun}.tmp`, path)
+    file.write(bytes, bytes.length)
+    return file
+  }
+}
