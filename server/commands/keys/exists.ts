@@ -1,5 +1,6 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 
 export const exists = command<ServerContext>({
   name: 'EXISTS',
@@ -15,6 +16,7 @@ export const exists = command<ServerContext>({
   history: [['3.0.3', 'Accepts multiple `key` arguments.']],
   keys: manyKeys(1, 1, 'RO'),
   run(ctx, args) {
+    prefetchKeys(ctx.db.table, args, 1, 1)
     let count = 0
     for (let i = 1; i < args.argc; i++) if (ctx.db.look(args, i) !== 0) count++
     ctx.reply.integer(count)

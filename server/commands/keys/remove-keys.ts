@@ -4,10 +4,12 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 
 export function removeKeys(ctx: ServerContext, args: Args): void {
   const { db } = ctx
   ctx.brief = true
+  prefetchKeys(db.table, args, 1, 1)
   let removed = 0
   for (let i = 1; i < args.argc; i++) {
     if (db.writeToRemove(args, i) === 0) continue

@@ -1,5 +1,6 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 
 export const touch = command<ServerContext>({
   name: 'TOUCH',
@@ -18,6 +19,7 @@ export const touch = command<ServerContext>({
     const { noTouch } = state
     // CLIENT NO-TOUCH does not apply to this command, also when EXEC or a script calls it.
     state.noTouch = false
+    prefetchKeys(ctx.db.table, args, 1, 1)
     let count = 0
     for (let i = 1; i < args.argc; i++) if (ctx.db.read(args, i) !== 0) count++
     state.noTouch = noTouch

@@ -1,5 +1,6 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 import { type } from '../../values/type-numbers.ts'
 
 export const mget = command<ServerContext>({
@@ -16,6 +17,7 @@ export const mget = command<ServerContext>({
   run(ctx, args) {
     const { db, reply } = ctx
     const { records } = db
+    prefetchKeys(db.table, args, 1, 1)
     reply.array(args.argc - 1)
     for (let i = 1; i < args.argc; i++) {
       const ref = db.read(args, i)

@@ -1,6 +1,7 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 import { setPairs } from './set-pairs.ts'
 
 export const mset = command<ServerContext>({
@@ -16,6 +17,7 @@ export const mset = command<ServerContext>({
   keys: manyKeys(1, 2, 'OW', 'update'),
   run(ctx, args) {
     if (args.argc % 2 === 0) return ctx.reply.error(wrongArity('mset'))
+    prefetchKeys(ctx.db.table, args, 1, 2)
     setPairs(ctx, args)
     ctx.reply.ok()
   },

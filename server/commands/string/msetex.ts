@@ -7,6 +7,7 @@ import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 import { EXPIRY_BAD, isExpiry, readExpiry } from './expiry-option.ts'
 
 const KEYS_MAX = 2 ** 31 - 1
@@ -39,6 +40,7 @@ export const msetex = command<ServerContext>({
     const { expiry, keepTtl } = options
     const expireAt = expiry === 0 ? -1 : readExpiry(ctx, args, expiry, 'msetex')
     if (expireAt === EXPIRY_BAD) return
+    prefetchKeys(ctx.db.table, args, FIRST, 2, end)
     if (options.nx || options.xx) {
       for (let i = FIRST; i < end; i += 2) {
         if ((ctx.db.write(args, i) !== 0) === options.nx) return reply.integer(0)

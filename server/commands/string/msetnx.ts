@@ -1,6 +1,7 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { prefetchKeys } from '../../keyspace/prefetch.ts'
 import { setPairs } from './set-pairs.ts'
 
 export const msetnx = command<ServerContext>({
@@ -15,6 +16,7 @@ export const msetnx = command<ServerContext>({
   keys: manyKeys(1, 2, 'OW', 'insert'),
   run(ctx, args) {
     if (args.argc % 2 === 0) return ctx.reply.error(wrongArity('msetnx'))
+    prefetchKeys(ctx.db.table, args, 1, 2)
     for (let i = 1; i < args.argc; i += 2) {
       if (ctx.db.write(args, i) !== 0) return ctx.reply.integer(0)
     }
