@@ -1,5 +1,6 @@
 /** Registers of six bits each, packed with the lowest bits first; four of them take three bytes. */
-import { HEADER, REGISTERS } from './form.ts'
+import { bitVectors, FIRST_PLACE, PIECE } from '../string/bit-vectors.ts'
+import { DENSE_LENGTH, HEADER, REGISTERS } from './form.ts'
 
 /** Register `index` of the dense HyperLogLog at `bytes[at]`. */
 export function denseGet(bytes: Uint8Array, at: number, index: number): number {
@@ -37,12 +38,11 @@ export function denseHistogram(bytes: Uint8Array, at: number, histogram: Int32Ar
 
 /** Raises each entry of `ranks`, a byte per register, to the register's rank. */
 export function denseMerge(bytes: Uint8Array, at: number, ranks: Uint8Array): void {
-  for (let r = 0, i = at + HEADER; r < REGISTERS; r += 4, i += 3) {
-    const four = bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16)
-    if (four === 0) continue
-    if ((four & 63) > ranks[r]!) ranks[r] = four & 63
-    if (((four >>> 6) & 63) > ranks[r + 1]!) ranks[r + 1] = (four >>> 6) & 63
-    if (((four >>> 12) & 63) > ranks[r + 2]!) ranks[r + 2] = (four >>> 12) & 63
-    if (four >>> 18 > ranks[r + 3]!) ranks[r + 3] = four >>> 18
-  }
+  const vectors = bitVectors()
+  // A piece has as many bytes as there are registers.
+  const packed = FIRST_PLACE + PIECE
+  vectors.bytes.set(ranks, FIRST_PLACE)
+  vectors.bytes.set(bytes.subarray(at + HEADER, at + DENSE_LENGTH), packed)
+  vectors.maxOfPacked(FIRST_PLACE, packed, FIRST_PLACE, REGISTERS)
+  ranks.set(vectors.bytes.subarray(FIRST_PLACE, FIRST_PLACE + REGISTERS))
 }

@@ -58,7 +58,7 @@ export class HyperLogLog {
     this.rank = 0
     this.spare = room(DENSE_LENGTH + SPARE)
     this.murmur = new Murmur()
-    this.histogram = new Int32Array(64)
+    this.histogram = new Int32Array(4 * 64)
   }
 
   get isSparse(): boolean {
@@ -166,7 +166,16 @@ export class HyperLogLog {
   countRanks(ranks: Uint8Array): number {
     const { histogram } = this
     histogram.fill(0)
-    for (let i = 0; i < REGISTERS; i++) histogram[ranks[i]!]!++
+    const words = new Int32Array(ranks.buffer, ranks.byteOffset, REGISTERS / 4)
+    // Neighbours often have the same rank. With a histogram each, no increment waits for the one before.
+    for (let i = 0; i < REGISTERS / 4; i++) {
+      const four = words[i]!
+      histogram[four & 63]!++
+      histogram[64 + ((four >>> 8) & 63)]!++
+      histogram[128 + ((four >>> 16) & 63)]!++
+      histogram[192 + ((four >>> 24) & 63)]!++
+    }
+    for (let i = 64; i < 256; i++) histogram[i & 63]! += histogram[i]!
     return estimate(histogram)
   }
 

@@ -26,6 +26,11 @@ export interface BitVectors {
   xor(a: number, b: number, to: number, size: number): void
   /** The bits of `a` that are not set in `b`. */
   andNot(a: number, b: number, to: number, size: number): void
+  /**
+   * The greater of each byte at `a` and the number of six bits with the same index at `b`, where they are
+   * packed with the lowest bits first. Reads four bytes beyond them.
+   */
+  maxOfPacked(a: number, b: number, to: number, size: number): void
   /** Number of set bits in `size` bytes, rounded up to a multiple of 16, at place `a`. */
   count(a: number, size: number): number
 }
@@ -73,24 +78,41 @@ const simd = (opcode: number): number[] => [0xfd, ...number(opcode)]
 const ALIGNED = [4, 0]
 const LOAD = [...simd(0), ...ALIGNED]
 const STORE = [...simd(11), ...ALIGNED]
+const VECTOR = simd(12)
+const SHUFFLE = simd(13)
 const AND = simd(78)
 const AND_NOT = simd(79)
 const OR = simd(80)
 const XOR = simd(81)
 const POPULATION = simd(98)
+const MAX_OF_BYTES = simd(121)
 const PAIRS_OF_BYTES = simd(125)
 const PAIRS_OF_SHORTS = simd(127)
+const SHIFT_WORDS = simd(171)
 const ADD_WORDS = simd(174)
 const LANE = simd(27)
-/** Adds 16 to a local variable; `then` keeps the sum on the stack (TEE) or not (SET). */
-const step = (local: number, then: number): number[] => [GET, local, CONST, 16, ADD, then, local]
+/** Adds to a local variable; `then` keeps the sum on the stack (TEE) or not (SET). */
+const step = (local: number, then: number, by = 16): number[] => [GET, local, CONST, by, ADD, then, local]
 
-/** Parameters: a, b, to, size. `to` advances to the end of the result. */
-function combining(operation: number[]): number[] {
+/** Parameters: a, b, to, size. `to` advances to the end of the result. Local variable 4 is a vector. */
+function combining(operation: number[], stepOfB = 16): number[] {
   const result = [GET, 2, GET, 0, ...LOAD, GET, 1, ...LOAD, ...operation, ...STORE]
-  const again = [...step(0, SET), ...step(1, SET), ...step(2, TEE), GET, 3, LESS, BRANCH_IF, 0]
+  const again = [...step(0, SET), ...step(1, SET, stepOfB), ...step(2, TEE), GET, 3, LESS, BRANCH_IF, 0]
   // Turns the size into the end position.
-  return [0, GET, 2, GET, 3, ADD, SET, 3, LOOP, EMPTY, ...result, ...again, END, END]
+  return [1, 1, V128, GET, 2, GET, 3, ADD, SET, 3, LOOP, EMPTY, ...result, ...again, END, END]
+}
+
+/** Turns the first twelve bytes of the vector on the stack into sixteen of six bits each. */
+function unpacking(): number[] {
+  const lanes = (of: (word: number, byte: number) => number): number[] =>
+    Array.from({ length: 16 }, (_, lane) => of(lane >> 2, lane & 3))
+  // Each word gets three bytes; then number n of a word moves up by 2n bits, to byte n.
+  const spread = [TEE, 4, GET, 4, ...SHUFFLE, ...lanes((word, byte) => 3 * word + byte), SET, 4]
+  const moved = (n: number): number[] => {
+    const mask = [...VECTOR, ...lanes((_, byte) => (byte === n ? 63 : 0))]
+    return [GET, 4, CONST, 2 * n, ...SHIFT_WORDS, ...mask, ...AND]
+  }
+  return [...spread, ...moved(0), ...[1, 2, 3].flatMap(n => [...moved(n), ...OR])]
 }
 
 /** Parameters: a, size. A local variable holds four sums of 32 bits. */
@@ -123,14 +145,15 @@ function assemble(): Uint8Array<ArrayBuffer> {
     kind,
     index,
   ]
-  const bodies = [combining(AND), combining(OR), combining(XOR), combining(AND_NOT), counting()]
-  const names = ['and', 'or', 'xor', 'andNot', 'count']
+  const maxOfPacked = combining([...unpacking(), ...MAX_OF_BYTES], 12)
+  const bodies = [combining(AND), combining(OR), combining(XOR), combining(AND_NOT), maxOfPacked, counting()]
+  const names = ['and', 'or', 'xor', 'andNot', 'maxOfPacked', 'count']
   const four = [0x60, ...list([[I32], [I32], [I32], [I32]]), 0]
   const two = [0x60, ...list([[I32], [I32]]), ...list([[I32]])]
   return Uint8Array.from([
     ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
     ...section(1, list([four, two])),
-    ...section(3, list([[0], [0], [0], [0], [1]])),
+    ...section(3, list([[0], [0], [0], [0], [0], [1]])),
     ...section(5, list([[0, Math.ceil((FIRST_PLACE + PIECE * PLACES) / PAGE)]])),
     ...section(7, list([...names.map((name, i) => exported(name, 0, i)), exported('memory', 2, 0)])),
     ...section(10, list(bodies.map(body => [...number(body.length), ...body]))),
