@@ -21,7 +21,16 @@ const OVERFLOW_BITS = 16384
 const TEXT_LIMIT = 5 * 1024
 /** Number of decimals in the human-readable form. */
 const FRACTION_DIGITS = 17
-const FRACTION_SCALE = 10n ** BigInt(FRACTION_DIGITS)
+/** The longest text that `parsePlain` takes; two doubles hold its digits exactly, half each. */
+const PLAIN_LENGTH = 30
+const POWERS_OF_TEN = Array.from({ length: PLAIN_LENGTH }, (_, n) => 10n ** BigInt(n))
+const MINUS = 0x2d
+const POINT = 0x2e
+const DIGIT_ZERO = 0x30
+
+function powerOfTen(n: number): bigint {
+  return n < PLAIN_LENGTH ? POWERS_OF_TEN[n]! : 10n ** BigInt(n)
+}
 
 /** A finite x87 number, or an infinity (then `mantissa` is +-1 and `exponent` Infinity). Immutable. */
 export class LongDouble {
@@ -36,13 +45,15 @@ export class LongDouble {
 
 /** Rounds `magnitude * 2^exponent` (plus a little when `sticky`) to the format; null when it overflows. */
 function round(magnitude: bigint, exponent: number, sticky: boolean, negative: boolean): LongDouble | null {
-  const lowest = Math.max(exponent + bitLength(magnitude) - MANTISSA_BITS, LOWEST_BIT)
+  const top = exponent + bitLength(magnitude)
+  const lowest = Math.max(top - MANTISSA_BITS, LOWEST_BIT)
   let rounded = magnitude
   if (lowest > exponent) {
     rounded = roundShift(magnitude, lowest - exponent, sticky)
     exponent = lowest
   }
-  if (bitLength(rounded) + exponent > OVERFLOW_BITS) return null
+  // Rounding adds one bit at most.
+  if (top >= OVERFLOW_BITS && bitLength(rounded) + exponent > OVERFLOW_BITS) return null
   return new LongDouble(negative ? -rounded : rounded, exponent)
 }
 
@@ -53,15 +64,37 @@ function fromHex(mantissa: bigint, exponent: number, negative: boolean): LongDou
 }
 
 function fromDecimal(mantissa: bigint, exponent: number, negative: boolean): LongDouble | null {
-  const top = mantissa.toString().length + exponent
+  const bits = bitLength(mantissa)
+  const top = bits * Math.log10(2) + exponent
   if (top > 4940 || top < -4960) return null
-  if (exponent >= 0) return round(mantissa * 10n ** BigInt(exponent), 0, false, negative)
-  const divisor = 10n ** BigInt(-exponent)
+  if (exponent >= 0) return round(mantissa * powerOfTen(exponent), 0, false, negative)
+  const divisor = powerOfTen(-exponent)
   // Two bits more than the mantissa has, and whether anything non-zero follows: enough to round once.
-  const shift = Math.max(0, MANTISSA_BITS + 2 + bitLength(divisor) - bitLength(mantissa))
+  const shift = Math.max(0, MANTISSA_BITS + 2 + bitLength(divisor) - bits)
   const scaled = mantissa << BigInt(shift)
   const quotient = scaled / divisor
   return round(quotient, -shift, quotient * divisor !== scaled, negative)
+}
+
+/** The usual form, `-12.345`, without a string and a regular expression; null for any other, and for zero. */
+function parsePlain(bytes: Uint8Array, off: number, len: number): LongDouble | null {
+  if (len > PLAIN_LENGTH) return null
+  const negative = bytes[off] === MINUS
+  const end = off + len
+  let point = -1
+  let high = 0
+  let low = 0
+  let lowDigits = -PLAIN_LENGTH / 2
+  for (let at = negative ? off + 1 : off; at < end; at++) {
+    const digit = bytes[at]! - DIGIT_ZERO
+    if (bytes[at] === POINT && point < 0) point = at
+    else if (digit < 0 || digit > 9) return null
+    else if (lowDigits++ < 0) high = high * 10 + digit
+    else low = low * 10 + digit
+  }
+  if (point < 0 || high + low === 0) return null
+  const mantissa = lowDigits > 0 ? BigInt(high) * powerOfTen(lowDigits) + BigInt(low) : BigInt(high)
+  return fromDecimal(mantissa, point + 1 - end, negative)
 }
 
 /**
@@ -72,6 +105,8 @@ function fromDecimal(mantissa: bigint, exponent: number, negative: boolean): Lon
 export function parseLongDouble(bytes: Uint8Array, off: number, len: number): LongDouble | null {
   const integer = parseSafeInteger(bytes, off, len)
   if (!Number.isNaN(integer)) return new LongDouble(BigInt(integer), 0)
+  const plain = parsePlain(bytes, off, len)
+  if (plain !== null) return plain
   if (len >= TEXT_LIMIT) return null
   const numeral = parseNumeral(latin1(bytes, off, len))
   if (numeral === null) return null
@@ -128,10 +163,12 @@ export function formatLongDouble(value: LongDouble): string {
   const magnitude = negative ? -value.mantissa : value.mantissa
   const sign = negative ? '-' : ''
   if (value.exponent >= 0) return sign + (magnitude << BigInt(value.exponent)).toString()
-  const scaled = roundShift(magnitude * FRACTION_SCALE, -value.exponent)
+  const scaled = roundShift(magnitude * powerOfTen(FRACTION_DIGITS), -value.exponent)
   if (scaled === 0n) return '0'
   const text = scaled.toString().padStart(FRACTION_DIGITS + 1, '0')
-  const whole = text.slice(0, -FRACTION_DIGITS)
-  const fraction = text.slice(-FRACTION_DIGITS).replace(/0+$/, '')
-  return sign + (fraction === '' ? whole : `${whole}.${fraction}`)
+  const point = text.length - FRACTION_DIGITS
+  let end = text.length
+  while (end > point && text.charCodeAt(end - 1) === DIGIT_ZERO) end--
+  const whole = sign + text.slice(0, point)
+  return end === point ? whole : `${whole}.${text.slice(point, end)}`
 }

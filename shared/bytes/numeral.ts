@@ -47,11 +47,22 @@ export function parseNumeral(text: string): Numeral | null {
   return { kind: 'infinity', negative: infinity[1] === '-', mantissa: 0n, exponent: 0 }
 }
 
+const double = new DataView(new ArrayBuffer(8))
+
 /** Number of bits of the non-negative `n`; 0 for 0. */
 export function bitLength(n: bigint): number {
-  if (n === 0n) return 0
-  const hex = n.toString(16)
-  return hex.length * 4 - Math.clz32(Number.parseInt(hex[0]!, 16)) + 28
+  const near = Number(n)
+  if (near < 2 ** 32) return 32 - Math.clz32(near)
+  if (near === Infinity) {
+    const hex = n.toString(16)
+    return hex.length * 4 - Math.clz32(Number.parseInt(hex[0]!, 16)) + 28
+  }
+  double.setFloat64(0, near)
+  const high = double.getInt32(0)
+  const bits = (high >>> 20) - 1022
+  // The conversion may have rounded up to a power of two.
+  const isPower = high << 12 === 0 && double.getInt32(4) === 0
+  return isPower && n < BigInt(near) ? bits - 1 : bits
 }
 
 /**

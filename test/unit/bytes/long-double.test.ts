@@ -1,6 +1,7 @@
 // INCRBYFLOAT's arithmetic. test/differential/incrbyfloat.test.ts compares it with a real Redis.
 import { describe, expect, it } from 'vitest'
 import { addLongDouble, formatLongDouble, parseLongDouble } from '../../../shared/bytes/long-double.ts'
+import { bitLength } from '../../../shared/bytes/numeral.ts'
 
 function parse(text: string) {
   const bytes = Buffer.from(text, 'latin1')
@@ -61,4 +62,24 @@ describe('long double', () => {
     expect(sum('5e300', '0')).toMatch(/^49999999999999999999723783\d{275}$/)
     expect(sum('1e4932', '0')).toHaveLength(4933)
   })
+})
+
+it('reads a plain decimal like the same one with an exponent', () => {
+  for (const digits of ['9'.repeat(32), '0'.repeat(32), `${'0'.repeat(14)}314159265358979323`]) {
+    for (let length = 0; length <= digits.length; length++) {
+      for (let point = 0; point <= length; point++) {
+        const text = `${digits.slice(0, point)}.${digits.slice(point, length)}`
+        expect([parse(text), parse(`-${text}`)]).toEqual([parse(`${text}e0`), parse(`-${text}e0`)])
+      }
+    }
+  }
+  for (const text of ['1.2.3', '1..', '--1.5', '1.-5', '1.5 ', '1./', '1.:']) expect(parse(text)).toBeNull()
+})
+
+it('counts the bits of numbers around the powers of two', () => {
+  for (let bits = 1; bits < 1100; bits++) {
+    const power = 1n << BigInt(bits)
+    expect([power - 1n, power, power + 1n].map(bitLength)).toEqual([bits, bits + 1, bits + 1])
+  }
+  expect(bitLength(0n)).toBe(0)
 })
