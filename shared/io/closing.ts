@@ -1,12 +1,23 @@
-/** Closes a socket after its unsent bytes have left. Redis waits for ever for a peer that does not read. */
+/** Closes sockets in an orderly way, in bounded time. Redis waits for ever for a peer that does not read. */
 import type { Socket } from 'node:net'
 
 /** A socket is given up when none of its bytes has left for this long, ms. */
 const STALLED_MS = 30_000
+/** How long the last replies to a peer that has closed its side may take, ms. */
+const LEAVING_MS = 1000
 
 /** `writeQueueSize` counts the bytes that libuv still has; below TLS, the `_parent` has them. */
 type Handle = { writeQueueSize?: number; _parent?: Handle }
 
+/** Closes a socket whose peer has closed its side; bytes that the system has not accepted are lost. */
+export function closeAfterPeer(socket: Socket): void {
+  if (!('encrypted' in socket) || socket.destroyed) return void socket.destroy()
+  // TLS passes on one write per round of the event loop, and ends with a message of its own.
+  const timer = setTimeout(() => socket.destroy(), LEAVING_MS).unref()
+  socket.once('close', () => clearTimeout(timer)).end()
+}
+
+/** Closes a socket after its unsent bytes have left. */
 export function closeAfterSending(socket: Socket): void {
   if (socket.destroyed || socket.writableEnded) return
   let before = progress(socket)

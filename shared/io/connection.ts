@@ -7,16 +7,14 @@
 import { Socket } from 'node:net'
 import { viewedBuffer } from '../bytes/view.ts'
 import type { Accepted, ConnectionEvents } from '../ports/network.ts'
-import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
 import { formatAddress } from './bind-address.ts'
 import { userNamesOf } from './certificate-names.ts'
-import { closeAfterSending } from './closing.ts'
+import { closeAfterPeer, closeAfterSending } from './closing.ts'
+import { HoldingConnection } from './holding-connection.ts'
 import { writeNow } from './write-now.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
 const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
-/** How long the last replies to a peer that has closed its side may take, ms. */
-const LEAVING_MS = 1000
 /** See `unread`: what a turn's replies may add up to before they count, in bytes. */
 const IN_TRANSIT_BYTES = 32 * 1024
 
@@ -27,29 +25,20 @@ export function descriptorOf(socket: Socket): number {
   return (socket as unknown as WithHandle)._handle?.fd ?? -1
 }
 
-export class Connection implements Accepted, Keeper {
+export class Connection extends HoldingConnection implements Accepted {
   readonly socket: Socket
   /** The file descriptor, or -1 where the platform hides it. */
   readonly fd: number
   /** Whether bytes may be written to the descriptor: there is one, and the connection is not encrypted. */
   readonly isPlain: boolean
-  /** May delay what is sent; null: nothing does. */
-  barrier: ReplyBarrier | null
   private events: ConnectionEvents | null
   /** Gets what arrives; null before `open` and after `end`, when nothing would ever consume it. */
   private reader: ConnectionEvents | null
-  /** Chunks that were sent but have to wait, their size in bytes, and what to do when they have left. */
-  private readonly kept: Uint8Array[]
-  private keptBytes: number
-  private afterKept: (() => void)[]
 
   constructor(accepted: Socket) {
-    this.barrier = null
+    super()
     this.events = null
     this.reader = null
-    this.kept = []
-    this.keptBytes = 0
-    this.afterKept = []
     const taken = (accepted as unknown as WithHandle)._handle
     this.fd = taken?.fd ?? -1
     this.isPlain = this.fd >= 0 && !('encrypted' in accepted)
@@ -93,14 +82,8 @@ export class Connection implements Accepted, Keeper {
    */
   private leave(): void {
     this.gone()
-    const { socket } = this
     if (this.keeps) this.afterKept.push(() => this.leave())
-    else if (this.isPlain || socket.destroyed) socket.destroy()
-    else {
-      // TLS passes on one write per round of the event loop, and ends with a message of its own.
-      const timer = setTimeout(() => socket.destroy(), LEAVING_MS).unref()
-      socket.once('close', () => clearTimeout(timer)).end()
-    }
+    else closeAfterPeer(this.socket)
   }
 
   get remoteHost(): string | undefined {
@@ -139,8 +122,11 @@ export class Connection implements Accepted, Keeper {
   }
 
   send(buf: Uint8Array, start: number, end: number): boolean {
-    if (this.keeps || this.barrier?.holds()) return this.keep(buf, start, end)
     const socket = this.socket
+    if (this.keeps || this.barrier?.holds()) {
+      if (socket.writable) this.keep(buf, start, end)
+      return true
+    }
     if (socket.writableLength > 0) {
       // The kernel did not accept everything: a copy of the rest waits, and the caller keeps its buffer.
       const copy = Buffer.allocUnsafeSlow(end - start)
@@ -169,31 +155,8 @@ export class Connection implements Accepted, Keeper {
     return !waits
   }
 
-  /** Whether anything that was sent has to wait. */
-  get keeps(): boolean {
-    return this.kept.length > 0
-  }
-
-  /** Stores a copy, which waits; the caller keeps its buffer. */
-  private keep(buf: Uint8Array, start: number, end: number): boolean {
-    if (!this.socket.writable) return true
-    const copy = Buffer.allocUnsafe(end - start)
-    copy.set(buf.subarray(start, end))
-    this.kept.push(copy)
-    this.keptBytes += copy.length
-    this.barrier!.keep(this)
-    return true
-  }
-
-  release(): void {
-    const bytes = this.kept.shift()
-    if (bytes === undefined) return
-    this.keptBytes -= bytes.length
+  protected pass(bytes: Uint8Array): void {
     this.write(bytes, 0, bytes.length)
-    if (this.keeps) return
-    const { afterKept } = this
-    this.afterKept = []
-    for (const act of afterKept) act()
   }
 
   pending(): number {

@@ -6,8 +6,8 @@
  */
 
 import { statSync } from 'node:fs'
-import type { Server as NetServer, Socket } from 'node:net'
-import type { ConnectionOptions, Server, TLSSocket, TlsOptions } from 'node:tls'
+import type { Server as NetServer } from 'node:net'
+import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../config/change.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { Log } from '../ports/log.ts'
@@ -110,8 +110,11 @@ export class Tls {
     if (this.attempt(() => this.load(paths, false))) this.log.notice('TLS certificates were read anew')
   }
 
-  /** OpenSSL searches a CA directory during each handshake, so a new link in it counts at once. */
-  private current(): Material {
+  /**
+   * What a connection that begins now uses. OpenSSL searches a CA directory during each handshake, so a new
+   * link in it counts at once.
+   */
+  current(): Material {
     const loaded = this.loaded!
     const directoryMarks = marksOf(loaded.paths.caDirectories)
     if (directoryMarks !== loaded.directoryMarks) {
@@ -130,16 +133,6 @@ export class Tls {
       this.failure = message
       return false
     }
-  }
-
-  /** Begins a handshake; `clients` is a value of `tls-auth-clients`. The caller checks the certificate. */
-  accept(socket: Socket, clients: string): TLSSocket {
-    return new (process.getBuiltinModule('node:tls').TLSSocket)(socket, {
-      isServer: true,
-      secureContext: this.current().server,
-      requestCert: clients !== 'no',
-      rejectUnauthorized: clients === 'yes',
-    })
   }
 
   /**
