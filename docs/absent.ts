@@ -18,10 +18,8 @@ export const ABSENT_INFO: readonly Absent[] = [
     'server_name valkey_version valkey_release_stage',
   ),
   because(
-    'One thread serves all connections.',
-    `io_thread_N master_client_io_thread slaveN.thread
-    io_threaded_freed_objects io_threaded_accept_processed io_threaded_poll_processed
-    io_threaded_total_prefetch_batches io_threaded_total_prefetch_entries`,
+    'I/O threads own their connections for good and free no values; the link to the primary has none.',
+    `master_client_io_thread slaveN.thread io_threaded_freed_objects io_threaded_poll_processed`,
   ),
   because(
     'They describe the event loop of the peers; see `eventloop_cycles` and `eventloop_duration_sum`.',

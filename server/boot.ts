@@ -21,6 +21,7 @@ import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { SystemTimers } from '../shared/io/timers.ts'
 import { Tls } from '../shared/io/tls.ts'
 import type { RoleLetter } from '../shared/ports/log.ts'
+import type { ProcessInfo } from '../shared/ports/process.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
@@ -110,6 +111,8 @@ async function run(given: Given, build: Build): Promise<void> {
     process.exit(1)
   }
   const configured = cluster === null ? config : { ...config, ClusterMode: cluster.ClusterMode }
+  const network = new SystemServerNetwork(store, tls, descriptors)
+  const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
   const node = createNode(configured, {
     clock: systemClock,
     timers: new SystemTimers(),
@@ -117,11 +120,8 @@ async function run(given: Given, build: Build): Promise<void> {
     log,
     observe: metrics?.observe ?? notObserved,
     files,
-    network: new SystemServerNetwork(store, tls, descriptors),
-    process: systemProcess(store, log, supervision, () => ({
-      ...processInfo(build, configFile),
-      certificates: tls.certificates,
-    })),
+    network,
+    process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     threads: systemThreads,
   })

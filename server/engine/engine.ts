@@ -60,9 +60,9 @@ export class Engine<Parts extends object = object> {
   readonly clientEviction: ClientEviction
   readonly nested: Nested
   readonly closing: Closing
+  readonly lookahead: Lookahead
   private readonly gates: Gates
   private readonly router: Router | null
-  private readonly lookahead: Lookahead
   private readonly reply: ReplyWriter
   private readonly postponed: Postponed
   /** Number of commands that had run when the turn began. */

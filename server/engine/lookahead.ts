@@ -81,13 +81,18 @@ export class Lookahead {
 
   /** Looks at the next requests of a connection in `db`; returns how many to run before the next look. */
   look(parser: RequestParser, db: Database): number {
-    if (this.arena.used < MEMORY_MIN) return MOST
+    return this.arena.used < MEMORY_MIN ? MOST : this.prefetch(parser, db) || MOST
+  }
+
+  /** Touches the memory for the parser's next requests; returns their number, 0 if that is not worth it. */
+  prefetch(parser: RequestParser, db: Database): number {
+    if (this.arena.used < MEMORY_MIN) return 0
     if (this.resting > 0) {
       this.resting--
-      return MOST
+      return 0
     }
     const count = parser.skim(this.found, MOST)
-    if (count < FEWEST) return MOST
+    if (count < FEWEST) return 0
     const bytes = parser.bytes
     const keys = this.touchKeys(bytes, db, count)
     this.popped = 0

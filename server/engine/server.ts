@@ -35,7 +35,7 @@ import type { FunctionLibraries } from './function-libraries.ts'
 import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
 import { Rates } from './rates.ts'
-import { Stats } from './stats.ts'
+import { Stats, type ThreadFigures } from './stats.ts'
 import { hasPopped } from './waiting/consumers.ts'
 import { Watches } from './watches.ts'
 
@@ -102,6 +102,8 @@ export class Server implements ReplySink {
   topology: Topology | null = null
   /** Sends a message of pub/sub to the other nodes of the cluster; null without a bus. */
   broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
+  /** The threads that serve connections. Set by the network. */
+  ioThreads: () => readonly ThreadFigures[] = () => []
   /** Set by scripting. */
   functions!: FunctionLibraries
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */

@@ -5,6 +5,17 @@ const TOO_MANY = 'ERRORSTATS_DISABLED'
 /** Longest first word of an error reply; a longer one counts as ERR, as in Redis. */
 const WORD_MAX = 30
 
+/** What one I/O thread has done. */
+export interface ThreadFigures {
+  /** From 1. */
+  readonly number: number
+  readonly clients: number
+  readonly reads: number
+  readonly writes: number
+  /** For how long it has not slept. */
+  readonly activeSeconds: number
+}
+
 /** Counters of the whole server, as INFO stats reports them; CONFIG RESETSTAT zeroes most. */
 export class Stats {
   commands = 0
@@ -15,6 +26,13 @@ export class Stats {
   /** Chunks read from and replies written to connections. */
   reads = 0
   writes = 0
+  /** Reads, writes and TLS handshakes by I/O threads. */
+  threadedReads = 0
+  threadedWrites = 0
+  threadedHandshakes = 0
+  /** How often the requests of several clients were looked at ahead, and how many. */
+  prefetchBatches = 0
+  prefetchEntries = 0
   netReplIn = 0
   netReplOut = 0
   unexpectedErrors = 0

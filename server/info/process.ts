@@ -45,7 +45,11 @@ export const SERVER: readonly InfoField<Subject>[] = [
   field('lru_clock', s => s.server.keyspace.state.clock),
   field('executable', s => fromUtf8(s.process.executable)),
   field('config_file', s => fromUtf8(s.process.configFile)),
-  field('io_threads_active', () => 0, gauge('redis_io_threads_active', '1 while threads serve connections.')),
+  field(
+    'io_threads_active',
+    s => s.server.ioThreads().length > 0,
+    gauge('redis_io_threads_active', '1 while threads serve connections.'),
+  ),
   field('availability_zone', s => s.server.store.text('availability-zone')),
   field('shutdown_in_milliseconds', ({ server }) => {
     return server.waitsUntil === 0 ? null : server.waitsUntil - server.keyspace.state.now

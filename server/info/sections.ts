@@ -13,6 +13,7 @@ import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
+import { THREAD_TIMES, THREADS } from './threads.ts'
 
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, fields: [...SERVER, ...READINESS] },
@@ -20,10 +21,11 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Clients', usual: true, fields: CLIENTS },
   { title: 'Memory', usual: true, fields: MEMORY },
   { title: 'Persistence', usual: true, fields: PERSISTENCE },
+  { title: 'Threads', usual: false, fields: THREADS },
   { title: 'Stats', usual: true, fields: STATS },
   { title: 'Replication', usual: true, fields: REPLICATION },
   { title: 'Quorum', usual: true, fields: QUORUM },
-  { title: 'CPU', usual: true, fields: CPU },
+  { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },
   { title: 'Modules', usual: true, fields: [] },
   { title: 'Commandstats', usual: false, fields: COMMANDS },
   { title: 'Errorstats', usual: true, fields: ERRORS },

@@ -4,6 +4,7 @@ import { counter, field, gauge, hundredths, type InfoField, metricOnly } from '.
 import type { KeyspaceState } from '../keyspace/keyspace-state.ts'
 import { SYNCS } from './replication.ts'
 import type { Subject } from './subject.ts'
+import { THREADED_WORK } from './threads.ts'
 
 type Fields = readonly InfoField<Subject>[]
 
@@ -208,14 +209,15 @@ const REPLIES: Fields = [
   ),
   field(
     'io_threaded_reads_processed',
-    () => 0,
+    s => s.server.stats.threadedReads,
     counter('redis_io_threaded_reads_processed', 'Reads by threads that serve connections.'),
   ),
   field(
     'io_threaded_writes_processed',
-    () => 0,
+    s => s.server.stats.threadedWrites,
     counter('redis_io_threaded_writes_processed', 'Writes by threads that serve connections.'),
   ),
+  ...THREADED_WORK,
   field('reply_buffer_shrinks', () => 0),
   field('reply_buffer_expands', () => 0),
   field('client_query_buffer_limit_disconnections', s => s.server.stats.queryBufferDrops),

@@ -2,6 +2,7 @@
 import type { Client } from '../../shared/client/client.ts'
 import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
 import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
+import { RequestParser } from '../../shared/resp/request-parser.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Turns } from './scheduler/turns.ts'
@@ -37,6 +38,8 @@ export class Sessions {
   private readonly replication: Replication
   /** The connections that were accepted while the server starts; null after `welcome`. */
   private early: Early[] | null
+  /** For `expect`. */
+  private readonly expected = new RequestParser()
 
   constructor(engine: Engine, turns: Turns, replication: Replication, descriptors: DescriptorLimit) {
     const { store, clients, host, stats } = engine.server
@@ -66,6 +69,26 @@ export class Sessions {
     this.early.push({ connection, unixPath, release })
   }
 
+  /**
+   * For a network that has the bytes of several connections at hand: they get one turn, and the engine looks
+   * ahead across them. `chunk[0, n)` is a guess of the next requests; none of it runs.
+   */
+  expect(chunk: Uint8Array, n: number): void {
+    const { lookahead, ctx, server } = this.engine
+    this.turns.begin()
+    this.expected.feed(chunk, n)
+    // Most clients use the same database.
+    const count = lookahead.prefetch(this.expected, server.keyspace.databases[ctx.db?.index ?? 0]!)
+    if (count === 0) return
+    server.stats.prefetchBatches++
+    server.stats.prefetchEntries += count
+  }
+
+  /** For a network that collects what is sent: `flush` is called after the replies of each turn. */
+  afterReplies(flush: () => void): void {
+    this.turns.onSent = flush
+  }
+
   /** Closes all connections at once. */
   close(): void {
     for (const { connection } of this.early?.splice(0) ?? []) connection.destroy()
@@ -79,6 +102,10 @@ export class Sessions {
     connection.barrier = engine.server.confirmation.barrier(client)
     connection.open({
       data: (chunk, n) => turns.receive(client, chunk, n),
+      stalled: () => {
+        turns.begin()
+        engine.server.onBackpressure(client)
+      },
       closed: () => {
         this.replication.disconnected(client)
         this.onClosed(client)

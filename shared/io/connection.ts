@@ -16,7 +16,7 @@ import { writeNow } from './write-now.ts'
 const READ_BUFFER = viewedBuffer(65536)
 const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 /** See `unread`: what a turn's replies may add up to before they count, in bytes. */
-const IN_TRANSIT_BYTES = 32 * 1024
+export const IN_TRANSIT_BYTES = 32 * 1024
 
 type WithHandle = { _handle: { fd?: number } | null }
 

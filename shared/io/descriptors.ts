@@ -18,7 +18,7 @@ const SPARE = 6
 /** Reserved for probes and scrapes of the control plane; not available to clients. */
 const PROBES = 2
 /** Those of a thread's event loop. */
-const THREAD = 6
+export const THREAD_DESCRIPTORS = 6
 /** Below this limit, a thread's descriptors are too expensive. */
 const TIGHT = 1024
 
@@ -37,7 +37,7 @@ export class Descriptors {
   constructor(planned: number, controlled: boolean, threads = 0) {
     this.limit = openFilesLimit()
     this.forProbes = controlled ? PROBES : 0
-    const forThreads = this.tight ? 0 : threads * THREAD
+    const forThreads = this.tight ? 0 : threads * THREAD_DESCRIPTORS
     this.kept = Math.max(KEPT_MIN, openNow() + planned + forThreads + this.forProbes + SPARE)
   }
 

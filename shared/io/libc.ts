@@ -19,6 +19,7 @@ const RLIMIT_NOFILE = LINUX ? 7 : 8
 const LOCK_AT_ONCE = 6
 const POLLOUT = 4
 export const PIPE_BUF: number = LINUX ? 4096 : 512
+const FIOCLEX = LINUX ? 0x5451n : 0x20006601n
 const MADV_DONTNEED = 4
 const EWOULDBLOCK = LINUX ? 11 : 35
 /** Name of the function that returns the address of `errno`. */
@@ -32,6 +33,7 @@ const DEFINITIONS = {
   flock: { return: 'i32', arguments: ['i32', 'i32'] },
   poll: { return: 'i32', arguments: ['pointer', 'u64', 'i32'] },
   dup: { return: 'i32', arguments: ['i32'] },
+  ioctl: { return: 'i32', arguments: ['i32', 'u64'] },
   madvise: { return: 'i32', arguments: ['pointer', 'u64', 'i32'] },
   getpagesize: { return: 'i32', arguments: [] },
   sched_yield: { return: 'i32', arguments: [] },
@@ -46,6 +48,7 @@ type Calls = {
   flock(fd: number, operation: number): number
   poll(pollfds: Int32Array, count: bigint, timeoutMs: number): number
   dup(fd: number): number
+  ioctl(fd: number, request: bigint): number
   sched_yield(): number
   getpagesize(): number
   madvise(address: bigint, bytes: bigint, advice: number): number
@@ -241,8 +244,10 @@ export function wouldBlock(fd: number): boolean {
 
 /**
  * Returns another descriptor for the file that `fd` refers to, which stays open until both are closed; -1 on
- * failure.
+ * failure. Like Node's own descriptors, it does not survive a restart of the program.
  */
 export function duplicate(fd: number): number {
-  return calls()?.dup(fd) ?? -1
+  const copy = calls()?.dup(fd) ?? -1
+  if (copy >= 0) calls()!.ioctl(copy, FIOCLEX)
+  return copy
 }

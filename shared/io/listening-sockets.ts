@@ -22,6 +22,8 @@ interface Parts {
   readonly handshakes: Handshakes
   /** `unixPath` is the path of the unix socket, or null for TCP. */
   accept(connection: Connection, unixPath: string | null): void
+  /** May take a client's socket before anything else is done with it; returns whether it has. */
+  divert?(socket: Socket, unixPath: string | null, secure: boolean): boolean
   /** A further port, for the nodes of a cluster. */
   readonly bus?: { readonly port: number; accept(connection: Connection): void } | null
   /** Called for each new TCP socket. */
@@ -88,7 +90,9 @@ export class ListeningSockets {
     if (path !== '' && this.unix === null) {
       try {
         const at = { path, mode: store.number('unixsocketperm') || null }
-        this.unix = await listen(at, backlog, socket => this.parts.accept(new Connection(socket), path))
+        this.unix = await listen(at, backlog, socket => {
+          if (!this.parts.divert?.(socket, path, false)) this.parts.accept(new Connection(socket), path)
+        })
       } catch (error) {
         return `Failed opening Unix socket: bind: ${systemReason(error)}`
       }
@@ -191,6 +195,7 @@ export class ListeningSockets {
 
   private accept(socket: Socket, port: number): void {
     const bus = this.parts.bus?.port === port ? this.parts.bus : null
+    if (bus === null && this.parts.divert?.(socket, null, this.isSecure(port))) return
     const serve = (ready: Socket): void =>
       bus === null ? this.parts.accept(new Connection(ready), null) : bus.accept(new Connection(ready))
     if (this.isSecure(port)) this.parts.handshakes.begin(socket, serve, bus !== null)

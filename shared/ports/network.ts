@@ -5,6 +5,8 @@ import type { ReplyBarrier, Transport } from './transport.ts'
 export interface ConnectionEvents {
   /** `chunk[0, n)` arrived; the bytes are valid only during the call. */
   data(chunk: Uint8Array, n: number): void
+  /** Bytes have begun to wait for the peer, which was not known yet when they were sent. */
+  stalled?(): void
   /** The connection is closed; called once. */
   closed(): void
 }
@@ -29,7 +31,8 @@ export interface Accepted extends Transport {
   refuse(message: Uint8Array): void
   /**
    * Sends bytes without copying them and regardless of `barrier`. Returns false when some have to wait: the
-   * caller must then not change them until `taken` is called, which happens only in that case.
+   * caller must then not change them until `taken` is called. That happens whenever bytes have waited and no
+   * longer do.
    */
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean
   /** Calls `callback` when the connection is closed, whether it was opened or not. */

@@ -14,7 +14,7 @@ export const LATER_FIELDS = (
 ).split(' ')
 
 const NO_CHILD = 'a snapshot has no child process'
-const NO_THREADS = 'there are no threads for connections'
+const THREADS = 'I/O threads have tests of their own'
 const NO_CLUSTER = 'these servers are not in cluster mode'
 const FIXED = 'of the process or its configuration'
 const HELD = 'a state that nothing here brings about: '
@@ -45,9 +45,11 @@ export const CONSTANT: Record<string, string> = {
   tls_client_cert_expires_in_seconds: `${HELD}TLS`,
   tls_ca_cert_expires_in_seconds: `${HELD}TLS`,
   evicted_clients: `${HELD}connections over maxmemory-clients`,
-  io_threaded_reads_processed: NO_THREADS,
-  io_threaded_writes_processed: NO_THREADS,
-  io_threads_active: NO_THREADS,
+  io_threaded_accept_processed: THREADS,
+  ...(process.env.IO_THREADS
+    ? {}
+    : { io_threaded_reads_processed: THREADS, io_threaded_writes_processed: THREADS }),
+  io_threads_active: THREADS,
   reply_buffer_expands: 'connections share one reply buffer, whose size is fixed',
   reply_buffer_shrinks: 'connections share one reply buffer, whose size is fixed',
   total_blocking_keys_on_nokey: 'XREADGROUP is to come',
@@ -87,5 +89,6 @@ export const SELDOM_SEEN = (
   'rdb_current_bgsave_time_sec current_fork_perc current_save_keys_processed current_save_keys_total ' +
   'current_cow_peak current_cow_size current_cow_size_age rdb_last_cow_size aof_last_cow_size ' +
   'expired_stale_perc expired_time_cap_reached_count loading lazyfree_pending_objects ' +
-  'active_defrag_running current_active_defrag_time'
+  'active_defrag_running current_active_defrag_time io_threaded_total_prefetch_batches ' +
+  'io_threaded_total_prefetch_entries'
 ).split(' ')

@@ -14,6 +14,11 @@ export type Form = 'bundle' | 'sources'
 
 const chosen: Form = process.env.FORM === 'sources' ? 'sources' : 'bundle'
 
+/** IO_THREADS=3 starts the tests' servers with that many threads, unless a test names a number itself. */
+export const ioThreads: readonly string[] = process.env.IO_THREADS
+  ? ['--io-threads', process.env.IO_THREADS]
+  : []
+
 /** The file that Node runs. */
 export function program(name: Program, form = chosen): string {
   return form === 'sources' ? join(root, name, 'main.ts') : join(root, 'dist', name, 'main.js')

@@ -5,16 +5,17 @@ import { bool, integer, memory, oneOf, text } from '../../../shared/config/kinds
 import { addresses, baseName } from '../kinds.ts'
 import { QUORUM_MODES } from '../settings.ts'
 
-const NO_IO_THREADS = 'one thread reads, runs and writes; files are written by others in any case'
+const STAYS = 'a connection stays with its I/O thread, whatever the load'
+const COPIES = 'a reply is always copied'
 
-function threads(
+function withoutEffect(
   name: string,
-  min: number,
   max: number,
   initial: string,
+  ignored: string,
   flags: readonly DirectiveFlag[] = [],
 ): Directive {
-  return directive({ name, kind: integer(min, max), default: initial, flags, ignored: NO_IO_THREADS })
+  return directive({ name, kind: integer(0, max), default: initial, flags, ignored })
 }
 
 export const advanced = [
@@ -36,26 +37,26 @@ export const advanced = [
     name: 'io-threads',
     kind: integer(1, 256),
     default: '1',
-    ignored: NO_IO_THREADS,
+    about: "how many threads serve clients, with the main one; the others own the clients' sockets and TLS",
   }),
   directive({
     name: 'io-threads-do-reads',
     kind: bool(),
     default: 'no',
     flags: ['immutable'],
-    ignored: NO_IO_THREADS,
+    ignored: 'I/O threads always read',
   }),
-  threads('events-per-io-thread', 0, 2 ** 31 - 1, '2'),
-  threads('prefetch-batch-max-size', 0, 128, '16'),
-  threads('min-io-threads-avoid-copy-reply', 0, 2 ** 31 - 1, '7'),
-  threads('min-string-size-avoid-copy-reply', 0, 2 ** 31 - 1, '16384', ['hidden']),
-  threads('min-string-size-avoid-copy-reply-threaded', 0, 2 ** 31 - 1, '65536', ['hidden']),
+  withoutEffect('events-per-io-thread', 2 ** 31 - 1, '2', STAYS),
+  withoutEffect('prefetch-batch-max-size', 128, '16', 'how many requests are looked at ahead is fixed'),
+  withoutEffect('min-io-threads-avoid-copy-reply', 2 ** 31 - 1, '7', COPIES),
+  withoutEffect('min-string-size-avoid-copy-reply', 2 ** 31 - 1, '16384', COPIES, ['hidden']),
+  withoutEffect('min-string-size-avoid-copy-reply-threaded', 2 ** 31 - 1, '65536', COPIES, ['hidden']),
   directive({
     name: 'io-threads-always-active',
     kind: bool(),
     default: 'no',
     flags: ['hidden'],
-    ignored: NO_IO_THREADS,
+    ignored: STAYS,
   }),
   directive({
     name: 'lookahead',

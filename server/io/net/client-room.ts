@@ -1,7 +1,7 @@
 /** Lowers `maxclients` to what the limit on open files allows, as in Redis. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import { Descriptors } from '../../../shared/io/descriptors.ts'
+import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/descriptors.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
@@ -42,5 +42,6 @@ function planned(store: ConfigStore): number {
   const unix = store.path('unixsocket') === '' ? 0 : 1
   const control = store.number('control-port') > 0 ? store.list('control-bind').length : 0
   const log = store.bool('appendonly') ? 1 : 0
-  return listening + unix + control + log + LINK
+  const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
+  return listening + unix + control + log + threads + LINK
 }

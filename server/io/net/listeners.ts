@@ -1,4 +1,4 @@
-/** The server's listening sockets, with what `primary-port` and a shutdown need of them. */
+/** The server's listening sockets, with what `primary-port`, `io-threads` and a shutdown need of them. */
 import { descriptorOf } from '../../../shared/io/connection.ts'
 import { Handshakes } from '../../../shared/io/handshakes.ts'
 import { ListeningSockets } from '../../../shared/io/listening-sockets.ts'
@@ -7,8 +7,12 @@ import type { BusPort, Listeners } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { PrimaryPort } from './primary-port.ts'
+import type { IoThreads } from './threads/io-threads.ts'
 
 export class SystemListeners implements Listeners {
+  /** Null until `io-threads` first asks for some. */
+  threads: IoThreads | null = null
+  private readonly parts: ConstructorParameters<typeof IoThreads>[0]
   private readonly primaryPort: PrimaryPort
   private readonly sockets: ListeningSockets
 
@@ -21,10 +25,13 @@ export class SystemListeners implements Listeners {
     )
     policy.limit.others = () => primaryPort.relayed
     this.primaryPort = primaryPort
+    const handshakes = new Handshakes(store, logger, tls, policy.limit)
+    this.parts = { server: replication.server, sessions, handshakes, tls }
     this.sockets = new ListeningSockets({
       store,
       log: logger,
-      handshakes: new Handshakes(store, logger, tls, policy.limit),
+      handshakes,
+      divert: (socket, unixPath, secure) => this.threads?.take(socket, unixPath, secure) ?? false,
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
       bus,
       onListening: (server, port) => {
@@ -32,10 +39,26 @@ export class SystemListeners implements Listeners {
       },
     })
     store.onPrepare(['port', 'tls-port', 'bind'], changed => this.sockets.prepare(changed))
+    store.onChange('io-threads', () => void this.resizeThreads())
+  }
+
+  private async resizeThreads(): Promise<void> {
+    const { store, logger } = this.parts.server
+    try {
+      if (this.threads === null && store.number('io-threads') > 1) {
+        const { IoThreads } = await import('./threads/io-threads.ts')
+        this.threads ??= new IoThreads(this.parts)
+      }
+    } catch (error) {
+      logger.warning(`The main thread serves all clients: io-threads failed (${(error as Error).message})`)
+    }
+    this.threads?.resize(store.number('io-threads') - 1)
   }
 
   open(done: (failure: string | null) => void): void {
-    void this.sockets.open().then(done)
+    void this.resizeThreads()
+      .then(() => this.sockets.open())
+      .then(done)
   }
 
   get isClosed(): boolean {

@@ -11,7 +11,7 @@ import { SystemListeners } from './listeners.ts'
 
 export class SystemServerNetwork extends SystemNetwork implements ServerNetwork {
   private readonly certificates: Tls
-  private listening: Listeners | null = null
+  private listening: SystemListeners | null = null
 
   constructor(store: ConfigStore, tls: Tls, descriptors: Descriptors) {
     super(tls, descriptors)
@@ -25,8 +25,14 @@ export class SystemServerNetwork extends SystemNetwork implements ServerNetwork 
     return this.listening
   }
 
+  /** Blocks until everything that was sent has been offered to the system: the process is about to end. */
+  finish(): void {
+    this.listening?.threads?.finish()
+  }
+
   override close(): void {
     this.listening?.close()
+    this.listening?.threads?.resize(0)
     super.close()
   }
 }

@@ -11,18 +11,24 @@ import type { Process, ProcessInfo } from '../../../shared/ports/process.ts'
 const MICROS = 1e-6
 const UUID_LENGTH = 36
 
+/** `beforeEnd` is called before an exit or a restart. */
 export function systemProcess(
   store: ConfigStore,
   log: Log,
   supervision: Supervision,
   info: () => ProcessInfo,
+  beforeEnd: () => void,
 ): Process {
   return {
     pid: process.pid,
     bootId: bootId(),
     info,
-    exit: code => process.exit(code),
+    exit(code) {
+      beforeEnd()
+      process.exit(code)
+    },
     restart(delayMs) {
+      beforeEnd()
       sleep(delayMs)
       const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
       process.execve!(process.execPath, argv, process.env)

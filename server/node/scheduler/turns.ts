@@ -17,6 +17,8 @@ const SILENCE_US = 20
 export class Turns {
   readonly clock: Clock
   readonly timers: Timers
+  /** Called when the replies of a turn have been sent. */
+  onSent: (() => void) | null
   private readonly engine: Engine
   private open: boolean
   /** What to run when the turn has ended. */
@@ -27,6 +29,7 @@ export class Turns {
   constructor(engine: Engine, clock: Clock, timers: Timers) {
     this.clock = clock
     this.timers = timers
+    this.onSent = null
     this.engine = engine
     this.open = false
     this.next = null
@@ -90,6 +93,7 @@ export class Turns {
   private readonly end = (): void => {
     this.open = false
     this.engine.endTurn()
+    this.onSent?.()
     if (this.watchers.length > 0) for (const watch of this.watchers.splice(0)) watch()
     const { next } = this
     if (next === null) return

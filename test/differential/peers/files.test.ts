@@ -39,7 +39,7 @@ describe.skipIf(!hasOracles).each(oracles)('%s', oracle => {
       const own =
         oracle === 'redis-8.8'
           ? 'maxmemory-policy volatile-lrm notify-keyspace-events KocST repl-diskless-load flushdb array-slice-size 512'
-          : 'log-format logfmt primaryauth p shutdown-on-sigint safe io-threads 2 repl-diskless-load flush-before-load'
+          : 'log-format logfmt primaryauth p shutdown-on-sigint safe io-threads 2 prefetch-batch-max-size 8 repl-diskless-load flush-before-load'
       const replies = await talk(peer, [...setUsers, `CONFIG SET ${own}`, rewrite])
       expect(new Set(replies.map(show))).toEqual(new Set(['+OK']))
       const settingsOf = to =>
@@ -52,7 +52,9 @@ describe.skipIf(!hasOracles).each(oracles)('%s', oracle => {
       const stateOf = async to => [await usersOf(to), await settingsOf(to)]
       const ours = await startHoldfast({ config: read(peer.configPath), args: OURS })
       expect(await stateOf(ours)).toEqual(await stateOf(peer))
-      expect(ours.output).toMatch(/directive (array-slice-size|io-threads) is accepted and has no effect/)
+      expect(ours.output).toMatch(
+        /directive (array-slice-size|prefetch-batch-max-size) is accepted and has no effect/,
+      )
       expect(await ask(ours, 'CONFIG REWRITE')).toBe('OK')
       const back = await startServer(oracle, { config: read(ours.configPath) })
       expect(await stateOf(back)).toEqual(await stateOf(peer))

@@ -7,6 +7,8 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Form, node, type Program, program } from '../../support/programs.ts'
+import { RawClient } from '../../support/raw-client.ts'
+import { plain } from '../../support/reply.ts'
 import { Line, ServerProcess } from '../server/server-process.ts'
 
 const started: ServerProcess[] = []
@@ -39,6 +41,13 @@ test.each(['server', 'sentinel'] as const)('%s --version and --help say the same
 })
 
 describe.each(['sources', 'bundle'] as const)('from %s', form => {
+  test('a server finds its I/O threads', async () => {
+    const { port } = await start(form, '--io-threads', '2')
+    const client = await RawClient.connect({ port })
+    expect(plain(await client.send('INFO', 'threads'))).toContain('io_thread_1:clients=1,reads=1,')
+    client.close()
+  })
+
   test('a server finds Lua and its control plane, and a crash names the lines of the sources', async () => {
     const controlPort = await freePort()
     const { port, server } = await start(

@@ -48,12 +48,12 @@ describe('start', () => {
   test('options, a file and stdin configure it; a directive without effect is named', async () => {
     const server = launch(
       ['-', '--maxclients', '77'],
-      `port ${port}\nbind 127.0.0.1\nio-threads 4\nsave ""\n`,
+      `port ${port}\nbind 127.0.0.1\ndynamic-hz no\nsave ""\n`,
     )
     await server.ready()
     const line = new Line(port).send('CONFIG GET maxclients\r\n')
     await line.expect('*2\r\n$10\r\nmaxclients\r\n$2\r\n77\r\n')
-    await expect.poll(() => server.stdout).toContain('The directive io-threads is accepted and has no effect')
+    await expect.poll(() => server.stdout).toContain('The directive dynamic-hz is accepted and has no effect')
     line.close()
   })
 

@@ -37,12 +37,12 @@ test('every directive is read, or says why it has no effect', () => {
 
 test('it is named when it stands at another value than its default, given or not, and when CONFIG SET does that', () => {
   const store = new ConfigStore(directives)
-  const lines = ['lazyfree-lazy-user-flush no', 'io-threads 4'].map(text => ({
+  const lines = ['lazyfree-lazy-user-flush no', 'dynamic-hz no'].map(text => ({
     argv: text.split(' '),
     place: { file: null, line: 1, text },
   }))
   store.load(lines as never)
-  expect(store.ignoredInUse().map(({ name }) => name)).toEqual(['io-threads'])
+  expect(store.ignoredInUse().map(({ name }) => name)).toEqual(['dynamic-hz'])
   const told: string[] = []
   store.onIgnored(name => told.push(name))
   store.set([

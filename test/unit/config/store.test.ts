@@ -69,8 +69,8 @@ describe('load', () => {
 
   it('names directives without effect only when they were given', () => {
     expect(loaded('port 1').ignoredInUse()).toEqual([])
-    const ignored = loaded('jemalloc-bg-thread no\nio-threads 4\narray-slice-size 512').ignoredInUse()
-    expect(ignored.map(({ name }) => name)).toEqual(['jemalloc-bg-thread', 'array-slice-size', 'io-threads'])
+    const ignored = loaded('jemalloc-bg-thread no\ndynamic-hz no\narray-slice-size 512').ignoredInUse()
+    expect(ignored.map(({ name }) => name)).toEqual(['jemalloc-bg-thread', 'array-slice-size', 'dynamic-hz'])
   })
 
   it("takes Valkey's names", () => {
