@@ -14,13 +14,29 @@ const programs = ['test/support/programs.ts', 'test/support/starts.ts']
 export const computing = ['unit', 'property', 'simulation']
 const lowPriorityTimeout = 20 * minute
 
-function project(name: string, options: { timeout: number; setupFiles?: string[]; globalSetup?: string[] }) {
+/** The tests of sockets, which run a second time with I/O threads. */
+const ofSockets = [
+  'test/integration/security/{connections,socket-limits}.test.ts',
+  'test/integration/server/{large-replies,live-changes,server-clients}.test.ts',
+  'test/differential/protocol.test.ts',
+]
+
+interface Options {
+  timeout: number
+  setupFiles?: string[]
+  globalSetup?: string[]
+  include?: string[]
+  env?: Record<string, string>
+}
+
+function project(name: string, options: Options) {
   return {
     test: {
       name,
       setupFiles: options.setupFiles ?? [],
       globalSetup: options.globalSetup ?? [],
-      include: [`test/${name}/**/*.test.ts`],
+      include: options.include ?? [`test/${name}/**/*.test.ts`],
+      env: options.env ?? {},
       maxWorkers: 2,
       testTimeout: options.timeout,
       hookTimeout: options.timeout,
@@ -39,6 +55,12 @@ export default defineConfig({
       project('differential', { timeout: 2 * minute, globalSetup: programs }),
       project('released', { timeout: 2 * minute, globalSetup: programs }),
       project('integration', { timeout: 2 * minute, globalSetup: programs }),
+      project('threaded', {
+        timeout: 2 * minute,
+        globalSetup: programs,
+        include: ofSockets,
+        env: { IO_THREADS: '3' },
+      }),
     ],
   },
 })

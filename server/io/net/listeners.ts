@@ -15,6 +15,7 @@ export class SystemListeners implements Listeners {
   private readonly parts: ConstructorParameters<typeof IoThreads>[0]
   private readonly primaryPort: PrimaryPort
   private readonly sockets: ListeningSockets
+  private started = false
 
   constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null) {
     const { store, logger } = replication.server
@@ -52,13 +53,14 @@ export class SystemListeners implements Listeners {
     } catch (error) {
       logger.warning(`The main thread serves all clients: io-threads failed (${(error as Error).message})`)
     }
-    this.threads?.resize(store.number('io-threads') - 1)
+    await this.threads?.resize(store.number('io-threads') - 1)
   }
 
   open(done: (failure: string | null) => void): void {
-    void this.resizeThreads()
-      .then(() => this.sockets.open())
-      .then(done)
+    // Only at the start: a shutdown that is cancelled must listen again before another can begin.
+    const opening = this.started ? this.sockets.open() : this.resizeThreads().then(() => this.sockets.open())
+    this.started = true
+    void opening.then(done)
   }
 
   get isClosed(): boolean {

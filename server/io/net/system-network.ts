@@ -32,7 +32,7 @@ export class SystemServerNetwork extends SystemNetwork implements ServerNetwork 
 
   override close(): void {
     this.listening?.close()
-    this.listening?.threads?.resize(0)
+    void this.listening?.threads?.resize(0)
     super.close()
   }
 }

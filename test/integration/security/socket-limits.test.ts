@@ -9,6 +9,7 @@ import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { freePort } from '../../support/free-port.ts'
+import { ioThreads } from '../../support/programs.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
@@ -58,7 +59,15 @@ describe.for([
   /** The sockets of the process while only `admin` is connected. */
   let usual: number
   const info = async () => show(await admin.send('INFO'))
-  const settles = (more = 0) => expect.poll(() => socketsOf(server), { interval: 10 }).toBe(usual + more)
+  /** Whether I/O threads, if there are any, have so many sockets, as far as the main thread has heard. */
+  async function threadsHave(count: number): Promise<boolean> {
+    const rows = [...show(await admin.send('INFO', 'threads')).matchAll(/io_thread_[1-9]\d*:clients=(\d+)/g)]
+    return rows.length === 0 || rows.reduce((sum, row) => sum + Number(row[1]), 0) === count
+  }
+  const settles = (more = 0) =>
+    expect
+      .poll(async () => (await threadsHave(1 + more)) && socketsOf(server), { interval: 10 })
+      .toBe(usual + more)
 
   beforeAll(async () => {
     port = await freePort()
@@ -67,6 +76,7 @@ describe.for([
     admin = await server.connect({ patienceMs: 30_000 })
     await admin.send('AUTH', 'secret')
     await vi.waitUntil(async () => (await info()).includes('connected_clients:1\\r'), 30_000)
+    await vi.waitUntil(() => threadsHave(1), 30_000)
     usual = socketsOf(server)
   })
 
@@ -141,7 +151,7 @@ describe.for([
       await closed(client.socket)
       let news = ''
       await expect.poll(() => (news += server.takeNews())).toContain('overcoming of output buffer limits')
-      expect(Number(/omem=(\d+)/.exec(news)![1])).toBeLessThan(200_000)
+      expect(Number(/omem=(\d+)/.exec(news)![1])).toBeLessThan(ioThreads.length > 0 ? 600_000 : 200_000)
     })
 
     test('a client may pipeline as much before AUTH as with Redis', async () => {

@@ -9,7 +9,7 @@ import { startWorker } from '../../../../shared/io/typescript-modules.ts'
 import type { Stats } from '../../../engine/stats.ts'
 import { addressesOf } from '../../threads/shared-memory.ts'
 import { Bell, bellMemory } from './bell.ts'
-import { type CertificateNames, Order, Report, type Securing, type Setup, Trace } from './protocol.ts'
+import { type CertificateNames, Order, Report, type Securing, type Setup } from './protocol.ts'
 import { BYTES, RECORD_MAX, RING_BYTES, RingReader, RingWriter, ringPositions } from './ring.ts'
 import { type Carrier, type Ends, ThreadConnection } from './thread-connection.ts'
 import type { Lane, WriteOrder } from './write-order.ts'
@@ -52,11 +52,14 @@ export class IoThread implements Carrier {
   size = 0
   reads = 0
   writes = 0
+  /** Resolves when its program has been loaded, which sets `hasStarted`, or when it has ended. */
+  readonly starting: Promise<void>
+  hasStarted = false
   isStopping = false
   private readonly pool: Pool
   private readonly worker: Worker
   private readonly messages: MessagePort
-  private readonly trace: Int32Array
+  private readonly adopted: Int32Array
   /** By their numbers; and the numbers that are free. */
   private readonly connections: (ThreadConnection | null)[] = []
   private readonly free: number[] = []
@@ -82,11 +85,11 @@ export class IoThread implements Carrier {
       bell: bellMemory(),
       mainBell: pool.bellMemory,
       marks: pool.writeOrder.marks,
-      trace: new Int32Array(new SharedArrayBuffer(8)),
+      adopted: new Int32Array(new SharedArrayBuffer(4)),
       messages: port2,
     }
     this.messages = port1
-    this.trace = setup.trace
+    this.adopted = setup.adopted
     this.worker = startWorker(new URL('./serving-thread.ts', import.meta.url), {
       name: `io_thd_${number}`,
       env: {},
@@ -101,12 +104,15 @@ export class IoThread implements Carrier {
     this.worker.on('error', (error: Error) => {
       failure = error
     })
-    this.worker.once('exit', () => this.ended(failure)).unref()
-  }
-
-  /** Whether its program has been loaded. */
-  get hasStarted(): boolean {
-    return Atomics.load(this.trace, Trace.started) === 1
+    this.worker.once('exit', () => this.ended(failure))
+    this.starting = new Promise(resolve => {
+      this.worker.once('exit', () => resolve())
+      this.worker.once('message', () => {
+        this.hasStarted = true
+        this.worker.unref()
+        resolve()
+      })
+    })
   }
 
   /** For how long it has not slept. */
@@ -147,7 +153,7 @@ export class IoThread implements Carrier {
   }
 
   private forgetAdopted(): void {
-    const adopted = Atomics.load(this.trace, Trace.adopted)
+    const adopted = Atomics.load(this.adopted, 0)
     this.handed.splice(0, (adopted - this.handedBefore) | 0)
     this.handedBefore = adopted
   }

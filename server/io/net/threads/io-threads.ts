@@ -67,11 +67,15 @@ export class IoThreads implements Pool {
 
   // Threads -------------------------------------------------------------------------------------------------
 
-  /** A connection stays with its thread, so a thread that is no longer wanted ends with its last one. */
-  resize(count: number): void {
+  /**
+   * Resolves when the threads run, or have failed. A connection stays with its thread, so a thread that is no
+   * longer wanted ends with its last one.
+   */
+  async resize(count: number): Promise<void> {
     this.wanted = count
     for (const thread of this.threads) if (thread.size === 0) this.emptied(thread)
     this.startMissing()
+    await Promise.all(this.threads.map(({ starting }) => starting))
   }
 
   private startMissing(): void {

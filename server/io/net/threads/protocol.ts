@@ -59,9 +59,6 @@ export interface Securing {
 /** By the value of `tls-auth-clients-user`. */
 export type CertificateNames = Readonly<Record<string, string[]>>
 
-/** Words that the I/O thread writes, and the main thread reads after its death. */
-export const Trace = { started: 0, adopted: 1 } as const
-
 export interface RingPlace {
   readonly address: bigint
   readonly positions: Int32Array
@@ -75,6 +72,7 @@ export interface Setup {
   readonly bell: Int32Array
   readonly mainBell: Int32Array
   readonly marks: Int32Array
-  readonly trace: Int32Array
+  /** One word: how many sockets it has taken over. The main thread closes the others if it dies. */
+  readonly adopted: Int32Array
   readonly messages: MessagePort
 }

@@ -17,7 +17,6 @@ import {
   type RingPlace,
   type Securing,
   type Setup,
-  Trace,
 } from './protocol.ts'
 import { BYTES, RECORD_MAX, RING_BYTES, RingReader, RingWriter } from './ring.ts'
 import { ServedSocket } from './served-socket.ts'
@@ -27,7 +26,7 @@ import { awaitMark, reachMark } from './write-order.ts'
 const READS_PER_BATCH = 64
 
 const setup = workerData as Setup
-const { marks, messages, trace } = setup
+const { marks, messages } = setup
 const memoryOf = ({ address }: RingPlace): ArrayBuffer => loadFfi().toArrayBuffer(address, RING_BYTES, false)
 const bell = new Bell(setup.bell)
 const mainBell = new Bell(setup.mainBell)
@@ -87,8 +86,8 @@ function publish(): void {
 // Orders ----------------------------------------------------------------------------------------------------
 
 function open(fd: number, more: SocketConstructorOpts): Socket {
-  // From now on, the main thread leaves the descriptor alone if this one dies.
-  Atomics.add(trace, Trace.adopted, 1)
+  // First this: a descriptor that is closed twice may be another file's by then.
+  Atomics.add(setup.adopted, 0, 1)
   return new Socket({ fd, allowHalfOpen: true, pauseOnCreate: true, ...more } as SocketConstructorOpts)
 }
 
@@ -165,5 +164,5 @@ function hasWork(): boolean {
 
 // A sleeping bell does not keep the event loop alive.
 parentPort!.ref()
-Atomics.store(trace, Trace.started, 1)
+parentPort!.postMessage('started')
 work()

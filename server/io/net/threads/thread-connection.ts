@@ -178,7 +178,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   }
 
   unread(): number {
-    return Math.max(this.stalled ? this.underWay : 0, this.keptBytes - IN_TRANSIT_BYTES)
+    return this.stalled && !this.keeps ? this.pending() : Math.max(0, this.pending() - IN_TRANSIT_BYTES)
   }
 
   drained(callback: () => void): void {
