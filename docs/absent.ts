@@ -71,7 +71,8 @@ export const ABSENT_SENTINEL_INFO: readonly Absent[] = [
   ),
   because(
     'Only servers report them.',
-    `atomicvar_api gcc_version availability_zone listenerN client_query_buffer_limit_disconnections
+    `io_threaded_accept_processed io_threaded_total_prefetch_batches io_threaded_total_prefetch_entries
+    atomicvar_api gcc_version availability_zone listenerN client_query_buffer_limit_disconnections
     client_output_buffer_limit_disconnections reply_buffer_shrinks reply_buffer_expands eventloop_cycles
     eventloop_duration_sum eventloop_duration_cmd_sum instantaneous_eventloop_cycles_per_sec
     instantaneous_eventloop_duration_usec used_cpu_sys_main_thread used_cpu_user_main_thread`,

@@ -58,8 +58,8 @@ export class Handshakes {
   }
 
   /**
-   * Takes a place for a handshake, and returns the function that frees it, which must be called once. If there
-   * is none, closes the connection and returns null.
+   * Takes a place for a handshake, and returns the function that frees it, which must be called once. If
+   * there is none, closes the connection and returns null.
    */
   admit(raw: Socket): (() => void) | null {
     const fd = descriptorOf(raw)

@@ -7,8 +7,6 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Form, node, type Program, program } from '../../support/programs.ts'
-import { RawClient } from '../../support/raw-client.ts'
-import { plain } from '../../support/reply.ts'
 import { Line, ServerProcess } from '../server/server-process.ts'
 
 const started: ServerProcess[] = []
@@ -41,14 +39,7 @@ test.each(['server', 'sentinel'] as const)('%s --version and --help say the same
 })
 
 describe.each(['sources', 'bundle'] as const)('from %s', form => {
-  test('a server finds its I/O threads', async () => {
-    const { port } = await start(form, '--io-threads', '2')
-    const client = await RawClient.connect({ port })
-    expect(plain(await client.send('INFO', 'threads'))).toContain('io_thread_1:clients=1,reads=1,')
-    client.close()
-  })
-
-  test('a server finds Lua and its control plane, and a crash names the lines of the sources', async () => {
+  test('a server finds Lua, its control plane and I/O threads, and a crash names the lines of the sources', async () => {
     const controlPort = await freePort()
     const { port, server } = await start(
       form,
@@ -56,10 +47,13 @@ describe.each(['sources', 'bundle'] as const)('from %s', form => {
       String(controlPort),
       '--enable-debug-command',
       'yes',
+      '--io-threads',
+      '2',
     )
     const client = new Line(port)
     client.send("EVAL 'return 6 * 7' 0\r\n")
     await client.expect(':42\r\n')
+    await client.send('INFO threads\r\n').expect(/io_thread_1:clients=1,reads=2,/)
     const { status } = await fetch(`http://127.0.0.1:${controlPort}/readyz?role=primary`)
     expect(status).toBe(200)
     client.send('DEBUG PANIC\r\n')

@@ -1,6 +1,6 @@
 /**
- * A connection whose socket an I/O thread owns, as the main thread sees it. Replies are held here, so what the
- * thread gets may leave at once.
+ * A connection whose socket an I/O thread owns, as the main thread sees it. Replies are held here, so what
+ * the thread gets may leave at once.
  *
  * The way through the thread counts as a part of the socket's buffer: bytes on it are not `pending`, unless
  * they are many, or the thread has reported that the peer does not read.
