@@ -129,7 +129,14 @@ export class Cluster {
   }
 
   knowsShard(shardId: string): boolean {
-    return this.state.peers().some(node => node.shardId === shardId)
+    // A leader is elected without the bus, and may not have heard every node say which is its shard.
+    return this.state
+      .peers()
+      .some(node => node.shardId === shardId || (this.hasSyncSet && node.claim === null))
+  }
+
+  get hasSyncSet(): boolean {
+    return this.state.facts.syncSet.governs
   }
 
   /** Whether nodes.conf lacks a change. */
@@ -183,6 +190,7 @@ export class Cluster {
       else if (action.kind === 'dial') bus.dial(action.link, action.host, action.port)
       else if (action.kind === 'close') bus.close(action.link)
       else if (action.kind === 'drop') world.drop(action.slots)
+      else if (action.kind === 'nominate') world.nominate()
       else world.save(formatNodesFile(action.file, this.state.options.tls), failure => this.saved(failure))
     }
   }

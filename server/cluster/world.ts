@@ -21,6 +21,8 @@ export interface ClusterWorld extends Surroundings {
   deliver(publication: Publication): void
   /** Deletes the keys of these slots, unless they are ours again by then. */
   drop(slots: readonly number[]): void
+  /** Stands for election in the sync set. */
+  nominate(): void
   /** Called after each step: the topology, our role or the need for a pause may have changed. */
   stepped(): void
 }

@@ -18,9 +18,5 @@ export function createServerConfig(): ServerConfig {
     const replicaInCluster = store.bool('cluster-enabled') && store.list('replicaof').length > 0
     return replicaInCluster ? 'replicaof directive not allowed in cluster mode' : null
   })
-  store.checkAtEnd(() => {
-    const isBoth = store.bool('cluster-enabled') && store.text('quorum-writes') !== 'no'
-    return isBoth ? "there are no quorum writes in cluster mode: 'quorum-writes' must be 'no'" : null
-  })
   return { store, settings: new Settings(store) }
 }

@@ -102,7 +102,16 @@ export function createNode(
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
   sessions.onClosed = client => quorum.follower.disconnected(client)
-  const clusterParts = { engine, gates, replication, turns, background, cron, dial: links.forMigrations }
+  const clusterParts = {
+    engine,
+    gates,
+    replication,
+    quorum,
+    turns,
+    background,
+    cron,
+    dial: links.forMigrations,
+  }
   const clusterMode = server.topology && ClusterMode ? new ClusterMode(clusterParts, ports) : null
   const cluster = clusterMode?.cluster ?? null
   const listeners = network.listeners(sessions, replication, clusterMode)

@@ -10,12 +10,15 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
 import type { CommitRule } from '../log/commit.ts'
 import type { Parts } from './parts.ts'
+import { governs } from './sync-set.ts'
 
 const CHANGES = flagBit.write | flagBit.may_replicate
 const DATA = READS | CHANGES
 const OF_REPLICATION = clientState.master | clientState.replica
 /** These show data too. Like most commands that are not about keys, they have the flag `noscript`. */
 const OF_LIBRARIES = ['function|list', 'function|dump']
+/** Their effect is in the record of the shard. */
+const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 const UNFINISHED = clientState.blocked | clientState.replying
 
 interface Standing {
@@ -26,7 +29,8 @@ interface Standing {
 }
 
 export class QuorumAdmission implements QuorumCheck, CommitRule {
-  readonly flags: number = DATA | flagBit.noscript
+  flags: number = DATA | flagBit.noscript
+  awaitsRole = false
   /** Number of requests that got NOREPLICAS. */
   refused = 0
   /** Whether the replies of a connection that has not chosen wait. */
@@ -74,7 +78,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   turn(): void {
-    this.leased = this.mayReply()
+    this.awaitsRole = this.parts.shard?.isSettled === false
+    this.leased = this.mayReply() && !this.awaitsRole
     if (this.leased) this.leaselessMs = 0
   }
 
@@ -99,10 +104,23 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   private error(): string {
-    return `NOREPLICAS No quorum: ${this.standing.trouble()}`
+    const isUnheard = this.awaitsRole && this.parts.replication.isReplica()
+    const trouble = isUnheard ? 'no new primary is heard on the cluster bus' : this.standing.trouble()
+    return `NOREPLICAS No quorum: ${trouble}`
+  }
+
+  /** Whether the request moves slots of a shard with a sync set, or their keys. */
+  private reshards({ name }: CommandEntry, flags: number): boolean {
+    if ((flags & (flagBit.admin | flagBit.asking)) === 0 || !governs(this.parts.file.state.set)) return false
+    return (flags & flagBit.asking) !== 0 || OF_SLOTS.test(name)
   }
 
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null {
+    if (this.parts.shard !== null && this.reshards(entry, flags)) {
+      // The writes of all connections depend on it, also under `optional`.
+      client.quorumWrites ??= true
+      flags |= flagBit.write
+    }
     if (((flags & DATA) === 0 && !OF_LIBRARIES.includes(entry.name)) || client.has(OF_REPLICATION))
       return null
     const waits = this.waitsForCommit(client)

@@ -3,11 +3,9 @@
 import type { Client } from '../../shared/client/client.ts'
 import { MEMBER_NAME } from '../../shared/client/peers.ts'
 import { hostOf } from '../replication/replica-peer.ts'
+import { CALLER_MS } from './callers.ts'
 import type { Receipt, Report, Request } from './messages.ts'
 import type { Quorum } from './quorum.ts'
-
-/** For how long a server that has asked us is contacted, ms. */
-const CALLER_MS = 3000
 
 export function answer(quorum: Quorum, sent: Request, client: Client): Receipt | Report {
   const { follower, leadership, parts, stream } = quorum

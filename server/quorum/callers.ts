@@ -11,6 +11,8 @@ interface Caller {
   readonly until: number
 }
 
+/** For how long a server that has asked us is contacted, ms. */
+export const CALLER_MS = 3000
 const CALLERS_MAX = 32
 
 export class Callers {

@@ -24,8 +24,6 @@ export function watchDirectives(quorum: Quorum): void {
 function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objection {
   const { replication, server } = quorum.parts
   const mode = server.store.text('quorum-writes') as QuorumMode
-  if (mode !== 'no' && server.topology !== null)
-    return { reason: 'there are no quorum writes in cluster mode' }
   if (mode === 'fsync' && !server.store.bool('appendonly')) {
     return { reason: "'quorum-writes fsync' needs 'appendonly yes'" }
   }

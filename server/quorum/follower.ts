@@ -54,6 +54,11 @@ export class Follower {
     if (this.tenure !== null && !sameAddress(this.tenure.leader, address)) this.tenure = null
   }
 
+  /** Whether the last server to which we granted the lease has closed its connection. */
+  get isHolderGone(): boolean {
+    return this.lease.hungUp
+  }
+
   /** Whether a candidate that has our promise is at work. */
   get backsCandidate(): boolean {
     return this.backs !== '' && this.tenure === null
@@ -172,6 +177,7 @@ export class Follower {
     this.tenure = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
+    if (set.shard !== undefined && !replication.isReplica()) this.parts.shard?.deposed(set.shard)
     if (!replication.linkUp() || replication.history.id !== replid)
       this.parts.replication.follow(from.host, from.port)
     this.parts.changed()

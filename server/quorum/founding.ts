@@ -6,7 +6,7 @@ import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Parts } from './parts.ts'
 
-const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
+export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
 
 /** Whether a sentinel could promote it without an election. Tools that read the stream announce no port. */
 export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean {
@@ -28,6 +28,8 @@ export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null 
   const peers = [...replication.primary.peers]
   const foreign = peers.find(isForeign)
   if (foreign !== undefined) return `the replica ${foreign.name} ${FOREIGN}`
+  const inCluster = parts.shard?.obstacle() ?? null
+  if (inCluster !== null) return inCluster
   if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
   const least = server.store.number('quorum-min-servers')
   const servers = 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length

@@ -17,6 +17,7 @@ import {
   mostMembers,
   nameOf,
   reachedByMajority,
+  type ShardRecord,
   type SyncSet,
   sameAddress,
 } from './sync-set.ts'
@@ -57,6 +58,10 @@ export class Leader {
   private readonly outdated: (epoch: number) => void
   private readonly since: number
   private over = false
+  /** Versions with a new record that no majority has saved yet, and the end of the log before each. */
+  private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
+  /** The offset after the entry that goes with the last record. */
+  private recordedAt: number
 
   /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
   constructor(parts: Parts, outdated: (epoch: number) => void) {
@@ -68,6 +73,7 @@ export class Leader {
     // a member with data of a later epoch could still be elected without it (Raft, section 5.4.2).
     replicationLog.append(PING, 0, PING.length)
     this.tenure = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
+    this.recordedAt = replicationLog.end
   }
 
   private get set(): SyncSet {
@@ -171,6 +177,7 @@ export class Leader {
     if (!set.founding) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
     this.parts.seenAs ||= receipt.seen
     this.renew()
+    if (this.unsaved.length > 0) this.advance()
     this.tellCommit(contact)
     this.reconfigure()
   }
@@ -230,10 +237,14 @@ export class Leader {
   /** After progress of a member, or of our own file. */
   advance(): void {
     const { commit } = this.parts.server.confirmation
-    const offset = reachedByMajority(this.set, id => this.confirmedBy(id))
+    const { unsaved } = this
+    while (unsaved.length > 0 && this.isSaved(unsaved[0]!.version)) unsaved.shift()
+    const confirmed = reachedByMajority(this.set, id => this.confirmedBy(id))
+    const offset = Math.min(confirmed, unsaved[0]?.offset ?? confirmed)
     if (offset <= commit.offset || offset < this.tenure.from || this.set.founding) return
     commit.advance(offset)
     for (const contact of this.contacts.values()) this.tellCommit(contact)
+    this.parts.shard?.committed()
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {
@@ -241,6 +252,26 @@ export class Leader {
   }
 
   // The set -------------------------------------------------------------------------------------------------
+
+  /**
+   * Changes the record of the shard. Nothing that is logged from now on is committed before a majority has
+   * saved it, so every reply that depends on it waits.
+   */
+  record(shard: ShardRecord): void {
+    const { replication, server } = this.parts
+    const { replicationLog } = server
+    this.unsaved.push({ version: this.set.version + 1, offset: replicationLog.end })
+    replicationLog.append(PING, 0, PING.length)
+    this.recordedAt = replicationLog.end
+    this.parts.file.save({ set: { ...this.set, shard, version: this.set.version + 1 } })
+    this.spread()
+    replication.wake()
+  }
+
+  /** Whether every later leader will have our record, or a later one. */
+  get isRecorded(): boolean {
+    return this.parts.server.confirmation.commit.offset >= this.recordedAt
+  }
 
   /** Makes the next version of the set, if one is due. */
   reconfigure(): void {
@@ -256,11 +287,12 @@ export class Leader {
       const members = standings.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
       const ready = members.length >= least && members.some(({ id }) => id === file.state.id)
       if (ready || mode === 'no') {
-        this.change({ founding: false, mode, members: ready ? members.slice(0, MEMBERS_MAX) : set.members })
+        const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
+        this.change({ founding: false, mode, members: founders, shard: this.parts.shard?.describe() })
       }
       return
     }
-    if (!this.hasLease) return
+    if (!this.hasLease || this.parts.shard?.isSettled === false) return
     if (set.ending || mode === 'no') {
       if (!set.ending) this.change({ ending: true })
       else if (this.isSaved()) this.change({ mode: 'no' })
@@ -272,13 +304,11 @@ export class Leader {
     this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
   }
 
-  /** Whether a majority has saved the current version. */
-  private isSaved(): boolean {
+  /** Whether a majority has saved that version. */
+  private isSaved(version = this.set.version): boolean {
     const { set } = this
     const { failure, state } = this.parts.file
-    return mostMembers(set, id =>
-      id === state.id ? failure === null : this.contact(id).version === set.version,
-    )
+    return mostMembers(set, id => (id === state.id ? failure === null : this.contact(id).version >= version))
   }
 
   /** Whether a majority also has what was committed under the earlier versions. */
@@ -318,6 +348,10 @@ export class Leader {
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
     server.logger.notice(`Quorum: version ${set.version} of the sync set, ${mode}: ${members}.`)
+    this.spread()
+  }
+
+  private spread(): void {
     this.sendHeartbeats(true)
     this.renew()
     if (!this.over) this.advance()

@@ -135,12 +135,14 @@ export class Leadership {
       ending: false,
       leaseMs: store.number('quorum-lease'),
       members: [me],
+      shard: founding ? undefined : last?.shard,
     }
   }
 
-  private lead(set: SyncSet): void {
+  private lead(inherited: SyncSet): void {
     const { follower, parts } = this
     const { replication, server } = parts
+    const set = { ...inherited, shard: inherited.shard && parts.shard?.succeed(inherited.shard) }
     this.election?.end()
     this.election = null
     this.takingOver = true

@@ -4,7 +4,7 @@ import type { Transport } from '../../shared/ports/transport.ts'
 import { request, shown } from '../replication/handshake.ts'
 import { LineReader } from '../replication/line-reader.ts'
 import type { Wiring } from '../replication/wiring.ts'
-import { MESSAGE_MAX, type Request } from './messages.ts'
+import { messageMax, type Request } from './messages.ts'
 import { type Address, nameOf } from './sync-set.ts'
 
 /** Gets the JSON of the answer, or null if there will be none. */
@@ -68,7 +68,7 @@ export class MemberLink {
 
   private open(): void {
     const { server, world } = this.wiring
-    const lines = new LineReader(MESSAGE_MAX)
+    const lines = new LineReader(messageMax(server))
     const current = (): boolean => this.connection === connection
     const connection = world.connect(this.address.host, this.address.port, {
       opened: transport => {

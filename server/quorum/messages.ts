@@ -2,6 +2,7 @@
  * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
  * REPLCONF is a command that the user of a replica may already run.
  */
+import type { Server } from '../engine/server.ts'
 import { address, count, flag, id, member, oneOf, orNull, parsed, record, syncSet, word } from './shapes.ts'
 import type { Address, Member, SyncSet } from './sync-set.ts'
 
@@ -106,8 +107,10 @@ const REPORT = record({
   holderGone: flag,
 })
 
-/** In bytes. */
-export const MESSAGE_MAX = 16 * 1024
+/** In bytes. The record of a shard may list every slot, and as open too. */
+export function messageMax({ topology }: Server): number {
+  return (topology === null ? 16 : 1024) * 1024
+}
 
 export function readRequest(text: string): Request | null {
   return parsed(text, value => HEARTBEAT(value) || PROBE(value) || FENCE(value) || TAKE_OVER(value))

@@ -5,6 +5,7 @@ import type { Replication } from '../replication/replication.ts'
 import type { Callers } from './callers.ts'
 import type { Durability } from './durability.ts'
 import type { MemberLinks } from './member-links.ts'
+import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
 import type { Member } from './sync-set.ts'
 
@@ -15,6 +16,8 @@ export interface Parts {
   readonly durability: Durability
   readonly links: MemberLinks
   readonly callers: Callers
+  /** Null without a cluster. */
+  shard: Shard | null
   /** The host that another member has first seen our requests come from; '' before that. */
   seenAs: string
   /** Monotonic ms. */

@@ -3,6 +3,7 @@
  * Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { flagBit } from '../../shared/command/entry.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -15,6 +16,7 @@ import type { Leader } from './leader.ts'
 import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
 import type { Parts } from './parts.ts'
+import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
 import { QuorumStream } from './stream.ts'
 import { governs, type SyncSet } from './sync-set.ts'
@@ -51,6 +53,7 @@ export class Quorum {
       durability: new Durability(server, history, file, world.bootId),
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
+      shard: null,
       seenAs: '',
       now,
       after: (ms, work) => world.after(ms, () => server.outsideScript(work)),
@@ -85,6 +88,12 @@ export class Quorum {
   }
 
   // Start and end -------------------------------------------------------------------------------------------
+
+  /** In cluster mode, before `load`. */
+  joinShard(shard: Shard): void {
+    this.parts.shard = shard
+    this.admission.flags |= flagBit.admin
+  }
 
   /**
    * Reads the state file, before the data; returns null, or why the server must not start.
@@ -132,6 +141,20 @@ export class Quorum {
     this.directiveChanged()
   }
 
+  /**
+   * This node of a cluster leaves its shard, and keeps the directive for the next one.
+   * @throws FileError
+   */
+  leaveShard(): void {
+    const { replication } = this.parts
+    if (this.set === null) return
+    const hasLed = this.leader !== null
+    this.follower.leave()
+    // The members must not take what it logs from now on for the stream of their epoch.
+    if (hasLed && !replication.isReplica()) replication.branch(replication.history.id)
+    this.refresh()
+  }
+
   // State ---------------------------------------------------------------------------------------------------
 
   private currentState(): QuorumState {
@@ -164,6 +187,7 @@ export class Quorum {
     pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
     if (this.enforced) confirmation.commit.rule = admission
     else confirmation.commit.end()
+    parts.shard?.changed()
     admission.turn()
     confirmation.commit.release()
     if (this.state === before) return

@@ -33,6 +33,19 @@ export const mode: Shape = oneOf(QUORUM_MODES)
 export const address: Shape = record({ host: word, port })
 export const member: Shape = record({ id, host: word, port })
 
+const ranges: Shape = value => typeof value === 'string' && /^[\d -]*$/.test(value)
+const nodeSlots = record({ node: word, slots: ranges })
+const slotsByNode: Shape = list => Array.isArray(list) && list.every(nodeSlots)
+const shardRecord = record({
+  id: word,
+  node: word,
+  configEpoch: value => typeof value === 'string' && /^\d{1,19}$/.test(value),
+  slots: ranges,
+  migrating: slotsByNode,
+  importing: slotsByNode,
+  imported: slotsByNode,
+})
+
 export const syncSet: Shape = record({
   id,
   origin: id,
@@ -45,6 +58,7 @@ export const syncSet: Shape = record({
   ending: flag,
   leaseMs: count,
   members: list => Array.isArray(list) && list.length > 0 && list.length <= MEMBERS_MAX && list.every(member),
+  shard: value => value === undefined || shardRecord(value),
 })
 
 /** The value of a JSON text, if it has the shape; otherwise null. */

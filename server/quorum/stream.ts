@@ -53,7 +53,7 @@ export class QuorumStream implements Consensus {
       this.follower.learn(report?.set ?? null)
       if (this.governs || !sameAddress(link.address, replication.link)) return
       // A new server may have been given the address of a primary that has been replaced since.
-      if (report?.leader && this.follower.mayJoin(report.set))
+      if (report?.leader && parts.shard === null && this.follower.mayJoin(report.set))
         parts.replication.follow(report.leader.host, report.leader.port)
       this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
     })

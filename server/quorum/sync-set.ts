@@ -11,6 +11,23 @@ export interface Member extends Address {
   readonly id: string
 }
 
+/** Slots are ranges as text, `0-99 200-200`; nodes are their IDs on the cluster bus. */
+export type SlotsByNode = readonly { readonly node: string; readonly slots: string }[]
+
+/** In a cluster: what the leader is on the bus, and its successor has to become. */
+export interface ShardRecord {
+  /** Of the shard, and of the leader. */
+  readonly id: string
+  readonly node: string
+  /** In decimal digits. */
+  readonly configEpoch: string
+  readonly slots: string
+  /** Open slots by their other end, and slots whose source may still claim them. */
+  readonly migrating: SlotsByNode
+  readonly importing: SlotsByNode
+  readonly imported: SlotsByNode
+}
+
 export interface SyncSet {
   /** Random, and the same in all versions. */
   readonly id: string
@@ -30,6 +47,7 @@ export interface SyncSet {
   readonly ending: boolean
   readonly leaseMs: number
   readonly members: readonly Member[]
+  readonly shard?: ShardRecord | undefined
 }
 
 /** Further replicas follow without counting. */

@@ -192,7 +192,9 @@ export class Replication {
     const { handover, replicationLog, server } = this
     // What a primary could not commit may be undone by the next one.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
-    if (!this.isReplica() && server.confirmation.commit.isEnforced) handover.depose()
+    // The clients of a cluster are redirected instead.
+    if (!this.isReplica() && server.confirmation.commit.isEnforced && server.topology === null)
+      handover.depose()
     handover.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))
     if (!this.isReplica()) {

@@ -35,6 +35,10 @@ export const MessageFlag = {
 export const Capability = { extensions: 1 << 10, lightPublish: 1 << 11 } as const
 
 export const HoldfastFlag = {
+  /** It is a member of a sync set: only an election there makes a primary of its shard. */
+  member: 128,
+  /** A primary that is a member: its successor might have other slots than those of this header. */
+  unrecorded: 64,
   /** A replica knows that its primary has failed or lost its data: its offset is final. */
   orphaned: 1,
   /** A primary asks this replica to begin a manual failover. */

@@ -182,7 +182,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
 }
 
 function followLastSlot(state: ClusterState, owner: Member): void {
-  if (!state.options.allowsReplicaMigration) return
+  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs) return
   state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)
   follow(state, owner)
 }

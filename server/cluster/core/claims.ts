@@ -64,6 +64,7 @@ function hearReplica(state: ClusterState, sender: Member, header: Header): void 
   }
   makeReplica(state, sender, primary)
   if (myself.primary !== sender || primary === null || !primary.isPrimary || primary === myself) return
+  if (state.facts.syncSet.governs) return
   state.log.notice(`I'm a sub-replica! Reconfiguring myself as a replica of grandmaster ${primary.title}`)
   follow(state, primary)
 }
@@ -105,7 +106,7 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   state.hasNews ||= shard === myself
   const isFailover = wasOfOurShard || lost.length === wanted.length
   // A full sync would delete the keys of slots that we are about to claim again.
-  const mustStay = !wasOfOurShard && state.handovers.isTaking
+  const mustStay = state.facts.syncSet.governs || (!wasOfOurShard && state.handovers.isTaking)
   if (shard.slotCount === 0 && !mustStay && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
     follow(state, claimant)
@@ -149,9 +150,13 @@ function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array)
  */
 export function correct(state: ClusterState, link: Link, { slots, configEpoch }: Header): boolean {
   const owners = new Set<Member>()
+  const { node } = link
+  // A leader of a sync set takes its epoch without a vote, and its dead predecessor may have the same.
+  const least = node?.hasSyncSet && node.isPrimary ? configEpoch : configEpoch + 1n
   for (const slot of slotsIn(slots)) {
     const owner = state.topology.owner(slot)
-    if (owner !== null && owner.configEpoch > configEpoch && !state.unclaimed.has(slot)) owners.add(owner)
+    if (owner === null || owner.configEpoch < least || state.unclaimed.has(slot)) continue
+    if (owner !== node || owner.configEpoch > configEpoch) owners.add(owner)
   }
   for (const owner of owners) if (owner !== link.node) sendUpdate(state, link, owner)
   return owners.size > 0
@@ -161,6 +166,7 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
 function resolveCollision(state: ClusterState, other: Member): void {
   const { myself } = state
   if (!myself.isPrimary || other.configEpoch !== myself.configEpoch || other.id < myself.id) return
+  if (!state.facts.syncSet.mayTakeEpoch()) return
   myself.configEpoch = ++state.currentEpoch
   claimed(state)
   state.log.verbose(
@@ -168,9 +174,10 @@ function resolveCollision(state: ClusterState, other: Member): void {
   )
 }
 
-/** Makes our epoch the highest, without a vote. Returns false if it is already. */
+/** Makes our epoch the highest, without a vote. Returns false if it is already, or must not change. */
 export function bumpEpoch(state: ClusterState): boolean {
   const { myself } = state
+  if (!state.facts.syncSet.mayTakeEpoch()) return false
   const isHighest = state.peers().every(node => !node.isPrimary || node.configEpoch < myself.configEpoch)
   if (myself.configEpoch !== 0n && myself.configEpoch === state.currentEpoch && isHighest) return false
   myself.configEpoch = ++state.currentEpoch

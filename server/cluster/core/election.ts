@@ -5,7 +5,7 @@
  *
  * Departs from Redis: a replica that knows itself to be the best asks at once; where all nodes are Holdfast a
  * lost election is repeated soon; and a primary that has restarted without its data is replaced although it
- * answers.
+ * answers. In a shard with a sync set the winner is only nominated: it stands for election there.
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
@@ -42,6 +42,7 @@ export function standForElection(state: ClusterState): void {
     if (cause === null) state.obstacle = null
     return
   }
+  if (cause === 'manual' && facts.syncSet.governs) return nominate(state)
   state.election ??= { dueAt: now + DELAY_MS + state.random.below(DELAY_MS), attempt: 0, round: null }
   const { election } = state
   const { round } = election
@@ -54,6 +55,7 @@ export function standForElection(state: ClusterState): void {
       : patience(state, election) + state.random.below(DELAY_MS)
     state.election = { dueAt: now + pause, attempt: election.attempt + 1, round: null }
   } else if (round.votes.size >= state.quorum()) {
+    if (facts.syncSet.governs) return nominate(state)
     state.log.notice("Failover election won: I'm the new master.")
     state.log.notice(`configEpoch set to ${round.epoch} after successful failover`)
     myself.configEpoch = round.epoch
@@ -62,10 +64,17 @@ export function standForElection(state: ClusterState): void {
   }
 }
 
-function causeOf({ myself, manual, options, isOrphaned }: ClusterState): Cause | null {
-  if (myself.primary === null || myself.primary.slotCount === 0) return null
+function nominate(state: ClusterState): void {
+  state.log.notice('Failover: nominated for the election in the sync set.')
+  state.manual = null
+  state.election = null
+  state.actions.push({ kind: 'nominate' })
+}
+
+function causeOf({ myself, manual, options, isOrphaned, facts: { syncSet } }: ClusterState): Cause | null {
+  if (myself.primary === null || (myself.primary.slotCount === 0 && !syncSet.governs)) return null
   if (manual?.replica === null && manual.mayStart) return 'manual'
-  if (!isOrphaned || options.noFailover) return null
+  if (!isOrphaned || options.noFailover || syncSet.isChangingLeader()) return null
   return myself.primary.has(NodeFlag.fail) ? 'failed' : 'lost-data'
 }
 
@@ -73,6 +82,8 @@ function isHindered(state: ClusterState, cause: Cause): boolean {
   const { facts } = state
   let obstacle = facts.unfitness()
   if (state.saving.retryAt !== null) obstacle ??= 'The cluster config file cannot be saved.'
+  if (state.myself.primary!.hasSyncSet && !facts.syncSet.governs)
+    obstacle ??= 'It has not joined the sync set of its shard.'
   if (cause === 'failed' && state.hasForeignData) obstacle ??= 'It has not got the data of its shard yet.'
   if (cause === 'failed' && facts.dataAge() > state.options.dataAgeMax) {
     obstacle ??=
@@ -149,6 +160,8 @@ function denialOf(state: ClusterState, link: Link, candidate: Member, request: H
   if (primary === null || primary.id !== request.primary) return "I don't know its master"
   if (!primary.has(NodeFlag.fail) && (request.messageFlags & MessageFlag.forceAck) === 0)
     return 'its master is up'
+  if (primary.hasSyncSet && ((request.holdfastFlags ?? 0) & HoldfastFlag.member) === 0)
+    return 'it is not in the sync set of its shard'
   const { vote } = primary
   if (vote !== null && vote.replica !== candidate && state.now - vote.at < WINNER_MS) {
     return `I have just voted for ${vote.replica.id}, of the same master`

@@ -32,15 +32,23 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
  */
 export function isAgreed(state: ClusterState, slots: readonly number[], asks: boolean): boolean {
   if (slots.some(slot => claimantOf(state, slot)?.isFailing !== false)) return false
+  if (!state.facts.syncSet.isInCharge) return false
   const differs = (header: Header): boolean => {
     const shard = header.primary ?? header.sender
     return slots.some(slot => hasSlot(header.slots, slot) !== (state.topology.owner(slot)!.id === shard))
   }
-  const dissenters = state
-    .peers()
-    .filter(({ claim, isFailing, isVoter }) =>
-      claim === null ? !isFailing : (isVoter || !isFailing) && differs(claim),
+  const dissenters = state.peers().filter(node => {
+    const { claim, isFailing, isVoter } = node
+    if (claim === null) return !isFailing
+    // The successor of a leader takes the slots of their sync set's record, and asks no voter.
+    if (
+      node.hasSyncSet &&
+      primaryOfShard(state, node.shardId, 0n) === node &&
+      node.shardId !== state.myself.shardId
     )
+      return differs(claim) || (claim.holdfastFlags! & HoldfastFlag.unrecorded) !== 0
+    return (isVoter || !isFailing) && differs(claim)
+  })
   if (asks)
     for (const node of dissenters) if (node.pingSent === null) sendHeartbeat(state, node.outbound, 'ping')
   return dissenters.length === 0
@@ -68,7 +76,7 @@ export function ensureOwnShardId(state: ClusterState): void {
     node.isPrimary &&
     node.shardId === myself.shardId &&
     (node.isVoter || node.configEpoch >= myself.configEpoch)
-  if (!state.peers().some(isRival)) return
+  if (state.facts.syncSet.governs || !state.peers().some(isRival)) return
   const shardId = state.random.hex(ID_LENGTH)
   for (const node of [myself, ...myself.replicas]) node.shardId = shardId
   changed(state)

@@ -3,6 +3,8 @@
  * reports its offset, and the replica stands for election when it has reached that offset. FORCE leaves out
  * the primary, TAKEOVER the election too.
  *
+ * A member of a sync set needs no votes: in all three forms it stands for election there.
+ *
  * The server pauses its writes for as long as `state.manual` names a replica.
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
@@ -27,18 +29,20 @@ export function failOver(state: ClusterState, mode: FailoverMode): string | null
   if (mode === 'plain' && (primary.has(NodeFlag.fail) || !primary.outbound?.isOpen)) {
     return 'ERR Master is down or failed, please use CLUSTER FAILOVER FORCE'
   }
+  const isMember = state.facts.syncSet.governs
+  if (primary.hasSyncSet && !isMember) return 'ERR This replica has not joined the sync set of its shard'
   // A plain failover waits until the data is complete.
   const unfitness = mode === 'plain' ? null : state.facts.unfitness()
   if (unfitness !== null) return `ERR This replica cannot be promoted now. ${unfitness}`
-  if (mode === 'takeover') {
+  if (mode === 'takeover' && !isMember) {
     log.notice('Taking over the master (user request).')
     bumpEpoch(state)
     replacePrimary(state)
     return null
   }
-  log.notice(`${mode === 'force' ? 'Forced' : 'Manual'} failover user request accepted.`)
+  log.notice(`${mode === 'plain' ? 'Manual' : 'Forced'} failover user request accepted.`)
   const endsAt = state.now + state.options.manualFailoverTimeout
-  state.manual = { replica: null, endsAt, primaryOffset: null, mayStart: mode === 'force' }
+  state.manual = { replica: null, endsAt, primaryOffset: null, mayStart: mode !== 'plain' }
   state.election = null
   if (mode === 'plain') send(state, primary.outbound, { type: 'mfstart', header: header(state) })
   return null
@@ -77,7 +81,7 @@ export function advanceManualFailover(state: ClusterState): void {
     state.manual = null
     state.election = null
   } else if (manual.replica !== null) {
-    if (!facts.isPaused() || now - manual.toldAt < TELL_EVERY_MS) return
+    if (!facts.isPaused() || !facts.syncSet.isCommitted() || now - manual.toldAt < TELL_EVERY_MS) return
     manual.toldAt = now
     sendHeartbeat(state, manual.replica.outbound, 'ping')
   } else if (!manual.mayStart && manual.primaryOffset !== null) {
@@ -88,10 +92,11 @@ export function advanceManualFailover(state: ClusterState): void {
 }
 
 /** The replicas that would take over if we asked them, the best first. */
-export function successors({ myself }: ClusterState): Member[] {
+export function successors({ myself, facts }: ClusterState): Member[] {
   return myself.replicas
     .filter(node => node.claim?.holdfastFlags != null && node.outbound?.isAnswered)
     .filter(node => !node.isFailing && !node.has(NodeFlag.noFailover))
+    .filter(node => node.hasSyncSet || !facts.syncSet.governs)
     .sort((a, b) => b.offset - a.offset)
 }
 

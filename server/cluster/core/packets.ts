@@ -43,8 +43,11 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
   if (state.bitmap?.of !== shard || state.bitmap.version !== topology.version) {
     state.bitmap = { of: shard, version: topology.version, slots: bitmapOf(state, shard) }
   }
-  const isPaused = state.manual?.replica != null && facts.isPaused()
+  const { syncSet } = facts
+  const isPaused = state.manual?.replica != null && facts.isPaused() && syncSet.isCommitted()
   const offering = myself.isPrimary && state.handovers.isOffering ? HoldfastFlag.offering : 0
+  if (syncSet.governs) holdfastFlags |= HoldfastFlag.member
+  if (myself.isPrimary && !syncSet.isInCharge) holdfastFlags |= HoldfastFlag.unrecorded
   return {
     sender: myself.id,
     currentEpoch: state.currentEpoch,

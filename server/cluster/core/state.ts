@@ -4,7 +4,7 @@
  */
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Random } from '../../../shared/ports/random.ts'
-import type { Header, Packet } from '../bus/packet.ts'
+import { type Header, HoldfastFlag, type Packet } from '../bus/packet.ts'
 import { ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { NodesFile } from '../nodes-file.ts'
 import type { Topology } from '../topology.ts'
@@ -56,6 +56,11 @@ export class Member extends ClusterNode {
     return this.has(NodeFlag.pfail | NodeFlag.fail)
   }
 
+  /** Whether it has said that it is a member of a sync set. */
+  get hasSyncSet(): boolean {
+    return ((this.claim?.holdfastFlags ?? 0) & HoldfastFlag.member) !== 0
+  }
+
   /** For the log. */
   get title(): string {
     return `${this.id} (${this.humanName})`
@@ -100,11 +105,28 @@ export type Action =
   | { readonly kind: 'close'; readonly link: Link }
   /** To be answered by the event `saved`. */
   | { readonly kind: 'save'; readonly file: NodesFile }
+  /** We are to stand for election in our sync set. */
+  | { readonly kind: 'nominate' }
   /** We have lost these slots: their keys are to be deleted. */
   | { readonly kind: 'drop'; readonly slots: readonly number[] }
 
+/** What the core asks of quorum writes. */
+export interface SyncSetFacts {
+  /** Whether we are a member of a sync set. Then our role and our shard are not the core's to change. */
+  readonly governs: boolean
+  /** Whether every later leader will know our slots as they are; true without a sync set. */
+  readonly isInCharge: boolean
+  /** A new epoch covers all our slots, so a member that may have been replaced must not take one. */
+  mayTakeEpoch(): boolean
+  /** Whether an election there is under way, or has a winner that is not our primary yet. */
+  isChangingLeader(): boolean
+  /** Whether no reply waits for a write to be committed. */
+  isCommitted(): boolean
+}
+
 /** What the core asks of the server. */
 export interface Facts {
+  readonly syncSet: SyncSetFacts
   wallMs(): number
   /** Our replication offset; 0 on a replica that has nothing of its shard. */
   offset(): number

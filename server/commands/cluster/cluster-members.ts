@@ -1,6 +1,7 @@
 /** The subcommands of CLUSTER that change its nodes, their roles and their epochs. */
 import type { Command } from '../../../shared/command/command.ts'
 import { subcommandSyntax } from '../../../shared/command/help.ts'
+import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
@@ -71,7 +72,12 @@ export const memberSubcommands: Command<NodeContext>[] = [
     syntax: 'node-id',
     flags: CHANGES,
     run: (ctx, args, cluster) =>
-      change(ctx, cluster, (state, { replicate }) => replicate(state, readId(args, 2))),
+      change(ctx, cluster, (state, { replicate }) => {
+        const { shardId } = state.myself
+        return (
+          replicate(state, readId(args, 2)) ?? (state.myself.shardId === shardId ? null : leaveShard(ctx))
+        )
+      }),
   }),
   subcommand({
     name: 'RESET',
@@ -128,13 +134,19 @@ function meet(ctx: NodeContext, args: Args, cluster: Cluster): void {
   change(ctx, cluster, (state, changes) => changes.meet(state, ip, port, busPort))
 }
 
+/** Forgets the sync set of quorum writes, if there is one. Returns an error, or null. */
+function leaveShard({ node }: NodeContext): string | null {
+  const failure = failureOf(() => node.quorum.leaveShard())
+  return failure === null ? null : `ERR can't remove the quorum state file: ${failure}`
+}
+
 function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
   const { reply, server } = ctx
   if (args.argc > 3) return reply.error(subcommandSyntax(args, 'CLUSTER'))
   const isHard = args.argc === 3 && args.is(2, 'HARD')
   if (args.argc === 3 && !isHard && !args.is(2, 'SOFT')) return reply.error(errors.syntax)
   const wasReplica = cluster.topology.myself.isReplica
-  const refusal = cluster.change((state, changes) => changes.reset(state, isHard))
+  const refusal = cluster.change((state, changes) => changes.reset(state, isHard) ?? leaveShard(ctx))
   if (refusal !== null) return reply.error(refusal)
   if (wasReplica) {
     const { keyspace } = server

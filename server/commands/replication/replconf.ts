@@ -7,7 +7,7 @@ import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { answer } from '../../quorum/answers.ts'
-import { MESSAGE_MAX, readRequest } from '../../quorum/messages.ts'
+import { messageMax, readRequest } from '../../quorum/messages.ts'
 import type { Level } from '../../quorum/state-file.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
@@ -54,7 +54,7 @@ export const replconf = command<NodeContext>({
 /** `QUORUM request`: see server/quorum/messages.ts. */
 function answerMember({ client, node, reply, server }: NodeContext, args: Args): void {
   if (server.busy !== null) return reply.error(server.busy)
-  const request = args.len[2]! > MESSAGE_MAX ? null : readRequest(args.text(2))
+  const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
   if (request === null) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
   reply.status(JSON.stringify(answer(node.quorum, request, client)))
 }

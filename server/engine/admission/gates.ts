@@ -27,6 +27,8 @@ export type Verdict = 'run' | 'queue' | 'postpone' | { error: string }
 export interface QuorumCheck {
   /** Flags of the commands that it has to see. */
   readonly flags: number
+  /** In a cluster: the role has changed, and requests wait until the bus knows where to send them. */
+  readonly awaitsRole: boolean
   turn(): void
   /** Null if the request may go on. */
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null
@@ -112,7 +114,7 @@ export class Gates {
       checks.disk(client, entry, flags) ??
       checks.replicas(client, flags) ??
       // A write may wait while a primary is stepping down: its clients are about to be disconnected.
-      (pauses ? null : checks.readOnly(client, flags)) ??
+      (pauses || this.quorum?.awaitsRole ? null : checks.readOnly(client, flags)) ??
       checks.subscribed(client, entry) ??
       checks.staleness(flags) ??
       checks.loading(flags) ??

@@ -73,7 +73,9 @@ export class SlotOffer extends Job {
       const owner = cluster.claimantOf(slot)
       return owner === null || (owner.shardId === this.handover!.peerShard && owner !== this.answer?.from)
     })
-    if (wanted.length > 0 && !this.claim(wanted)) return
+    // A target with a sync set forgets no claim: slots that we have lost to it have moved on from there.
+    const mayClaim = !cluster.hasSyncSet || !cluster.knowsShard(this.handover!.peerShard)
+    if (wanted.length > 0 && mayClaim && !this.claim(wanted)) return
     if (this.foreign().length === 0) this.end('failed', why)
     else if (this.isAgreed()) this.conclude(why)
   }

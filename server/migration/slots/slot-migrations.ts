@@ -104,7 +104,16 @@ export class SlotMigrations {
     if (slots.some(slot => topology.owner(slot) !== owner)) return 'ERR Requested slots span multiple shards'
     if (owner !== topology.myself) return 'ERR Slots are not served by this node.'
     if (target === topology.myself) return 'ERR Target node can not be this node.'
-    return target.isPrimary ? null : 'ERR Target node is not a primary.'
+    return target.isPrimary ? this.mismatch(target.id) : 'ERR Target node is not a primary.'
+  }
+
+  /** An asynchronous shard may forget its half of a handover, and so undo confirmed writes of the other. */
+  private mismatch(peerId: string): string | null {
+    const { cluster } = this.parts
+    const peer = cluster.node(peerId)
+    if (peer?.claim == null || peer.hasSyncSet === cluster.hasSyncSet) return null
+    const lacking = cluster.hasSyncSet ? peerId : cluster.topology.myself.id
+    return `ERR Quorum writes must be on in both shards or in neither: the node ${lacking} has no sync set.`
   }
 
   beginExport(slots: readonly number[], target: ClusterNode): void {
@@ -136,7 +145,7 @@ export class SlotMigrations {
       if (isStale && slots.some(slot => job.has(slot))) job.end('failed', 'The source has begun again')
     }
     if (this.isBeingHandedOver(slots)) return 'TRYAGAIN An earlier migration of these slots has not ended'
-    const obstacle = this.obstacle(slots) ?? gates.writesRefused()
+    const obstacle = this.obstacle(slots) ?? this.mismatch(sourceId) ?? gates.writesRefused()
     if (obstacle !== null) return obstacle
     cluster.ensureOwnShardId()
     if (!this.isReadyFor(request)) return NOT_READY
@@ -161,8 +170,9 @@ export class SlotMigrations {
     const job = this.jobs.findLast(each => each.operation === 'IMPORT' && each.name === request.name)
     if (job instanceof SlotImport && job.isOpen) {
       // Another connection is that of a successor, or of a restarted source: it may have served the slots since.
-      if (job.client === request.client) job.accept(source)
-      else job.end('failed', 'Lost the source')
+      const refusal = job.client === request.client ? this.mismatch(source.id)?.slice(4) : 'Lost the source'
+      if (refusal === undefined) job.accept(source)
+      else job.end('failed', refusal)
     }
     if (job instanceof SlotClaim && !job.isOver) {
       job.sourceShard = source.shardId

@@ -12,6 +12,7 @@ import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
 import type { SlotMigrations } from '../../migration/slots/slot-migrations.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { ShutdownStep } from '../shutdown/shutdown.ts'
@@ -19,6 +20,7 @@ import { ClusterConfigFile } from './config-file.ts'
 import { leaveCluster } from './hand-over.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
+import { ShardQuorum } from './shard-quorum.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
 
 export class ClusterMode implements BusPort {
@@ -30,9 +32,10 @@ export class ClusterMode implements BusPort {
   private readonly turns: Turns
   private readonly ports: NodePorts
   private readonly role: Role
+  private readonly shard: ShardQuorum
   private readonly file: ClusterConfigFile
 
-  constructor(parts: SlotMigrationParts, ports: NodePorts) {
+  constructor(parts: SlotMigrationParts & { readonly quorum: Quorum }, ports: NodePorts) {
     const { engine, replication, turns } = parts
     const { server } = engine
     const { store } = server
@@ -41,12 +44,14 @@ export class ClusterMode implements BusPort {
     this.ports = ports
     this.port = busPortOf(store)
     this.file = new ClusterConfigFile(ports.files, store.path('cluster-config-file'))
-    this.role = new Role(engine, replication, turns)
+    this.shard = new ShardQuorum(engine, parts.quorum, turns)
+    this.role = new Role(engine, replication, turns, this.shard)
     const cluster = new Cluster(optionsOf(store, this.port), this.world())
     this.cluster = cluster
+    this.shard.cluster = cluster
     this.role.state = cluster.state
     this.role.onPaused = () => cluster.handle({ kind: 'review' })
-    this.migrations = createSlotMigrations(parts, cluster)
+    this.migrations = createSlotMigrations(parts, cluster, this.shard)
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
@@ -86,8 +91,11 @@ export class ClusterMode implements BusPort {
 
   /** When the data is loaded, in a turn. */
   start(): void {
-    this.migrations.recover()
-    accountForKeys(this.cluster.state)
+    // The slots of a member are not known before it takes office.
+    if (!this.shard.governs) {
+      this.migrations.recover()
+      accountForKeys(this.cluster.state)
+    }
     this.role.start()
     this.cluster.handle({ kind: 'review' })
   }
@@ -136,7 +144,7 @@ export class ClusterMode implements BusPort {
   }
 
   private world(): ClusterWorld {
-    const { server, turns, role } = this
+    const { server, turns, role, shard } = this
     const { store, settings } = server
     const { timers, random, log, network } = this.ports
     let sendLimit = store.number('cluster-link-sendbuf-limit')
@@ -160,8 +168,15 @@ export class ClusterMode implements BusPort {
           done(failure)
         }),
       deliver: publication => this.deliver(publication),
-      drop: slots => role.lose(slots),
-      stepped: () => role.check(),
+      drop(slots) {
+        shard.lose(slots)
+        role.lose(slots)
+      },
+      nominate: () => shard.nominate(),
+      stepped() {
+        shard.stepped()
+        role.check()
+      },
     }
   }
 

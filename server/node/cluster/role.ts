@@ -2,10 +2,13 @@
  * Makes the server be what the cluster's core has decided: a primary or the replica of a node, paused or not,
  * without the keys of lost slots. The core runs at any time, so that a slow script or a load does not silence
  * the bus; the server follows when it can, and meanwhile tells the core the truth through `Facts`.
+ *
+ * The replication of a member of a sync set follows that instead (`shard-quorum.ts`).
  */
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import { isPrimaryConfirmed } from '../../cluster/core/detection.ts'
-import type { ClusterState, Facts } from '../../cluster/core/state.ts'
+import { changed } from '../../cluster/core/saving.ts'
+import type { ClusterState, Facts, SyncSetFacts } from '../../cluster/core/state.ts'
 import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
@@ -21,6 +24,7 @@ export class Role implements Facts {
   state!: ClusterState
   /** Called after writes were paused. */
   onPaused: () => void = () => {}
+  readonly syncSet: SyncSetFacts
   private readonly engine: Engine
   private readonly server: Server
   private readonly replication: Replication
@@ -34,14 +38,15 @@ export class Role implements Facts {
   private told = { version: -1, isUp: false }
   private readonly lostSlots = new Set<number>()
 
-  constructor(engine: Engine, replication: Replication, turns: Turns) {
+  constructor(engine: Engine, replication: Replication, turns: Turns, syncSet: SyncSetFacts) {
+    this.syncSet = syncSet
     this.engine = engine
     this.server = engine.server
     this.replication = replication
     this.turns = turns
     // After a change of addresses, another shard's primary may be where ours was.
     replication.wiring.isPrimaryConfirmed = () =>
-      this.isCurrent && isPrimaryConfirmed(this.state, turns.nowMs())
+      syncSet.governs || (this.isCurrent && isPrimaryConfirmed(this.state, turns.nowMs()))
     this.server.store.rewriteValue('replicaof', () => [])
   }
 
@@ -99,7 +104,9 @@ export class Role implements Facts {
   private get isCurrent(): boolean {
     const { primary } = this.state.myself
     if (primary !== this.followed) return false
-    if (primary === null || primary.has(NodeFlag.noAddress)) return true
+    if (this.syncSet.governs) return true
+    if (primary === null) return !this.replication.isReplica()
+    if (primary.has(NodeFlag.noAddress)) return true
     const [host, port] = this.placeOf(primary)
     return this.replication.link.host === host && this.replication.link.port === port
   }
@@ -130,6 +137,7 @@ export class Role implements Facts {
     const { primary } = this.state.myself
     const hasMoved = primary === this.followed && replication.origin !== null
     this.followed = primary
+    if (this.syncSet.governs) return
     if (primary === null) return replication.promote()
     const [host, port] = this.placeOf(primary)
     replication.follow(host, port)
@@ -139,13 +147,26 @@ export class Role implements Facts {
 
   private dropLost(): void {
     const { topology, myself } = this.state
-    let keys = 0
-    for (const slot of myself.isPrimary ? this.lostSlots : []) {
-      if (topology.owner(slot) !== myself && !topology.importing.has(slot) && this.keysInSlot(slot) > 0)
-        keys += dropSlot(this.engine, slot)
-    }
+    const slots = [...this.lostSlots].filter(
+      slot => topology.owner(slot) !== myself && !topology.importing.has(slot) && this.keysInSlot(slot) > 0,
+    )
     this.lostSlots.clear()
-    if (keys > 0) this.server.logger.notice(`Deleted ${keys} keys of slots that other nodes have taken over.`)
+    if (!myself.isPrimary || slots.length === 0) return
+    if (this.syncSet.governs) return this.keepLost(slots)
+    const keys = slots.reduce((sum, slot) => sum + dropSlot(this.engine, slot), 0)
+    this.server.logger.notice(`Deleted ${keys} keys of slots that other nodes have taken over.`)
+  }
+
+  /** No claim deletes confirmed writes: their slots are opened, so that they can be moved. */
+  private keepLost(slots: readonly number[]): void {
+    const { state } = this
+    if (!this.syncSet.mayTakeEpoch()) return
+    for (const slot of slots) state.topology.setImporting(slot, state.topology.owner(slot))
+    changed(state)
+    this.server.logger.warning(
+      `Other nodes have taken over ${slots.length} slots that have keys here. The keys are kept, and the ` +
+        'slots set to importing state: run redis-cli --cluster fix.',
+    )
   }
 
   // Facts ---------------------------------------------------------------------------------------------------

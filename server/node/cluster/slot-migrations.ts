@@ -13,6 +13,7 @@ import type { Replication } from '../../replication/replication.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
 import type { Turns } from '../scheduler/turns.ts'
+import type { ShardQuorum } from './shard-quorum.ts'
 
 /** The requests for the slots wait meanwhile, so a replica that is later than this is not waited for. */
 const SECURE_MAX_MS = 1000
@@ -27,32 +28,43 @@ export interface SlotMigrationParts {
   readonly turns: Turns
 }
 
-export function createSlotMigrations(parts: SlotMigrationParts, cluster: Cluster): SlotMigrations {
+export function createSlotMigrations(
+  parts: SlotMigrationParts,
+  cluster: Cluster,
+  shard: ShardQuorum,
+): SlotMigrations {
   const { engine, gates, background, cron, dial, replication } = parts
+  // An export must outrun the log, and holds up saves.
+  const wake = background.add({ slice: us => migrations.slice(us), urgency: () => 1 })
   const migrations: SlotMigrations = new SlotMigrations({
     engine,
     gates,
     cluster,
     dial,
-    shardLog: shardLogOf(parts),
+    shardLog: shardLogOf(parts, shard),
     commandStream(sink) {
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store))
       return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
     },
-    // An export must outrun the log, and holds up saves.
-    wake: background.add({ slice: us => migrations.slice(us), urgency: () => 1 }),
+    wake,
   })
   cron.listeners.push(() => migrations.tick())
-  replication.onRole.push(() => migrations.recover())
+  replication.onRole.push(() => shard.governs || migrations.recover())
+  shard.onOffice = isHeld => (isHeld ? migrations.recover() : migrations.forget())
+  shard.onRecorded = wake
   cluster.state.handovers = migrations
   return migrations
 }
 
-function shardLogOf({ engine: { server }, replication, turns }: SlotMigrationParts): ShardLog {
+function shardLogOf(
+  { engine: { server }, replication, turns }: SlotMigrationParts,
+  shard: ShardQuorum,
+): ShardLog {
   const { confirmation, pauses, replicationLog, settings } = server
   return {
-    mayLog: () => !replication.isReplica() && !server.loading && pauses.until === 0 && !pauses.frozen,
+    mayLog: () => !replication.isReplica() && !server.loading && pauses.until === 0 && shard.mayTakeEpoch(),
     secure(done) {
+      if (shard.governs) return shard.whenCommitted(done)
       const replicas = confirmation.replicasWith(0, false)
       const local = settings.appendfsync === 'always' && confirmation.file.progress !== null
       if (replicas === 0 && !local) return done()

@@ -182,13 +182,6 @@ test('FORCE needs no primary, and TAKEOVER no majority', () => {
   expect(shards.owner(shards.keys[1]!)).toBe(ofB)
 })
 
-test('quorum writes are refused, live and at the start', () => {
-  const { shards, a } = formed({ shards: 1, servers: 1 })
-  const reason = 'there are no quorum writes in cluster mode'
-  expect(shards.ask(a, 'CONFIG SET quorum-writes fsync')).toContain(reason)
-  expect(() => shards.addServer('quorum-writes fsync').boot()).toThrow(reason)
-})
-
 test('SHUTDOWN SAFE spares a primary with slots', () => {
   const { shards, a, ofA } = formed({ servers: 4 })
   expect(shards.ask(a, 'SHUTDOWN SAFE')).toBe('-ERR Errors trying to SHUTDOWN. Check logs.')

@@ -1,0 +1,306 @@
+/**
+ * Quorum writes in a shard (docs/internals/quorum.md). The sync set decides who leads and what replication
+ * follows; the bus only nominates candidates, and publishes the outcome.
+ *
+ * A leader takes *office* when its first entry is committed: it becomes the primary on the bus, with the
+ * slots of the set's record. From then on it writes each change of them to that record.
+ */
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { bumpEpoch } from '../../cluster/core/claims.ts'
+import { follow } from '../../cluster/core/members.ts'
+import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
+import type { Engine } from '../../engine/engine.ts'
+import { CALLER_MS } from '../../quorum/callers.ts'
+import { FOREIGN } from '../../quorum/founding.ts'
+import type { Leader } from '../../quorum/leader.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
+import type { Shard } from '../../quorum/shard.ts'
+import type { ShardRecord } from '../../quorum/sync-set.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import { adopt, keptSlots, recordOf, redirectOpenSlots, succeed } from './shard-record.ts'
+
+export class ShardQuorum implements Shard, SyncSetFacts {
+  /** Set when the core exists. */
+  cluster!: Cluster
+  /** Called before this server serves, in office or after the end of its set; and when it has left office. */
+  onOffice: (isHeld: boolean) => void = () => {}
+  /** Called when `isInCharge` may have become true. */
+  onRecorded: () => void = () => {}
+  private readonly engine: Engine
+  private readonly quorum: Quorum
+  private readonly turns: Turns
+  /** The leadership under which we took office. */
+  private office: Leader | null = null
+  /** The last change of nodes.conf that the record was compared with. */
+  private comparedAt = -1
+  private isScheduled = false
+  private isNominated = false
+  private isRecording = false
+  /** Whether the bus has been told that we are a member. */
+  private isAnnounced = false
+  /** When we last led, or backed a leader or a candidate; monotonic ms. */
+  private backedAt: number | null = null
+  private awaiting: { readonly offset: number; done(): void }[] = []
+
+  constructor(engine: Engine, quorum: Quorum, turns: Turns) {
+    this.engine = engine
+    this.quorum = quorum
+    this.turns = turns
+    quorum.joinShard(this)
+  }
+
+  private get state(): ClusterState {
+    return this.cluster.state
+  }
+
+  get isInOffice(): boolean {
+    return this.office !== null && this.office === this.quorum.leader
+  }
+
+  /** Whether what we log or claim now rests on a record that every later leader will have. */
+  get isInCharge(): boolean {
+    return !this.governs || (this.mayTakeEpoch() && this.office!.isRecorded && !this.isUnrecorded)
+  }
+
+  private get isUnrecorded(): boolean {
+    return this.state.saving.latest !== this.comparedAt
+  }
+
+  /** Calls `done` when everything logged so far is committed; never, if we leave office before. */
+  whenCommitted(done: () => void): void {
+    this.awaiting.push({ offset: this.engine.server.replicationLog.end, done })
+    this.wake()
+  }
+
+  // For the bus ---------------------------------------------------------------------------------------------
+
+  get governs(): boolean {
+    return this.quorum.governs
+  }
+
+  mayTakeEpoch(): boolean {
+    return !this.governs || (this.isInOffice && this.office!.hasLease)
+  }
+
+  isChangingLeader(): boolean {
+    const { follower, leadership } = this.quorum
+    const { election, leader } = leadership
+    if (!this.governs) return false
+    if (this.isNominated || leadership.takingOver || leader !== null) return true
+    if (election?.ordered || election?.fencing) return true
+    return (
+      follower.backsCandidate || (follower.leader !== null && this.leaderNode !== this.state.myself.primary)
+    )
+  }
+
+  isCommitted(): boolean {
+    const { confirmation, replicationLog } = this.engine.server
+    return !this.governs || confirmation.commit.offset >= replicationLog.end
+  }
+
+  nominate(): void {
+    this.isNominated = true
+    this.wake()
+  }
+
+  /** Claims have taken these slots. If one of them had no right to, we take office again. */
+  lose(slots: readonly number[]): void {
+    if (!this.governs || !this.isInOffice) return
+    const kept = new Set(keptSlots(this.state, this.quorum.set!.shard ?? this.describe()))
+    if (slots.some(slot => kept.has(slot))) this.leaveOffice()
+  }
+
+  /** After each step of the core. The reply to a command that has changed the slots waits for the record. */
+  stepped(): void {
+    if (!this.governs) return
+    const { ctx, server } = this.engine
+    if (this.isInOffice && !ctx.inTransaction && !ctx.inScript && server.busy === null) this.keepRecord()
+    if (this.isDue) this.wake()
+  }
+
+  // For the sync set ----------------------------------------------------------------------------------------
+
+  get isSettled(): boolean {
+    if (!this.governs) return true
+    return this.quorum.parts.replication.isReplica() ? !this.state.myself.isPrimary : this.isInOffice
+  }
+
+  obstacle(): string | null {
+    const foreign = this.state.myself.replicas.find(node => node.claim?.holdfastFlags === null)
+    return foreign === undefined ? null : `the replica ${foreign.ip}:${this.portOf(foreign)} ${FOREIGN}`
+  }
+
+  describe(): ShardRecord {
+    return recordOf(this.state)
+  }
+
+  succeed(last: ShardRecord): ShardRecord {
+    return succeed(this.state, last)
+  }
+
+  /** Blocked clients are redirected, as they are when the bus changes the role. */
+  deposed({ node }: ShardRecord): void {
+    const { topology, members } = this.state
+    const { keyWaits, server } = this.engine
+    const leader = members.get(node)
+    if (leader === undefined) return
+    keyWaits.refuse((client, _, key) => {
+      const address = topology.address(leader, usesTls(server.store, client), usesIpv6(client))
+      return `MOVED ${keySlot(latin1Bytes(key), 0, key.length)} ${address}`
+    })
+  }
+
+  changed(): void {
+    const { leader, set } = this.quorum
+    // A founder is the primary already.
+    if (leader !== null && set!.founding) this.office = leader
+    else if (this.office !== null && !this.isInOffice) this.leaveOffice()
+    if (!this.engine.server.loading && (this.governs || this.isAnnounced)) this.wake()
+  }
+
+  committed(): void {
+    const isAwaited = this.awaiting.length > 0 || this.state.manual !== null
+    if (isAwaited || this.isRecording || !this.isInOffice) this.wake()
+  }
+
+  // Following the sync set ----------------------------------------------------------------------------------
+
+  private get leaderNode(): Member | undefined {
+    const { follower, set } = this.quorum
+    return follower.tenure === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
+  }
+
+  /** The leader, if it has taken office and the bus does not have us as its replica. */
+  private get unfollowed(): Member | null {
+    const node = this.leaderNode
+    const { myself } = this.state
+    return node?.isPrimary && node !== myself && node !== myself.primary ? node : null
+  }
+
+  private get isDue(): boolean {
+    return this.isInOffice ? this.isUnrecorded : this.unfollowed !== null
+  }
+
+  private wake(): void {
+    if (this.isScheduled) return
+    this.isScheduled = true
+    this.turns.soon(() => this.turns.outsideScript(this.review))
+  }
+
+  private readonly review = (): void => {
+    const { cluster, quorum, state } = this
+    this.isScheduled = false
+    if (this.isAnnounced !== this.governs) {
+      this.isAnnounced = this.governs
+      state.hasNews = true
+      if (!this.governs) this.onOffice(true)
+      cluster.handle({ kind: 'review' })
+    }
+    if (this.isNominated && this.governs) quorum.leadership.stand(true)
+    this.isNominated = false
+    if (!this.governs) return this.release(Number.POSITIVE_INFINITY)
+    this.introduceNodes()
+    if (quorum.leader !== null) this.lead(quorum.leader)
+    else this.follow()
+    this.standIfLeaderless()
+    quorum.admission.turn()
+  }
+
+  private lead(leader: Leader): void {
+    const { cluster, state } = this
+    if (this.isInOffice && !state.myself.isPrimary) this.leaveOffice()
+    if (!this.isInOffice && leader.hasLease && leader.isRecorded) this.takeOffice(leader)
+    if (!this.isInOffice) return
+    const { myself } = state
+    // A node of our shard with a newer claim has no sync set, or has lost it.
+    const isRival = (node: Member): boolean =>
+      node.isPrimary && node.shardId === myself.shardId && node.configEpoch >= myself.configEpoch
+    const hasOutbid = myself.isVoter && state.peers().some(isRival) && bumpEpoch(state)
+    if (redirectOpenSlots(state) || hasOutbid || state.manual !== null) cluster.handle({ kind: 'review' })
+    this.keepRecord()
+    this.release(this.engine.server.confirmation.commit.offset)
+    if (!this.isRecording || !leader.isRecorded) return
+    this.isRecording = false
+    this.onRecorded()
+  }
+
+  private takeOffice(leader: Leader): void {
+    const { state } = this
+    adopt(state, this.quorum.set!.shard ?? this.describe())
+    this.office = leader
+    const { slotCount, configEpoch } = state.myself
+    state.log.notice(`Quorum: taking over the shard's ${slotCount} slots with configEpoch ${configEpoch}.`)
+    this.onOffice(true)
+    this.cluster.handle({ kind: 'review' })
+  }
+
+  private leaveOffice(): void {
+    this.office = null
+    // The set was dissolved, or never came about.
+    if (!this.governs && !this.quorum.parts.replication.isReplica()) return this.wake()
+    this.awaiting = []
+    this.quorum.admission.turn()
+    this.turns.outsideScript(() => this.onOffice(false))
+    this.wake()
+  }
+
+  private keepRecord(): void {
+    const { state } = this
+    // The final save has the last word on the log.
+    if (!this.isUnrecorded || !state.myself.isPrimary || this.engine.server.pauses.has('shutdown')) return
+    this.comparedAt = state.saving.latest
+    const record = this.describe()
+    if (JSON.stringify(record) === JSON.stringify(this.quorum.set!.shard)) return
+    this.turns.begin()
+    this.isRecording = true
+    this.office!.record(record)
+  }
+
+  private release(committed: number): void {
+    const due = this.awaiting.filter(({ offset }) => offset <= committed)
+    this.awaiting = this.awaiting.filter(({ offset }) => offset > committed)
+    for (const { done } of due) done()
+  }
+
+  private follow(): void {
+    const leader = this.unfollowed
+    if (leader === null) return
+    this.state.log.notice(`Reconfiguring myself as a replica of ${leader.title}, the leader of the sync set.`)
+    follow(this.state, leader)
+    this.cluster.handle({ kind: 'review' })
+  }
+
+  /**
+   * The bus nominates nobody without a majority of the primaries, nor while the primary answers there. Such a
+   * candidacy goes on only while no member hears a leader.
+   */
+  private standIfLeaderless(): void {
+    const { follower, leadership, parts, set } = this.quorum
+    const { options } = this.state
+    const now = parts.now()
+    if (this.backedAt === null || follower.backs !== '' || !parts.replication.isReplica()) this.backedAt = now
+    else if (leadership.election === null && !options.noFailover && !parts.server.loading) {
+      const isGone = options.fastFailover && follower.isHolderGone
+      if (isGone || now - this.backedAt + set!.leaseMs > options.nodeTimeout) leadership.stand(false)
+    }
+  }
+
+  /** The bus finds nodes whose addresses have all changed; the members could not. */
+  private introduceNodes(): void {
+    const { follower, leader, parts, set } = this.quorum
+    const { myself } = this.state
+    const isHeard = (id: string): boolean => id === set!.leader || leader!.isOnline(leader!.contact(id))
+    if (leader === null ? follower.leader !== null : set!.members.every(({ id }) => isHeard(id))) return
+    for (const node of this.state.peers()) {
+      if (node.shardId !== myself.shardId || node.claim?.holdfastFlags == null || node.ip === '') continue
+      parts.callers.add({ id: node.id, host: node.ip, port: this.portOf(node) }, null, CALLER_MS)
+    }
+  }
+
+  private portOf({ tcpPort, tlsPort }: Member): number {
+    return this.engine.server.store.bool('tls-replication') ? tlsPort : tcpPort
+  }
+}
