@@ -1,22 +1,26 @@
 /* The families of plans, and how a plan of any of them is run. */
 import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
+import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
+import { ShardRun } from '../cluster-quorum/shard-run.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { AsyncRun } from './async-run.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
-export type AnyPlan = Plan | QuorumPlan | ClusterPlan
+export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['async', planOf],
   ['quorum', quorumPlanOf],
   ['cluster', clusterPlanOf],
+  ['cluster-quorum', shardPlanOf],
 ])
 
 export function runPlan(plan: AnyPlan, hooks: Hooks = {}): Outcome {
+  if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()
 }

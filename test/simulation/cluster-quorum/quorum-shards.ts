@@ -1,0 +1,77 @@
+/* A cluster in which each shard has a sync set, and an operator who puts emptied nodes back into theirs. */
+import { type ClusterSetup, clusterOf, idOf, PORT, Shards } from '../cluster/shards.ts'
+import { statusOf } from '../quorum/status.ts'
+import type { VirtualDisk } from '../world/disk.ts'
+import type { Machine } from '../world/machine.ts'
+
+export class QuorumShards extends Shards {
+  /** The shard to which each disk belongs; disks may change their machines. */
+  private readonly homes = new Map<VirtualDisk, number>()
+
+  constructor(seed: number, setup: ClusterSetup) {
+    super(seed, setup)
+    for (const [i, { disk }] of this.servers.entries()) this.homes.set(disk, i % setup.shards)
+  }
+
+  shardOf({ disk }: Machine): number {
+    return this.homes.get(disk)!
+  }
+
+  nodesOf(shard: number): Machine[] {
+    return this.servers.filter(server => this.shardOf(server) === shard)
+  }
+
+  leaderOf(shard: number): Machine | undefined {
+    return this.nodesOf(shard).find(
+      server =>
+        server.isReady &&
+        server.node.quorum.state === 'leader' &&
+        clusterOf(server).topology.myself.isPrimary,
+    )
+  }
+
+  /** Kills the server, and gives it a disk with nothing but its configuration. */
+  empty(server: Machine): void {
+    const shard = this.shardOf(server)
+    const { nodeTimeoutMs, directives } = this.setup
+    server.kill()
+    server.replaceDisk(
+      ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives].join('\n'),
+    )
+    this.homes.set(server.disk, shard)
+  }
+
+  /** Sends the next commands that emptied nodes need. */
+  readmit(): void {
+    if (!this.servers.every(({ isReady }) => isReady)) return
+    const ids = this.servers.map(idOf)
+    for (const server of this.servers) {
+      const { state, topology } = clusterOf(server)
+      const leader = this.leaderOf(this.shardOf(server))
+      const gone = state.peers().find(({ id }) => !ids.includes(id))
+      if (gone !== undefined && leader !== undefined) this.command([server, `CLUSTER FORGET ${gone.id}`])
+      const isNew = !server.node.quorum.governs && topology.myself.primary?.id !== (leader && idOf(leader))
+      if (leader === undefined || !isNew) continue
+      const isMet = state.members.has(idOf(leader))
+      this.command([
+        server,
+        isMet ? `CLUSTER REPLICATE ${idOf(leader)}` : `CLUSTER MEET ${leader.host} ${PORT}`,
+      ])
+    }
+  }
+
+  /** Also what is wrong with a sync set. */
+  setIllness(): string | null {
+    const illness = this.illness()
+    if (illness !== null) return illness
+    for (const server of this.servers) {
+      const leader = this.leaderOf(this.shardOf(server))
+      if (leader === undefined) return `the shard of ${server.host} has no leader`
+      const { id, state, isIntact } = statusOf(server)
+      if (server !== leader && state !== 'follower') return `${server.host} has quorum_state:${state}`
+      if (!isIntact) return `${server.host} is not intact`
+      if (!statusOf(leader).members.includes(id)) return `${server.host} is not in its leader's set`
+    }
+    return null
+  }
+}
