@@ -44,6 +44,19 @@ export async function awaitArrival(
   missing = []
 }
 
+/**
+ * The same for a node of a cluster whose redirects name pods: a replica must not be handed the clients while
+ * they may still resolve its name to its former address. Nothing tells when their caches have expired.
+ */
+export function awaitNewName(withinMs: number): void {
+  const until = performance.now() + withinMs
+  subscribe(SERVING_CHANNEL, message => {
+    const news = message as ServingNews
+    if (news.role !== 'master' && performance.now() < until)
+      news.objection = 'its former address may be cached'
+  })
+}
+
 /** Whether the sentinel has had a reply from this pod since then, or names it as the primary. */
 async function hasFound(pod: Pod, sentinel: Peer, listing: Listing, since: number): Promise<boolean> {
   const conversation = await Conversation.open(sentinel, ANSWER_WITHIN_MS, ['', pod.password], pod.secure)

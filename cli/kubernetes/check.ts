@@ -1,7 +1,7 @@
 /**
  * `helm test`: does what an application does, from a separate pod. Writes through the primary's Service,
  * reads there and through the replicas' Service, queries the sentinels, and reads metrics like Prometheus.
- * Prints one line per step; exit code 1 when a step fails.
+ * A cluster has other steps (cluster/check-steps.ts). Prints one line per step; exit code 1 if one fails.
  */
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
@@ -20,6 +20,21 @@ type Work = () => Promise<string | null>
 type Step = readonly [what: string, work: Work]
 
 export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<boolean> {
+  const steps: Step[] = env.HOLDFAST_CLUSTER_SERVICE
+    ? (await import('./cluster/check-steps.ts')).clusterSteps(env)
+    : sentinelSteps(env)
+  const token = readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE')
+  const control = peerOf(required(env, 'HOLDFAST_CONTROL'), 'HOLDFAST_CONTROL')
+  steps.push([
+    `metrics of ${control.host} are read with the token`,
+    () => readMetrics(control, token, readSecure(env)),
+  ])
+  let good = true
+  for (const step of steps) good = (await run(step, log)) && good
+  return good
+}
+
+function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
   const secure = readSecure(env)
   const primaryName = required(env, 'HOLDFAST_PRIMARY_NAME')
@@ -64,15 +79,7 @@ export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void)
     })
     steps.push([`the sentinel ${text} reaches a quorum`, work])
   }
-  const token = readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE')
-  const control = peer('HOLDFAST_CONTROL')
-  steps.push([
-    `metrics of ${control.host} are read with the token`,
-    () => readMetrics(control, token, secure),
-  ])
-  let good = true
-  for (const step of steps) good = (await run(step, log)) && good
-  return good
+  return steps
 }
 
 function expected(answer: Answer, wanted: string): string | null {

@@ -1,6 +1,7 @@
 /**
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
+ * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -12,16 +13,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../../shared/io/role-news.ts'
 import { become } from '../become.ts'
 import { podLabels } from './api.ts'
-import { awaitArrival } from './arrival.ts'
+import { awaitArrival, awaitNewName } from './arrival.ts'
 import { check } from './check.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
 import { answers, FormerPrimary } from './former-primary.ts'
 import { primaryNotes, showingNote } from './last-primary.ts'
 import { changePassword } from './password.ts'
-import { foundWithinMs, type Pod, readPod, readServers } from './pod.ts'
+import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
 import { makePrimaryLast } from './primary-last.ts'
-import { renderSentinel, renderServer } from './render.ts'
+import { renderNode, renderSentinel, renderServer } from './render.ts'
 import { RoleLabel } from './role-label.ts'
 import { forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
 
@@ -62,6 +63,18 @@ async function awaitPrimary(pod: Pod): Promise<NamedPrimary> {
   return showingNote(pod, process.env.POD_IP || pod.host, () => findPrimary(pod, log))
 }
 
+/** A node takes its role from nodes.conf; one without that waits, blank, for the manager. */
+async function startNode(): Promise<void> {
+  const { env } = process
+  const config = renderNode(
+    readOwnPod(env),
+    required(env, 'POD_IP'),
+    readSecret(env, 'HOLDFAST_CLUSTER_SECRET_FILE'),
+  )
+  awaitNewName(foundWithinMs(env))
+  await become('server', ['--include', config])
+}
+
 async function startSentinel(): Promise<void> {
   const pod = readPod(process.env)
   const servers = readServers(process.env)
@@ -97,12 +110,12 @@ function keepLabel(pod: Pod, label: string): void {
 }
 
 /** As the first process of a container, this one receives only signals that it listens to. */
-function endBeforeStart(): void {
+function endOnSignals(role: string): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     const end = () => {
       // The server or the sentinel now listens to the signal, and ends by itself.
       if (process.listenerCount(signal) > 1) return
-      log(`Received ${signal} before the start`)
+      log(`Received ${signal}${role === 'manager' ? '' : ' before the start'}`)
       process.exit(0)
     }
     process.on(signal, end)
@@ -110,15 +123,21 @@ function endBeforeStart(): void {
 }
 
 async function run(role = ''): Promise<void> {
-  if (role === 'server' || role === 'sentinel') endBeforeStart()
+  if (['server', 'sentinel', 'cluster-node', 'manager'].includes(role)) endOnSignals(role)
   if (role === 'server') await startServer()
   else if (role === 'sentinel') await startSentinel()
+  else if (role === 'cluster-node') await startNode()
+  else if (role === 'manager') await (await import('./cluster/manager.ts')).manage(process.env, log)
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last') log(await makePrimaryLast(process.env))
   else if (role === 'password') {
-    await changePassword(readPod(process.env), await text(process.stdin))
+    const read = process.env.HOLDFAST_CLUSTER_SECRET_FILE ? readOwnPod : readPod
+    await changePassword(read(process.env), await text(process.stdin))
     log('All take the new password, and the old one still counts')
-  } else throw new Error(`unknown command '${role}': use server, sentinel, check, primary-last or password`)
+  } else {
+    const known = 'server, sentinel, cluster-node, manager, check, primary-last or password'
+    throw new Error(`unknown command '${role}': use ${known}`)
+  }
 }
 
 run(process.argv[2]).catch((error: Error) => {

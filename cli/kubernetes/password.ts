@@ -3,8 +3,9 @@
  * addition to the current one, and only then do they use it among themselves. So when pods are restarted with
  * the new one, all others accept it, and the set needs no downtime (the chart's README has the steps).
  */
+import { parseNodesFile } from '../../server/cluster/nodes-file.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
-import type { Pod } from './pod.ts'
+import type { OwnPod, Pod } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000
 
@@ -12,13 +13,13 @@ const ANSWER_WITHIN_MS = 3000
  * Rejects with the pod that refuses, and why. Until all have accepted the new password it is not used, and
  * the command can be repeated.
  */
-export async function changePassword(pod: Pod, given: string): Promise<void> {
+export async function changePassword(pod: Pod | OwnPod, given: string): Promise<void> {
   const password = given.replace(/\r?\n$/, '')
   if (password === '' || /[\r\n]/.test(password))
     throw new Error('give the new password as one line of input')
   if (pod.password === '') throw new Error('this set has no password: auth.enabled is false')
-  const servers = await serversOf(pod)
-  const { primaryName, sentinels } = pod
+  const { primaryName = '', sentinels = [] }: Partial<Pod> = pod
+  const servers = 'sentinels' in pod ? await serversOf(pod) : await nodesOf(pod)
   for (const peer of [...sentinels, ...servers]) {
     await command(pod, peer, 'ACL', 'SETUSER', 'default', `>${password}`)
   }
@@ -50,7 +51,14 @@ async function serversOf(pod: Pod): Promise<Peer[]> {
   return [...new Map(servers.map(each => [`${each.host} ${each.port}`, each])).values()]
 }
 
-async function command(pod: Pod, peer: Peer, ...words: string[]): Promise<Answer> {
+/** All nodes of this pod's cluster. */
+async function nodesOf(pod: OwnPod): Promise<Peer[]> {
+  const lines = parseNodesFile(String(await command(pod, pod, 'CLUSTER', 'NODES')), false)!.nodes
+  if (lines.length === 1) throw new Error(`${pod.name} has not joined the cluster`)
+  return lines.map(({ hostname, ip }) => ({ host: hostname || ip, port: pod.port }))
+}
+
+async function command(pod: OwnPod, peer: Peer, ...words: string[]): Promise<Answer> {
   try {
     const conversation = await Conversation.open(peer, ANSWER_WITHIN_MS, ['', pod.password], pod.secure)
     const answer = await conversation.ask(...words).finally(() => conversation.close())

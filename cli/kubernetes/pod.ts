@@ -16,7 +16,8 @@ export const TLS_FILES = { ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' } as co
 /** Keys in the Secret with additional users. */
 const USERS_KEYS = ['server.acl', 'sentinel.acl']
 
-export interface Pod {
+/** What the pods of both modes have. */
+export interface OwnPod {
   /** `holdfast-0`: the name, which does not change when the pod moves to another node. */
   readonly name: string
   readonly namespace: string
@@ -38,6 +39,10 @@ export interface Pod {
   readonly controlToken: string
   /** Additional users, as lines of an ACL file. */
   readonly users: readonly string[]
+}
+
+/** A server or a sentinel of the mode with sentinels. */
+export interface Pod extends OwnPod {
   /** The name under which the sentinels monitor the set. */
   readonly primaryName: string
   /** All sentinels of the set. */
@@ -49,6 +54,10 @@ export type Sentinels = Pick<Pod, 'password' | 'secure' | 'primaryName' | 'senti
 
 /** @throws an Error that names the variable when one is missing or invalid */
 export function readPod(env: NodeJS.ProcessEnv): Pod {
+  return { ...readOwnPod(env), ...readSentinels(env) }
+}
+
+export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
   const name = required(env, 'POD_NAME')
   return {
     name,
@@ -61,7 +70,8 @@ export function readPod(env: NodeJS.ProcessEnv): Pod {
     tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
     users: readUsers(env.HOLDFAST_USERS_FILE ?? ''),
-    ...readSentinels(env),
+    password: readSecret(env, 'HOLDFAST_PASSWORD_FILE'),
+    secure: readSecure(env),
   }
 }
 
@@ -83,7 +93,7 @@ export function readServers(env: NodeJS.ProcessEnv): Peer[] {
   return wordsOf(utf8(readEdited(path))).map(text => peerOf(text, path))
 }
 
-/** How long a new pod waits to be found by the sentinels (arrival.ts); 0 if that is not set. */
+/** How long a new pod waits to be found (arrival.ts); 0 if that is not set. */
 export function foundWithinMs({ HOLDFAST_FOUND_WITHIN_SECONDS: text = '0' }: NodeJS.ProcessEnv): number {
   if (/^\d{1,9}$/.test(text)) return Number(text) * 1000
   throw new Error(`HOLDFAST_FOUND_WITHIN_SECONDS holds '${text}', which is not a number of seconds`)
@@ -93,6 +103,12 @@ export function required(env: NodeJS.ProcessEnv, name: string): string {
   const value = env[name]
   if (value === undefined || value === '') throw new Error(`${name} is not set: the Helm chart sets it`)
   return value
+}
+
+export function requiredNumber(env: NodeJS.ProcessEnv, name: string): number {
+  const text = required(env, name)
+  if (/^\d{1,9}$/.test(text)) return Number(text)
+  throw new Error(`${name} holds '${text}', which is not a number`)
 }
 
 /** `host:port` */

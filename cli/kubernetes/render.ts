@@ -10,7 +10,7 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/config-files.ts'
 import type { Peer } from '../../shared/io/conversation.ts'
-import { type Pod, TLS_FILES } from './pod.ts'
+import { type OwnPod, type Pod, TLS_FILES } from './pod.ts'
 
 /** A directive and its arguments as one line (latin1, the encoding of configuration files). */
 function line(...words: string[]): string {
@@ -19,6 +19,19 @@ function line(...words: string[]): string {
 
 /** @param primary the server to follow; null when this one is the primary */
 export function renderServer(pod: Pod, primary: Peer | null): string {
+  return writeServer(pod, primary === null ? [] : [line('replicaof', primary.host, String(primary.port))])
+}
+
+/** A node of a cluster. The others dial its name when they have lost its address. */
+export function renderNode(pod: OwnPod, ip: string, busSecret: string): string {
+  return writeServer(pod, [
+    line('cluster-announce-ip', ip),
+    line('cluster-announce-hostname', pod.host),
+    line('cluster-secret', busSecret),
+  ])
+}
+
+function writeServer(pod: OwnPod, last: readonly string[]): string {
   const lines = [
     `bind ${pod.bind}`,
     `control-bind ${pod.bind}`,
@@ -29,8 +42,7 @@ export function renderServer(pod: Pod, primary: Peer | null): string {
   if (pod.password !== '') {
     lines.push(line('requirepass', pod.password), line('masterauth', pod.password))
   }
-  lines.push(...access(pod))
-  if (primary !== null) lines.push(line('replicaof', primary.host, String(primary.port)))
+  lines.push(...access(pod), ...last)
   return write(pod, 'holdfast.conf', lines, 0o600)
 }
 
@@ -61,7 +73,7 @@ export function renderSentinel(pod: Pod): string {
  * The token of the control plane, which exposes keys and clients and can start a failover; certificates;
  * additional users.
  */
-function access({ controlToken, tlsDirectory, users }: Pod): string[] {
+function access({ controlToken, tlsDirectory, users }: OwnPod): string[] {
   const file = (directive: string, name: string) => line(directive, join(tlsDirectory, name))
   const { ca, cert, key } = TLS_FILES
   return [
@@ -73,7 +85,7 @@ function access({ controlToken, tlsDirectory, users }: Pod): string[] {
   ]
 }
 
-function write(pod: Pod, name: string, lines: readonly string[], mode: number): string {
+function write(pod: OwnPod, name: string, lines: readonly string[], mode: number): string {
   const mounted = readEdited(pod.configPath)
   const path = join(pod.dataDirectory, name)
   const draft = `${path}.new`

@@ -57,8 +57,34 @@ tls:
   # -- Whether clients need a certificate of that CA.
   clientCertificates: false
 
+cluster:
+  # -- Whether the keys are divided among shards, as in Redis Cluster, without sentinels. A release cannot change this.
+  enabled: false
+  # -- Number of shards, each with `server.replicas` servers. 3 to 64. Another number moves the slots.
+  shards: 3
+  # -- Port of the bus between the nodes.
+  busPort: 16379
+  # -- What nodes must know to use the bus: 16 characters or more. Empty: one is made at the first installation.
+  secret: ""
+  # -- A Secret of yours that has it, under the key `secret`.
+  existingSecret: ""
+  manager:
+    # -- Processor and memory of the pod that forms and reshards the cluster.
+    resources:
+      requests:
+        cpu: 20m
+        memory: 128Mi
+      limits:
+        memory: 512Mi
+    # -- Labels that its node must have.
+    nodeSelector: {}
+    # -- Taints that it tolerates.
+    tolerations: []
+    # -- Its priority class.
+    priorityClassName: ""
+
 server:
-  # -- Number of servers: one primary, the rest replicas. 1 to 7.
+  # -- Number of servers, in a cluster of each shard: one primary, the rest replicas. 1 to 7.
   replicas: 3
   # -- `receipt`: a write is acknowledged when a majority of the servers has it, so no failover loses it; `fsync`: when
   # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
@@ -260,13 +286,20 @@ services:
     annotations: {}
     # -- Further fields of its spec, such as `loadBalancerSourceRanges`.
     spec: {}
+  cluster:
+    # -- Port of the Service that leads to any node, in cluster mode.
+    port: 6379
+    # -- Its annotations.
+    annotations: {}
+    # -- Further fields of its spec, such as `ipFamilyPolicy`.
+    spec: {}
 
 binding:
   # -- Whether applications get a Secret with all that they need to connect (servicebinding.io).
   enabled: true
 
 serviceAccount:
-  # -- Whether the chart makes the account by which servers label themselves.
+  # -- Whether the chart makes the account of the servers, and of a cluster's manager.
   create: true
   # -- Its name; empty: the full name.
   name: ""
@@ -274,7 +307,7 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes the Role: to patch the servers' own pods, nothing else.
+  # -- Whether the chart makes the Role: to patch the servers' own pods, or in cluster mode to keep and delete shards.
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.
@@ -302,7 +335,7 @@ networkPolicy:
   clients: []
   # -- Who may read metrics; empty: everybody.
   monitoring: []
-  # -- Ports of the Kubernetes API, by which servers label themselves, as it listens on them.
+  # -- Ports of the Kubernetes API, which the servers or a cluster's manager use, as it listens on them.
   apiPorts: [443, 6443, 8443, 16443]
   # -- Further rules for what comes in.
   extraIngress: []

@@ -31,9 +31,9 @@ install and upgrade can look into the cluster for this.
 */ -}}
 {{- define "holdfast.guardMajority" -}}
 {{- $root := .root -}}
-{{- $name := include "holdfast.fullname" $root -}}
+{{- $name := include "holdfast.serverSet" (dict "root" $root "shard" (include "holdfast.shards" $root | fromJsonArray | first)) -}}
 {{- $namespace := include "holdfast.namespaceName" $root -}}
-{{- $config := lookup "v1" "ConfigMap" $namespace (print $name "-server") | default dict | dig "data" "server.conf" "" -}}
+{{- $config := lookup "v1" "ConfigMap" $namespace (include "holdfast.serverConfigMap" $root) | default dict | dig "data" "server.conf" "" -}}
 {{- if regexMatch "(?m)^quorum-writes " $config -}}
 {{- $running := lookup "apps/v1" "StatefulSet" $namespace $name | default dict -}}
 {{- $before := dig "spec" "replicas" 0 $running | int -}}

@@ -1,13 +1,17 @@
 {{- /* What applications need to connect, as YAML whose values are all strings. */ -}}
 {{- define "holdfast.binding" -}}
-{{- $primary := printf "%s-primary.%s.svc.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) .Values.clusterDomain }}
+{{- $host := include "holdfast.entryHost" . }}
+{{- $port := include "holdfast.entryPort" . }}
 {{- $sentinel := printf "%s-sentinel.%s.svc.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) .Values.clusterDomain }}
 {{- $password := .Values.auth.enabled | ternary (include "holdfast.password64" . | b64dec) "" }}
 {{- $scheme := ternary "rediss" "redis" .Values.tls.enabled }}
 type: redis
 provider: holdfast
-host: {{ $primary }}
-port: {{ .Values.services.primary.port | quote }}
+host: {{ $host }}
+port: {{ quote $port }}
+{{- if include "holdfast.isCluster" . }}
+cluster.nodes: {{ $host }}:{{ $port }}
+{{- else }}
 {{- if .Values.services.replica.enabled }}
 replicaHost: {{ include "holdfast.fullname" . }}-replica.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
 replicaPort: {{ .Values.services.replica.port | quote }}
@@ -16,6 +20,7 @@ sentinelHost: {{ $sentinel }}
 sentinelPort: {{ .Values.services.sentinel.port | quote }}
 sentinels: {{ include "holdfast.sentinels" . | quote }}
 primaryName: {{ .Values.primaryName | quote }}
+{{- end }}
 {{- if .Values.tls.enabled }}
 tls: "true"
 {{- with get (include "holdfast.tlsData" . | fromJson) "ca.crt" }}
@@ -25,14 +30,14 @@ caData: {{ . | b64dec | quote }}
 {{- if $password }}
 username: default
 password: {{ $password | quote }}
-uri: {{ printf "%s://default:%s@%s:%d" $scheme ($password | urlquery | replace "+" "%20") $primary (int .Values.services.primary.port) | quote }}
+uri: {{ printf "%s://default:%s@%s:%s" $scheme ($password | urlquery | replace "+" "%20") $host $port | quote }}
 {{- else if .Values.auth.enabled }}
 # The password is in this Secret, which could not be read at rendering.
 username: default
 passwordSecret: {{ include "holdfast.authSecret" . | quote }}
 passwordSecretKey: {{ .Values.auth.secretKey | quote }}
 {{- else }}
-uri: {{ printf "%s://%s:%d" $scheme $primary (int .Values.services.primary.port) | quote }}
+uri: {{ printf "%s://%s:%s" $scheme $host $port | quote }}
 {{- end }}
 {{- end }}
 {{- if .Values.binding.enabled }}

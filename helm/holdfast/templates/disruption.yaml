@@ -1,15 +1,22 @@
-{{- range $component := list "server" "sentinel" }}
-{{- $part := get $.Values $component }}
+{{- $sets := list }}
+{{- range include "holdfast.shards" . | fromJsonArray }}
+{{- $sets = append $sets (dict "root" $ "component" "server" "shard" .) }}
+{{- end }}
+{{- if not (include "holdfast.isCluster" .) }}
+{{- $sets = append $sets (dict "root" . "component" "sentinel") }}
+{{- end }}
+{{- range $sets }}
+{{- $part := get $.Values .component }}
 {{- if and $part.podDisruptionBudget.enabled (gt (int $part.replicas) 1) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "holdfast.fullname" $ }}{{ eq $component "sentinel" | ternary "-sentinel" "" }}
+  name: {{ include "holdfast.serverSet" . }}{{ eq .component "sentinel" | ternary "-sentinel" "" }}
   namespace: {{ include "holdfast.namespace" $ }}
   labels:
     {{- include "holdfast.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: {{ $component }}
+    {{- include "holdfast.partLabels" . | nindent 4 }}
   {{- include "holdfast.annotations" (dict "root" $) }}
 spec:
   maxUnavailable: {{ $part.podDisruptionBudget.maxUnavailable }}
@@ -18,6 +25,6 @@ spec:
   selector:
     matchLabels:
       {{- include "holdfast.selector" $ | nindent 6 }}
-      app.kubernetes.io/component: {{ $component }}
+      {{- include "holdfast.partLabels" . | nindent 6 }}
 {{- end }}
 {{- end }}

@@ -60,7 +60,7 @@ spec:
             name: {{ include "holdfast.tlsSecret" . | quote }}
             key: ca.crt
         # Prometheus asks by address; the certificate is for names, the one that applications use among them.
-        serverName: {{ include "holdfast.fullname" . }}-primary.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
+        serverName: {{ include "holdfast.entryHost" . }}
       {{- end }}
       {{- if and .Values.auth.enabled (not .Values.metrics.anonymousReads) }}
       authorization:
@@ -99,7 +99,7 @@ spec:
 {{- end }}
 {{- if .Values.metrics.dashboards.enabled }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
-{{- if ne (base $path) "cluster.json" }}
+{{- if or (ne (base $path) "cluster.json") (include "holdfast.isCluster" $) }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,6 +1,18 @@
+{{- /* Only nodes may use the bus. */ -}}
+{{- define "holdfast.serverPeer" -}}
+- podSelector:
+    matchLabels:
+      {{- include "holdfast.selector" . | nindent 6 }}
+      app.kubernetes.io/component: server
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
-{{- range $component := list "server" "sentinel" }}
+{{- $isCluster := include "holdfast.isCluster" . | empty | not }}
+{{- range $component := list "server" (ternary "manager" "sentinel" $isCluster) }}
 {{- $part := get $.Values $component }}
+{{- $hasBus := and $isCluster (eq $component "server") }}
+{{- if $hasBus }}
+{{- $part = omit $part "primaryPort" }}
+{{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -17,7 +29,20 @@ spec:
       {{- include "holdfast.selector" $ | nindent 6 }}
       app.kubernetes.io/component: {{ $component }}
   policyTypes: [Ingress, Egress]
+  {{- if eq $component "manager" }}
+  {{- with $.Values.networkPolicy.extraIngress }}
   ingress:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- else }}
+  ingress:
+    {{- if $hasBus }}
+    - from:
+        {{- include "holdfast.serverPeer" $ | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: {{ $.Values.cluster.busPort }}
+    {{- end }}
     # The pods of this release, its tests among them.
     - from:
         - podSelector:
@@ -53,7 +78,15 @@ spec:
     {{- with $.Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+  {{- end }}
   egress:
+    {{- if $hasBus }}
+    - to:
+        {{- include "holdfast.serverPeer" $ | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: {{ $.Values.cluster.busPort }}
+    {{- end }}
     - to:
         - podSelector:
             matchLabels:
@@ -61,8 +94,10 @@ spec:
       ports:
         - protocol: TCP
           port: {{ $.Values.server.port }}
+        {{- if not $isCluster }}
         - protocol: TCP
           port: {{ $.Values.sentinel.port }}
+        {{- end }}
     # Names; on OpenShift by 5353.
     - ports:
         {{- range $port := list 53 5353 }}
@@ -71,8 +106,8 @@ spec:
         - protocol: TCP
           port: {{ $port }}
         {{- end }}
-    {{- if eq $component "server" }}
-    # The Kubernetes API, for the pod's own label; its address is not known here.
+    {{- if eq $component (ternary "manager" "server" $isCluster) }}
+    # The Kubernetes API, for {{ ternary "the shards' StatefulSets" "the pod's own label" $isCluster }}; its address is not known here.
     - ports:
         {{- range $.Values.networkPolicy.apiPorts }}
         - protocol: TCP

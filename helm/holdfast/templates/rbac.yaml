@@ -10,16 +10,30 @@ metadata:
 automountServiceAccountToken: false
 {{- end }}
 {{- if .Values.rbac.create }}
+{{- $role := printf "%s-%s" (include "holdfast.fullname" .) (include "holdfast.isCluster" . | empty | ternary "label" "manager") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ include "holdfast.fullname" . }}-label
+  name: {{ $role }}
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
   {{- include "holdfast.annotations" (dict "root" .) }}
 rules:
+  {{- if include "holdfast.isCluster" . }}
+  # The manager keeps a shard from being deleted while it has slots, and deletes it when it has none.
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [patch, delete]
+    resourceNames:
+      {{- range untilStep (include "holdfast.shardsMin" . | atoi) (include "holdfast.shardsMax" . | atoi) 1 }}
+      - {{ include "holdfast.serverSet" (dict "root" $ "shard" (toString .)) }}
+      {{- end }}
+  {{- else }}
   # A server labels its own pod, and that of a primary that died and that it replaced. It cannot even read any.
   - apiGroups: [""]
     resources: [pods]
@@ -28,11 +42,12 @@ rules:
       {{- range $i := until 7 }}
       - {{ include "holdfast.fullname" $ }}-{{ $i }}
       {{- end }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ include "holdfast.fullname" . }}-label
+  name: {{ $role }}
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
@@ -40,7 +55,7 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ include "holdfast.fullname" . }}-label
+  name: {{ $role }}
 subjects:
   - kind: ServiceAccount
     name: {{ include "holdfast.serviceAccount" . | quote }}

@@ -1,3 +1,4 @@
+{{- if not (include "holdfast.isCluster" .) }}
 {{- $name := .Values.primaryName }}
 apiVersion: v1
 kind: ConfigMap
@@ -26,3 +27,4 @@ data:
     sentinel failover-timeout {{ $name }} {{ int .Values.sentinel.failoverTimeoutMilliseconds }}
     sentinel parallel-syncs {{ $name }} {{ .Values.sentinel.parallelSyncs }}
     {{- include "holdfast.directives" .Values.sentinel.config | nindent 4 | trimSuffix "\n    " }}
+{{- end }}

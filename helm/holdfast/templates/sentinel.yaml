@@ -1,3 +1,4 @@
+{{- if not (include "holdfast.isCluster" .) }}
 {{- $sentinel := .Values.sentinel }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -146,3 +147,4 @@ spec:
           requests:
             storage: {{ $sentinel.persistence.size }}
   {{- end }}
+{{- end }}

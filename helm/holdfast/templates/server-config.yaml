@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "holdfast.fullname" . }}-server
+  name: {{ include "holdfast.serverConfigMap" . }}
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
@@ -10,10 +10,14 @@ metadata:
 data:
   server.conf: |
     {{- include "holdfast.ports" (dict "root" . "part" "server" "port" .Values.server.port "control" .Values.server.controlPort) | nindent 4 }}
+    {{- if include "holdfast.isCluster" . }}
+    {{- include "holdfast.nodeDirectives" . | nindent 4 }}
+    {{- else }}
     {{- if has (int .Values.server.primaryPort) (list (int .Values.server.port) (int .Values.server.controlPort)) }}
     {{- include "holdfast.refuse" (printf "server.primaryPort: %d is another port of the server, too" (int .Values.server.primaryPort)) }}
     {{- end }}
     primary-port {{ .Values.server.primaryPort }}
+    {{- end }}
     control-port {{ .Values.server.controlPort }}
     control-anonymous-reads {{ ternary "yes" "no" .Values.metrics.anonymousReads }}
     {{- if not .Values.auth.enabled }}
@@ -31,5 +35,7 @@ data:
     repl-diskless-sync-delay 0
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover
+    {{- if not (include "holdfast.isCluster" .) }}
     shutdown-successor {{ include "holdfast.firstServer" . }}
+    {{- end }}
     {{- include "holdfast.directives" .Values.server.config | nindent 4 | trimSuffix "\n    " }}

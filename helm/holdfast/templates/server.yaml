@@ -1,23 +1,31 @@
 {{- $server := .Values.server }}
 {{- $checksum := (include (print $.Template.BasePath "/server-config.yaml") . | fromYaml).data | toJson | sha256sum }}
 {{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
+{{- range $shard := include "holdfast.shards" . | fromJsonArray }}
+{{- with $ }}
+{{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
+{{- if $shard }}
+---
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "holdfast.fullname" . | quote }}
+  name: {{ include "holdfast.serverSet" $part | quote }}
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: server
-  {{- include "holdfast.annotations" (dict "root" .) }}
+    {{- include "holdfast.partLabels" $part | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" . "own" (include "holdfast.shardAnnotations" $part | fromJson)) }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-data
   replicas: {{ $server.replicas }}
-  # All start at once: the sentinels say which is the primary. Updates go one by one all the same.
+  # All start at once: {{ if $shard }}the cluster says{{ else }}the sentinels say{{ end }} which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ $server.updateStrategy }}
+  {{- if not $shard }}
   minReadySeconds: {{ int $server.minReadySeconds }}
+  {{- end }}
   {{- if $server.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $server.persistence.whenDeleted }}
@@ -26,12 +34,12 @@ spec:
   selector:
     matchLabels:
       {{- include "holdfast.selector" . | nindent 6 }}
-      app.kubernetes.io/component: server
+      {{- include "holdfast.partLabels" $part | nindent 6 }}
   template:
     metadata:
       labels:
         {{- include "holdfast.podLabels" . | nindent 8 }}
-        app.kubernetes.io/component: server
+        {{- include "holdfast.partLabels" $part | nindent 8 }}
         {{- with $server.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -42,7 +50,9 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "holdfast.serviceAccount" . | quote }}
+      {{- if not $shard }}
       # The token is mounted below, where it is used.
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ include "holdfast.grace" . }}
@@ -54,33 +64,47 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
-      {{- include "holdfast.placement" (dict "root" . "part" $server "component" "server") | trim | nindent 6 }}
+      {{- include "holdfast.placement" $part | trim | nindent 6 }}
       containers:
         - name: server
           image: {{ include "holdfast.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [node, /app/kubernetes/main.js, server]
+          command: [node, /app/kubernetes/main.js, {{ if $shard }}cluster-node{{ else }}server{{ end }}]
           env:
             {{- include "holdfast.environment" (dict "root" . "part" "server") | nindent 12 }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
             - name: HOLDFAST_PORT
               value: {{ $server.port | quote }}
+            {{- if $shard }}
+            - name: HOLDFAST_CLUSTER_SECRET_FILE
+              value: /etc/holdfast/bus/secret
+            {{- if eq (include "holdfast.endpointType" .) "hostname" }}
+            - name: HOLDFAST_FOUND_WITHIN_SECONDS
+              value: {{ int $server.minReadySeconds | quote }}
+            {{- end }}
+            {{- else }}
             - name: HOLDFAST_ROLE_LABEL
               value: {{ include "holdfast.roleLabel" . }}
             - name: HOLDFAST_SERVICE_ACCOUNT
               value: /var/run/secrets/kubernetes.io/serviceaccount
+            {{- end }}
             {{- with $server.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - name: redis
               containerPort: {{ $server.port }}
+            {{- if $shard }}
+            - name: bus
+              containerPort: {{ .Values.cluster.busPort }}
+            {{- else }}
             - name: primary
               containerPort: {{ $server.primaryPort }}
+            {{- end }}
             - name: control
               containerPort: {{ $server.controlPort }}
-          # Loading, and the wait for the sentinels before it, is no reason to begin again.
+          # Loading{{ if not $shard }}, and the wait for the sentinels before it,{{ end }} is no reason to begin again.
           startupProbe:
             httpGet:
               path: /healthz
@@ -98,7 +122,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: {{ $server.probes.livenessFailureThreshold }}
           # Whether the pod should get clients. Not /readyz: a primary that refuses writes is still needed, to read and
-          # to delete. A new replica is ready when it has its primary's data and the sentinels have found it.
+          # to delete. A new replica is ready when it has its primary's data{{ if not $shard }} and the sentinels have found it{{ end }}.
           readinessProbe:
             httpGet:
               path: /servingz
@@ -119,9 +143,13 @@ spec:
               readOnly: true
             {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
             {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
+            {{- if $shard }}
+            {{- include "holdfast.busMount" . | nindent 12 }}
+            {{- else }}
             - name: token
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
               readOnly: true
+            {{- end }}
             - name: tmp
               mountPath: /tmp
             {{- with $server.extraVolumeMounts }}
@@ -133,21 +161,10 @@ spec:
       volumes:
         - name: config
           configMap:
-            name: {{ include "holdfast.fullname" . }}-server
+            name: {{ include "holdfast.serverConfigMap" . }}
         {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
         {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        - name: token
-          projected:
-            defaultMode: 0440
-            sources:
-              - serviceAccountToken:
-                  path: token
-                  expirationSeconds: 3600
-              - configMap:
-                  name: kube-root-ca.crt
-                  items:
-                    - key: ca.crt
-                      path: ca.crt
+        {{- include (empty $shard | ternary "holdfast.tokenVolume" "holdfast.busVolume") . | nindent 8 }}
         - name: tmp
           emptyDir: {}
         {{- with $server.extraVolumes }}
@@ -163,7 +180,7 @@ spec:
         name: data
         labels:
           {{- include "holdfast.selector" . | nindent 10 }}
-          app.kubernetes.io/component: server
+          {{- include "holdfast.partLabels" $part | nindent 10 }}
         {{- with $server.persistence.annotations }}
         annotations:
           {{- toYaml . | nindent 10 }}
@@ -176,3 +193,5 @@ spec:
           requests:
             storage: {{ $server.persistence.size }}
   {{- end }}
+{{- end }}
+{{- end }}

@@ -2,7 +2,11 @@
 {{- $name := include "holdfast.fullname" . }}
 {{- $control := dict "server" .Values.server.controlPort "sentinel" .Values.sentinel.controlPort }}
 {{- /* Names of pods: known before they are ready, since pods find each other by them. */}}
-{{- range $headless := list (list "data" "server" "redis" .Values.server.port) (list "sentinels" "sentinel" "sentinel" .Values.sentinel.port) }}
+{{- $names := list (list "data" "server" "redis" .Values.server.port) }}
+{{- if not (include "holdfast.isCluster" .) }}
+{{- $names = append $names (list "sentinels" "sentinel" "sentinel" .Values.sentinel.port) }}
+{{- end }}
+{{- range $headless := $names }}
 ---
 apiVersion: v1
 kind: Service
@@ -28,6 +32,31 @@ spec:
       port: {{ get $control (index $headless 1) }}
       targetPort: control
 {{- end }}
+{{- if include "holdfast.isCluster" . }}
+---
+# Any ready node: clients ask it for the others.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-cluster
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+    app.kubernetes.io/component: server
+  {{- include "holdfast.annotations" (dict "root" . "own" .Values.services.cluster.annotations) }}
+spec:
+  type: ClusterIP
+  {{- with .Values.services.cluster.spec }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+  selector:
+    {{- include "holdfast.selector" . | nindent 4 }}
+    app.kubernetes.io/component: server
+  ports:
+    - name: redis
+      port: {{ .Values.services.cluster.port }}
+      targetPort: redis
+{{- else }}
 {{- range $role := list "primary" "replica" }}
 {{- $service := get $root.Values.services $role }}
 {{- if or (eq $role "primary") $service.enabled }}
@@ -84,3 +113,4 @@ spec:
       {{- if and .Values.services.sentinel.nodePort (ne .Values.services.sentinel.type "ClusterIP") }}
       nodePort: {{ .Values.services.sentinel.nodePort }}
       {{- end }}
+{{- end }}

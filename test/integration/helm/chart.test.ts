@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Deployment } from 'kubernetes-models/apps/v1/Deployment'
 import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet'
 import { NetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/NetworkPolicy'
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1/PodDisruptionBudget'
@@ -49,6 +50,12 @@ const matrix: Record<string, Values> = {
     'tls.existingSecret': 'certificate',
   },
   TLS: { 'tls.enabled': true, 'server.quorumWrites': 'fsync' },
+  cluster: {
+    'cluster.enabled': true,
+    'cluster.manager.tolerations': [{ key: 'data', operator: 'Exists' }],
+    'services.cluster.spec': { ipFamilyPolicy: 'PreferDualStack' },
+    'tls.enabled': true,
+  },
   'no volumes': { 'server.persistence.enabled': false, 'sentinel.persistence.enabled': false },
   bare: {
     'binding.enabled': false,
@@ -122,6 +129,7 @@ const matrix: Record<string, Values> = {
 
 const models: Record<string, new (data: never) => { validate(): void }> = {
   ConfigMap,
+  Deployment,
   NetworkPolicy,
   Pod,
   PodDisruptionBudget,
@@ -143,6 +151,7 @@ function validate(object: KubernetesObject): void {
 function unknownFields(manifest: Manifest): string[] {
   const commands: Record<string, string[]> = {
     StatefulSet: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
+    Deployment: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
     Pod: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
     Service: ['set', 'selector', '--local', '-f', '-', 'a=b', '-o', 'json'],
   }
@@ -342,10 +351,10 @@ test('README, dashboards and rules of the chart are fresh (npm run chart)', () =
 })
 
 test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () => {
-  const manifest = render(knownSecrets, ...monitoring)
+  const manifest = render({ ...knownSecrets, 'cluster.enabled': true }, ...monitoring)
   const boards = [...built().keys()].filter(path => path.startsWith('files/dashboards/'))
   const configMaps = manifest.filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1')
-  expect(configMaps).toHaveLength(boards.length - 1)
+  expect(configMaps).toHaveLength(boards.length)
   for (const { data } of configMaps) {
     const [[name, text]] = Object.entries(data as Record<string, string>) as [[string, string]]
     expect(JSON.parse(text)).toEqual(JSON.parse(built().get(`files/dashboards/${name}`)!))

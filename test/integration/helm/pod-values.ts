@@ -35,6 +35,29 @@ export async function sentinelValues(): Promise<Values> {
   }
 }
 
+export async function clusterValues(): Promise<Values> {
+  const port = await freePort()
+  return {
+    listen: '$(POD_IP)',
+    'auth.password': password,
+    'cluster.enabled': true,
+    'cluster.busPort': await freePort(),
+    'server.port': port,
+    'server.controlPort': await freePort(),
+    'services.cluster.port': port,
+    'metrics.dashboards.enabled': false,
+    'server.probes.readinessPeriodSeconds': 1,
+    // However busy the machine is, no node times out and every handover has the time that it needs.
+    'server.config.cluster-node-timeout': 60_000,
+    'server.config.cluster-manual-failover-timeout': 30_000,
+    'server.config.quorum-timeout': 60_000,
+    'server.handoverSeconds': 60,
+    // Each batch of slots waits for the target's file.
+    'server.persistence.appendfsync': 'always',
+    'server.config.warm-up': 'no',
+  }
+}
+
 /** As cert-manager would create it: the chart creates none unless it has access to a cluster. */
 const pem = (name: string) =>
   readFileSync(join(import.meta.dirname, '../../support/kubernetes', name)).toString('base64')

@@ -1,7 +1,7 @@
 /*
  * The Secrets that the chart creates: once, if helm has access to the cluster, and never again; not at all if
  * a tool renders without access, because each rendering would create different ones. The cluster is an HTTP
- * server that has only Secrets, and for the guard of a sync set the servers of an earlier release.
+ * server that has only Secrets, and for the guards of an upgrade the servers of an earlier release.
  */
 import { execFile } from 'node:child_process'
 import { createServer, type Server } from 'node:http'
@@ -40,7 +40,10 @@ const secretOf = (name: string, data: Data) => {
 }
 
 /** The kinds of the chart by API version, which the cluster reports as known. */
-const kinds = Map.groupBy(render({ 'auth.password': 'x' }), ({ apiVersion }) => apiVersion)
+const kinds = Map.groupBy(
+  [false, true].flatMap(isCluster => render({ 'auth.password': 'x', 'cluster.enabled': isCluster })),
+  ({ apiVersion }) => apiVersion,
+)
 
 function resourcesOf(groupVersion: string): object | undefined {
   const objects = kinds.get(groupVersion)
@@ -109,6 +112,14 @@ async function renderInCluster(values: Values = {}): Promise<Manifest> {
   return parseManifest(ran.stdout)
 }
 
+/** Puts the servers of a release into the cluster. */
+function install(values: Values): void {
+  const { annotations } = secretOf('', {}).metadata
+  installed = render(values)
+    .filter(({ kind }) => kind === 'StatefulSet' || kind === 'ConfigMap')
+    .map(object => ({ ...object, metadata: { ...object.metadata, annotations } }))
+}
+
 const dataOf = (object: KubernetesObject) => object.data as Data
 const secretNames = (manifest: Manifest) =>
   manifest.filter(({ kind }) => kind === 'Secret').map(({ metadata }) => metadata.name)
@@ -173,13 +184,32 @@ test('without a cluster every rendering is the same, and makes no secret', () =>
 
 test('an upgrade does not take the majority from a running sync set', async () => {
   const values = { 'auth.password': 'x', 'server.quorumWrites': 'receipt', 'server.replicas': 7 }
-  const annotations = secretOf('', {}).metadata.annotations
-  installed = render(values)
-    .filter(({ kind }) => kind === 'StatefulSet' || kind === 'ConfigMap')
-    .map(object => ({ ...object, metadata: { ...object.metadata, annotations } }))
+  install(values)
   const upgrade = (replicas: number, more: Values = {}) =>
     renderInCluster({ ...values, 'server.replicas': replicas, ...more })
   await expect(upgrade(3, { 'server.quorumWrites': 'no' })).rejects.toThrow(/3 of the 7 .* Go to 4 first/)
   await expect(upgrade(4, { 'server.maxmemory': '100mb' })).rejects.toThrow('a bare majority')
   expect(find(await upgrade(4), 'StatefulSet', 'holdfast').spec).toMatchObject({ replicas: 4 })
+})
+
+test('the secret of the bus is made once, and not from the password', async () => {
+  const values = { 'cluster.enabled': true, 'auth.password': 'x' }
+  const secretIn = (manifest: Manifest) => dataOf(find(manifest, 'Secret', 'holdfast-bus'))
+  const first = secretIn(await renderInCluster(values))
+  expect(Buffer.from(first.secret!, 'base64').toString()).toMatch(/^[A-Za-z0-9]{32}$/)
+  expect(first).not.toEqual(secretIn(render(values)))
+  secrets.set('holdfast-bus', first)
+  expect(secretIn(await renderInCluster(values))).toEqual(first)
+  secrets.set('mine', { other: 'eA==' })
+  const wrong = renderInCluster({ ...values, 'cluster.existingSecret': 'mine' })
+  await expect(wrong).rejects.toThrow('cluster.existingSecret: the Secret mine needs the key secret')
+})
+
+test.each([
+  [false, 'a primary with sentinels'],
+  [true, 'a cluster'],
+])('a release with cluster.enabled=%s cannot change its mode', async (isCluster, runs) => {
+  install({ 'cluster.enabled': isCluster })
+  const upgrade = renderInCluster({ 'cluster.enabled': !isCluster })
+  await expect(upgrade).rejects.toThrow(`cluster.enabled: this release runs ${runs} (`)
 })

@@ -1,7 +1,7 @@
 /*
  * The part of the Kubernetes API that the pods use, with strict checks: TLS, a token per service account, the
- * Roles that the chart created, and merge patches of pods. It refuses and records all other requests, like
- * the real one.
+ * Roles that the chart created, merge patches of pods' labels, and listing, annotating and deleting
+ * StatefulSets. It refuses and records all other requests, like the real one.
  */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -29,6 +29,10 @@ const key = readFileSync(join(import.meta.dirname, 'api-key.pem'))
 export class ApiServer {
   /** Labels that were patched, by pod, in addition to those of its template. */
   readonly labels: Map<string, Record<string, string>>
+  /** The same for the annotations of StatefulSets. */
+  readonly annotations = new Map<string, Record<string, string>>()
+  /** Called with the name of a StatefulSet that is deleted. */
+  onDelete: (name: string) => void = () => {}
   readonly requests: ApiRequest[]
   /** The delay of each reply, ms. */
   delayMs: number
@@ -101,29 +105,57 @@ export class ApiServer {
   }
 
   private decide(request: IncomingMessage, user: string, body: string): [number, unknown] {
-    const no = (code: number, message: string): [number, unknown] => [code, { kind: 'Status', code, message }]
     if (user === '') return no(401, 'Unauthorized')
-    const path = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/?]+)$/.exec(request.url ?? '')
+    const url = new URL(request.url ?? '', 'https://api')
+    const path = /^\/(?:api|apis\/(\w+))\/v1\/namespaces\/([^/]+)\/(\w+)(?:\/([^/]+))?$/.exec(url.pathname)
     if (path === null) return no(404, 'the server could not find the requested resource')
-    const [, namespace, pod] = path as unknown as [string, string, string]
-    const verb =
-      { PATCH: 'patch', GET: 'get', PUT: 'update', DELETE: 'delete' }[request.method ?? ''] ?? 'create'
-    if (namespace !== this.namespace || !this.allowed(user, verb, pod)) {
-      return no(403, `${user} cannot ${verb} resource "pods" ${namespace}/${pod}`)
+    const [, group = '', namespace, resource = '', name = ''] = path
+    const verbs = { PATCH: 'patch', GET: name === '' ? 'list' : 'get', PUT: 'update', DELETE: 'delete' }
+    const verb = verbs[request.method as keyof typeof verbs] ?? 'create'
+    if (namespace !== this.namespace || !this.allowed(user, verb, group, resource, name)) {
+      return no(403, `${user} cannot ${verb} resource "${resource}" ${namespace}/${name}`)
     }
-    if (request.method !== 'PATCH') return no(405, 'method not allowed')
-    if (request.headers['content-type'] !== 'application/merge-patch+json')
+    if (verb === 'patch' && request.headers['content-type'] !== 'application/merge-patch+json')
       return no(415, 'unsupported media type')
-    const labels = onlyLabels(body)
+    if (`${verb} ${resource}` === 'patch pods') return this.label(name, body)
+    if (resource !== 'statefulsets') return no(405, 'method not allowed')
+    if (verb === 'list') return [200, { items: this.statefulSets(url.searchParams.get('labelSelector')) }]
+    if (!this.statefulSets(null).some(({ metadata }) => metadata.name === name)) {
+      return no(404, `statefulsets "${name}" not found`)
+    }
+    if (verb === 'delete') {
+      this.onDelete(name)
+      return [200, { kind: 'Status', status: 'Success' }]
+    }
+    const annotations = only('annotations', body)
+    if (annotations === null) return no(422, 'this server takes annotations only')
+    this.annotations.set(name, { ...this.annotations.get(name), ...annotations })
+    return [200, { kind: 'StatefulSet' }]
+  }
+
+  private label(pod: string, body: string): [number, unknown] {
+    const labels = only('labels', body)
     if (labels === null) return no(422, 'this server takes labels only')
     const known = this.labels.get(pod)
     if (known === undefined) return no(404, `pods "${pod}" not found`)
     this.labels.set(pod, { ...known, ...labels })
-    return [200, { kind: 'Pod', metadata: { name: pod, namespace, labels: this.labels.get(pod) } }]
+    const metadata = { name: pod, namespace: this.namespace, labels: this.labels.get(pod) }
+    return [200, { kind: 'Pod', metadata }]
+  }
+
+  /** @param selector one `name=value` */
+  private statefulSets(selector: string | null): Manifest {
+    const [label = '', value] = selector?.split('=') ?? []
+    return this.manifest()
+      .filter(({ kind, metadata }) => kind === 'StatefulSet' && metadata.labels?.[label] === value)
+      .map(({ metadata, ...rest }) => {
+        const annotations = { ...metadata.annotations, ...this.annotations.get(metadata.name) }
+        return { ...rest, metadata: { ...metadata, annotations } } as Manifest[number]
+      })
   }
 
   /** Checks the Roles that are bound to the account. */
-  private allowed(user: string, verb: string, pod: string): boolean {
+  private allowed(user: string, verb: string, group: string, resource: string, name: string): boolean {
     const bound = this.manifest().flatMap(object => {
       if (object.kind !== 'RoleBinding') return []
       const subjects = object.subjects as { kind: string; name: string }[]
@@ -135,10 +167,10 @@ export class ApiServer {
     )
     return rules.some(
       ({ apiGroups, resources, verbs, resourceNames }) =>
-        apiGroups.includes('') &&
-        resources.includes('pods') &&
+        apiGroups.includes(group) &&
+        resources.includes(resource) &&
         verbs.includes(verb) &&
-        (resourceNames?.includes(pod) ?? true),
+        (resourceNames?.includes(name) ?? true),
     )
   }
 }
@@ -150,12 +182,17 @@ interface Rule {
   resourceNames?: string[]
 }
 
-function onlyLabels(body: string): Record<string, string> | null {
+function no(code: number, message: string): [number, unknown] {
+  return [code, { kind: 'Status', code, message }]
+}
+
+/** Null unless the patch has this field of the metadata and nothing else. */
+function only(field: 'labels' | 'annotations', body: string): Record<string, string> | null {
   try {
-    const { metadata, ...rest } = JSON.parse(body) as { metadata?: { labels?: Record<string, string> } }
-    const { labels, ...others } = metadata ?? {}
-    const whole = labels !== undefined && Object.keys({ ...rest, ...others }).length === 0
-    return whole && Object.values(labels).every(value => typeof value === 'string') ? labels : null
+    const { metadata, ...rest } = JSON.parse(body) as { metadata?: Record<string, Record<string, string>> }
+    const { [field]: texts, ...others } = metadata ?? {}
+    const whole = texts !== undefined && Object.keys({ ...rest, ...others }).length === 0
+    return whole && Object.values(texts).every(value => typeof value === 'string') ? texts : null
   } catch {
     return null
   }

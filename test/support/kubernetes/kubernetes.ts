@@ -1,8 +1,8 @@
 /*
- * Kubernetes on one machine for the objects that the chart renders: StatefulSets as processes
- * (pod-process.ts), Services as proxies that select their pods by label and readiness, host names, volumes
- * that are kept when pods are deleted, an API. Each pod has its own address, and a new one each time it is
- * created.
+ * Kubernetes on one machine for the objects that the chart renders: StatefulSets and Deployments as
+ * processes (pod-process.ts), Services as proxies that select their pods by label and readiness, host names,
+ * volumes that are kept when pods are deleted, an API. Each pod has its own address, and a new one each time
+ * it is created.
  */
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -22,8 +22,9 @@ const PROXY_SYNC_MS = 1000
 const POLL_MS = 100
 const clusters = new Set<Kubernetes>()
 
+/** Also a Deployment, whose pods have no name in DNS but are numbered all the same. */
 interface StatefulSet {
-  serviceName: string
+  serviceName?: string
   replicas: number
   template: { spec: PodSpec; metadata: { labels: Record<string, string> } }
 }
@@ -67,6 +68,7 @@ export class Kubernetes {
     this.proxies = []
     this.onUpdate = async () => {}
     this.api = new ApiServer(() => this.manifest, namespace)
+    this.api.onDelete = name => void this.delete(name)
     clusters.add(this)
     this.writeHosts()
     useHosts(this.hostsPath)
@@ -89,7 +91,7 @@ export class Kubernetes {
 
   private sets(): { object: KubernetesObject; spec: StatefulSet }[] {
     return this.manifest
-      .filter(({ kind }) => kind === 'StatefulSet')
+      .filter(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment')
       .map(object => ({ object, spec: object.spec as StatefulSet }))
   }
 
@@ -119,7 +121,7 @@ export class Kubernetes {
     )
     this.pods.set(name, pod)
     this.api.labels.set(name, {})
-    this.addresses.set(`${name}.${serviceName}.${namespace}.svc.cluster.local`, pod.ip)
+    if (serviceName) this.addresses.set(`${name}.${serviceName}.${namespace}.svc.cluster.local`, pod.ip)
     this.writeHosts()
     pod.start()
     return pod
@@ -167,7 +169,8 @@ export class Kubernetes {
 
   private ownerOf(name: string): [KubernetesObject, number] {
     const ordinal = Number(/\d+$/.exec(name)![0])
-    return [find(this.manifest, 'StatefulSet', name.slice(0, -1 - String(ordinal).length)), ordinal]
+    const owner = name.slice(0, -1 - String(ordinal).length)
+    return [this.sets().find(({ object }) => object.metadata.name === owner)!.object, ordinal]
   }
 
   /**
@@ -183,25 +186,68 @@ export class Kubernetes {
     }
     const before = this.manifest
     this.manifest = manifest
-    for (const { object, spec } of this.sets()) {
-      const old = find(before, 'StatefulSet', object.metadata.name).spec as StatefulSet
-      for (let at = old.replicas; at < spec.replicas; at++) this.create(object, at)
-      for (let at = old.replicas - 1; at >= spec.replicas; at--) {
-        const pod = this.pod(`${object.metadata.name}-${at}`)
-        await pod.remove()
-        this.pods.delete(pod.name)
-        this.api.labels.delete(pod.name)
-        this.log(`${pod.name} is removed`)
-      }
-      await this.untilReady(object.metadata.name)
-      if (JSON.stringify(old.template) === JSON.stringify(spec.template)) continue
-      for (let at = Math.min(old.replicas, spec.replicas) - 1; at >= 0; at--) {
-        this.log(`${object.metadata.name}-${at} is updated`)
-        await this.onUpdate(this.pod(`${object.metadata.name}-${at}`))
-        await this.replace(`${object.metadata.name}-${at}`)
-        await this.untilReady(object.metadata.name)
-      }
+    for (const { object } of this.sets()) await this.update(object, before)
+  }
+
+  /**
+   * Applies a manifest without hooks, and updates all its workloads side by side. `helm` deletes the
+   * StatefulSets that it lacks, unless their live object has the resource policy `keep`; `kubectl` deletes none.
+   */
+  async apply(manifest: Manifest, by: 'helm' | 'kubectl'): Promise<void> {
+    const before = this.manifest
+    const lacking = before.filter(
+      ({ kind, metadata }) =>
+        kind === 'StatefulSet' &&
+        !manifest.some(each => each.kind === kind && each.metadata.name === metadata.name),
+    )
+    this.manifest = [...manifest, ...lacking]
+    for (const pod of this.pods.values()) pod.renewSecrets()
+    const pruned = lacking.filter(
+      ({ metadata }) =>
+        by === 'helm' && this.api.annotations.get(metadata.name)?.['helm.sh/resource-policy'] !== 'keep',
+    )
+    const rendered = this.sets().filter(({ object }) => manifest.includes(object))
+    await Promise.all([
+      ...pruned.map(({ metadata }) => this.delete(metadata.name)),
+      ...rendered.map(({ object }) => this.update(object, before)),
+    ])
+  }
+
+  private async update(object: KubernetesObject, before: Manifest): Promise<void> {
+    const { name } = object.metadata
+    const spec = object.spec as StatefulSet
+    const found = before.find(({ kind, metadata }) => kind === object.kind && metadata.name === name)
+    const old = (found?.spec ?? { ...spec, replicas: 0 }) as StatefulSet
+    const isChanged = JSON.stringify(old.template) !== JSON.stringify(spec.template)
+    if (object.kind === 'Deployment') {
+      if (isChanged) await this.replace(`${name}-0`)
+      return
     }
+    for (let at = old.replicas; at < spec.replicas; at++) this.create(object, at)
+    for (let at = old.replicas - 1; at >= spec.replicas; at--) await this.remove(this.pod(`${name}-${at}`))
+    await this.untilReady(name)
+    for (let at = Math.min(old.replicas, spec.replicas) - 1; isChanged && at >= 0; at--) {
+      this.log(`${name}-${at} is updated`)
+      await this.onUpdate(this.pod(`${name}-${at}`))
+      await this.replace(`${name}-${at}`)
+      await this.untilReady(name)
+    }
+  }
+
+  private async remove(pod: PodProcess): Promise<void> {
+    await pod.remove()
+    this.pods.delete(pod.name)
+    this.api.labels.delete(pod.name)
+    this.log(`${pod.name} is removed`)
+  }
+
+  /** Deletes a StatefulSet and its pods; their volumes stay. */
+  async delete(set: string): Promise<void> {
+    this.manifest = this.manifest.filter(
+      ({ kind, metadata }) => kind !== 'StatefulSet' || metadata.name !== set,
+    )
+    this.api.annotations.delete(set)
+    await Promise.all(this.podsOf(set).map(pod => this.remove(pod)))
   }
 
   async untilReady(set: string, patienceMs = 60_000): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { get as getSecurely } from 'node:https'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ function here(words: readonly string[]): string[] {
 }
 
 interface Probe {
-  httpGet: { path: string; port: string; scheme: 'HTTP' | 'HTTPS' }
+  httpGet: { path: string; port: string; scheme?: 'HTTP' | 'HTTPS' }
   periodSeconds: number
   timeoutSeconds: number
   failureThreshold: number
@@ -200,6 +200,16 @@ export class PodProcess {
       for (const [name, content] of this.filesOf(volume)) writeFileSync(join(directory, name), content)
       const { readOnly } = this.container.volumeMounts?.find(({ name }) => name === volume.name) ?? {}
       if (readOnly) chmodSync(directory, 0o555)
+    }
+  }
+
+  /** The kubelet renews the files of Secrets that have changed. */
+  renewSecrets(): void {
+    for (const volume of this.over ? [] : (this.spec.volumes ?? []).filter(({ secret }) => secret)) {
+      for (const [name, content] of this.filesOf(volume)) {
+        const path = join(this.directory, volume.name, name)
+        if (!readFileSync(path).equals(Buffer.from(content))) writeFileSync(path, content)
+      }
     }
   }
 

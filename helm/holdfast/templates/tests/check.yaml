@@ -18,18 +18,23 @@ spec:
     - name: check
       command: [node, /app/kubernetes/main.js, check]
       {{- include "holdfast.taskContainer" . | nindent 6 }}
+        {{- if include "holdfast.isCluster" . }}
+        - name: HOLDFAST_CLUSTER_SERVICE
+          value: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
+        {{- else }}
         - name: HOLDFAST_PRIMARY_SERVICE
           value: {{ $name }}-primary.{{ $domain }}:{{ .Values.services.primary.port }}
         {{- if and .Values.services.replica.enabled (gt (int .Values.server.replicas) 1) }}
         - name: HOLDFAST_REPLICA_SERVICE
           value: {{ $name }}-replica.{{ $domain }}:{{ .Values.services.replica.port }}
         {{- end }}
+        {{- end }}
         {{- with include "holdfast.quorumWrites" . }}
         - name: HOLDFAST_QUORUM_WRITES
           value: {{ . }}
         {{- end }}
         - name: HOLDFAST_CONTROL
-          value: {{ $name }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
+          value: {{ include "holdfast.serverSet" (dict "root" . "shard" (include "holdfast.shards" . | fromJsonArray | first)) }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
         {{- if .Values.auth.enabled }}
         - name: HOLDFAST_CONTROL_TOKEN_FILE
           value: /etc/holdfast/auth/control-token

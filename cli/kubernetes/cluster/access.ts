@@ -1,0 +1,25 @@
+/** How the chart's pods talk to the nodes of a cluster. */
+import type { Peer } from '../../../shared/io/conversation.ts'
+import type { Target } from '../../tools/connect/target.ts'
+import { readSecret, readSecure } from '../pod.ts'
+
+const ANSWER_WITHIN_MS = 5000
+
+/** Reads the Secrets anew, because the kubelet renews their files. */
+export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Target {
+  const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  return {
+    addresses,
+    sentinels: false,
+    name: undefined,
+    db: 0,
+    logins: {
+      url: undefined,
+      server: password === '' ? undefined : { user: '', password },
+      sentinel: undefined,
+    },
+    tls: readSecure(env),
+    timeoutMs: ANSWER_WITHIN_MS,
+    patienceMs: ANSWER_WITHIN_MS,
+  }
+}

@@ -1,0 +1,77 @@
+/** The steps of `helm test` in cluster mode. */
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { LiveCluster } from '../../cluster/live-cluster.ts'
+import { clusterProblems } from '../../cluster/problems.ts'
+import { type ClusterView, heardFrom } from '../../cluster/view.ts'
+import { peerOf, required, requiredNumber } from '../pod.ts'
+import { targetOf } from './access.ts'
+
+/** Returns null on success, else what is wrong. */
+type Judge = (view: ClusterView, cluster: LiveCluster) => Promise<string | null>
+
+const MANAGER = 'the log of the manager says what it waits for'
+
+export function clusterSteps(env: NodeJS.ProcessEnv): [string, () => Promise<string | null>][] {
+  const service = peerOf(required(env, 'HOLDFAST_CLUSTER_SERVICE'), 'HOLDFAST_CLUSTER_SERVICE')
+  const shards = requiredNumber(env, 'HOLDFAST_SHARDS')
+  const size = requiredNumber(env, 'HOLDFAST_SHARD_SIZE')
+  const mode = env.HOLDFAST_QUORUM_WRITES
+  const hasShape: Judge = async view => {
+    const found = view.shards.map(({ replicas, slots }) => (slots.length > 0 ? replicas.length + 1 : 0))
+    const fits = found.length === shards && found.every(servers => servers === size)
+    return fits ? null : `it has shards of ${found.join(', ')} servers with slots; ${MANAGER}`
+  }
+  const isHealthy: Judge = async view => {
+    const isChosen = (code: string): boolean => code === 'nobody-promotable' && size === 1
+    const problems = clusterProblems(view).filter(
+      ({ severity, code }) => severity === 'critical' && !isChosen(code),
+    )
+    return problems[0]?.message ?? null
+  }
+  const hasLeaders: Judge = async view => {
+    for (const { primary } of view.shards) {
+      const {
+        quorum_mode: found,
+        quorum_state: state,
+        quorum_trouble: trouble,
+      } = heardFrom(primary)?.info ?? {}
+      if (found !== mode || state !== 'leader') return `${primary.where}: ${trouble || `${found} ${state}`}`
+    }
+    return null
+  }
+  const judges: [string, Judge][] = [
+    [`the Service leads to a cluster of ${shards} shards with ${size} servers each`, hasShape],
+    ['all slots are served, and can fail over', isHealthy],
+    ['every shard takes a write', takeWrites],
+  ]
+  if (mode) judges.push([`every primary leads a sync set in the mode ${mode}`, hasLeaders])
+  return judges.map(([what, judge]) => [
+    what,
+    async () => {
+      const cluster = new LiveCluster(targetOf(env, [service]))
+      try {
+        return await judge(await cluster.readServing(), cluster)
+      } finally {
+        cluster.close()
+      }
+    },
+  ])
+}
+
+async function takeWrites({ shards }: ClusterView, cluster: LiveCluster): Promise<string | null> {
+  const value = `${Date.now()}-${process.pid}`
+  for (const { primary, slots } of shards.filter(shard => shard.slots.length > 0)) {
+    const key = keyIn(new Set(slots))
+    await cluster.ask(primary, 'SET', key, value, 'EX', 60)
+    const found = await cluster.ask(primary, 'GET', key)
+    if (found !== value) return `${primary.where} answered ${found}, not ${value}`
+  }
+  return null
+}
+
+function keyIn(slots: ReadonlySet<number>): string {
+  for (let n = 0; ; n++) {
+    const key = `holdfast:helm-test:${n}`
+    if (slots.has(keySlot(Buffer.from(key), 0, key.length))) return key
+  }
+}

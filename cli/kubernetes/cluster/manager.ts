@@ -1,0 +1,242 @@
+/**
+ * `main.ts manager`: makes the cluster be what its StatefulSets say. It has no state. Each round asks the
+ * Kubernetes API and all pods, and takes one step (next-step.ts) with the operations of `holdfast cluster`,
+ * so it may be killed at any moment. /readyz is 200 while nothing is left to do, and otherwise says what.
+ */
+import { createServer } from 'node:http'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Peer } from '../../../shared/io/conversation.ts'
+import { addShard, create } from '../../cluster/grow.ts'
+import { LiveCluster } from '../../cluster/live-cluster.ts'
+import { rebalance } from '../../cluster/reshard.ts'
+import { removeNodes } from '../../cluster/shrink.ts'
+import { asMistake, Mistake } from '../../mistake.ts'
+import { attempt } from '../../tools/failure.ts'
+import { kubernetesApi } from '../api.ts'
+import { readSecret, required, requiredNumber } from '../pod.ts'
+import { targetOf } from './access.ts'
+import { type Census, takeCensus } from './census.ts'
+import { nextStep, type Step } from './next-step.ts'
+import type { Repair } from './repairs.ts'
+import { type ShardSet, StatefulSets } from './stateful-sets.ts'
+
+/** The pause before the next round. */
+const PAUSE_MS = { working: 200, waiting: 1000, resting: 2000 }
+/** A longer operation is interrupted for a round, so that pods are looked after during a resharding too. */
+const OPERATION_MS = 60_000
+/** After an operation has failed; it doubles with each further failure. */
+const RETRY_MS = { first: 1000, most: 60_000 }
+/** How long the cluster has to elect a primary by itself. */
+const PROMOTE_AFTER_MS = 3000
+
+type Log = (text: string) => void
+
+class Manager {
+  /** What is left to do, or what that waits for; null if nothing. */
+  pending: string | null = 'The manager is starting.'
+  private readonly env: NodeJS.ProcessEnv
+  private readonly log: Log
+  private readonly shards: number
+  private readonly domain: string
+  private readonly port: number
+  private readonly sets: StatefulSets
+  /** Its connections are kept while all is well. */
+  private asking: LiveCluster | null = null
+  /** Since when each promotion has been due without a break, by its sentence. */
+  private dueSince = new Map<string, number>()
+  /** The secret of the bus that each process has been given, by its run ID. */
+  private secrets = new Map<string, string>()
+  private failure: { why: string; count: number; retryAt: number } | null = null
+  private lastLine = ''
+
+  constructor(env: NodeJS.ProcessEnv, log: Log) {
+    this.env = env
+    this.log = log
+    this.shards = requiredNumber(env, 'HOLDFAST_SHARDS')
+    this.domain = required(env, 'HOLDFAST_DOMAIN')
+    this.port = requiredNumber(env, 'HOLDFAST_PORT')
+    const [namespace, fullname] = [required(env, 'POD_NAMESPACE'), required(env, 'HOLDFAST_FULLNAME')]
+    this.sets = new StatefulSets(kubernetesApi(env), namespace, fullname)
+  }
+
+  /** Returns the pause before the next one. */
+  async round(): Promise<number> {
+    const pauseMs = await this.act().catch((error: unknown) => this.wait(asMistake(error).message))
+    if (pauseMs === PAUSE_MS.resting) return pauseMs
+    this.asking?.close()
+    this.asking = null
+    return pauseMs
+  }
+
+  private async act(): Promise<number> {
+    const sets = await this.currentSets()
+    const census = await this.ask(sets)
+    await this.spreadSecret(census)
+    const step = nextStep(census, sets, this.shards)
+    const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
+    switch (step.kind) {
+      case 'rest':
+        this.pending = null
+        this.failure = null
+        this.tell(`The cluster is whole: ${sets.length} shards, ${census.members.length} pods.`)
+        return PAUSE_MS.resting
+      case 'wait':
+        return this.wait(step.why)
+      case 'repair':
+        this.pending = step.why
+        for (const repair of repairs) await this.repair(repair)
+        return repairs.length > 0 ? PAUSE_MS.working : this.wait(step.why)
+      case 'keep':
+        for (const set of step.sets) await this.sets.keep(set)
+        return 0
+      case 'delete':
+        // The release may have changed while the pods were asked.
+        await this.currentSets()
+        for (const set of step.sets) {
+          await this.sets.delete(set)
+          this.tell(`${set.name} has no slots, and is deleted.`)
+        }
+        return PAUSE_MS.working
+      default:
+        return this.operate(census, step)
+    }
+  }
+
+  private async currentSets(): Promise<readonly ShardSet[]> {
+    const { shards, sets, hasOtherMode } = await this.sets.read()
+    if (hasOtherMode) {
+      throw new Mistake(
+        'This release runs a primary with sentinels, whose data a cluster would not have. ' +
+          'Set cluster.enabled to false again, and install the cluster as a second release.',
+      )
+    }
+    if (shards === this.shards) return sets
+    throw new Mistake(`This manager is for ${this.shards} shards, the StatefulSets for ${shards ?? 'none'}.`)
+  }
+
+  private podsOf(shard: ShardSet): { name: string; shard: ShardSet; address: Peer }[] {
+    return Array.from({ length: shard.size }, (_, ordinal) => {
+      const name = `${shard.name}-${ordinal}`
+      return { name, shard, address: { host: `${name}.${this.domain}`, port: this.port } }
+    })
+  }
+
+  private async ask(sets: readonly ShardSet[]): Promise<Census> {
+    const asking = (this.asking ??= new LiveCluster(targetOf(this.env, [])))
+    const pods = sets.flatMap(set => this.podsOf(set))
+    return takeCensus(
+      await Promise.all(
+        pods.map(async pod => ({ ...pod, answer: await attempt(asking.question(pod.address)) })),
+      ),
+    )
+  }
+
+  /** A pod reads the secret only when it starts, so after a change it could not reach the older ones. */
+  private async spreadSecret({ heard }: Census): Promise<void> {
+    const secret = readSecret(this.env, 'HOLDFAST_CLUSTER_SECRET_FILE')
+    const given = new Map<string, string>()
+    for (const pod of heard) {
+      const run = pod.answer.info.run_id!
+      if (this.secrets.get(run) !== secret) {
+        const session = await this.asking!.session(pod.address)
+        const refusal = await session.errorOf('CONFIG', 'SET', 'cluster-secret', secret)
+        if (refusal !== null)
+          this.tell(`${pod.name} keeps the secret that it started with: it refuses CONFIG SET.`)
+      }
+      given.set(run, secret)
+    }
+    this.secrets = given
+  }
+
+  private dueRepairs(repairs: readonly Repair[]): Repair[] {
+    const now = performance.now()
+    const promotions = repairs.filter(({ isPromotion }) => isPromotion)
+    this.dueSince = new Map(promotions.map(({ why }) => [why, this.dueSince.get(why) ?? now]))
+    // One at a time: two without a vote would take the same epoch.
+    const due = promotions.find(({ why }) => now - this.dueSince.get(why)! >= PROMOTE_AFTER_MS)
+    if (due !== undefined) this.dueSince.delete(due.why)
+    return repairs.filter(repair => !repair.isPromotion || repair === due)
+  }
+
+  /** One that fails does not hold up the others. */
+  private async repair({ pod, commands, why }: Repair): Promise<void> {
+    const asking = this.asking!
+    const send = async (): Promise<void> => {
+      if (commands.length === 1) return asking.ask(pod, 'CLUSTER', ...commands[0]!)
+      await asking.ask(pod, 'MULTI')
+      for (const words of commands) await asking.ask(pod, 'CLUSTER', ...words)
+      const refusal = (await asking.ask<unknown[]>(pod, 'EXEC')).find(reply => reply instanceof Error)
+      if (refusal !== undefined) throw new Mistake(`${pod.name} refused CLUSTER: ${refusal.message}.`)
+    }
+    const failure = await attempt(send())
+    if (failure instanceof Mistake) this.tell(failure.message)
+    else if (why !== '') this.tell(why)
+  }
+
+  private async operate(census: Census, step: Step): Promise<number> {
+    if (this.failure !== null && performance.now() < this.failure.retryAt) return this.wait(this.failure.why)
+    const task = step.kind === 'create' ? 'The cluster is being formed' : 'Slots are being moved'
+    this.pending = `${task}.`
+    const seeds = step.kind === 'create' ? this.podsOf(step.sets[0]!) : census.members
+    const signal = AbortSignal.timeout(OPERATION_MS)
+    const cluster = new LiveCluster(
+      targetOf(
+        this.env,
+        seeds.map(({ address }) => address),
+      ),
+      {
+        signal,
+        waitMs: OPERATION_MS / 4,
+        tell: line => this.tell(line),
+        progress: (done, total) => this.tell(`${total - done} slots are left to move.`),
+      },
+    )
+    const failure = await attempt(this.perform(cluster, step)).finally(() => cluster.close())
+    if (!(failure instanceof Mistake) || signal.aborted) {
+      this.failure = null
+      return PAUSE_MS.working
+    }
+    const count = (this.failure?.count ?? 0) + 1
+    const retryAt = performance.now() + Math.min(RETRY_MS.most, RETRY_MS.first * 2 ** (count - 1))
+    this.failure = { why: failure.message, count, retryAt }
+    return this.wait(failure.message)
+  }
+
+  private async perform(cluster: LiveCluster, step: Step): Promise<void> {
+    const addressesOf = (set: ShardSet): Peer[] => this.podsOf(set).map(({ address }) => address)
+    if (step.kind === 'create') await create(cluster, step.sets.map(addressesOf))
+    else if (step.kind === 'remove') await removeNodes(cluster, step.leaving)
+    else if (step.kind === 'balance') {
+      const weights = new Map(step.leaving.map(id => [id, 0]))
+      for (const set of step.sets) weights.set(await addShard(cluster, addressesOf(set)), 1)
+      await rebalance(cluster, weights)
+    }
+  }
+
+  private wait(why: string): number {
+    this.pending = this.shortened(why)
+    this.tell(`Waiting: ${why}`)
+    return PAUSE_MS.waiting
+  }
+
+  private tell(line: string): void {
+    if (line !== this.lastLine) this.log(this.shortened(line))
+    this.lastLine = line
+  }
+
+  private shortened(text: string): string {
+    return text.replaceAll(`.${this.domain}:${this.port}`, '')
+  }
+}
+
+/** Never resolves. */
+export async function manage(env: NodeJS.ProcessEnv, log: Log): Promise<void> {
+  const manager = new Manager(env, log)
+  const probes = createServer(({ url }, response) => {
+    const { pending } = manager
+    const status = url === '/healthz' ? 200 : url !== '/readyz' ? 404 : pending === null ? 200 : 503
+    response.writeHead(status, { 'content-type': 'text/plain' }).end(status === 503 ? `${pending}\n` : '')
+  })
+  probes.listen(requiredNumber(env, 'HOLDFAST_PROBE_PORT'), required(env, 'POD_IP'))
+  for (;;) await sleep(await manager.round())
+}

@@ -1,0 +1,59 @@
+/**
+ * What the manager does next, as a function of the StatefulSets and of what their pods say. The order is what
+ * keeps the slots safe: a shard is kept from deletion before it gets any, and deleted after it has none.
+ */
+import { openSlots } from '../../cluster/legacy-move.ts'
+import { planOf } from '../../cluster/reshard.ts'
+import { dissentersOnMembers, dissentersOnSlots, heardFrom } from '../../cluster/view.ts'
+import { type Census, heardOf, podOf } from './census.ts'
+import { findings, ownersIn, type Repair, silence } from './repairs.ts'
+import type { ShardSet } from './stateful-sets.ts'
+
+/** As in the chart's schema. These shards are never removed, and the manager may not change them. */
+const SHARDS_MIN = 3
+
+export type Step =
+  | { readonly kind: 'rest' }
+  | { readonly kind: 'wait'; readonly why: string }
+  | { readonly kind: 'repair'; readonly repairs: readonly Repair[]; readonly why: string }
+  | { readonly kind: 'keep' | 'create' | 'delete'; readonly sets: readonly ShardSet[] }
+  /** Adds these shards, and divides the slots evenly among all but the nodes that leave. */
+  | { readonly kind: 'balance'; readonly sets: readonly ShardSet[]; readonly leaving: readonly string[] }
+  | { readonly kind: 'remove'; readonly leaving: readonly string[] }
+
+/** @param shards how many are to have slots: the StatefulSets with the lowest numbers */
+export function nextStep(census: Census, sets: readonly ShardSet[], shards: number): Step {
+  const { view } = census
+  const wanted = sets.filter(({ number }) => number < shards)
+  const surplus = sets.filter(({ number }) => number >= shards)
+  const unkept = sets.filter(
+    set =>
+      set.number >= SHARDS_MIN && !set.isKept && (set.number < shards || ownersIn(census, set).length > 0),
+  )
+  if (unkept.length > 0) return { kind: 'keep', sets: unkept }
+  const missing = wanted.length < shards ? [`Only ${wanted.length} of ${shards} StatefulSets exist.`] : []
+  if (census.members.length === 0) {
+    // A pod that is silent may have the cluster on its volume.
+    const needed = census.pods.filter(({ shard }) => shard.number < shards || shard.isKept)
+    const [why] = [...missing, ...needed.filter(pod => heardOf(pod) === null).map(silence)]
+    return why === undefined ? { kind: 'create', sets: wanted } : { kind: 'wait', why }
+  }
+  const found = [...missing, ...findings(census, sets, shards)]
+  const repairs = found.filter(each => typeof each !== 'string')
+  const why = found.find(each => typeof each === 'string')
+  if (repairs.length > 0) return { kind: 'repair', repairs, why: why ?? 'Pods are joining their shards.' }
+  if (why !== undefined) return { kind: 'wait', why }
+  const leaving = view.nodes.filter(node => podOf(census, node)!.shard.number >= shards).map(({ id }) => id)
+  const joining = wanted.filter(set => ownersIn(census, set).length === 0)
+  if (joining.length > 0) return { kind: 'balance', sets: joining, leaving }
+  if (leaving.length > 0) return { kind: 'remove', leaving }
+  const unsure =
+    dissentersOnSlots(view)[0] ??
+    dissentersOnMembers(view)[0] ??
+    view.nodes.find(node => heardFrom(node)?.clusterInfo.cluster_state !== 'ok')
+  if (unsure !== undefined)
+    return { kind: 'wait', why: `${unsure.where} does not see the whole cluster yet.` }
+  if (surplus.length > 0) return { kind: 'delete', sets: surplus }
+  const isEven = openSlots(view).length === 0 && planOf(view, new Map()).length === 0
+  return isEven ? { kind: 'rest' } : { kind: 'balance', sets: [], leaving }
+}

@@ -1,0 +1,191 @@
+/**
+ * The commands that make each pod a member of the shard of its StatefulSet, and what no command can mend.
+ * A node is given up only if its pod answers as another node, or if it has neither a pod nor slots: silence
+ * alone never leads to a command that could lose data.
+ */
+import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
+import { has, heardFrom, type NodeView, rangesOf, type Shard, shardOf } from '../../cluster/view.ts'
+import { Mistake } from '../../mistake.ts'
+import { keyCount } from '../../tools/connect/fields.ts'
+import { type AskedPod, type Census, type HeardPod, isRemoved, isReplaced, knows, podOf } from './census.ts'
+import type { ShardSet } from './stateful-sets.ts'
+
+export interface Repair {
+  readonly pod: HeardPod
+  /** Subcommands of CLUSTER; several are one transaction. */
+  readonly commands: readonly (readonly (string | number)[])[]
+  /** A sentence for the log; '' for a command that is not worth one. */
+  readonly why: string
+  /** It makes a primary. The cluster may be about to do that itself, so it gets a moment. */
+  readonly isPromotion?: boolean
+}
+
+/** A repair, or a sentence about what is wrong. */
+export type Finding = Repair | string
+
+export function* findings(census: Census, sets: readonly ShardSet[], shards: number): Generator<Finding> {
+  // Also for a moment in a failover, when no shard must be taken for empty.
+  const { length: unassigned } = census.view.unassigned
+  if (unassigned > 0) return yield `${unassigned} slots have no owner.`
+  for (const { primary, slots } of census.view.shards) {
+    if (slots.length === 0 || podOf(census, primary) !== undefined) continue
+    yield `${primary.where} has ${slots.length} slots, but no pod. If it was removed, ` +
+      'raise cluster.shards or server.replicas again: its volume has the data.'
+  }
+  for (const set of sets) yield* ofShard(census, set, set.number < shards)
+  yield* forgetGone(census)
+}
+
+/** The primaries with slots that are, or were, pods of this StatefulSet. */
+export function ownersIn(census: Census, set: ShardSet): Shard[] {
+  return census.view.shards.filter(
+    ({ primary, slots }) => slots.length > 0 && podOf(census, primary)?.shard === set,
+  )
+}
+
+export function silence({ name, answer }: AskedPod): string {
+  if (answer instanceof Mistake) return answer.message
+  return answer.lines.length === 0 ? `${name} is loading its data.` : `Another pod answers for ${name}.`
+}
+
+function* ofShard(census: Census, set: ShardSet, isWanted: boolean): Generator<Finding> {
+  const heard = census.heard.filter(({ shard }) => shard === set)
+  const silent = census.pods.filter(pod => pod.shard === set && !heard.some(({ name }) => name === pod.name))
+  const foreign = heard.filter(pod => isForeign(census, pod))
+  const pods = heard.filter(pod => !foreign.includes(pod))
+  const [owner, rival] = ownersIn(census, set)
+  if (isWanted) yield* silent.map(silence)
+  if (isWanted || owner !== undefined) {
+    for (const { name } of foreign) {
+      yield `${name} has a volume of another cluster, or an outdated one. Delete the volume and the pod.`
+    }
+  }
+  if (owner === undefined) {
+    if (isWanted && silent.length === 0) yield* ofEmptyShard(census, pods)
+  } else if (rival !== undefined) {
+    yield `Both ${owner.primary.where} and ${rival.primary.where} have slots. Move those of one to the other.`
+  } else if (heardFrom(owner.primary) !== null) {
+    for (const pod of pods) yield* join(census, pod, owner.primary, isWanted)
+  } else if (isReplaced(census, owner.primary) && silent.length + foreign.length === 0) {
+    yield* succeed(census, owner, pods)
+  } else yield `${owner.primary.where} has slots, and is missing.`
+}
+
+/** Such a node is never introduced to the cluster: its claims could win, and wipe a shard. */
+function isForeign({ members }: Census, pod: HeardPod): boolean {
+  if (members.some(member => knows(member, pod.id))) return false
+  if (pod.line.slots.length > 0) return true
+  return pod.answer.lines.length > 1 && !members.some(({ id }) => knows(pod, id))
+}
+
+function* introduce({ members }: Census, pod: HeardPod): Generator<Repair> {
+  for (const member of members) {
+    const [from, to] = knows(member, pod.id) ? [pod, member] : [member, pod]
+    if (knows(from, to.id)) continue
+    yield { pod: from, commands: [['MEET', to.line.ip, to.line.tcpPort, to.line.busPort]], why: '' }
+  }
+}
+
+function* join(census: Census, pod: HeardPod, primary: NodeView, isWanted: boolean): Generator<Finding> {
+  yield* introduce(census, pod)
+  if (pod.id === primary.id) return
+  if (pod.line.primary === primary.id) {
+    if (isWanted && pod.answer.info.master_link_status !== 'up') {
+      yield `${pod.name} does not have the data of ${primary.where} yet.`
+    }
+    return
+  }
+  const isKnown = pod.answer.lines.some(line => line.id === primary.id && has(line, NodeFlag.primary))
+  if (!isKnown || pod.line.slots.length > 0 || mayBeNeeded(census, pod)) {
+    yield `${pod.name} is no replica of ${primary.where} yet.`
+  } else {
+    const why = `${pod.name} becomes a replica of ${primary.where}.`
+    yield { pod, commands: [['REPLICATE', primary.id]], why }
+  }
+}
+
+/** Whether it follows a primary that has slots and is missing, so that its copy may be the last. */
+function mayBeNeeded({ view }: Census, { line }: NodeView): boolean {
+  const followed = line.primary === null ? undefined : shardOf(view, line.primary)
+  return followed !== undefined && followed.slots.length > 0 && heardFrom(followed.primary) === null
+}
+
+/** `addShard` takes blank pods, and those that it has begun with. */
+function* ofEmptyShard(census: Census, pods: readonly HeardPod[]): Generator<Finding> {
+  const current = new Set([...census.view.nodes, ...pods].map(({ id }) => id))
+  for (const pod of pods) {
+    const isMember = census.members.some(member => knows(member, pod.id))
+    const isAstray = pod.line.primary !== null && !pods.some(({ id }) => id === pod.line.primary)
+    const isStale = !isMember && pod.answer.lines.some(({ id }) => !current.has(id))
+    if (!isAstray && !isStale) continue
+    if (mayBeNeeded(census, pod)) yield `${pod.name} follows a primary of another shard, which is missing.`
+    else
+      yield { pod, commands: [['RESET', 'HARD']], why: `${pod.name} begins anew, in a shard without slots.` }
+  }
+}
+
+/** The primary's pod has come back empty, and all pods of its shard answer. */
+function* succeed(census: Census, { primary, replicas, slots }: Shard, pods: HeardPod[]): Generator<Finding> {
+  const lost = `${primary.where} has lost its volume`
+  const [best] = pods.filter(({ line }) => line.primary === primary.id).sort(byData)
+  if (best !== undefined && Number(best.answer.info.quorum_members) > 0) {
+    yield `${lost}, and its sync set has not elected another primary: see INFO quorum of ${best.name}.`
+  } else if (best !== undefined) {
+    const voters = census.view.shards.filter(shard => shard.slots.length > 0)
+    const hasMajority = 2 * voters.filter(shard => heardFrom(shard.primary) !== null).length > voters.length
+    const commands = [['FAILOVER', hasMajority ? 'FORCE' : 'TAKEOVER']]
+    yield { pod: best, commands, why: `${lost}; ${best.name} takes over.`, isPromotion: true }
+  } else if (replicas.some(node => !isReplaced(census, node)) || pods.some(hasKeys)) {
+    yield `${lost}, and its data may be on a pod that is missing or cannot take over.`
+  } else {
+    const first = pods[0]!
+    const meetings = [...introduce(census, first)]
+    yield* meetings
+    if (meetings.length > 0) return
+    const commands = [
+      ...(knows(first, primary.id) ? [['FORGET', primary.id]] : []),
+      ['ADDSLOTSRANGE', ...rangesOf(slots).flat()],
+      ['BUMPEPOCH'],
+    ]
+    const why = `All pods of ${first.shard.name} have lost their volumes: its slots begin empty.`
+    yield { pod: first, commands, why, isPromotion: true }
+  }
+}
+
+function hasKeys({ answer }: HeardPod): boolean {
+  return keyCount(answer.info) > 0
+}
+
+/** In the order of the cluster's own elections; after a restart the offsets may be unknown. */
+function byData(a: HeardPod, b: HeardPod): number {
+  const offset = ({ answer }: HeardPod): number => Number(answer.info.slave_repl_offset) || 0
+  return offset(b) - offset(a) || keyCount(b.answer.info) - keyCount(a.answer.info) || (a.id < b.id ? -1 : 1)
+}
+
+function* forgetGone(census: Census): Generator<Finding> {
+  const { members, view } = census
+  for (const node of view.nodes) {
+    const { id, where } = node
+    if (!isReplaced(census, node) && !isRemoved(census, node)) {
+      if (!podOf(census, node) && heardFrom(node) === null)
+        yield `${where} is in the cluster, but has no pod.`
+      continue
+    }
+    // The volume of a removed replica may have the last copy.
+    if (!isReplaced(census, node) && mayBeNeeded(census, node)) {
+      yield `${where} was removed, and its primary is missing.`
+      continue
+    }
+    const isNeeded = members.some(
+      ({ line, answer }) =>
+        line.primary === id || answer.lines.some(each => each.id === id && each.slots.length > 0),
+    )
+    if (isNeeded) {
+      yield `The node that was ${where} still has slots or replicas.`
+      continue
+    }
+    for (const [at, pod] of members.filter(member => knows(member, id)).entries()) {
+      yield { pod, commands: [['FORGET', id]], why: at > 0 ? '' : `The node that was ${where} is forgotten.` }
+    }
+  }
+}

@@ -1,0 +1,74 @@
+/** The StatefulSets of a cluster's shards, in the Kubernetes API. */
+import { Mistake } from '../../mistake.ts'
+import type { Api } from '../api.ts'
+
+/** On the first shard: how many the release wants. */
+const SHARDS = 'holdfast.io/shards'
+/** Tools do not delete an object that has these, although the release no longer renders it. */
+const KEPT = { 'helm.sh/resource-policy': 'keep' }
+
+export interface ShardSet {
+  readonly name: string
+  readonly number: number
+  readonly size: number
+  /** Whether an upgrade or a rollback to fewer shards leaves it alone. */
+  readonly isKept: boolean
+}
+
+export interface Release {
+  /** The number of shards that are to have slots; null until the first shard exists. */
+  readonly shards: number | null
+  /** By number. */
+  readonly sets: readonly ShardSet[]
+  /** Whether the servers of the mode with sentinels exist under the same name. */
+  readonly hasOtherMode: boolean
+}
+
+interface Listed {
+  readonly metadata: { name: string; annotations?: Record<string, string> }
+  readonly spec: { replicas: number }
+}
+
+export class StatefulSets {
+  private readonly api: Api
+  private readonly path: string
+  private readonly fullname: string
+
+  constructor(api: Api, namespace: string, fullname: string) {
+    this.api = api
+    this.path = `/apis/apps/v1/namespaces/${namespace}/statefulsets`
+    this.fullname = fullname
+  }
+
+  async read(): Promise<Release> {
+    const text = await this.ask('GET', '?labelSelector=app.kubernetes.io%2Fcomponent%3Dserver')
+    const { items } = JSON.parse(text) as { items: Listed[] }
+    const prefix = `${this.fullname}-shard-`
+    const sets = items.flatMap(({ metadata: { name, annotations = {} }, spec }): ShardSet[] => {
+      const number = name.slice(prefix.length)
+      if (!name.startsWith(prefix) || !/^\d+$/.test(number)) return []
+      const isKept = Object.entries(KEPT).every(([key, value]) => annotations[key] === value)
+      return [{ name, number: Number(number), size: spec.replicas, isKept }]
+    })
+    const named = (name: string) => items.find(({ metadata }) => metadata.name === name)
+    return {
+      shards: Number(named(`${prefix}0`)?.metadata.annotations?.[SHARDS]) || null,
+      sets: sets.sort((a, b) => a.number - b.number),
+      hasOtherMode: named(this.fullname) !== undefined,
+    }
+  }
+
+  async keep({ name }: ShardSet): Promise<void> {
+    await this.ask('PATCH', `/${name}`, { metadata: { annotations: KEPT } })
+  }
+
+  async delete({ name }: ShardSet): Promise<void> {
+    await this.ask('DELETE', `/${name}`)
+  }
+
+  private ask(method: string, rest: string, body?: object): Promise<string> {
+    return this.api(method, this.path + rest, body).catch((error: Error) => {
+      throw new Mistake(`The Kubernetes API has failed ${method} ${this.path}${rest}: ${error.message}`)
+    })
+  }
+}
