@@ -58,10 +58,11 @@ export class ConfigFile implements ConfigRewriter {
 
   private write(all: boolean): AtomicFile {
     const { path } = this
-    const { files, process } = this.ports
+    const { files } = this.ports
+    const { pid } = this.ports.process
     const old = orNull(() => files.readNow(path))
     const bytes = latin1Bytes(this.server.store.rewrite(old === null ? '' : latin1(old), all))
-    const file = new AtomicFile(files, `${path}.${process.pid}.${++this.begun}.tmp`, path)
+    const file = new AtomicFile(files, `${path}.${pid}.${++this.begun}.tmp`, path)
     file.write(bytes, bytes.length)
     return file
   }

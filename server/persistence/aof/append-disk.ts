@@ -37,7 +37,7 @@ export interface AppendFile {
   isRemoved(): boolean
   /** Makes all earlier writes durable. */
   sync(done: (error: string | null) => void): void
-  /** Truncates the file to `length` bytes; after an error it is as it was. The next sync makes that durable. */
+  /** Truncates the file to `length` bytes, durably with the next sync; after an error it is as it was. */
   truncate(length: number, done: (error: string | null) => void): void
   /** Closes the file when the calls under way have ended; no more calls may follow. */
   close(): void
