@@ -26,6 +26,8 @@ const LIMITS = { maxYoungGenerationSizeMb: 4 }
 export interface Pool {
   readonly stats: Stats
   readonly writeOrder: WriteOrder
+  /** Number of threads. */
+  readonly size: number
   /** That of the main thread. */
   readonly bellMemory: Int32Array
   /** Whether a ring of orders is full: no request may be read then. */
@@ -161,6 +163,14 @@ export class IoThread implements Carrier {
   reply(id: number, buf: Uint8Array, start: number, end: number): void {
     this.pool.writeOrder.reply(this.lane, id, buf, start, end)
     this.sent()
+  }
+
+  /**
+   * Progress is heard once per turn, and a turn may run all that the rings hold. With a smaller window, a
+   * replica would fall behind further with each such turn.
+   */
+  get streamWindow(): number {
+    return 2 * RING_BYTES * (this.pool.size + 1)
   }
 
   stream(id: number, buf: Uint8Array, start: number, end: number): void {

@@ -67,6 +67,10 @@ export class IoThreads implements Pool {
 
   // Threads -------------------------------------------------------------------------------------------------
 
+  get size(): number {
+    return this.threads.length
+  }
+
   /**
    * Resolves when the threads run, or have failed. A connection stays with its thread, so a thread that is no
    * longer wanted ends with its last one.

@@ -17,6 +17,8 @@ const WINDOW = 4 * REPORTED_BYTES
 
 /** The thread of a connection. */
 export interface Carrier {
+  /** Takes the place of `WINDOW` for a replica. */
+  readonly streamWindow: number
   reply(id: number, buf: Uint8Array, start: number, end: number): void
   /** Sends bytes to a replica. */
   stream(id: number, buf: Uint8Array, start: number, end: number): void
@@ -53,6 +55,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   private writable = true
   /** Bytes that the thread was given and has not reported as accepted by the system. */
   private underWay = 0
+  private window = WINDOW
   private stalled = false
   private afterDrain: (() => void)[] = []
   private afterClose: (() => void)[] = []
@@ -164,13 +167,14 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     if (!this.writable) return true
     this.onTaken = taken
+    this.window = this.thread.streamWindow
     this.underWay += end - start
     this.thread.stream(this.id, buf, start, end)
     return this.waiting === 0
   }
 
   private get waiting(): number {
-    return this.stalled ? this.underWay : Math.max(0, this.underWay - WINDOW)
+    return this.stalled ? this.underWay : Math.max(0, this.underWay - this.window)
   }
 
   pending(): number {
