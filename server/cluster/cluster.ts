@@ -9,7 +9,7 @@ import { Bus } from './bus/bus.ts'
 import type { Publication } from './bus/packet.ts'
 import * as admin from './core/admin.ts'
 import { Canvass } from './core/canvass.ts'
-import { type OwnedRange, ownedRanges, wallTime } from './core/describe.ts'
+import { wallTime } from './core/describe.ts'
 import { failureReports } from './core/detection.ts'
 import * as handover from './core/handover.ts'
 import type { Options } from './core/options.ts'
@@ -20,7 +20,7 @@ import { advanceTo, configure, type Event, step } from './core/step.ts'
 import { ID_LENGTH } from './names.ts'
 import { formatNodesFile } from './nodes-file.ts'
 import { clusterInfo, clusterNodes } from './reports.ts'
-import type { Topology } from './topology.ts'
+import type { OwnedRange, Topology } from './topology.ts'
 import type { ClusterWorld } from './world.ts'
 
 /** The most connections at a time from nodes that we do not know. */
@@ -153,8 +153,8 @@ export class Cluster {
     return this.state.members.get(id) ?? null
   }
 
-  ranges(): OwnedRange[] {
-    return ownedRanges(this.state)
+  ranges(): readonly OwnedRange<Member>[] {
+    return this.topology.ranges()
   }
 
   failureReports(node: Member): number {

@@ -2,7 +2,7 @@
  * nodes.conf, whose lines are also the reply to CLUSTER NODES:
  *
  *   id ip:port@bus[,hostname[,name=value...]] flags primary|- ping pong epoch link slots...
- *   vars currentEpoch n lastVoteEpoch n
+ *   vars currentEpoch n lastVoteEpoch n [unclaimed slot,...]
  *
  * It reads what Redis since 3.0 and Valkey write, and writes what Redis 7.2 does, which all later versions of
  * both can read. Departs from them: an unknown `name=value` is skipped.
@@ -43,6 +43,8 @@ export interface NodesFile {
   readonly nodes: readonly NodeLine[]
   readonly currentEpoch: bigint
   readonly lastVoteEpoch: bigint
+  /** Slots that their owners no longer claim. Redis and Valkey skip this variable. */
+  readonly unclaimed: readonly number[]
 }
 
 /** Its message says what is wrong with the file, and where. */
@@ -71,7 +73,9 @@ export function formatNode(node: NodeLine, tls: boolean): string {
 }
 
 /** `tls`: whether the bus has TLS, which decides which of the two ports is in the address. */
-export function formatNodesFile({ nodes, currentEpoch, lastVoteEpoch }: NodesFile, tls: boolean): string {
+export function formatNodesFile(file: NodesFile, tls: boolean): string {
+  const { nodes, currentEpoch, lastVoteEpoch, unclaimed } = file
+  const more = unclaimed.length === 0 ? '' : ` unclaimed ${unclaimed.join(',')}`
   const lines = nodes.map(node =>
     formatLine(node, tls, [
       node.hostname,
@@ -80,7 +84,7 @@ export function formatNodesFile({ nodes, currentEpoch, lastVoteEpoch }: NodesFil
       `shard-id=${node.shardId}`,
     ]),
   )
-  return `${lines.join('\n')}\nvars currentEpoch ${currentEpoch} lastVoteEpoch ${lastVoteEpoch}\n`
+  return `${lines.join('\n')}\nvars currentEpoch ${currentEpoch} lastVoteEpoch ${lastVoteEpoch}${more}\n`
 }
 
 function formatLine(node: NodeLine, tls: boolean, afterAddress: string[]): string {
@@ -105,7 +109,7 @@ function formatLine(node: NodeLine, tls: boolean, afterAddress: string[]): strin
  * @throws CorruptNodesFile
  */
 export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
-  const file = { nodes: [] as NodeLine[], currentEpoch: 0n, lastVoteEpoch: 0n }
+  const file = { nodes: [] as NodeLine[], currentEpoch: 0n, lastVoteEpoch: 0n, unclaimed: [] as number[] }
   const lines = plainText(text).split('\n').map(wordsOf)
   if (lines.every(words => words.length === 0)) return null
   const ids = new Set<string>()
@@ -115,6 +119,7 @@ export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
         for (let i = 1; i < words.length; i += 2) {
           const name = words[i]
           if (name === 'currentEpoch' || name === 'lastVoteEpoch') file[name] = parseEpoch(words[i + 1] ?? '')
+          else if (name === 'unclaimed') file.unclaimed = (words[i + 1] ?? '').split(',').map(parseSlot)
         }
       } else if (words.length > 0) {
         const node = parseLine(words, tls)

@@ -9,6 +9,13 @@ export const SLOT_COUNT = 16384
 /** The values of `cluster-preferred-endpoint-type`. */
 export type EndpointType = 'ip' | 'hostname' | 'unknown-endpoint'
 
+/** Consecutive slots with one owner. */
+export interface OwnedRange<Node> {
+  readonly owner: Node
+  readonly first: number
+  readonly last: number
+}
+
 export class Topology<Node extends ClusterNode = ClusterNode> {
   myself: Node
   /** False while `cluster_state` is `fail`. */
@@ -28,6 +35,7 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   /** Grows with every change of an owner or of a moving slot. */
   version = 0
   private readonly owners = new Array<Node | null>(SLOT_COUNT).fill(null)
+  private knownRanges: OwnedRange<Node>[] | null = []
 
   constructor(myself: Node) {
     this.myself = myself
@@ -35,6 +43,19 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
 
   owner(slot: number): Node | null {
     return this.owners[slot]!
+  }
+
+  /** In the order of the slots. A change makes a new list. */
+  ranges(): readonly OwnedRange<Node>[] {
+    if (this.knownRanges !== null) return this.knownRanges
+    const { owners } = this
+    const ranges: OwnedRange<Node>[] = []
+    for (let first = 0, last = 0; first < SLOT_COUNT; first = ++last) {
+      const owner = owners[first]!
+      while (last + 1 < SLOT_COUNT && owners[last + 1] === owner) last++
+      if (owner !== null) ranges.push({ owner, first, last })
+    }
+    return (this.knownRanges = ranges)
   }
 
   /** Whether the slot belongs to us or to our primary. */
@@ -59,6 +80,7 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
     if (former !== null) former.slotCount--
     if (node !== null) node.slotCount++
     this.owners[slot] = node
+    this.knownRanges = null
     this.changed(slot)
   }
 

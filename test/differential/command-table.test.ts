@@ -62,8 +62,8 @@ test('every command is here', async () => {
   expect(a.filter(name => !b.includes(name))).toEqual([])
 })
 
-/** Redis 7.2 added an argument to ZRANK. */
-const OTHER_ARITY = ['zrank', 'zrevrank']
+/** Redis 7.2 added an argument to ZRANK, and Valkey 9 to CLUSTER REPLICATE. */
+const OTHER_ARITY = ['zrank', 'zrevrank', 'cluster|replicate']
 
 /** Their arguments are described as in later versions: later-commands.test.ts compares them. */
 const OTHER_ARGUMENTS = ['bgsave', 'bitcount', 'bitop', 'client|kill']

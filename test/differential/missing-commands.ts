@@ -12,8 +12,6 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
     'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim'.split(' '),
   'not built for cluster mode': [
     'cluster|migration',
-    'cluster|replicate NO',
-    'cluster|replicate ONE',
     'cluster|setslot TIMEOUT',
     ...'ACK CONF FAIL RDBCHANNEL SNAPSHOT-EOF STREAM-EOF SYNC'
       .split(' ')
@@ -25,6 +23,5 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 
 /** Commands that accept fewer arguments here than at one of them. */
 export const NARROWER_COMMANDS: Readonly<Record<string, string>> = {
-  'cluster|replicate': 'a replica leaves its primary by CLUSTER RESET',
   'script|debug': 'there is one engine for scripts',
 }

@@ -2,6 +2,7 @@
  * Reads the packets of the bus. Every length and name is checked here, so that the core can rely on them.
  * Departs from Redis, which drops a malformed packet and reads on: the caller closes the link.
  */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
 import { ID_LENGTH, isAddress, isHostname, isHumanName, isIpv4, isIpv6, isNodeId } from '../names.ts'
 import {
@@ -169,6 +170,11 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   else if (type === ExtensionType.forgotten && isNodeId(id) && data.length === ID_LENGTH + 8) {
     into.forgotten ??= []
     into.forgotten.push({ id, seconds: readCount(data, ID_LENGTH) })
+  } else if (type === ExtensionType.openSlots && isNodeId(id) && data.length === ID_LENGTH + 8) {
+    const slot = data.readUInt16BE(ID_LENGTH)
+    check(slot < SLOT_COUNT, 'a packet has an invalid slot')
+    into.openSlots ??= []
+    into.openSlots.push({ slot, isImporting: data[ID_LENGTH + 2] === 1, node: id })
   }
 }
 

@@ -112,7 +112,12 @@ function encodeExtensions(extensions: Extensions): Buffer[] {
     // All texts but the shard's ID end in a zero.
     if (typeof value === 'string') add(name, value, name === 'shardId' ? 0 : 1)
     else if (typeof value === 'number') add(name, '', 2).writeUInt16BE(value)
-    else for (const { id, seconds } of value ?? []) add(name, id, 8).writeBigUInt64BE(BigInt(seconds))
+  }
+  for (const { id, seconds } of extensions.forgotten ?? [])
+    add('forgotten', id, 8).writeBigUInt64BE(BigInt(seconds))
+  for (const { slot, isImporting, node } of extensions.openSlots ?? []) {
+    const bytes = add('openSlots', node, 8)
+    bytes[bytes.writeUInt16BE(slot)] = isImporting ? 1 : 0
   }
   return encoded
 }

@@ -1,8 +1,9 @@
 /**
  * The packets of the cluster bus, and where their fields lie on the wire. Numbers are big-endian.
  *
- * The format is that of Redis 7.2, with Valkey's light header for messages of pub/sub. Holdfast adds only a
- * mark and a byte of flags, in a part of the header that the others leave empty and do not read.
+ * The format is that of Redis 7.2, with Valkey's light header for messages of pub/sub. Holdfast adds a mark
+ * and a byte of flags, in a part of the header that the others leave empty, and one extension that they do
+ * not get.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 
@@ -43,7 +44,9 @@ export const HoldfastFlag = {
   orphaned: 1,
   /** A primary asks this replica to begin a manual failover. */
   takeOver: 2,
-  /** A primary has offered slots to another shard and awaits the outcome, or has not looked at its data yet. */
+  /**
+   * A primary has offered slots to another shard and awaits the outcome, or has not looked at its data yet.
+   */
   offering: 4,
 } as const
 
@@ -82,6 +85,13 @@ export interface Gossip {
   readonly flags: number
 }
 
+/** A slot that is moving by MIGRATE, and the node at the other end. */
+export interface OpenSlot {
+  readonly slot: number
+  readonly isImporting: boolean
+  readonly node: string
+}
+
 export interface Extensions {
   hostname?: string
   humanName?: string
@@ -91,6 +101,8 @@ export interface Extensions {
   clientIpv6?: string
   clientPort?: number
   clientTlsPort?: number
+  /** Only from a primary to its replicas, if both are Holdfast. */
+  openSlots?: OpenSlot[]
 }
 
 export interface Heartbeat {
@@ -183,18 +195,22 @@ export const ExtensionType = {
   clientIpv6: 5,
   clientPort: 6,
   clientTlsPort: 7,
+  /** One for each: the ID, the slot in two bytes, and 1 if it is being imported. */
+  openSlots: HOLDFAST_MARK,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {
   return (bitmap[slot >> 3]! & (1 << (slot & 7))) !== 0
 }
 
+const NO_SLOTS = new Uint8Array(BITMAP_BYTES)
+
 /** In ascending order. */
-export function slotsIn(bitmap: Uint8Array): number[] {
+export function slotsIn(bitmap: Uint8Array, except: Uint8Array = NO_SLOTS): number[] {
   const slots: number[] = []
-  for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    if (bitmap[slot >> 3] === 0) slot += 7
-    else if (hasSlot(bitmap, slot)) slots.push(slot)
+  for (let at = 0; at < BITMAP_BYTES; at++) {
+    const bits = bitmap[at]! & ~except[at]!
+    if (bits !== 0) for (let bit = 0; bit < 8; bit++) if (((bits >> bit) & 1) !== 0) slots.push(8 * at + bit)
   }
   return slots
 }

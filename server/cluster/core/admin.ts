@@ -1,7 +1,7 @@
 /** The changes that an operator makes with CLUSTER. Those that can be refused return an error, or null. */
 import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
-import { bumpEpoch } from './claims.ts'
+import { bumpEpoch, isImporting } from './claims.ts'
 import { dial } from './links.ts'
 import {
   assignSlot,
@@ -15,6 +15,7 @@ import {
   rename,
   startHandshake,
 } from './members.ts'
+import { tell } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
 
@@ -54,6 +55,18 @@ export function replicate(state: ClusterState, id: string): string | null {
     return 'ERR To set a master the node must be empty and without assigned slots.'
   }
   follow(state, node)
+  return null
+}
+
+/** REPLICATE NO ONE: a replica becomes the primary of a new shard. The caller empties it. */
+export function foundShard(state: ClusterState): null {
+  const { myself } = state
+  makePrimary(state, myself)
+  closeOpenSlots(state)
+  myself.flags &= ~NodeFlag.migrateTo
+  myself.shardId = state.random.hex(ID_LENGTH)
+  state.manual = null
+  claimed(state)
   return null
 }
 
@@ -144,6 +157,7 @@ export function openSlot(
   if (way === 'migrating') topology.setMigrating(slot, node)
   else topology.setImporting(slot, node)
   changed(state)
+  tell(state, myself.replicas)
   return null
 }
 
@@ -152,6 +166,7 @@ export function closeSlot(state: ClusterState, slot: number): null {
   state.topology.setMigrating(slot, null)
   state.topology.setImporting(slot, null)
   changed(state)
+  tell(state, state.myself.replicas)
   return null
 }
 
@@ -182,7 +197,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
 }
 
 function followLastSlot(state: ClusterState, owner: Member): void {
-  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs) return
+  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs || isImporting(state)) return
   state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)
   follow(state, owner)
 }

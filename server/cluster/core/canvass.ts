@@ -8,6 +8,7 @@ import type { ClusterState, Link, Member } from './state.ts'
 
 /** After this long any PONG counts: the PING may have been dropped, or the node may be new. */
 const ANY_PONG_MS = 1000
+const RECENT_MIN_MS = 2000
 
 export class Canvass {
   private readonly state: ClusterState
@@ -32,6 +33,11 @@ export class Canvass {
     if (node === this.state.myself || node.pongReceived > this.since + ANY_PONG_MS) return true
     if (asked === undefined || outbound === null) return false
     return outbound.pongs >= (outbound === asked.link ? asked.ping : 1)
+  }
+
+  /** Whether the answers still say something about the present. */
+  get isRecent(): boolean {
+    return this.state.now - this.since < Math.max(RECENT_MIN_MS, this.state.options.nodeTimeout / 2)
   }
 
   get hasMajority(): boolean {

@@ -2,10 +2,10 @@
  * Who owns a slot: of two claims, that with the higher config epoch wins. A shard that loses its last slot
  * follows the winner, which is how the nodes of a shard learn of a failover.
  */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
-import { assignSlot, follow, makePrimary, makeReplica } from './members.ts'
-import { sendHeartbeat, sendUpdate } from './packets.ts'
+import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members.ts'
+import { retarget } from './open-slots.ts'
+import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -53,16 +53,17 @@ function isOvertaken(state: ClusterState, link: Link, sender: Member, header: He
 }
 
 function hearReplica(state: ClusterState, sender: Member, header: Header): void {
-  const { myself, topology } = state
+  const { myself } = state
   const named = state.members.get(header.primary!) ?? null
   const primary = named === sender ? null : named
   if (primary !== null && primary !== myself && sender.isPrimary) {
     // It has been replaced, and we hear that from it first. Its slots must not be without an owner meanwhile.
     if (sender.slotCount > 0) hearUpdate(state, primary, header)
-    for (const [slot, target] of topology.migrating)
-      if (target === sender) topology.setMigrating(slot, primary)
+    retarget(state, sender, primary)
   }
+  const isNewReplica = primary === myself && sender.primary !== myself
   makeReplica(state, sender, primary)
+  if (isNewReplica) sendHeartbeat(state, sender.outbound, 'pong')
   if (myself.primary !== sender || primary === null || !primary.isPrimary || primary === myself) return
   if (state.facts.syncSet.governs) return
   state.log.notice(`I'm a sub-replica! Reconfiguring myself as a replica of grandmaster ${primary.title}`)
@@ -79,7 +80,7 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   const shard = myself.primary ?? myself
   const wasOfOurShard = claimant.primary === shard || claimant.shardId === shard.shardId
   const version = topology.version
-  const wanted = slotsIn(slots)
+  const former = claimant.primary
   const lost: number[] = []
   makePrimary(state, claimant)
   if (configEpoch > claimant.configEpoch) {
@@ -88,38 +89,43 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     changed(state)
   }
   defendImports(state, claimant, slots)
-  let owned = 0
-  for (const slot of wanted) {
+  const known = bitmapOf(state, claimant)
+  for (const slot of slotsIn(slots, known)) {
     const owner = topology.owner(slot)
     if (owner !== null && owner !== claimant && owner.configEpoch >= configEpoch && !unclaimed.has(slot))
       continue
-    owned++
     assignSlot(state, slot, claimant)
     if (owner === claimant) continue
     if (owner === shard) lost.push(slot)
     if (topology.migrating.has(slot)) topology.setMigrating(slot, null)
-    if (topology.importing.has(slot)) topology.setImporting(slot, claimant)
+    if (topology.importing.has(slot)) topology.setImporting(slot, claimant === shard ? null : claimant)
   }
-  if (owned < claimant.slotCount) noteUnclaimed(state, claimant, slots)
+  noteUnclaimed(state, slotsIn(known, slots))
+  if (former?.slotCount === 0 && claimant.slotCount > 0) retarget(state, former, claimant)
   if (topology.version !== version) changed(state)
   if (lost.length === 0) return
   state.hasNews ||= shard === myself
-  const isFailover = wasOfOurShard || lost.length === wanted.length
-  // A full sync would delete the keys of slots that we are about to claim again.
-  const mustStay = state.facts.syncSet.governs || (!wasOfOurShard && state.handovers.isTaking)
+  const isFailover = wasOfOurShard || lost.length === slotsIn(slots).length
+  const mustStay = state.facts.syncSet.governs || (!wasOfOurShard && isImporting(state))
   if (shard.slotCount === 0 && !mustStay && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
     follow(state, claimant)
-  } else if (shard === myself) state.actions.push({ kind: 'drop', slots: lost })
+  } else state.actions.push({ kind: 'drop', slots: lost })
+}
+
+/**
+ * Whether our shard has the only copy of keys in slots that it does not own: a full sync would delete them.
+ */
+export function isImporting({ topology, handovers }: ClusterState): boolean {
+  return topology.importing.size > 0 || handovers.isTaking
 }
 
 /**
  * The owner may have given these slots to a node that we have not heard yet. They stay with it until then,
  * but must not pass for claims of its present epoch.
  */
-function noteUnclaimed(state: ClusterState, owner: Member, slots: Uint8Array): void {
-  for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    if (state.topology.owner(slot) !== owner || hasSlot(slots, slot) || state.unclaimed.has(slot)) continue
+function noteUnclaimed(state: ClusterState, slots: readonly number[]): void {
+  for (const slot of slots) {
     state.unclaimed.add(slot)
     state.bitmap = null
     changed(state)
@@ -153,10 +159,15 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
   const { node } = link
   // A leader of a sync set takes its epoch without a vote, and its dead predecessor may have the same.
   const least = node?.hasSyncSet && node.isPrimary ? configEpoch : configEpoch + 1n
-  for (const slot of slotsIn(slots)) {
-    const owner = state.topology.owner(slot)
-    if (owner === null || owner.configEpoch < least || state.unclaimed.has(slot)) continue
-    if (owner !== node || owner.configEpoch > configEpoch) owners.add(owner)
+  for (const { owner, first, last } of state.topology.ranges()) {
+    if (owner.configEpoch < least || (owner === node && owner.configEpoch === configEpoch)) continue
+    for (let slot = first; slot <= last; slot++) {
+      if (slots[slot >> 3] === 0) slot |= 7
+      else if (hasSlot(slots, slot) && !state.unclaimed.has(slot)) {
+        owners.add(owner)
+        break
+      }
+    }
   }
   for (const owner of owners) if (owner !== link.node) sendUpdate(state, link, owner)
   return owners.size > 0
@@ -188,12 +199,10 @@ export function bumpEpoch(state: ClusterState): boolean {
 
 /** Makes us the primary of our shard, with the epoch that we have taken for that. */
 export function replacePrimary(state: ClusterState): void {
-  const { myself, topology } = state
+  const { myself } = state
   const former = myself.primary!
   makePrimary(state, myself)
-  for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    if (topology.owner(slot) === former && !state.unclaimed.has(slot)) assignSlot(state, slot, myself)
-  }
+  for (const slot of slotsOf(state, former)) if (!state.unclaimed.has(slot)) assignSlot(state, slot, myself)
   state.manual = null
   state.election = null
   state.startingAt = null

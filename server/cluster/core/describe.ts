@@ -1,28 +1,7 @@
 /** The state as lines of nodes.conf and CLUSTER NODES. */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import type { NodeLine, NodesFile } from '../nodes-file.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
-
-/** Consecutive slots with one owner. */
-export interface OwnedRange {
-  readonly owner: Member
-  readonly first: number
-  last: number
-}
-
-/** In the order of the slots. */
-export function ownedRanges({ topology }: ClusterState): OwnedRange[] {
-  const ranges: OwnedRange[] = []
-  let range: OwnedRange | null = null
-  for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    const owner = topology.owner(slot)
-    if (owner === null) range = null
-    else if (range !== null && range.owner === owner) range.last = slot
-    else ranges.push((range = { owner, first: slot, last: slot }))
-  }
-  return ranges
-}
 
 /** A time of the core by the wall clock; 0 for none. */
 export function wallTime(state: ClusterState, time: number | null): number {
@@ -31,7 +10,7 @@ export function wallTime(state: ClusterState, time: number | null): number {
 
 export function nodeLines(state: ClusterState, nodes: readonly Member[]): NodeLine[] {
   const { myself, topology } = state
-  const ranges = Map.groupBy(ownedRanges(state), ({ owner }) => owner)
+  const ranges = Map.groupBy(topology.ranges(), ({ owner }) => owner)
   const moving = (node: Member, slots: Map<number, Member>): [number, string][] =>
     node === myself ? [...slots].sort(([a], [b]) => a - b).map(([slot, { id }]) => [slot, id]) : []
   return nodes.map(node => ({
@@ -61,5 +40,6 @@ export function nodesFile(state: ClusterState): NodesFile {
     nodes: nodeLines(state, nodes),
     currentEpoch: state.currentEpoch,
     lastVoteEpoch: state.lastVoteEpoch,
+    unclaimed: [...state.unclaimed].sort((a, b) => a - b),
   }
 }

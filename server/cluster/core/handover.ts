@@ -27,8 +27,8 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
 }
 
 /**
- * Whether the slots have working owners, and no node that could claim them thinks otherwise. A failing replica
- * cannot: the voters would correct it. With `asks`, those that think otherwise get a PING.
+ * Whether the slots have working owners, and no node that could claim them thinks otherwise. A failing
+ * replica cannot: the voters would correct it. With `asks`, those that think otherwise get a PING.
  */
 export function isAgreed(state: ClusterState, slots: readonly number[], asks: boolean): boolean {
   if (slots.some(slot => claimantOf(state, slot)?.isFailing !== false)) return false

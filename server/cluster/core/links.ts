@@ -76,7 +76,12 @@ export function attribute(state: ClusterState, link: Link, sender: Member | null
 
 /** At each tick: replaces the links that seem to lead nowhere, and opens the missing ones. */
 export function keepLinks(state: ClusterState): void {
-  for (const link of state.links) if (isStale(state, link)) close(state, link)
+  for (const link of state.links) {
+    if (!isStale(state, link)) continue
+    // Its address is silent, so its name is next.
+    if (link.node !== null) link.node.eagerDials = 0
+    close(state, link)
+  }
   for (const node of state.members.values())
     if (node !== state.myself && node.outbound === null) dial(state, node)
 }

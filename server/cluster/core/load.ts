@@ -35,6 +35,9 @@ export function load(state: ClusterState, file: NodesFile): void {
     for (const [slot, id] of own.migrating) topology.setMigrating(slot, named(id))
     for (const [slot, id] of own.importing) topology.setImporting(slot, named(id))
   }
+  for (const slot of file.unclaimed) {
+    if (![null, myself].includes(topology.owner(slot))) state.unclaimed.add(slot)
+  }
   if (state.members.size > 1) state.startingAt = state.now
 }
 
@@ -53,15 +56,17 @@ function restore(state: ClusterState, node: Member, line: NodeLine): void {
 
 /**
  * As in Redis 7.0, a primary that has loaded keys of a slot without an owner takes the slot, and marks one of
- * another node as being imported: `redis-cli --cluster fix` then moves the keys.
+ * another node as being imported: `redis-cli --cluster fix` then moves the keys. A promoted replica only
+ * does the second: it may have been down while the slot moved.
  */
-export function accountForKeys(state: ClusterState): void {
+export function accountForKeys(state: ClusterState, mayTake = true): void {
   const { myself, topology, facts, log } = state
-  if (!myself.isPrimary) return
+  if (!myself.isPrimary || facts.keys() === 0) return
   const counts = { taken: 0, imported: 0 }
   for (let slot = 0; slot < SLOT_COUNT; slot++) {
     const owner = topology.owner(slot)
     if (owner === myself || topology.importing.has(slot) || facts.keysInSlot(slot) === 0) continue
+    if (owner === null && !mayTake) continue
     if (owner === null) assignSlot(state, slot, myself)
     else topology.setImporting(slot, owner)
     counts[owner === null ? 'taken' : 'imported']++

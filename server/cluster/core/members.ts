@@ -1,5 +1,4 @@
 /** The table of nodes: who is in it, where each is, and who follows whom. */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Header } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
@@ -82,10 +81,16 @@ export function assignSlot(state: ClusterState, slot: number, owner: Member | nu
   state.topology.setOwner(slot, owner)
 }
 
-export function releaseSlots(state: ClusterState, node: Member): void {
-  for (let slot = 0; slot < SLOT_COUNT && node.slotCount > 0; slot++) {
-    if (state.topology.owner(slot) === node) assignSlot(state, slot, null)
+export function slotsOf({ topology }: ClusterState, node: Member): number[] {
+  const slots: number[] = []
+  for (const { owner, first, last } of node.slotCount === 0 ? [] : topology.ranges()) {
+    if (owner === node) for (let slot = first; slot <= last; slot++) slots.push(slot)
   }
+  return slots
+}
+
+export function releaseSlots(state: ClusterState, node: Member): void {
+  for (const slot of slotsOf(state, node)) assignSlot(state, slot, null)
 }
 
 export function closeOpenSlots({ topology }: ClusterState): void {

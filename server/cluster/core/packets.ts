@@ -1,5 +1,4 @@
 /** The packets that we send: our header, gossip and extensions. */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import {
   BITMAP_BYTES,
   Capability,
@@ -13,6 +12,7 @@ import {
 } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { wallTime } from './describe.ts'
+import { openSlotsOf } from './open-slots.ts'
 import { send } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -24,11 +24,15 @@ const GOSSIP_MIN = 3
 const INTRODUCED_MS = 1000
 
 /** The slots that a node claims, as far as we know. */
-function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): Uint8Array {
+export function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): Uint8Array {
   const slots = new Uint8Array(BITMAP_BYTES)
-  for (let slot = 0; slot < SLOT_COUNT; slot++) {
-    if (topology.owner(slot) === node && !unclaimed.has(slot)) slots[slot >> 3]! |= 1 << (slot & 7)
+  for (const { owner, first, last } of topology.ranges()) {
+    if (owner !== node) continue
+    for (let at = first >> 3; at <= last >> 3; at++) {
+      slots[at]! |= (0xff << Math.max(0, first - 8 * at)) & (0xff >> Math.max(0, 8 * at + 7 - last))
+    }
   }
+  for (const slot of unclaimed) slots[slot >> 3]! &= ~(1 << (slot & 7))
   return slots
 }
 
@@ -75,11 +79,17 @@ export function sendHeartbeat(
     link.node!.pingSent ??= state.now
     link.pings++
   }
+  const { node } = link
+  const extensions = extensionsFor(state, node)
+  // On one link only, so that they arrive in order.
+  if (!link.isInbound && node!.claim?.holdfastFlags != null && node!.primary === state.myself) {
+    extensions.openSlots = openSlotsOf(state)
+  }
   send(state, link, {
     type,
     header: header(state, 0, holdfastFlags),
-    gossip: gossipFor(state, link.node),
-    extensions: extensionsFor(state, link.node),
+    gossip: gossipFor(state, node),
+    extensions,
   })
 }
 

@@ -23,6 +23,7 @@ import {
   rename,
   startHandshake,
 } from './members.ts'
+import { hearOpenSlots } from './open-slots.ts'
 import { sendHeartbeat } from './packets.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
@@ -139,7 +140,10 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
     }
     sender.flags = (sender.flags & ~NodeFlag.noFailover) | (header.flags & NodeFlag.noFailover)
     hearClaim(state, link, sender, header)
-    if (sender === state.myself.primary) hearPrimary(state, header)
+    if (sender === state.myself.primary) {
+      hearPrimary(state, header)
+      if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
+    }
     for (const entry of packet.gossip) hearGossip(state, sender, entry)
     hearExtensions(state, sender, header, packet.extensions)
   } else if (type === 'meet' && header.sender !== state.myself.id) startHandshake(state, place, 0)

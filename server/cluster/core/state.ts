@@ -107,7 +107,7 @@ export type Action =
   | { readonly kind: 'save'; readonly file: NodesFile }
   /** We are to stand for election in our sync set. */
   | { readonly kind: 'nominate' }
-  /** We have lost these slots: their keys are to be deleted. */
+  /** Our shard has lost these slots: their keys are to be deleted, by a replica once it is promoted. */
   | { readonly kind: 'drop'; readonly slots: readonly number[] }
 
 /** What the core asks of quorum writes. */

@@ -85,8 +85,11 @@ export class Router {
     if (down !== null) return down
 
     const owner = topology.owner(slot)!
-    const target = owner === topology.myself ? topology.migrating.get(slot) : undefined
-    const importing = target === undefined && topology.importing.has(slot)
+    const mayRead = (channels || client.has(readsReplica)) && !writes
+    const here = owner === topology.myself || (mayRead && topology.isOfOurShard(slot))
+    const target = here ? topology.migrating.get(slot) : undefined
+    const importing =
+      target === undefined && topology.importing.has(slot) && (mayRead || topology.myself.isPrimary)
     // MIGRATE moves what is here, and can move keys back.
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
     if (target !== undefined) {
@@ -100,8 +103,6 @@ export class Router {
       const { missing, several } = this.census(requests)
       return missing && several ? clusterErrors.tryAgain : null
     }
-    const mayRead = (channels || client.has(readsReplica)) && !writes
-    const here = owner === topology.myself || (mayRead && topology.isOfOurShard(slot))
     return here ? null : this.redirect('MOVED', slot, owner, client)
   }
 
@@ -110,7 +111,7 @@ export class Router {
     const { topology } = this
     if (!topology.isUp) return clusterErrors.down
     const owner = topology.owner(slot)
-    if (owner === topology.myself || topology.importing.has(slot)) return null
+    if (owner === topology.myself || (topology.importing.has(slot) && topology.myself.isPrimary)) return null
     const mayRead = client.has(readsReplica) && (entry.flags & flagBit.write) === 0
     if (mayRead && topology.isOfOurShard(slot)) return null
     return owner === null ? clusterErrors.notServed : this.redirect('MOVED', slot, owner, client)

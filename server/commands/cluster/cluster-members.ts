@@ -4,7 +4,7 @@ import { subcommandSyntax } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { Cluster } from '../../cluster/cluster.ts'
+import type { Change, Cluster } from '../../cluster/cluster.ts'
 import { BUS_PORT_OFFSET, isIpv4, isIpv6 } from '../../cluster/names.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { CHANGES, change, readId, replyWhenSaved, subcommand } from './subcommand.ts'
@@ -66,18 +66,12 @@ export const memberSubcommands: Command<NodeContext>[] = [
   subcommand({
     name: 'REPLICATE',
     since: '3.0.0',
-    arity: 3,
-    summary: 'Reconfigure a node as a replica of the specified master node',
+    arity: -3,
+    summary: 'Reconfigure a node as a replica of the specified master node, or as an empty master',
     complexity: 'O(1)',
-    syntax: 'node-id',
+    syntax: 'primary=(node-id|no-one=(NO ONE))',
     flags: CHANGES,
-    run: (ctx, args, cluster) =>
-      change(ctx, cluster, (state, { replicate }) => {
-        const { shardId } = state.myself
-        return (
-          replicate(state, readId(args, 2)) ?? (state.myself.shardId === shardId ? null : leaveShard(ctx))
-        )
-      }),
+    run: replicate,
   }),
   subcommand({
     name: 'RESET',
@@ -140,13 +134,35 @@ function leaveShard({ node }: NodeContext): string | null {
   return failure === null ? null : `ERR can't remove the quorum state file: ${failure}`
 }
 
+function replicate(ctx: NodeContext, args: Args, cluster: Cluster): void {
+  if (args.argc === 3) {
+    return change(ctx, cluster, (state, changes) => {
+      const { shardId } = state.myself
+      return (
+        changes.replicate(state, readId(args, 2)) ??
+        (state.myself.shardId === shardId ? null : leaveShard(ctx))
+      )
+    })
+  }
+  const isNoOne = args.argc === 4 && args.is(2, 'NO') && args.is(3, 'ONE')
+  if (!isNoOne) ctx.reply.error(subcommandSyntax(args, 'CLUSTER'))
+  else if (cluster.topology.myself.isPrimary) ctx.reply.ok()
+  else leave(ctx, cluster, (state, { foundShard }) => foundShard(state))
+}
+
 function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
-  const { reply, server } = ctx
+  const { reply } = ctx
   if (args.argc > 3) return reply.error(subcommandSyntax(args, 'CLUSTER'))
   const isHard = args.argc === 3 && args.is(2, 'HARD')
   if (args.argc === 3 && !isHard && !args.is(2, 'SOFT')) return reply.error(errors.syntax)
+  leave(ctx, cluster, (state, changes) => changes.reset(state, isHard))
+}
+
+/** Makes a change after which this node is a primary. A replica loses its data. */
+function leave(ctx: NodeContext, cluster: Cluster, wanted: Change): void {
+  const { reply, server } = ctx
   const wasReplica = cluster.topology.myself.isReplica
-  const refusal = cluster.change((state, changes) => changes.reset(state, isHard) ?? leaveShard(ctx))
+  const refusal = cluster.change((state, changes) => wanted(state, changes) ?? leaveShard(ctx))
   if (refusal !== null) return reply.error(refusal)
   if (wasReplica) {
     const { keyspace } = server

@@ -1,11 +1,14 @@
 /** The subcommands of CLUSTER that assign slots. */
 import { clientState } from '../../../shared/client/client.ts'
 import type { Command } from '../../../shared/command/command.ts'
+import { readTimeoutMs } from '../../../shared/command/timeout.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
 import { CHANGES, change, readId, subcommand } from './subcommand.ts'
+
+const INVALID_ACTION = 'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP'
 
 export const slotOwnerSubcommands: Command<NodeContext>[] = [
   subcommand({
@@ -104,13 +107,20 @@ function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
   const slot = slotArgument(args, 2)
   if (slot === null) return reply.error(INVALID_SLOT)
   // Valkey's TIMEOUT limits the wait for those replicas.
-  const hasTimeout = args.is(args.argc - 2, 'TIMEOUT') && args.integer(args.argc - 1) >= 0
-  const argc = args.argc - (hasTimeout ? 2 : 0)
+  const argc = Math.min(args.argc, args.is(3, 'STABLE') ? 4 : 5)
+  if (args.argc > argc) {
+    if (!args.is(argc, 'TIMEOUT') || args.argc > argc + 2) return reply.error(INVALID_ACTION)
+    if (args.argc === argc + 1) return reply.error('ERR Missing timeout value')
+    if (readTimeoutMs(ctx, args, argc + 1) < 0) return
+  }
+  if (ctx.node.slotMigrations!.isBeingHandedOver([slot])) {
+    return reply.error(`ERR Slot ${slot} is being handed over by CLUSTER MIGRATESLOTS.`)
+  }
   change(ctx, cluster, (state, { openSlot, closeSlot, giveSlot }) => {
     if (argc === 4 && args.is(3, 'STABLE')) return closeSlot(state, slot)
     if (argc === 5 && args.is(3, 'MIGRATING')) return openSlot(state, slot, 'migrating', readId(args, 4))
     if (argc === 5 && args.is(3, 'IMPORTING')) return openSlot(state, slot, 'importing', readId(args, 4))
     if (argc === 5 && args.is(3, 'NODE')) return giveSlot(state, slot, readId(args, 4))
-    return 'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP'
+    return INVALID_ACTION
   })
 }

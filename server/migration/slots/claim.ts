@@ -12,7 +12,8 @@ export class SlotClaim extends Job {
   readonly operation = 'IMPORT'
   /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
   sourceShard: string | null = null
-  private inquiry: Canvass | null = null
+  /** Whether clients may have been served. */
+  private hasOwned = false
 
   /** Takes on the marker that an earlier primary has left. */
   static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
@@ -31,7 +32,7 @@ export class SlotClaim extends Job {
     if (!this.isCommitted) return super.review()
     const { topology } = this.parts.cluster
     if (topology.myself.isPrimary) {
-      if (this.checkData()) this.hideForeign()
+      if (this.checkData() && this.hideForeign().length === 0) this.hasOwned = true
     } else if (this.slots.every(slot => topology.isOfOurShard(slot))) this.end('success')
     else this.end('failed', 'This node has become a replica')
   }
@@ -39,31 +40,40 @@ export class SlotClaim extends Job {
   step(): boolean {
     if (!this.isCommitted || !this.isSecure() || this.isOver) return false
     const foreign = this.foreign()
-    const wanted = foreign.filter(slot => this.mayClaim(slot))
-    if (wanted.length > 0) return this.claim(wanted)
-    if (foreign.length > 0 && !this.areKept(foreign)) return false
+    if (foreign.length > 0) {
+      const canvass = this.canvass()
+      if (canvass === null) return false
+      const wanted = foreign.filter(slot => this.mayClaim(slot, canvass))
+      if (wanted.length > 0) {
+        this.claim(wanted)
+        return true
+      }
+      if (!foreign.every(slot => this.isKept(slot, canvass))) return false
+    }
     if (!this.isAgreed()) return false
     if (foreign.length === 0) this.end('success')
     else this.end('failed', 'Another node has the slots')
     return false
   }
 
-  private mayClaim(slot: number): boolean {
+  private mayClaim(slot: number, canvass: Canvass): boolean {
     const { cluster } = this.parts
     const { myself } = cluster.topology
     const owner = cluster.claimantOf(slot)
     if (owner === null) return true
     // Our predecessor, whose last claim had not reached us.
     if (owner.shardId === myself.shardId) return owner.configEpoch < myself.configEpoch
-    return owner.shardId === this.sourceShard
+    if (owner.shardId !== this.sourceShard) return false
+    // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
+    // some.
+    return this.hasOwned || (canvass.hasAnswered(owner) && cluster.mayBeOffering(owner))
   }
 
-  /** Whether their owners have just shown that they will not ask us to take them. */
-  private areKept(slots: readonly number[]): boolean {
+  /** Whether its owner has just shown that it will not ask us to take it. */
+  private isKept(slot: number, canvass: Canvass): boolean {
     const { cluster } = this.parts
-    const inquiry = (this.inquiry ??= cluster.canvass())
-    const owners = new Set(slots.map(slot => cluster.claimantOf(slot)!))
-    return owners.values().every(owner => inquiry.hasAnswered(owner) && !cluster.mayBeOffering(owner))
+    const owner = cluster.claimantOf(slot)!
+    return canvass.hasAnswered(owner) && !cluster.mayBeOffering(owner)
   }
 
   protected pass(): void {}

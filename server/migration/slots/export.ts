@@ -1,8 +1,8 @@
 /**
  * The source's end of an atomic slot migration. It goes on serving the slots while it sends a snapshot of
  * them, as commands, and then what the log has got for them meanwhile. When little is left, their requests
- * wait, the target gets the rest, and the slots are offered (`offer.ts`). Until then a failure changes nothing
- * here. `import.ts` has the protocol.
+ * wait, the target gets the rest, and the slots are offered (`offer.ts`). Until then a failure changes
+ * nothing here. `import.ts` has the protocol.
  */
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
@@ -163,8 +163,8 @@ export class SlotExport extends SlotOffer {
   }
 
   /**
-   * Our copy of the keys is about to be deleted, so the target's replicas and its file should have theirs. One
-   * that is late, or a wait that is refused, does not stop the migration.
+   * Our copy of the keys is about to be deleted, so the target's replicas and its file should have theirs.
+   * One that is late, or a wait that is refused, does not stop the migration.
    */
   private prepare(): boolean {
     const { link } = this
@@ -199,7 +199,9 @@ export class SlotExport extends SlotOffer {
     const { settings, store } = this.parts.engine.server
     const { hardBytes } = settings.replicaLimit
     if (this.pausedAt >= 0) this.pausedMs += elapsedMs
-    if (this.pausedMs > store.number('cluster-slot-migration-write-pause-timeout')) {
+    if (!this.node.isPrimary || this.node.has(NodeFlag.fail)) {
+      this.end('failed', 'The target has failed, or has become a replica')
+    } else if (this.pausedMs > store.number('cluster-slot-migration-write-pause-timeout')) {
       this.end('failed', 'The target has not caught up within cluster-slot-migration-write-pause-timeout')
     } else if (this.silentMs > settings.replTimeoutSeconds * 1000) {
       this.end('failed', this.message || 'The target has not answered within repl-timeout')

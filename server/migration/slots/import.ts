@@ -3,7 +3,7 @@
  *
  *   BEGIN source name target shard ranges   The slots, which must be empty here, are hidden from clients.
  *   DATA bytes                              A piece of a stream of commands; it may end anywhere.
- *   COMMIT source name target shard slot    Take them (`claim.ts`). It is repeated, also on other connections,
+ *   COMMIT source name target shard slot    Take them (`claim.ts`). It is repeated, on any connection,
  *                                           until the reply is no longer TAKING, but DONE or ABORTED.
  *
  * TRYAGAIN is no answer: this node is not the one that is meant, or is not ready.

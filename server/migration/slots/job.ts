@@ -67,7 +67,7 @@ export abstract class Job {
   /** For how long nothing was heard of the other node. */
   protected silentMs = 0
   private securing: 'no' | 'begun' | 'done' = 'no'
-  private canvass: Canvass | null = null
+  private canvassed: Canvass | null = null
   private pingsLeft = EAGER_PINGS
   private tickedAt: number
   private readonly table: SlotTable
@@ -189,17 +189,21 @@ export abstract class Job {
   }
 
   /**
-   * Claims slots once a majority has answered, and returns whether it has. The new epoch covers all our slots,
+   * Asks the other primaries; null until a majority has answered. The epoch of a claim covers all our slots,
    * so a primary that has been replaced, or is being, must not take one.
    */
-  protected claim(slots: readonly number[]): boolean {
+  protected canvass(): Canvass | null {
     const { cluster, shardLog } = this.parts
-    this.canvass = shardLog.mayLog() ? (this.canvass ?? cluster.canvass()) : null
-    if (!this.canvass?.hasMajority) return false
-    this.canvass = null
-    cluster.claimSlots(slots)
+    if (!shardLog.mayLog()) this.canvassed = null
+    else if (this.canvassed?.isRecent !== true) this.canvassed = cluster.canvass()
+    return this.canvassed?.hasMajority ? this.canvassed : null
+  }
+
+  /** Only after `canvass`. */
+  protected claim(slots: readonly number[]): void {
+    this.canvassed = null
+    this.parts.cluster.claimSlots(slots)
     if (!this.isOver) this.review()
-    return true
   }
 
   protected enter(state: string): void {

@@ -24,7 +24,7 @@ export interface Handover {
   readonly peerEpoch: bigint
 }
 
-export interface Marker {
+interface Marker {
   readonly slots: readonly number[]
   readonly handover: Handover | null
 }

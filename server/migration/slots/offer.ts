@@ -1,6 +1,6 @@
 /**
- * The source's half of a handover, from the moment in which its shard has the marker `offered`. The target may
- * take the slots at any time now, so their requests wait until it has answered. Any primary of the shard
+ * The source's half of a handover, from the moment in which its shard has the marker `offered`. The target
+ * may take the slots at any time now, so their requests wait until it has answered. Any primary of the shard
  * that finds the marker goes on from here, with the present primary of the target's shard.
  */
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
@@ -75,7 +75,10 @@ export class SlotOffer extends Job {
     })
     // A target with a sync set forgets no claim: slots that we have lost to it have moved on from there.
     const mayClaim = !cluster.hasSyncSet || !cluster.knowsShard(this.handover!.peerShard)
-    if (wanted.length > 0 && mayClaim && !this.claim(wanted)) return
+    if (wanted.length > 0 && mayClaim) {
+      if (this.canvass() === null) return
+      this.claim(wanted)
+    }
     if (this.foreign().length === 0) this.end('failed', why)
     else if (this.isAgreed()) this.conclude(why)
   }

@@ -54,8 +54,8 @@ export class SlotMigrations {
     const { keyspace } = engine.server
     if (!cluster.topology.myself.isPrimary || keyspace.state.isReplica) return
     const { counts } = keyspace.slots
-    for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      const marker = counts.of(slot) === 0 ? null : readMarker(keyspace, slot)
+    for (let slot = counts.next(0); slot < SLOT_COUNT; slot = counts.next(slot + 1)) {
+      const marker = readMarker(keyspace, slot)
       if (marker === null || leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
       const { slots, handover } = marker
       if (handover === null) leftovers.inspect(slot)
@@ -120,7 +120,7 @@ export class SlotMigrations {
     this.add(new SlotExport(this.parts, slots, target, () => !this.isBeingHandedOver(slots)))
   }
 
-  private isBeingHandedOver(slots: readonly number[]): boolean {
+  isBeingHandedOver(slots: readonly number[]): boolean {
     return this.running.some(job => isHandingOver(job) && slots.some(slot => job.has(slot)))
   }
 
@@ -161,7 +161,10 @@ export class SlotMigrations {
     return null
   }
 
-  /** COMMIT for the migration whose first slot this is. Returns a status, or an error that begins with TRYAGAIN. */
+  /**
+   * COMMIT for the migration whose first slot this is. Returns a status, or an error that begins with
+   * TRYAGAIN.
+   */
   commitImport(request: SourceRequest, slot: number): string {
     const { cluster, leftovers, wake } = this.parts
     const { topology } = cluster
@@ -169,7 +172,8 @@ export class SlotMigrations {
     if (source === null || !this.isReadyFor(request)) return NOT_READY
     const job = this.jobs.findLast(each => each.operation === 'IMPORT' && each.name === request.name)
     if (job instanceof SlotImport && job.isOpen) {
-      // Another connection is that of a successor, or of a restarted source: it may have served the slots since.
+      // Another connection is that of a successor, or of a restarted source: it may have served the slots
+      // since.
       const refusal = job.client === request.client ? this.mismatch(source.id)?.slice(4) : 'Lost the source'
       if (refusal === undefined) job.accept(source)
       else job.end('failed', refusal)

@@ -97,7 +97,7 @@ export class Role implements Facts {
   }
 
   private get mayDrop(): boolean {
-    return this.lostSlots.size > 0 && this.server.pauses.until === 0
+    return this.lostSlots.size > 0 && this.server.pauses.until === 0 && this.state.myself.isPrimary
   }
 
   /** Whether replication has the role that the core has, and the address of its primary. */

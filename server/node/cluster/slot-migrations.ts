@@ -1,6 +1,7 @@
 /** Atomic slot migration as a part of a node. */
 import type { Dial } from '../../../shared/ports/dial.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
+import { accountForKeys } from '../../cluster/core/load.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { OffsetWaiter } from '../../log/confirmation.ts'
@@ -33,7 +34,7 @@ export function createSlotMigrations(
   cluster: Cluster,
   shard: ShardQuorum,
 ): SlotMigrations {
-  const { engine, gates, background, cron, dial, replication } = parts
+  const { engine, gates, background, cron, dial, replication, turns } = parts
   // An export must outrun the log, and holds up saves.
   const wake = background.add({ slice: us => migrations.slice(us), urgency: () => 1 })
   const migrations: SlotMigrations = new SlotMigrations({
@@ -49,7 +50,14 @@ export function createSlotMigrations(
     wake,
   })
   cron.listeners.push(() => migrations.tick())
-  replication.onRole.push(() => shard.governs || migrations.recover())
+  replication.onRole.push(() => {
+    if (shard.governs || replication.isReplica()) return
+    migrations.recover()
+    // After the keys of slots that are known to be lost have been deleted.
+    turns.soon(() =>
+      turns.outsideScript(() => engine.server.pauses.until === 0 && accountForKeys(cluster.state, false)),
+    )
+  })
   shard.onOffice = isHeld => (isHeld ? migrations.recover() : migrations.forget())
   shard.onRecorded = wake
   cluster.state.handovers = migrations

@@ -1,12 +1,14 @@
 /* The cluster's protocols, one at a time, with real nodes on virtual time. */
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { encode } from '../../../server/cluster/bus/encode.ts'
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
 import { header } from '../../../server/cluster/core/packets.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
+import { runPlan } from '../scenarios/run-plan.ts'
 import { VirtualClient } from '../world/client.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
+import { largeClusterPlanOf } from './plan.ts'
 import { type ClusterSetup, clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
 import { Writer } from './writer.ts'
 
@@ -70,6 +72,12 @@ test('two of five primaries that die together are both replaced soon', () => {
   b.kill()
   const times = [0, 1].map(i => timeUntilServed(shards, shards.servers[5 + i]!, shards.keys[i]!))
   expect(times[0]! + times[1]!).toBeLessThan(1000)
+})
+
+test('a cluster of 22 nodes that starts from its files comes through a failover and a migration', () => {
+  const { violation, trace } = runPlan(largeClusterPlanOf(1, 22))
+  expect(violation).toBeNull()
+  expect(trace.join('\n')).toMatch(/Failover election won.*slots to \w+: success/s)
 })
 
 test('the replica with the most data wins', () => {
@@ -242,6 +250,100 @@ test('an imported slot stays, although its source takes a higher epoch before it
   world.network.heal()
   shards.settle()
   expect(shards.ask(b, `EXISTS ${key}`)).toBe(':1')
+})
+
+describe('a slot that is open for MIGRATE', () => {
+  /** One of its two keys has moved from `a` to `b`. */
+  function halfMoved(setup: Partial<ClusterSetup> = {}) {
+    const scene = formed(setup)
+    const { shards, key, a, b } = scene
+    shards.demand(a, `MSET {${key}}gone 1 {${key}}here 1`)
+    shards.demand(b, `CLUSTER SETSLOT ${slotOf(key)} IMPORTING ${idOf(a)}`)
+    shards.demand(a, `CLUSTER SETSLOT ${slotOf(key)} MIGRATING ${idOf(b)}`)
+    shards.demand(a, `MIGRATE ${b.host} ${PORT} {${key}}gone 0 1000`)
+    scene.world.run(10)
+    return scene
+  }
+
+  test('stays open through failovers at both ends', () => {
+    const { shards, world, key, a, b, ofA, ofB } = halfMoved()
+    const asking = (first: string, server: Machine, line: string): string | null => {
+      const client = new VirtualClient(world, server.host)
+      client.ask(first)
+      return client.ask(line)
+    }
+    expect(asking('READONLY', ofA, `GET {${key}}gone`)).toBe(`-ASK ${slotOf(key)} ${b.host}:${PORT}`)
+    expect(asking('ASKING', ofB, `INCR {${key}}gone`)).toBe(`-MOVED ${slotOf(key)} ${a.host}:${PORT}`)
+    for (const primary of [a, b]) {
+      primary.kill()
+      world.run(300)
+    }
+    expect([
+      shards.ask(ofA, `INCR {${key}}here`),
+      shards.ask(ofA, `INCR {${key}}gone`),
+      asking('ASKING', ofB, `INCR {${key}}gone`),
+    ]).toEqual([':2', `-ASK ${slotOf(key)} ${ofB.host}:${PORT}`, ':2'])
+  })
+
+  test('keeps its target a primary, although that gives all its own slots away', () => {
+    const { shards, b, c, ofB } = halfMoved()
+    const range = `${shards.firstSlot(1)} ${shards.firstSlot(2) - 1}`
+    shards.demand(b, `CLUSTER MIGRATESLOTS SLOTSRANGE ${range} NODE ${idOf(c)}`)
+    shards.until(() => b.node.slotMigrations!.jobs[0]!.state === 'success')
+    shards.settle()
+    expect([shards.ask(b, 'DBSIZE'), ofB.node.replication.link.host]).toEqual([':1', b.host])
+  })
+})
+
+test('a replica that is promoted with the keys of a slot that has moved away deletes them', () => {
+  const { shards, world, key, a, b, ofA } = formed()
+  shards.demand(a, `SET ${key} v`)
+  world.run(10)
+  ofA.node.replication.link.client!.transport.pause(true)
+  shards.demand(a, `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(key)} ${slotOf(key)} NODE ${idOf(b)}`)
+  shards.until(() => a.node.slotMigrations!.jobs[0]!.state === 'success')
+  shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
+  shards.until(() => !ofA.node.replication.isReplica())
+  expect([shards.ask(ofA, 'DBSIZE'), shards.ask(b, 'DBSIZE')]).toEqual([':0', ':1'])
+})
+
+test('REPLICATE NO ONE makes a replica the empty primary of a new shard', () => {
+  const { shards, world, key, a, b, ofA } = formed()
+  shards.demand(a, `SET ${key} v`)
+  world.run(10)
+  for (const server of [a, ofA]) shards.demand(server, 'CLUSTER REPLICATE NO ONE')
+  shards.settle()
+  const [former, left] = [a, ofA].map(server => clusterOf(b).node(idOf(server))!)
+  expect([left!.isPrimary, left!.slotCount, left!.shardId === former!.shardId]).toEqual([true, 0, false])
+  expect([a, ofA].map(server => shards.ask(server, 'DBSIZE'))).toEqual([':1', ':0'])
+})
+
+test.each(['refuse', 'are silent'])('nodes find each other by name when all their old addresses %s', how => {
+  const { shards, world, key, a, ofA } = formed({ hasNames: true, directives: ['appendonly yes'] })
+  shards.demand(a, `SET ${key} v`)
+  for (const server of shards.servers) {
+    server.kill()
+    if (how === 'are silent') world.network.unplug(server.host)
+  }
+  shards.readdress(new Map(shards.servers.map((server, i) => [server, `10.0.2.${i + 1}`])))
+  for (const server of shards.servers) server.boot()
+  shards.settle()
+  expect([shards.ask(a, `EXISTS ${key}`), shards.ask(ofA, `GET ${key}`)]).toEqual([
+    ':1',
+    `-MOVED ${slotOf(key)} 10.0.2.1:${PORT}`,
+  ])
+})
+
+test('a node that restarts still knows which slots their owner has given up', () => {
+  const { shards, world, a, b } = formed({ servers: 3 })
+  shards.demand(a, 'CLUSTER DELSLOTS 7 8')
+  shards.until(() => clusterOf(b).claimantOf(7) === null)
+  world.run(50)
+  b.kill()
+  shards.isolate(b)
+  b.boot()
+  world.run(50)
+  expect([6, 7, 8].map(slot => clusterOf(b).claimantOf(slot)?.id)).toEqual([idOf(a), undefined, undefined])
 })
 
 test('a replica restarts as one, also after CONFIG REWRITE; RESET empties it for good', () => {

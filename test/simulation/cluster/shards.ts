@@ -1,6 +1,6 @@
 /* Real nodes that form a cluster, by the commands that an operator would send. */
 import type { Cluster } from '../../../server/cluster/cluster.ts'
-import { runTask } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -12,11 +12,17 @@ export const PORT = 6379
 /** The init system's delay before it starts a process again that has ended by itself. */
 const RESTART_MS = 300
 const OPERATOR_TIMEOUT_MS = 5000
+/** More servers than this begin with their nodes.conf: meeting would take them most of a run. */
+const MEETING_MAX = 20
 
 export interface ClusterSetup {
   readonly shards: number
   /** The first are the primaries; the others are dealt out to them as replicas. */
   readonly servers: number
+  /** The last of them form a shard without slots. */
+  readonly spares?: number
+  /** Whether each announces a host name. */
+  readonly hasNames?: boolean
   readonly nodeTimeoutMs: number
   /** Lines of every configuration file. */
   readonly directives: readonly string[]
@@ -58,12 +64,23 @@ export class Shards {
   }
 
   addServer(...more: string[]): Machine {
-    const { nodeTimeoutMs, directives } = this.setup
+    const { nodeTimeoutMs, hasNames, directives } = this.setup
+    const number = this.servers.length + 1
     const lines = ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives, ...more]
-    const server = new Machine(this.world, `10.0.1.${this.servers.length + 1}`, lines.join('\n'))
+    if (hasNames) lines.push(`cluster-announce-hostname node-${number}`)
+    const server = new Machine(this.world, `10.0.1.${number}`, lines.join('\n'))
+    this.world.network.names.set(`node-${number}`, server.host)
     server.onExit = code => code === 0 && this.bootIn(server, RESTART_MS)
     this.servers.push(server)
     return server
+  }
+
+  /** Servers that do not run get other addresses, and their names follow. */
+  readdress(hosts: ReadonlyMap<Machine, string>): void {
+    const { names } = this.world.network
+    const moves = new Map(hosts.entries().map(([{ host }, next]) => [host, next]))
+    for (const [name, host] of names) names.set(name, moves.get(host) ?? host)
+    for (const [server, host] of hosts) Object.assign(server, { host })
   }
 
   firstSlot(shard: number): number {
@@ -72,9 +89,34 @@ export class Shards {
 
   /** Starts the processes, and returns when the cluster is whole. */
   form(): this {
-    const { servers, world, setup } = this
+    const { servers, world } = this
+    const areAcquainted = servers.length > MEETING_MAX
+    if (areAcquainted) this.installNodesFiles()
     for (const server of servers) server.boot()
     world.runUntil(() => servers.every(({ isReady }) => isReady))
+    if (!areAcquainted) this.introduce()
+    this.settle()
+    return this
+  }
+
+  private installNodesFiles(): void {
+    const { servers, world, setup } = this
+    const ids = servers.map(() => world.random.hex(40))
+    const lines = servers.map(({ host }, i) => {
+      const shard = i % setup.shards
+      const [role, slots] =
+        i === shard
+          ? ['master -', ` ${this.firstSlot(i)}-${this.firstSlot(i + 1) - 1}`]
+          : [`slave ${ids[shard]}`, '']
+      return `${ids[i]} ${host}:${PORT},,shard-id=${ids[shard]} ${role} 0 0 ${shard + 1} connected${slots}`
+    })
+    for (const [i, { disk }] of servers.entries()) {
+      disk.install('/nodes.conf', lines.with(i, lines[i]!.replace(/master|slave/, 'myself,$&')).join('\n'))
+    }
+  }
+
+  private introduce(): void {
+    const { servers, setup } = this
     servers.forEach((server, i) => {
       this.demand(server, `CLUSTER SET-CONFIG-EPOCH ${i + 1}`)
       if (i < setup.shards)
@@ -82,11 +124,11 @@ export class Shards {
     })
     for (const server of servers.slice(1)) this.demand(server, `CLUSTER MEET ${servers[0]!.host} ${PORT}`)
     this.until(() => servers.every(server => clusterOf(server).state.peers().length === servers.length - 1))
+    const firstSpare = servers.length - (setup.spares ?? 0)
     servers.forEach((server, i) => {
-      if (i >= setup.shards) this.demand(server, `CLUSTER REPLICATE ${idOf(servers[i % setup.shards]!)}`)
+      const primary = servers[i < firstSpare ? i % setup.shards : firstSpare]!
+      if (primary !== server) this.demand(server, `CLUSTER REPLICATE ${idOf(primary)}`)
     })
-    this.settle()
-    return this
   }
 
   /** Lets time pass until the reply has come; it is raw RESP, without the last line end. */
@@ -105,18 +147,20 @@ export class Shards {
 
   /** Sends requests one after the other while time passes, as far as the replies are OK. */
   command(...requests: [Machine, string][]): void {
+    runTask(this.sequence(requests))
+  }
+
+  /** The same as a task, which returns whether all were. NOKEY counts as OK. */
+  *sequence(requests: readonly [Machine, string][]): Task<boolean> {
     const { world, operator } = this
-    runTask(
-      (function* () {
-        for (const [{ host }, line] of requests) {
-          const caller = new Caller(world.network, operator, host, PORT)
-          const [reply = 'no reply'] = yield* caller.ask([line], OPERATOR_TIMEOUT_MS)
-          caller.close()
-          world.note('operator', `${host} ${line}: ${reply}`)
-          if (reply !== '+OK') return
-        }
-      })(),
-    )
+    for (const [{ host }, line] of requests) {
+      const caller = new Caller(world.network, operator, host, PORT)
+      const [reply = 'no reply'] = yield* caller.ask([line], OPERATOR_TIMEOUT_MS)
+      caller.close()
+      world.note('operator', `${host} ${line.slice(0, 120)}: ${reply}`)
+      if (reply !== '+OK' && reply !== '+NOKEY') return false
+    }
+    return true
   }
 
   bootIn(server: Machine, ms: number): void {

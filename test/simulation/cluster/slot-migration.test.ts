@@ -53,6 +53,12 @@ class Scene extends Shards {
     this.world.runUntil(holds)
   }
 
+  /** The target has the slots, and has not told anybody yet. */
+  reachClaim(target = this.target): void {
+    const { topology } = clusterOf(target)
+    for (let n = 0; n < 100_000 && !topology.isOfOurShard(SLOT); n++) this.world.run(0.01)
+  }
+
   /** A primary without slots. */
   join(): Machine {
     const server = this.addServer()
@@ -214,9 +220,8 @@ describe('what the target has acknowledged stays', () => {
   function handOverUnheard(scene: Scene, target: Machine, ...deaf: Machine[]): void {
     scene.load(scene.source, ['SADD b old'])
     scene.begin('3000 3999', scene.source, target)
-    scene.reach(target, 'claiming')
+    scene.reachClaim(target)
     scene.isolate(...deaf)
-    scene.until(() => clusterOf(target).topology.isOfOurShard(SLOT))
     expect(scene.ask(target, 'SADD b new')).toBe(':1')
   }
 
@@ -272,6 +277,17 @@ describe('what the target has acknowledged stays', () => {
   })
 })
 
+test('an export ends as soon as its silent target has been replaced', () => {
+  const scene = new Scene(6, ['cluster-node-timeout 1000'])
+  const { source, target, world } = scene
+  scene.fill()
+  scene.begin()
+  scene.reach(source, 'snapshotting')
+  scene.isolate(target)
+  world.run(3000)
+  expect(scene.job(source)!.message).toBe('The target has failed, or has become a replica')
+})
+
 test('an offer to a node that never returns ends with CLUSTER FORGET', () => {
   const scene = new Scene(3)
   const { source, world } = scene
@@ -311,7 +327,7 @@ test('a source that is cut off during the handover does not serve the slots agai
   scene.load(source, ['SET b old'])
   const client = new VirtualClient(world, source.host)
   scene.begin()
-  scene.reach(target, 'claiming')
+  scene.reachClaim()
   scene.isolate(source)
   client.send('SET b lost')
   world.run(12_000)

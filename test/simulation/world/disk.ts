@@ -80,14 +80,15 @@ export class VirtualDisk {
     this.wallMs = wallMs
   }
 
-  /** Puts a durable file into a new directory below the root. */
+  /** Puts a durable file into the root, or into a new directory below it. */
   install(path: string, text: string): void {
     const { dir, base } = posix.parse(path)
     const inode = new Inode()
     inode.content = Buffer.from(text, 'latin1')
     inode.synced = inode.content
-    const directory = new Directory()
+    const directory = dir === '/' ? this.root : new Directory()
     for (const names of [directory.names, directory.synced]) names.set(base, inode)
+    if (directory === this.root) return
     for (const names of [this.root.names, this.root.synced]) names.set(dir.slice(1), directory)
   }
 

@@ -27,6 +27,8 @@ export class VirtualNetwork {
   lostPerMille = 0
   /** Clients that a partition treats like the host that they stand beside. */
   readonly beside = new Map<string, string>()
+  /** Host names, with their addresses. */
+  readonly names = new Map<string, string>()
   private readonly listening = new Map<string, { life: Life; accept: (connection: Accepted) => void }>()
   /** `from>to` for each direction that loses everything. */
   private readonly lossy = new Set<string>()
@@ -78,7 +80,8 @@ export class VirtualNetwork {
     return stop
   }
 
-  dial(life: Life, host: string, port: number, events: DialEvents): Transport {
+  dial(life: Life, name: string, port: number, events: DialEvents): Transport {
+    const host = this.names.get(name) ?? name
     const near = new Socket(this, life, `${life.host}:${this.nextPort++}`, host, port)
     const wanted = (): boolean => !near.isClosed
     const answered = (): void => {
