@@ -1,22 +1,25 @@
 /*
  * `make sim`: runs a range of seeds on all processors, and lists those that fail. Given one seed, it prints
- * that run's trace; if the run fails, it shrinks the plan first.
+ * that run's trace; if the run fails, it shrinks the plan first. `NODES=n` makes that a cluster of this size.
  */
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { SingleBar } from 'cli-progress'
 import type { Summary } from './batch.ts'
+import { largeClusterPlanOf } from './cluster/plan.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
 
 const [, , seeds = '', mode = 'async'] = process.argv
+const nodes = Number(process.env.NODES ?? 0)
 
 function replay(seed: number): boolean {
-  const whole = FAMILIES.get(mode)!(seed)
-  const { violation } = runPlan(whole)
-  const plan = violation === null ? whole : shrink(whole, violation.rule)
-  console.log(report(plan, runPlan(plan), Number.POSITIVE_INFINITY))
+  const whole = nodes === 0 ? FAMILIES.get(mode)!(seed) : largeClusterPlanOf(seed, nodes)
+  const outcome = runPlan(whole)
+  const { violation } = outcome
+  const plan = violation === null || nodes > 0 ? whole : shrink(whole, violation.rule)
+  console.log(report(plan, plan === whole ? outcome : runPlan(plan), Number.POSITIVE_INFINITY))
   return violation === null
 }
 
@@ -71,6 +74,12 @@ if (first === undefined || Number(last) < Number(first)) {
   process.exitCode = 2
 } else if (!FAMILIES.has(mode)) {
   console.error(`MODE must be ${[...FAMILIES.keys()].join(' or ')}.`)
+  process.exitCode = 2
+} else if (
+  nodes !== 0 &&
+  !(Number.isInteger(nodes) && nodes >= 6 && nodes <= 250 && mode === 'cluster' && !last)
+) {
+  console.error('NODES must be from 6 to 250, with MODE=cluster and one seed.')
   process.exitCode = 2
 } else if (!(last === undefined ? replay(Number(first)) : await sweep(Number(first), Number(last)))) {
   process.exitCode = 1

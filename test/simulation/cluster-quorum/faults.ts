@@ -1,7 +1,6 @@
 /* What happens to a cluster with quorum writes, in addition to the faults of all clusters. */
 import { CLUSTER_FAULTS } from '../cluster/faults.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
-import type { Wiretap } from '../cluster/wiretap.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { KeyMover } from './key-mover.ts'
@@ -10,7 +9,6 @@ import type { Journal } from './slot-client.ts'
 
 export interface Scene {
   readonly shards: QuorumShards
-  readonly wiretap: Wiretap
   readonly journal: Journal
   /** The lists whose slots move atomically, and the one whose slot moves once, by MIGRATE. */
   readonly lists: readonly string[]
@@ -96,10 +94,8 @@ function moveSlot(scene: Scene, isAmbushed: boolean): string {
   return `${list} from ${source.host} to ${target.host}`
 }
 
-const { 'moved slot': _, ...COMMON } = CLUSTER_FAULTS
-
 export const SHARD_FAULTS = {
-  ...COMMON,
+  ...CLUSTER_FAULTS,
   'struck leader': scene => strike(scene, aLeader(scene)),
   election(scene) {
     const leader = aLeader(scene)

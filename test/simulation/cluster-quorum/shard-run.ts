@@ -3,7 +3,6 @@ import { checkLists } from '../checkers/lists.ts'
 import { demand, Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { clusterOf, idOf, slotOf } from '../cluster/shards.ts'
-import { Wiretap } from '../cluster/wiretap.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
 import type { VirtualDisk } from '../world/disk.ts'
@@ -109,7 +108,6 @@ export class ShardRun {
     )
     const scene = {
       shards,
-      wiretap: new Wiretap(),
       journal,
       lists: lists.slice(0, -1),
       keyList: KEY_LIST,

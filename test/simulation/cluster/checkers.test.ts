@@ -2,18 +2,103 @@
 import { expect, test } from 'vitest'
 import type { Node } from '../../../server/node/create-node.ts'
 import { runPlan } from '../scenarios/run-plan.ts'
-import type { ClusterFaultKind } from './faults.ts'
+import type { ClusterFaultKind } from './run-faults.ts'
+import { slotOf } from './shards.ts'
 
-const setup = { shards: 3, servers: 6, nodeTimeoutMs: 1000, directives: ['save ""'] }
+const USUAL = { shards: 3, servers: 6, nodeTimeoutMs: 1000, directives: ['save ""'] }
+const DURABLE = { ...USUAL, servers: 3, directives: ['appendonly yes', 'appendfsync always'] }
 
 function pin<T extends object>(object: T, name: keyof T, value: unknown): void {
   Object.defineProperty(object, name, { get: () => value, set() {} })
 }
 
-test.each<[string, ClusterFaultKind, (node: Node) => void]>([
-  ['one vote', 'forced failover', ({ cluster }) => pin(cluster!.state, 'lastVoteEpoch', 0n)],
-  ['planned', 'failover', ({ server }) => pin(server.pauses, 'until', 0)],
-])('%s', (rule, kind, created) => {
-  const faults = Array.from({ length: 12 }, (_, dice) => ({ atMs: 300 * (dice >> 1), kind, ms: 5, dice }))
+const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => void][] = [
+  [
+    'one vote',
+    'a voter forgets its vote',
+    'forced failover',
+    ({ cluster }) => pin(cluster!.state, 'lastVoteEpoch', 0n),
+  ],
+  ['lost', 'a manual failover does not pause', 'failover', ({ server }) => pin(server.pauses, 'until', 0)],
+  [
+    'lost',
+    'a source serves during the handover',
+    'migration',
+    ({ server }) => pin(server.migratingKeys, 'pause', () => {}),
+  ],
+  [
+    'one owner',
+    'a node takes a slot in the epoch of its owner',
+    'clock jump',
+    ({ cluster }) =>
+      cluster!.onStep.push(() => {
+        const { topology } = cluster!
+        const owner = topology.owner(slotOf('k2'))
+        if (!topology.isUp || !topology.myself.isVoter || owner === topology.myself) return
+        topology.myself.configEpoch = owner!.configEpoch
+        topology.setOwner(slotOf('k2'), topology.myself)
+      }),
+  ],
+  [
+    'saved first',
+    'a primary forgets its epoch when it restarts',
+    'kill',
+    ({ cluster }) => {
+      const { state, onStep } = cluster!
+      if (state.now > 0) onStep.push(() => (state.myself.configEpoch = 0n))
+    },
+  ],
+  [
+    'doubled',
+    'a target runs a write twice',
+    'migration',
+    ({ engine }) => {
+      const apply = engine.apply.bind(engine)
+      engine.apply = (client, entry, args) => {
+        if (client.id === 0 && entry.name === 'append') apply(client, entry, args)
+        return apply(client, entry, args)
+      }
+    },
+  ],
+  [
+    'refused',
+    'a node runs a write and says that it has not',
+    'clock jump',
+    ({ server: { reply } }) => {
+      const integer = reply.integer.bind(reply)
+      reply.integer = n => (n > 10 && n < 14 ? reply.error('TRYAGAIN later') : integer(n))
+    },
+  ],
+  [
+    'foreign data',
+    'a source keeps the keys',
+    'migration',
+    ({ server }) => pin(server.keyspace.slots, 'recordsOf', () => []),
+  ],
+  [
+    'digest',
+    'a replica drops its keys',
+    'clock jump',
+    ({ cluster, server: { keyspace } }) =>
+      cluster!.onStep.push(() => keyspace.state.isReplica && keyspace.keys() > 2 && keyspace.flushAll()),
+  ],
+  ['healing', 'a handover never ends', 'migration', ({ cluster }) => pin(cluster!, 'isAgreed', () => false)],
+  [
+    'old data',
+    'a node restarts empty, in spite of its file',
+    'kill',
+    node => {
+      const { cluster, server } = node
+      if (cluster!.state.now > 0)
+        cluster!.onStep.push(
+          () => server.keyspace.keys() > 0 && !cluster!.hasStarted && server.keyspace.flushAll(),
+        )
+    },
+  ],
+]
+
+test.each(BREAKS)('%s: %s', (rule, _, kind, created) => {
+  const faults = Array.from({ length: 12 }, (_, dice) => ({ atMs: 150 * (dice >> 1), kind, ms: 5, dice }))
+  const setup = kind === 'kill' ? DURABLE : USUAL
   expect(runPlan({ cluster: true, seed: 1, setup, faults }, { created }).violation?.rule).toBe(rule)
 })

@@ -1,35 +1,87 @@
-/* A cluster serves a client for each shard through the faults of a plan, and must then agree again. */
+/*
+ * A cluster serves a client for each shard through the faults and migrations of a plan, and must then agree
+ * again.
+ */
+import { allCommands } from '../../../server/commands/all.ts'
+import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { demand, Violation } from '../checkers/violation.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
+import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
-import { CLUSTER_FAULTS } from './faults.ts'
+import { Ledger } from './ledger.ts'
+import { Operator } from './operator.ts'
+import { Owners } from './owners.ts'
 import { type ClusterPlan, PLANNED } from './plan.ts'
-import { clusterOf, idOf, Shards } from './shards.ts'
+import { type ClusterFaultKind, RUN_FAULTS, STRIKE_MS } from './run-faults.ts'
+import { clusterOf, idOf, Shards, slotOf } from './shards.ts'
+import { Traffic } from './traffic.ts'
 import { Wiretap } from './wiretap.ts'
-import { Writer } from './writer.ts'
 
-/** The longest case: the lineage guard's 20 s, and a few node timeouts. */
-const HEALING_MAX_MS = 60_000
-const STEP_MS = 200
-const WRITER_PAUSE_MS = 100
+const HEALING_MAX_MS = 40_000
+const STEP_MS = 100
+const REPAIR_EVERY_MS = 300
+const RESTART_MS = 300
+
+/** In proportion to the node timeouts of the plans. */
+const TIMEOUTS = [
+  'cluster-manual-failover-timeout 1500',
+  'cluster-slot-migration-write-pause-timeout 2000',
+  'repl-timeout 3',
+  'repl-ping-replica-period 1',
+  'replica-lineage-guard-seconds 5',
+]
+/** Without these a process starts sooner. */
+const UNUSED_GROUPS = [
+  'list',
+  'hash',
+  'set',
+  'sorted-set',
+  'stream',
+  'bitmap',
+  'hyperloglog',
+  'geo',
+  'scripting',
+]
+const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
+/** After these, not even `appendfsync always` keeps what was acknowledged. */
+const DAMAGING: readonly ClusterFaultKind[] = [
+  'empty disk',
+  'lost data',
+  'full disk',
+  'failing fsync',
+  'config change',
+]
 
 export class ClusterRun {
   private readonly plan: ClusterPlan
   private readonly shards: Shards
   private readonly wiretap = new Wiretap()
-  private writers: Writer[] = []
+  private readonly ledger: Ledger
+  private readonly operator: Operator
+  private readonly owners: Owners
+  private readonly clients = new Map<string, Traffic>()
+  private readonly isDurable: boolean
   private healedAfterMs = 0
 
   constructor(plan: ClusterPlan, hooks: Hooks) {
+    const { seed, setup, faults } = plan
+    const shards = new Shards(seed, { ...setup, directives: [...TIMEOUTS, ...setup.directives] })
     this.plan = plan
-    this.shards = new Shards(plan.seed, plan.setup)
-    for (const server of this.shards.servers) {
+    this.shards = shards
+    this.ledger = new Ledger(!faults.every(({ kind }) => PLANNED.includes(kind)))
+    this.operator = new Operator(shards, this.ledger)
+    this.owners = new Owners(shards.keys.map(slotOf), this.ledger, this.operator)
+    this.isDurable =
+      setup.directives.includes('appendfsync always') && !faults.some(({ kind }) => DAMAGING.includes(kind))
+    for (const server of shards.servers) {
+      server.commands = COMMANDS
       server.onCreate = node => {
         hooks.created?.(node, server)
         this.wiretap.listenTo(node.cluster!)
       }
+      server.onReady = () => this.owners.watch(server)
       // A node that cannot write its file does not start.
-      server.onExit = () => this.shards.bootIn(server, 300)
+      server.onExit = () => shards.bootIn(server, RESTART_MS)
     }
   }
 
@@ -47,95 +99,131 @@ export class ClusterRun {
       trace,
       virtualMs: time.now,
       healedAfterMs: this.healedAfterMs,
-      acknowledged: this.writers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
+      acknowledged: this.clients.values().reduce((sum, { acknowledged }) => sum + acknowledged, 0),
       lossAccepted: false,
     }
   }
 
   private toTheEnd(): void {
-    const { shards, wiretap, plan } = this
+    const { shards, wiretap, operator, clients, plan } = this
     const { world } = shards.form()
-    for (const key of shards.keys) shards.ask(shards.owner(key)!, `SADD ${key} first`)
-    world.run(STEP_MS)
-    this.writers = shards.keys.map(key => new Writer(shards, key, WRITER_PAUSE_MS))
+    this.writeOldData()
+    for (const tag of shards.keys) clients.set(tag, new Traffic(shards, this.ledger, tag))
     for (const { atMs, kind, ms, dice } of plan.faults) {
       world.time.after(atMs, () => {
-        const done = CLUSTER_FAULTS[kind]({ shards, wiretap, dice: new SeededRandom(dice), ms })
-        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
+        const scene = {
+          shards,
+          wiretap,
+          operator,
+          clients,
+          dice: new SeededRandom(dice),
+          ms,
+        }
+        world.note('*', `FAULT ${kind}: ${RUN_FAULTS[kind](scene)} (${ms} ms)`)
       })
     }
-    world.run(Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + 1)
+    world.run(Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + STRIKE_MS + 1)
     world.note('*', 'the faults have ended')
     const end = world.time.now
-    const before = this.writers.map(({ acknowledged }) => acknowledged.length)
-    const starved = (): Writer | undefined =>
-      this.writers.find((each, i) => each.acknowledged.length === before[i])
-    this.await(() => shards.illness() ?? (starved() ? `no write to ${starved()!.key} is acknowledged` : null))
+    const before = new Map(clients.entries().map(([tag, { acknowledged }]) => [tag, acknowledged]))
+    const starved = (): string | null => {
+      const tag = shards.keys.find(each => clients.get(each)!.acknowledged === before.get(each))
+      return tag === undefined ? null : `no write to {${tag}} is acknowledged`
+    }
+    this.await(() => this.unrest() ?? starved())
     this.healedAfterMs = world.time.now - end
-    for (const writer of this.writers) writer.stop()
-    this.await(() => (this.writers.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
-    this.await(() => shards.illness() ?? this.difference())
+    for (const client of clients.values()) client.stop()
+    this.await(() =>
+      clients.values().every(({ isStopped }) => isStopped) ? this.unrest() : 'a client hangs',
+    )
     this.checkData()
+    this.moveOnceMore()
+  }
+
+  /** Nothing that the faults have left stands in the way of a migration. */
+  private moveOnceMore(): void {
+    const { shards } = this
+    const { world } = shards
+    const tag = world.random.pick(shards.keys)
+    const source = shards.owner(tag)!
+    const target = shards.servers.find(each => each !== source && clusterOf(each).topology.myself.isPrimary)
+    if (target === undefined) return
+    shards.demand(
+      source,
+      `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(tag)} ${slotOf(tag)} NODE ${idOf(target)}`,
+    )
+    const job = source.node.slotMigrations!.jobs.at(-1)!
+    for (let waited = 0; !job.isOver && waited < HEALING_MAX_MS; waited += 20) world.run(20)
+    demand(job.outcome === 'success', 'healing', () => `a last migration is ${job.state}: ${job.message}`)
+  }
+
+  /** A key in each slot that only a migration touches, and that the replicas and their files have. */
+  private writeOldData(): void {
+    const { shards, ledger } = this
+    for (const tag of shards.keys) {
+      const owner = shards.owner(tag)!
+      const write = ledger.add(`{${tag}}old`, owner)
+      shards.demand(owner, `SET ${write.key} ${write.id},`)
+      write.outcome = 'acknowledged'
+    }
+    shards.world.run(20)
   }
 
   /** Lets time pass until there is no problem any more. */
   private await(problem: () => string | null): void {
     const { world } = this.shards
-    const start = world.time.now
-    for (let wrong = problem(); wrong !== null; wrong = problem()) {
-      const waited = world.time.now - start
+    for (let waited = 0, wrong = problem(); wrong !== null; waited += STEP_MS, wrong = problem()) {
       demand(waited < HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (waited >= HEALING_MAX_MS / 2 && waited < HEALING_MAX_MS / 2 + STEP_MS) this.coverMovedSlots()
+      if (waited % REPAIR_EVERY_MS === 0) this.operator.repair(waited)
       world.run(STEP_MS)
     }
   }
 
-  /**
-   * As in Redis, a slot is left without an owner if the node that has just taken it is replaced by a replica
-   * that had not heard so. The operator then assigns it, as `redis-cli --cluster fix` would.
-   */
-  private coverMovedSlots(): void {
+  /** Null if the cluster is whole, no slot is moving, and the replicas have everything. */
+  private unrest(): string | null {
     const { shards } = this
-    const heir = shards.owner(shards.keys[0]!)
-    for (const slot of this.wiretap.moved.keys()) {
-      const views = shards.servers.map(server => clusterOf(server).topology)
-      if (heir === undefined || views.some(view => view.owner(slot) === view.myself)) continue
-      demand(!this.isPlanned, 'planned', () => `slot ${slot} has no owner`)
-      shards.command([heir, `CLUSTER SETSLOT ${slot} NODE ${idOf(heir)}`])
-    }
-  }
-
-  private get isPlanned(): boolean {
-    return this.plan.faults.every(({ kind }) => PLANNED.includes(kind))
-  }
-
-  private difference(): string | null {
-    const { servers } = this.shards
-    for (const { host, node } of servers) {
-      const primary = servers.find(each => each.host === node.replication.link.host)?.node.server
-      if (primary !== undefined && primary.replicationLog.end !== node.server.replicationLog.end) {
-        return `${host} is behind its primary`
-      }
+    const trouble = shards.illness() ?? this.operator.unfinished
+    if (trouble !== null) return trouble
+    for (const server of shards.servers) {
+      const { host, node } = server
+      const job = node.slotMigrations!.jobs.find(({ state, outcome }) => state !== outcome)
+      if (job !== undefined) return `a migration at ${host} is ${job.state}`
+      const { replicationLog, keyspace, migratingKeys } = node.server
+      if (migratingKeys.size + keyspace.slots.hidden.size > 0) return `${host} has paused or hidden slots`
+      const { end } = this.primaryOf(server).node.server.replicationLog
+      if (end !== replicationLog.end) return `${host} is behind its primary`
     }
     return null
   }
 
+  private primaryOf(server: Machine): Machine {
+    const { primary } = clusterOf(server).topology.myself
+    return this.shards.servers.find(each => idOf(each) === primary?.id) ?? server
+  }
+
   private checkData(): void {
-    const { shards, plan } = this
-    const isDurable = plan.setup.directives.includes('appendfsync always')
-    for (const writer of this.writers) {
-      const members = shards.ask(shards.owner(writer.key)!, `SMEMBERS ${writer.key}`) ?? ''
-      const lost = this.isPlanned ? writer.missingFrom(members) : []
-      demand(lost.length === 0, 'planned', () => `${writer.key} has lost ${lost.join(' ')}`)
+    const { shards, wiretap, ledger } = this
+    ledger.check(
+      key => shards.owner(key)!,
+      ({ key, slot }) => this.isDurable && key.endsWith('old') && !wiretap.moved.has(slot),
+    )
+    const slots = shards.keys.map(slotOf)
+    for (const server of shards.servers) {
+      const { keyspace } = server.node.server
+      const own = slots.filter(slot => clusterOf(server).topology.isOfOurShard(slot) || ledger.torn.has(slot))
+      const names = shards.keys
+        .filter(tag => own.includes(slotOf(tag)))
+        .flatMap(tag => ['0', '1', 'old'].map(name => `{${tag}}${name}`))
+      const others =
+        keyspace.keys() - names.filter(name => keyspace.slots.peek(Buffer.from(name)) !== 0).length
       demand(
-        !isDurable || members.includes('first'),
-        'old data',
-        () => `${writer.key} has lost its first member`,
+        others === 0,
+        'foreign data',
+        () => `${server.host} has ${others} markers or keys of other shards`,
       )
-    }
-    for (const { host, node } of shards.servers) {
-      const keys = node.server.keyspace.keys()
-      demand(keys <= 1, 'foreign data', () => `${host} has ${keys} keys`)
+      const primary = this.primaryOf(server)
+      const isSame = primary === server || contents(keyspace) === contents(primary.node.server.keyspace)
+      demand(isSame, 'digest', () => `${server.host} differs from its primary`)
     }
   }
 }

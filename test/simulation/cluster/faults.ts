@@ -2,17 +2,14 @@
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { clusterOf, idOf, type Shards } from './shards.ts'
-import type { Wiretap } from './wiretap.ts'
 
-/** The operator does not move one slot to two nodes at a time. */
-const MOVE_MS = 200
-
-interface Scene {
+export interface Scene {
   readonly shards: Shards
-  readonly wiretap: Wiretap
   readonly dice: SeededRandom
   readonly ms: number
 }
+
+type Way = 'both ways' | 'outgoing' | 'incoming' | 'from some'
 
 function primaries({ shards }: Scene): Machine[] {
   return shards.servers.filter(server => clusterOf(server).topology.myself.isVoter)
@@ -29,7 +26,7 @@ function victims(scene: Scene): Machine[] {
 
 const names = (servers: readonly Machine[]): string => servers.map(({ host }) => host).join(' ') || 'nobody'
 
-function crash(scene: Scene, stop: (server: Machine) => void, servers = victims(scene)): string {
+export function crash(scene: Scene, stop: (server: Machine) => void, servers = victims(scene)): string {
   for (const server of servers) {
     stop(server)
     scene.shards.bootIn(server, scene.dice.between(Math.ceil(scene.ms / 2), scene.ms))
@@ -38,7 +35,7 @@ function crash(scene: Scene, stop: (server: Machine) => void, servers = victims(
 }
 
 /** Sets fields for the time of the fault, and then back to their usual values. */
-function during<T extends object>(
+export function during<T extends object>(
   { shards, ms }: Scene,
   object: T,
   bad: Partial<T>,
@@ -49,12 +46,33 @@ function during<T extends object>(
   return JSON.stringify(bad)
 }
 
-function failOver({ shards, dice }: Scene, mode: string): string {
-  const replicas = shards.servers.filter(server => clusterOf(server).topology.myself.isReplica)
+export function failOver({ shards, dice }: Scene, mode: string, of?: Machine): string {
+  const replicas = shards.servers.filter(server => {
+    const { primary } = clusterOf(server).topology.myself
+    return primary !== null && (of === undefined || primary.id === idOf(of))
+  })
   if (replicas.length === 0) return 'nobody'
   const replica = dice.pick(replicas)
   shards.command([replica, `CLUSTER FAILOVER${mode}`])
   return replica.host
+}
+
+export function partition(
+  { shards, dice, ms }: Scene,
+  inside: readonly Machine[],
+  ways: readonly Way[],
+): string {
+  const { network, time } = shards.world
+  const way = dice.pick(ways)
+  for (const { host } of inside) {
+    for (const other of shards.servers) {
+      if (inside.includes(other) || (way === 'from some' && dice.chance(0.5))) continue
+      if (way !== 'incoming') network.cut(host, other.host)
+      if (way !== 'outgoing') network.cut(other.host, host)
+    }
+  }
+  time.after(ms, () => network.heal())
+  return `${names(inside)}, ${way}`
 }
 
 export const CLUSTER_FAULTS = {
@@ -78,21 +96,7 @@ export const CLUSTER_FAULTS = {
     server.skewMs += dice.pick([-1, 1]) * dice.pick([2500, 60_000, 3_600_000])
     return server.host
   },
-  partition(scene) {
-    const { shards, dice, ms } = scene
-    const { network, time } = shards.world
-    const inside = victims(scene)
-    const way = dice.pick(['both ways', 'both ways', 'outgoing', 'from some'])
-    for (const { host } of inside) {
-      for (const other of shards.servers) {
-        if (inside.includes(other) || (way === 'from some' && dice.chance(0.5))) continue
-        network.cut(host, other.host)
-        if (way !== 'outgoing') network.cut(other.host, host)
-      }
-    }
-    time.after(ms, () => network.heal())
-    return `${names(inside)}, ${way}`
-  },
+  partition: scene => partition(scene, victims(scene), ['both ways', 'both ways', 'outgoing', 'from some']),
   'packet loss': scene =>
     during(
       scene,
@@ -127,26 +131,4 @@ export const CLUSTER_FAULTS = {
   },
   failover: scene => failOver(scene, ''),
   'forced failover': scene => failOver(scene, ' FORCE'),
-  /** As redis-cli does it, with a slot that has no keys. */
-  'moved slot'(scene) {
-    const { shards, dice, wiretap } = scene
-    const slot = shards.firstSlot(dice.below(shards.setup.shards))
-    const { now } = shards.world.time
-    const isMoving = now < (wiretap.moved.get(slot) ?? 0) + MOVE_MS
-    const source = primaries(scene).find(server => clusterOf(server).topology.settled[slot] === 1)
-    const targets = primaries(scene).filter(server => server !== source)
-    if (source === undefined || targets.length === 0 || isMoving) return 'nothing'
-    const target = dice.pick(targets)
-    const set = (how: string, node: Machine): string => `CLUSTER SETSLOT ${slot} ${how} ${idOf(node)}`
-    wiretap.moved.set(slot, now)
-    shards.command(
-      [target, set('IMPORTING', source)],
-      [source, set('MIGRATING', target)],
-      [target, set('NODE', target)],
-      [source, set('NODE', target)],
-    )
-    return `${slot} from ${source.host} to ${target.host}`
-  },
 } satisfies Record<string, (scene: Scene) => string>
-
-export type ClusterFaultKind = keyof typeof CLUSTER_FAULTS

@@ -5,8 +5,8 @@ import type { Link } from '../../../server/cluster/core/state.ts'
 import { demand } from '../checkers/violation.ts'
 
 export class Wiretap {
-  /** Slots that an operator has moved, and when. */
-  readonly moved = new Map<number, number>()
+  /** Slots that an operator has moved, or begun to. */
+  readonly moved = new Set<number>()
   /** `node in epoch` for each candidacy. */
   private readonly elections = new Set<string>()
   /** By voter and epoch: the candidate. */

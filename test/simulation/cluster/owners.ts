@@ -1,0 +1,59 @@
+/*
+ * Follows, step by step, which node serves the slots that have keys, and tells the ledger when that changes.
+ */
+import { demand } from '../checkers/violation.ts'
+import type { Machine } from '../world/machine.ts'
+import type { Ledger } from './ledger.ts'
+import type { Operator } from './operator.ts'
+import { clusterOf } from './shards.ts'
+
+export class Owners {
+  private readonly slots: readonly number[]
+  private readonly ledger: Ledger
+  private readonly operator: Operator
+  /** By slot and epoch: the shard that has served it. Within a shard, `Wiretap` checks the elections. */
+  private readonly served = new Map<string, string>()
+
+  constructor(slots: readonly number[], ledger: Ledger, operator: Operator) {
+    this.slots = slots
+    this.ledger = ledger
+    this.operator = operator
+  }
+
+  /** A process has loaded its data. */
+  watch(server: Machine): void {
+    const { ledger } = this
+    const { topology, onStep } = clusterOf(server)
+    const { myself } = topology
+    const own = (): number[] => this.slots.filter(slot => topology.owner(slot) === myself)
+    let [primary, owned] = [myself.primary, own()]
+    if (myself.isPrimary) {
+      ledger.restarted(server)
+      ledger.tear(this.operator.open)
+    }
+    onStep.push(() => {
+      const before = owned
+      owned = own()
+      if (primary !== null && myself.isPrimary) {
+        ledger.promoted(server, primary.id)
+        ledger.tear(this.operator.open)
+      } else for (const slot of owned) if (!before.includes(slot)) ledger.claimed(server, slot)
+      primary = myself.primary
+      if (topology.isUp) for (const slot of owned) this.serves(server, slot)
+    })
+  }
+
+  private serves(server: Machine, slot: number): void {
+    const { topology, state } = clusterOf(server)
+    const { settled, myself } = topology
+    // A restart takes back an epoch that is not saved, and SETSLOT takes one without asking anybody.
+    const isSaved = state.saving.claimed <= state.saving.settled && state.saving.retryAt === null
+    if (!isSaved || this.operator.opened.has(slot)) return
+    if (settled[slot] === 0 || server.node.server.migratingKeys.pausedSlots.has(slot)) return
+    const reign = `slot ${slot} in epoch ${myself.configEpoch}`
+    const [id, shardId] = (this.served.get(reign) ?? '').split(' ')
+    const isOurs = id === '' || id === myself.id || shardId === myself.shardId
+    demand(isOurs, 'one owner', () => `${id} and ${myself.id} serve ${reign}`)
+    if (id === '') this.served.set(reign, `${myself.id} ${myself.shardId}`)
+  }
+}
