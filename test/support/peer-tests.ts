@@ -1,16 +1,17 @@
 /*
  * `make peer-tests [UNITS="unit/multi integration/aof sentinel/05-manual"]`: runs Valkey's own tests with
  * dist/. They find cases that our tests do not cover, but some expect behaviour that differs here on purpose:
- * those are listed with their reasons in peer-differences.ts. The exit code is 1 when others fail. Needs
- * apt-get, tclsh, xz and Debian's redis-tools.
+ * those are listed with their reasons in peer-differences.ts. The exit code is 1 when others fail.
+ * `VERBOSE=1` prints what the tests say. Needs apt-get, tclsh, xz and Debian's redis-tools.
  */
 import { spawn } from 'node:child_process'
+import { globSync } from 'node:fs'
 import { differences, skipped } from './peer-differences.ts'
 import { peerSources } from './peer-sources.ts'
 
 const UNIT_MAX_MS = 1_200_000
 const BASE_PORT = '25000'
-/** The tests about clients, one server and its files, replication, and sentinels. */
+/** The tests about clients, one server and its files, replication, sentinels, and clusters. */
 const UNITS = `
   unit/type/string unit/type/incr unit/type/list unit/type/hash unit/type/set unit/type/zset unit/type/stream
   unit/type/stream-cgroups unit/keyspace unit/expire unit/scan unit/sort unit/bitops unit/bitfield unit/geo
@@ -27,7 +28,7 @@ const UNITS = `
   integration/aof-race integration/rdb integration/convert-ziplist-hash-on-load
   integration/convert-ziplist-zset-on-load integration/convert-zipmap-hash-on-load integration/logging
 
-  sentinel/0 sentinel/1`
+  sentinel/0 sentinel/1 unit/cluster`
 
 /** Valkey's defaults, which its tests assume; ours are those of Redis. */
 const DEFAULTS = ['expire', 'eviction', 'server-del', 'user-del'].flatMap(why => [
@@ -37,6 +38,15 @@ const DEFAULTS = ['expire', 'eviction', 'server-del', 'user-del'].flatMap(why =>
 ])
 
 const folder = peerSources()
+let passed = 0
+
+/** `unit/cluster` stands for all its files. */
+function filesOf(unit: string): string[] {
+  if (unit !== 'unit/cluster') return [unit]
+  return globSync('unit/cluster/*.tcl', { cwd: `${folder}/tests` })
+    .map(file => file.slice(0, -'.tcl'.length))
+    .sort()
+}
 
 /** The output of a test program; after a timeout it is killed, with all processes that it started. */
 async function outputOf(script: string, ...args: string[]): Promise<string> {
@@ -75,12 +85,17 @@ async function outputOf(script: string, ...args: string[]): Promise<string> {
 async function failuresOf(unit: string): Promise<string[]> {
   if (unit.startsWith('sentinel/')) {
     const text = await outputOf('tests/sentinel/run.tcl', '--single', `/${unit.slice('sentinel/'.length)}`)
+    passed += text.match(/: OK\b/g)?.length ?? 0
     return [...text.matchAll(/^\d\d:\d\d:\d\d> (.*): FAILED/gm)].map(([, name]) => name!)
   }
   const args = ['--single', unit, '--clients', '1', '--baseport', BASE_PORT, '--timeout', '300', '--durable']
   args.push(...DEFAULTS)
+  // These start some 500 servers, and send them few requests.
+  if (unit.startsWith('unit/cluster/')) args.push('--config', 'warm-up', 'no')
   for (const name of skipped) args.push('--skiptest', name)
   const [details] = (await outputOf('tests/test_helper.tcl', ...args)).split('The End')
+  passed += details!.match(/^\[ok\]: /gm)?.length ?? 0
+  if (process.env.VERBOSE) console.log(details)
   const failed = [
     ...details!.matchAll(/^\[(?:err|exception)\]: (.*?)(?: in tests\/\S+\.tcl)?$/gm),
     // A test that waits for ever, which ends its unit.
@@ -90,10 +105,13 @@ async function failuresOf(unit: string): Promise<string[]> {
 }
 
 const asked = process.argv.slice(2).flatMap(text => text.split(/\s+/).filter(Boolean))
-for (const unit of asked.length > 0 ? asked : UNITS.trim().split(/\s+/)) {
+let failed = 0
+for (const unit of (asked.length > 0 ? asked : UNITS.trim().split(/\s+/)).flatMap(filesOf)) {
   const failures = await failuresOf(unit)
+  failed += failures.length
   const unexplained = failures.filter(name => !(name in differences))
   console.log(`${unit}: ${unexplained.length === 0 ? 'as expected' : `${unexplained.length} differences`}`)
   for (const name of unexplained) console.log(`  ${name}`)
   if (unexplained.length > 0) process.exitCode = 1
 }
+console.log(`${passed} tests passed, ${failed} failed.`)
