@@ -41,6 +41,15 @@ const DIALECT: readonly (readonly [RegExp, string])[] = [
   // Every full sync is diskless, and the snapshot of a few keys is complete at once.
   [/\(\[s -\d rdb_bgsave_in_progress\] == 1\) &&\s+(?=\(.*wait_bgsave\*" \[s -\d slave0\]\]\)\n)/g, ''],
   [/\*wait_bgsave(?=\*" \[s -\d slave0\]\]\)\n)/g, '*send_bulk'],
+  // The cluster's log has other sentences.
+  [/At least one hash slot is not served by any available node/g, 'some slots have no working owner'],
+  [/PONG contains mismatching sender ID/g, 'is no longer at'],
+  [/I am now an empty primary/g, 'This primary has no slots left'],
+  [/Deleting keys in dirty slot( 0)?/g, 'keys of slots that other nodes have taken over'],
+  [/Failover election in progress\*Resetting the election/g, 'Manual failover user request accepted'],
+  [/Valkey is now ready to exit/g, 'Redis is now ready to exit'],
+  // It sets the default.
+  [/^.*debug disable-cluster-random-ping 0\n/gm, ''],
   // There is no child process to log about, or to kill.
   [/\*Internal error in RDB\*/g, '*I/O error trying to sync*'],
   [/^.*Diskless rdb transfer, (last|done).*\n/gm, ''],
@@ -56,7 +65,7 @@ export function peerSources(): string {
   program('check-aof', `${server} --check-aof "$@"`)
   for (const tool of ['cli', 'benchmark', 'check-rdb']) program(tool, `redis-${tool} "$@"`)
   for (const file of globSync(
-    'tests/{integration/*,support/*,unit/{auth,expire,introspection,scripting}}.tcl',
+    'tests/{integration/*,support/*,unit/cluster/*,unit/{auth,expire,introspection,scripting}}.tcl',
     {
       cwd: folder,
     },

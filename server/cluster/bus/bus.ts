@@ -20,6 +20,8 @@ export class Bus {
   overflows = 0
   /** DEBUG DROP-CLUSTER-PACKET-FILTER: the number of a type; -1 for none, -2 for all. */
   droppedType = -1
+  /** DEBUG CLOSE-CLUSTER-LINK-ON-PACKET-DROP. */
+  closesOnDrop = false
   private readonly world: ClusterWorld
   private readonly report: (event: Event) => void
   private readonly connections = new Map<Link, BusConnection>()
@@ -119,8 +121,9 @@ export class Bus {
         ready: () => link.isInbound || this.report({ kind: 'opened', link }),
         packet: packet => {
           count(this.received, packet.type)
-          if (this.droppedType === -2 || PACKET_TYPES[this.droppedType] === packet.type) return
-          this.report({ kind: 'packet', link, packet })
+          const isDropped = this.droppedType === -2 || PACKET_TYPES[this.droppedType] === packet.type
+          if (!isDropped) this.report({ kind: 'packet', link, packet })
+          else if (this.closesOnDrop) this.kill(link)
         },
         refused: reason => this.warn(`Closing the cluster bus link with ${link.peerIp}: ${reason}.`),
         publicationMax: () => (link.node === null ? 0 : this.world.publicationMax()),

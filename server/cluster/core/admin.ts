@@ -197,7 +197,9 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
 }
 
 function followLastSlot(state: ClusterState, owner: Member): void {
-  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs || isImporting(state)) return
+  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs || isImporting(state)) {
+    return state.log.notice('This primary has no slots left.')
+  }
   state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)
   follow(state, owner)
 }

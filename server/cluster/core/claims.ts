@@ -110,7 +110,10 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   if (shard.slotCount === 0 && !mustStay && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
     follow(state, claimant)
-  } else state.actions.push({ kind: 'drop', slots: lost })
+  } else {
+    if (shard === myself && myself.slotCount === 0) log.notice('This primary has no slots left.')
+    state.actions.push({ kind: 'drop', slots: lost })
+  }
 }
 
 /**

@@ -114,7 +114,9 @@ function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause)
   const areFinal = rivals.every(({ claim }) => ((claim?.holdfastFlags ?? 0) & HoldfastFlag.orphaned) !== 0)
   const isReceiving = facts.isLinked() && facts.dataAge() < STREAM_ENDED_MS
   const isUndisputed = attempt === 0 && rank === 0 && areFinal && !isReceiving && state.isAllOurs()
-  return isUndisputed || now >= dueAt + rank * RANK_DELAY_MS
+  if (!isUndisputed && now < dueAt + rank * RANK_DELAY_MS) return false
+  state.log.notice(`Start of election, with rank #${rank} and offset ${offset}.`)
+  return true
 }
 
 function ask(state: ClusterState, election: Election, cause: Cause): void {

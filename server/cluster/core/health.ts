@@ -7,6 +7,9 @@ import { type ClusterState, type Member, NEVER } from './state.ts'
 /** The bounds of the time for which a primary that was cut off listens before it serves again. */
 const REJOIN_DELAY_MS = { least: 500, most: 5000 }
 
+const UNCOVERED = 'some slots have no working owner'
+const MINORITY = 'this node is in a minority partition'
+
 export function updateHealth(state: ClusterState): void {
   const { myself, topology, options, now } = state
   const voters = state.voters()
@@ -18,6 +21,12 @@ export function updateHealth(state: ClusterState): void {
   const delay = Math.min(REJOIN_DELAY_MS.most, Math.max(REJOIN_DELAY_MS.least, options.nodeTimeout))
   const mayBeReplaced = isStarting(state, voters, quorum) || now - state.minorityAt < delay
   const isUp = hasMajority && !mayBeReplaced && (covered === SLOT_COUNT || !options.requiresFullCoverage)
+  const outage = isUp || (mayBeReplaced && hasMajority) ? null : hasMajority ? UNCOVERED : MINORITY
+  // Not while a new cluster is being put together.
+  if (outage !== null && outage !== state.outage && (topology.isUp || state.outage !== null)) {
+    state.log.warning(`The cluster is down: ${outage}.`)
+    state.outage = outage
+  } else if (isUp) state.outage = null
   if (isUp === topology.isUp) return
   topology.isUp = isUp
   state.log[isUp ? 'notice' : 'warning'](`Cluster state changed: ${isUp ? 'ok' : 'fail'}`)

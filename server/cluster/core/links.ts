@@ -9,6 +9,7 @@ import { sendHeartbeat } from './packets.ts'
 import { type ClusterState, Link, type Member } from './state.ts'
 
 const DIAL_TIMEOUT_MIN_MS = 1000
+const HANDSHAKE_MIN_MS = 1000
 /** Look-ups share their threads with the disk. */
 const RESOLVE_EVERY_MS = 1000
 /** How long a connection from a node that we do not know may be silent, at least. */
@@ -72,6 +73,24 @@ export function attribute(state: ClusterState, link: Link, sender: Member | null
   if (sender === null) return
   close(state, sender.inbound)
   sender.inbound = link
+  sender.meetAgainAt = null
+}
+
+/**
+ * A node forgets our MEET if its own handshake with us fails. Only an operator's MEET is repeated, and only
+ * until it has had its effect: otherwise a node would return to a cluster that has forgotten it.
+ */
+export function repeatMeetings(state: ClusterState): void {
+  for (const node of state.members.values()) {
+    if (node.meetAgainAt === null || state.now < node.meetAgainAt || !node.outbound?.isOpen) continue
+    node.meetAgainAt = state.now + handshakeMs(state)
+    sendHeartbeat(state, node.outbound, 'meet')
+  }
+}
+
+/** How long a handshake may take. */
+export function handshakeMs({ options }: ClusterState): number {
+  return Math.max(options.nodeTimeout, HANDSHAKE_MIN_MS)
 }
 
 /** At each tick: replaces the links that seem to lead nowhere, and opens the missing ones. */

@@ -11,7 +11,7 @@ import { NodeFlag } from '../cluster-node.ts'
 import { hearClaim, hearUpdate } from './claims.ts'
 import { answered, markFailed } from './detection.ts'
 import { countVote, vote } from './election.ts'
-import { attribute, close } from './links.ts'
+import { attribute, close, handshakeMs } from './links.ts'
 import { hearPrimary, pauseFor } from './manual-failover.ts'
 import {
   addMember,
@@ -78,6 +78,7 @@ function finishHandshake(state: ClusterState, link: Link, node: Member, header: 
     return null
   }
   rename(state, node, header.sender)
+  if (node.has(NodeFlag.meet)) node.meetAgainAt = state.now + handshakeMs(state)
   node.flags &= ~(NodeFlag.handshake | NodeFlag.meet)
   state.banned.delete(node.id)
   state.log.verbose(`Handshake with node ${node.id} completed.`)
@@ -168,8 +169,12 @@ function hearGossip(state: ClusterState, sender: Member, entry: Gossip): void {
   const isFailing = (entry.flags & (NodeFlag.pfail | NodeFlag.fail)) !== 0
   const node = known(state, entry.id)
   if (node !== null) {
-    if (isFailing && sender.isVoter) node.reports.set(sender, state.now)
-    else node.reports.delete(sender)
+    if (isFailing && sender.isVoter) {
+      if (!node.reports.has(sender)) {
+        state.log.verbose(`Node ${sender.title} reported node ${node.title} as not reachable.`)
+      }
+      node.reports.set(sender, state.now)
+    } else node.reports.delete(sender)
     // The sender reaches it, and we do not.
     if (hasAddress && !isFailing && node.isFailing && entry.pingSent === 0 && !node.outbound?.isAnswered) {
       moveMember(state, node, placeOf(state, entry.ip, entry))

@@ -17,6 +17,8 @@ export class Member extends ClusterNode {
   declare primary: Member | null
   declare replicas: readonly Member[]
   createdAt = NEVER
+  /** We have sent it MEET, and it has not dialled us since: when to send that again. */
+  meetAgainAt: number | null = null
   /** Our connection to it, and its connection to us. */
   outbound: Link | null = null
   inbound: Link | null = null
@@ -219,6 +221,8 @@ export class ClusterState {
   hasForeignData = false
   /** The last reason logged why we do not stand for election. */
   obstacle: string | null = null
+  /** The last reason logged why the cluster is down. */
+  outage: string | null = null
   /** Every node is to get a PONG at the end of this step. */
   hasNews = false
   /** After a restart, until we first serve: when the data was last seen to be loading. */

@@ -9,7 +9,7 @@ import { NodeFlag } from '../cluster-node.ts'
 import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
-import { closed, keepLinks, opened } from './links.ts'
+import { closed, handshakeMs, keepLinks, opened, repeatMeetings } from './links.ts'
 import { advanceManualFailover } from './manual-failover.ts'
 import { removeMember } from './members.ts'
 import type { Options } from './options.ts'
@@ -22,7 +22,6 @@ import type { Action, ClusterState, Link } from './state.ts'
 export const TICK_MS = 100
 /** A longer time between two ticks means that this process has not run. */
 const STALL_MS = 500
-const HANDSHAKE_MIN_MS = 1000
 
 export type Event =
   | { readonly kind: 'tick' }
@@ -85,11 +84,12 @@ function tick(state: ClusterState): void {
   for (const [id, until] of state.banned) if (now >= until) state.banned.delete(id)
   for (const node of state.members.values()) {
     if (!node.has(NodeFlag.handshake)) continue
-    if (now - node.createdAt <= Math.max(state.options.nodeTimeout, HANDSHAKE_MIN_MS)) continue
+    if (now - node.createdAt <= handshakeMs(state)) continue
     state.log.warning(`No node has answered on the cluster bus at ${node.ip}:${node.busPort}.`)
     removeMember(state, node)
   }
   keepLinks(state)
+  repeatMeetings(state)
   pingPeers(state)
   migrateIfNeeded(state)
 }

@@ -1,6 +1,7 @@
 /* The cluster's protocols, one at a time, with real nodes on virtual time. */
 import { describe, expect, test } from 'vitest'
 import { encode } from '../../../server/cluster/bus/encode.ts'
+import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
 import { header } from '../../../server/cluster/core/packets.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
@@ -220,6 +221,19 @@ test('a replica that has never had the data of its shard is not elected', () => 
   world.run(5000)
   expect(shards.owner(key)).toBeUndefined()
   expect(logOf(ofB)).toContain('Currently unable to failover: It has not got the data of its shard yet.')
+})
+
+test('MEET is repeated if the other node has given up its handshake', () => {
+  const { shards, world, a } = formed({ shards: 1, servers: 1, nodeTimeoutMs: 1000 })
+  const joiner = shards.addServer()
+  joiner.boot()
+  world.run(50)
+  clusterOf(a).bus.droppedType = PACKET_TYPES.indexOf('pong')
+  shards.demand(joiner, `CLUSTER MEET ${a.host} ${PORT}`)
+  shards.until(() => logOf(a).includes('No node has answered'))
+  clusterOf(a).bus.droppedType = -1
+  shards.settle()
+  expect(clusterOf(a).node(idOf(joiner))).not.toBeNull()
 })
 
 test('one FORGET removes a node everywhere', () => {

@@ -67,6 +67,19 @@ export const switches: DebugSubcommand[] = [
     },
   },
   {
+    name: 'CLOSE-CLUSTER-LINK-ON-PACKET-DROP',
+    least: 3,
+    most: 3,
+    help: [
+      'CLOSE-CLUSTER-LINK-ON-PACKET-DROP <0|1>',
+      '    With 1, a packet that the filter drops closes its link.',
+    ],
+    run({ reply, node }, args) {
+      if (node.cluster !== null) node.cluster.bus.closesOnDrop = args.integer(2) > 0
+      reply.ok()
+    },
+  },
+  {
     name: 'CLUSTERLINK',
     least: 5,
     most: 5,
