@@ -1,28 +1,44 @@
-/** Makes the files of the topology page, which every sentinel serves. They contain Preact and uPlot. */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+/** Makes the files of the topology pages: that of the sentinels, and that of the nodes of a cluster. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { rolldown } from 'rolldown'
 
-const PAGE = 'sentinel/control/page'
+const SOURCES = 'sentinel/control/page'
+
+/** By the program that serves it. The paths of styles begin at the root. */
+const PAGES = {
+  sentinel: {
+    input: 'page.tsx',
+    packages: ['preact', 'uplot'],
+    styles: ['node_modules/uplot/dist/uPlot.min.css', `${SOURCES}/page.css`],
+    json: 'topology',
+  },
+  server: {
+    input: 'cluster-page.tsx',
+    packages: ['preact'],
+    styles: [`${SOURCES}/page.css`, `${SOURCES}/cluster-page.css`],
+    json: 'cluster',
+  },
+}
 
 /** @param dist the directory that becomes dist/ */
 export async function bundlePage(root: string, dist: string): Promise<void> {
-  const [sources, built] = [join(root, PAGE), join(dist, PAGE, 'built')]
-  const ofPackage = (name: string, path: string) =>
-    readFileSync(join(root, 'node_modules', name, path), 'utf8')
-  const build = await rolldown({
-    input: join(sources, 'page.tsx'),
-    platform: 'browser',
-    tsconfig: false,
-    transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  })
-  const { output } = await build.generate({ format: 'esm', minify: true })
-  await build.close()
-  const plots = ofPackage('uplot', 'dist/uPlot.min.css').trim()
-  const licences = ['preact', 'uplot'].map(name => `${name}\n\n${ofPackage(name, 'LICENSE')}`)
-  mkdirSync(built, { recursive: true })
-  writeFileSync(join(built, 'LICENSES'), licences.join('\n'))
-  writeFileSync(join(built, 'page.js'), output[0].code)
-  writeFileSync(join(built, 'page.css'), `${plots}\n${readFileSync(join(sources, 'page.css'), 'utf8')}`)
-  copyFileSync(join(sources, 'index.html'), join(built, 'index.html'))
+  const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8')
+  for (const [program, { input, packages, styles, json }] of Object.entries(PAGES)) {
+    const built = join(dist, program, 'control/page/built')
+    const build = await rolldown({
+      input: join(root, SOURCES, input),
+      platform: 'browser',
+      tsconfig: false,
+      transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+    })
+    const { output } = await build.generate({ format: 'esm', minify: true })
+    await build.close()
+    const licences = packages.map(name => `${name}\n\n${read('node_modules', name, 'LICENSE')}`)
+    mkdirSync(built, { recursive: true })
+    writeFileSync(join(built, 'LICENSES'), licences.join('\n'))
+    writeFileSync(join(built, 'page.js'), output[0].code)
+    writeFileSync(join(built, 'page.css'), styles.map(path => read(path)).join('\n'))
+    writeFileSync(join(built, 'index.html'), read(SOURCES, 'index.html').replace('v1/topology', `v1/${json}`))
+  }
 }

@@ -1,10 +1,9 @@
 /**
  * The sentinel's control plane: routes from shared/control/, INFO fields from sentinel/info/, and the page.
  */
-import { join } from 'node:path'
 import type { TlsOptions } from 'node:tls'
-import { PAGE_PATH } from '../../shared/control/access.ts'
 import { type Control, createControl } from '../../shared/control/control.ts'
+import { servePage } from '../../shared/control/page-files.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -21,10 +20,6 @@ interface SentinelControlOptions extends SentinelApi {
   secure?: TlsOptions | null
 }
 
-/** The files of the topology page. `make dist` makes them, also for a sentinel that runs from the sources. */
-const DIST = import.meta.filename.endsWith('.ts') ? '../../dist' : '../..'
-const PAGE_DIRECTORY = join(import.meta.dirname, DIST, 'sentinel/control/page/built')
-
 /** Closing the control plane also stops the samplers. */
 export function createSentinelControl(options: SentinelControlOptions): Control {
   const { log, look, access, metrics, sampler, room, secure = null } = options
@@ -39,10 +34,9 @@ export function createSentinelControl(options: SentinelControlOptions): Control 
     topology: () => shortTopology(look()),
     metrics: () => scrape(SECTIONS, look(), metrics.registry),
     api: async () => {
-      const [{ createApi }, { sentinelRoutes }, { default: files }] = await Promise.all([
+      const [{ createApi }, { sentinelRoutes }] = await Promise.all([
         import('../../shared/control/api.ts'),
         import('./api-routes.ts'),
-        import('@fastify/static'),
       ])
       return createApi({
         log,
@@ -50,9 +44,7 @@ export function createSentinelControl(options: SentinelControlOptions): Control 
         title: 'Holdfast sentinel',
         version: look().process.version,
         routes: app => sentinelRoutes(app, options),
-        more: async app => {
-          await app.register(files, { root: PAGE_DIRECTORY, prefix: PAGE_PATH })
-        },
+        more: app => servePage(app, 'sentinel'),
       })
     },
     secure,

@@ -29,6 +29,7 @@ import type { Subject } from '../info/subject.ts'
 import { serverTopology } from '../info/topology.ts'
 import { clientViews, hotKeysView, infoValues, latencyView, slowLogView, utf8 } from '../info/views.ts'
 import type { KnownSentinel } from '../replication/known-sentinels.ts'
+import { clusterRoute } from './cluster-route.ts'
 
 export interface ServerApi {
   access: Access
@@ -143,6 +144,8 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   first('/clients', like('client|list'), 'Connections, with the fields of CLIENT LIST.', object, clientViews)
   first('/slowlog', like('slowlog|get'), 'The slow log, the newest first.', SLOW_CALL, slowLogView)
   bigKeysRoute(app, look)
+  const { cluster } = look().context.node
+  if (cluster !== null) clusterRoute(app, cluster, look)
   // The log can quote any request, and whatever a script writes to it.
   eventRoutes(app, { events, access, config: like('monitor') })
   actionRoutes(app, internalClient, sentinels)

@@ -1,6 +1,7 @@
 /** The server's control plane: routes from shared/control/, INFO fields from server/info/. */
 import type { TlsOptions } from 'node:tls'
 import { type Control, createControl } from '../../shared/control/control.ts'
+import { servePage } from '../../shared/control/page-files.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -24,9 +25,12 @@ interface ServerControlOptions extends ServerApi {
 /** Closing the control plane also stops the samplers of the metrics. */
 export function createServerControl(options: ServerControlOptions): Control {
   const { log, look, access, metrics, room, secure = null } = options
+  // A cluster has no sentinels that could serve the page.
+  const hasPage = look().context.node.cluster !== null
   const control = createControl({
     log,
     access,
+    ...(hasPage && { page: 'The topology page: the shards, their slots and nodes.' }),
     // A process that responds is live, even while loading: killing it would only make it load again.
     health: () => {
       const { loading, shuttingDown } = look().server
@@ -48,6 +52,7 @@ export function createServerControl(options: ServerControlOptions): Control {
         title: 'Holdfast server',
         version,
         routes: app => serverRoutes(app, options),
+        ...(hasPage && { more: app => servePage(app, 'server') }),
       })
     },
     secure,

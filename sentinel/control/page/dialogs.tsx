@@ -11,14 +11,14 @@ const tokenIn = (form: HTMLFormElement): string => String(new FormData(form).get
 function TokenField() {
   return (
     <label>
-      Token <small>the value of control-token in the sentinel's configuration</small>
+      Token <small>the value of control-token in its configuration</small>
       <input name="token" type="password" autoComplete="off" required />
     </label>
   )
 }
 
-/** Shown instead of the page while the sentinel requires a token. */
-export function AskToken({ why, onGiven }: { why: string; onGiven: () => void }) {
+/** Shown instead of the page while the sentinel or node requires a token. */
+export function AskToken({ who, why, onGiven }: { who: string; why: string; onGiven: () => void }) {
   const given = (event: Submitted): void => {
     event.preventDefault()
     keepToken(tokenIn(event.currentTarget))
@@ -26,7 +26,7 @@ export function AskToken({ why, onGiven }: { why: string; onGiven: () => void })
   }
   return (
     <form class="panel ask" onSubmit={given}>
-      <h2>This sentinel wants a token</h2>
+      <h2>This {who} wants a token</h2>
       <p>{why}.</p>
       <TokenField />
       <button type="submit">Show the topology</button>

@@ -6,14 +6,11 @@ import { type Told, told } from './event-words.ts'
 import { nothingPlotted, type Plotted, withPoints } from './history.ts'
 import { bytes, short, timeOfDay } from './numbers.ts'
 import { Plot } from './plot.tsx'
-import { type Latest, QuorumWrites, Sentinels, Servers, Sign } from './servers.tsx'
-import { askSeries, askSyncSets, askTopology, followEvents, Refused } from './source.ts'
+import { type Latest, QuorumWrites, Sentinels, Servers } from './servers.tsx'
+import { askSeries, askSyncSets, askTopology, followEvents, PERIOD_MS, Refused, STALE_MS } from './source.ts'
+import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
 import { type Master, type SyncSet, type Topology, verdictOf } from './topology.ts'
-
-const PERIOD_MS = 1000
-/** Without a reply for this many ms, the page warns that it may be out of date. */
-const STALE_MS = 5000
 
 interface Seen {
   topology: Topology | null
@@ -106,14 +103,17 @@ function Page() {
           {stale ? ` · no answer since ${timeOfDay(new Date(at))}` : ''}
         </small>
       </header>
-      {locked !== '' && <AskToken why={locked} onGiven={look} />}
+      {locked !== '' && <AskToken who="sentinel" why={locked} onGiven={look} />}
       {locked === '' && topology === null && <p class="panel">Asking the sentinel …</p>}
       {locked === '' && topology !== null && master === undefined && (
         <p class="panel">This sentinel watches no master. SENTINEL MONITOR gives it one.</p>
       )}
       {locked === '' && master !== undefined && (
         <main class={stale ? 'stale' : ''}>
-          <Summary master={master} set={sets.get(master.name)} tilt={topology!.tilt} stale={stale} />
+          <Summary
+            verdict={stale ? SILENT : verdictOf(master, topology!.tilt, sets.get(master.name))}
+            name={master.name}
+          />
           <View
             master={master}
             set={sets.get(master.name)}
@@ -130,30 +130,11 @@ function Page() {
   )
 }
 
-interface SummaryGiven {
-  master: Master
-  set: SyncSet | undefined
-  tilt: boolean
-  stale: boolean
-}
-
-function Summary({ master, set, tilt, stale }: SummaryGiven) {
-  const verdict = stale
-    ? { level: 'bad' as const, title: 'This sentinel does not answer', detail: 'What you see below is old.' }
-    : verdictOf(master, tilt, set)
-  useEffect(() => {
-    document.title = `${verdict.level === 'good' ? '' : '⚠ '}${verdict.title} · ${master.name}`
-  })
-  return (
-    <section class={`summary ${verdict.level}`} role="status">
-      <Sign level={verdict.level} />
-      <div>
-        <h1>{verdict.title}</h1>
-        <p>{verdict.detail}</p>
-      </div>
-    </section>
-  )
-}
+const SILENT = {
+  level: 'bad',
+  title: 'This sentinel does not answer',
+  detail: 'What you see below is old.',
+} as const
 
 interface ViewGiven {
   master: Master
@@ -187,7 +168,10 @@ function View({ master, set, plotted, latest, events, own, onFailOver }: ViewGiv
         />
       </div>
       <div class="below">
-        <Timeline events={about} />
+        <Timeline
+          events={about}
+          note={about.length === 0 ? 'none since this sentinel started' : 'as this sentinel saw them'}
+        />
         <Sentinels master={master} own={own} />
       </div>
     </>

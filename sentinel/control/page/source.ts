@@ -1,15 +1,20 @@
 /** Fetches the data of the page: queries with the token, and the stream of events. */
+import type { Cluster } from './cluster.ts'
 import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
 import { shortenPods } from './pod-names.ts'
 import type { SyncSet, Topology } from './topology.ts'
+
+export const PERIOD_MS = 1000
+/** Without a reply for this many ms, a page warns that it may be out of date. */
+export const STALE_MS = 5000
 
 const API = '../api/v1'
 const PATIENCE_MS = 4000
 const RETRY_MS = 1000
 const KEY = 'control-token'
 
-/** The sentinel refused the request; contains its error text. */
+/** The process refused the request; contains its error text. */
 export class Refused extends Error {
   readonly status: number
 
@@ -52,6 +57,8 @@ async function ask<Answer>(path: string, options: RequestInit = {}): Promise<Ans
 }
 
 export const askTopology = (): Promise<Topology> => ask('/topology')
+
+export const askCluster = (): Promise<Cluster> => ask('/cluster')
 
 export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-sets')
 

@@ -4,15 +4,12 @@ import { timeOfDay } from './numbers.ts'
 
 const SHOWN = 100
 
-export function Timeline({ events }: { events: readonly Told[] }) {
+export function Timeline({ events, note }: { events: readonly Told[]; note: string }) {
   const shown = events.slice(-SHOWN).reverse()
   return (
     <section class="panel timeline">
       <h2>
-        Events{' '}
-        <small>
-          {events.length === 0 ? 'none since this sentinel started' : 'as this sentinel saw them'}
-        </small>
+        Events <small>{note}</small>
       </h2>
       <ol aria-label="Events, the newest first">
         {shown.map(({ id, at, text, tone, raw, switched }) => (
