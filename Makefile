@@ -33,8 +33,9 @@ test: $(INSTALLED) ## every check and test; installs the real servers to compare
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts
 
-up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no]
+up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no] [SHARDS=3]
 	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" \
+	  $(if $(SHARDS),--shards "$(SHARDS)") $(if $(BUS_PORT),--bus-port "$(BUS_PORT)") \
 	  $(if $(QUORUM_WRITES),--quorum-writes "$(QUORUM_WRITES)") $(if $(filter yes,$(ACCEPT_LOSS)),--accept-loss)
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
@@ -50,7 +51,7 @@ sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=
 
 lab: dist ## real faults, beside Valkey: make lab [FAULTS=16] [SYSTEMS="quorum:200 async valkey"]; see docs/contributing.md
 	@exec $(BIN)/node test/lab/main.ts --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
-	  --down-after="$(DOWN_AFTER)" --jobs="$(JOBS)" --rounds="$(ROUNDS)" --logs="$(LOGS)"
+	  --down-after="$(DOWN_AFTER)" --jobs="$(JOBS)" --rounds="$(ROUNDS)" --kills="$(KILLS)" --logs="$(LOGS)"
 
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/soak-snapshot.ts $(MINUTES)

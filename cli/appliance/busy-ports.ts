@@ -7,6 +7,7 @@ export async function busyPorts(nodes: Node[]): Promise<string[]> {
   const wanted = nodes.flatMap(node => [
     { port: node.port, who: node.name },
     { port: node.controlPort, who: `the control plane of ${node.name}` },
+    ...(node.busPort === undefined ? [] : [{ port: node.busPort, who: `the cluster bus of ${node.name}` }]),
   ])
   const busy: string[] = []
   for (const { port, who } of wanted) {

@@ -15,11 +15,12 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { readEdited, systemReason } from '../../shared/io/config-files.ts'
 import { Mistake } from '../mistake.ts'
-import { host, type Layout, layout, type Node } from './layout.ts'
+import { count } from '../tools/output.ts'
+import { busSetting, host, type Layout, layout, mostShards, type Node } from './layout.ts'
 import { commandFor, setting, USUAL, type Words } from './wording.ts'
 
 /** The title of the supervisor's process. */
@@ -34,63 +35,115 @@ export function resolveDirectory(data: string, words: Words): string {
   throw new Mistake(`${words.names.data} is empty: it must name a directory, for example ${example}.`)
 }
 
+const SHARDS_FILE = 'shards'
+
+/** The shards of an earlier run in this directory: 0 with sentinels, undefined without such a run. */
+export function keptShards(dataDirectory: string): number | undefined {
+  const path = join(dataDirectory, SHARDS_FILE)
+  if (!existsSync(path)) {
+    return layout(USUAL, dataDirectory).nodes.some(node => existsSync(node.configPath)) ? 0 : undefined
+  }
+  const shards = Number(trim(readEdited(path)))
+  if (Number.isInteger(shards) && shards >= 1 && shards <= mostShards) return shards
+  throw new Mistake(`${path} must hold the number of shards that the cluster was first started with.`)
+}
+
+/** The names and files of the nodes of an earlier run; their ports are not those of that run. */
+export function keptLayout(dataDirectory: string): Layout {
+  return layout({ ...USUAL, shards: keptShards(dataDirectory) ?? 0 }, dataDirectory)
+}
+
 /** The first ports of an earlier run in this directory. */
-export function keptPorts(dataDirectory: string): Record<'port' | 'sentinelPort', number | undefined> {
-  const { nodes } = layout(0, 0, dataDirectory)
+export function keptPorts(
+  dataDirectory: string,
+): Record<'port' | 'sentinelPort' | 'busPort', number | undefined> {
+  const { nodes } = keptLayout(dataDirectory)
   // The first node may have lost its directory.
-  const first = (kind: Node['kind']): number | undefined =>
+  const first = (kind: Node['kind'], directive = 'port'): number | undefined =>
     nodes
       .filter(node => node.kind === kind)
-      .map(({ configPath }, index) => keptPort(configPath) && keptPort(configPath)! - index)
+      .map(
+        ({ configPath }, index) =>
+          keptPort(configPath, directive) && keptPort(configPath, directive)! - index,
+      )
       .find(port => port !== undefined)
-  return { port: first('server'), sentinelPort: first('sentinel') }
+  return {
+    port: first('server'),
+    sentinelPort: first('sentinel'),
+    busPort: first('server', 'cluster-port') || undefined,
+  }
 }
 
 /** `quorum-writes` of an earlier run in this directory, for a server that has lost its configuration. */
 export function keptMode(dataDirectory: string): string | undefined {
-  const modes = layout(0, 0, dataDirectory)
+  const modes = keptLayout(dataDirectory)
     .nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
     .map(({ configPath }) => /^quorum-writes[ \t]+(\w+)/m.exec(readEdited(configPath))?.[1] ?? 'no')
   return modes.find(mode => mode !== 'no') ?? modes[0]
 }
 
-/** The sentinels' ports of the appliance that runs in the default directory here; else the default ports. */
-export function localSentinelPorts(): number[] {
-  let first = USUAL.sentinelPort
+/** The ports of the appliance that runs in the default directory here: its sentinels', or its cluster's. */
+function localPorts(kind: Node['kind']): number[] {
   try {
-    const plan = layout(0, 0, resolve(USUAL.data))
-    if (plan.nodes.some(nodePid)) first = keptPorts(plan.dataDirectory).sentinelPort || first
+    const { nodes, shards, dataDirectory } = keptLayout(resolve(USUAL.data))
+    if (shards > 0 !== (kind === 'server') || !nodes.some(nodePid)) return []
+    const first = keptPorts(dataDirectory)[kind === 'server' ? 'port' : 'sentinelPort']
+    return first ? nodes.filter(node => node.kind === kind).map((_, at) => first + at) : []
   } catch (error) {
     // A directory of that name may be anybody's.
-    if ((error as NodeJS.ErrnoException).errno === undefined) throw error
+    if ((error as NodeJS.ErrnoException).errno === undefined && !(error instanceof Mistake)) throw error
+    return []
   }
+}
+
+/** The default ports, unless an appliance with others runs in the default directory here. */
+export function localSentinelPorts(): number[] {
+  const [first = USUAL.sentinelPort] = localPorts('sentinel')
   return [first, first + 1, first + 2]
 }
 
-/** @returns an error text when the directory belongs to an appliance on other ports, else undefined */
+/** Empty unless a cluster runs in the default directory here. */
+export function localClusterNodes(): { host: string; port: number }[] {
+  return localPorts('server').map(port => ({ host, port }))
+}
+
+/** @returns an error text when the directory belongs to another kind of appliance or to other ports */
 export function keptConfigProblem(
-  { nodes, dataDirectory }: Layout,
+  { nodes, shards, dataDirectory }: Layout,
   data: string,
   words: Words,
 ): string | undefined {
-  const other = nodes.find(({ configPath, port }) => ![port, undefined].includes(keptPort(configPath)))
-  if (other === undefined) return undefined
-  const { port, sentinelPort } = keptPorts(dataDirectory)
+  const had = keptShards(dataDirectory) ?? shards
+  const kept = keptPorts(dataDirectory)
+  const { port, sentinelPort = had > 0 ? USUAL.sentinelPort : undefined } = kept
+  const busPort = busSetting(port ?? 0, kept.busPort ?? 0)
   const again =
     port === undefined || sentinelPort === undefined
       ? 'use the ports of that run again'
-      : `run ${commandFor(words, 'up', { port, sentinelPort, data })}`
-  return (
-    `${other.configPath} was written for port ${keptPort(other.configPath)}, not ${other.port}: ${again}, ` +
-    `choose another directory with ${setting(words, 'data', '...')}, ` +
+      : `run ${commandFor(words, 'up', { port, sentinelPort, busPort, shards: had, data })}`
+  const ways =
+    `${again}, choose another directory with ${setting(words, 'data', '...')}, ` +
     `or remove ${dataDirectory} to start afresh.`
-  )
+  const kindOf = (n: number) =>
+    n === 0 ? 'an appliance with sentinels' : `a cluster of ${count(n, 'shard')}`
+  if (had !== shards) return `${data} holds ${kindOf(had)}, not ${kindOf(shards)}: ${ways}`
+  for (const node of nodes) {
+    for (const [directive, wanted] of [
+      ['port', node.port],
+      ['cluster-port', node.busPort],
+    ] as const) {
+      const written = keptPort(node.configPath, directive)
+      if (wanted === undefined || written === undefined || written === wanted) continue
+      return `${node.configPath} was written for ${directive} ${written}, not ${wanted}: ${ways}`
+    }
+  }
+  return undefined
 }
 
-/** The port in a configuration file from an earlier run; undefined when there is none. */
-function keptPort(configPath: string): number | undefined {
+/** A port in a configuration file from an earlier run; undefined when there is no such file. */
+function keptPort(configPath: string, directive: string): number | undefined {
   if (!existsSync(configPath)) return undefined
-  return Number(/^port[ \t]+(\d+)[ \t]*$/m.exec(readEdited(configPath))?.[1] ?? 0)
+  return Number(new RegExp(`^${directive}[ \\t]+(\\d+)[ \\t]*$`, 'm').exec(readEdited(configPath))?.[1] ?? 0)
 }
 
 /** @returns an error text when the data directory is not a directory or not writable, else undefined */
@@ -116,14 +169,15 @@ function makeDirectory(path: string): void {
 }
 
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */
-export function writeFirstConfigs({ nodes }: Layout): void {
+export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): void {
+  if (shards > 0) writeFileSync(join(dataDirectory, SHARDS_FILE), `${shards}\n`)
   for (const { directory, configPath, firstConfig } of nodes) {
     makeDirectory(directory)
     if (!existsSync(configPath)) writeFileSync(configPath, firstConfig)
   }
 }
 
-/** The link to a sentinel's topology page, with the token from its configuration. */
+/** The link to a node's topology page, with the token from its configuration. */
 export function pageLink({ configPath, controlPort }: Node): string {
   const token = /^control-token "?([^" \t-\r]+)/m.exec(readEdited(configPath))?.[1]
   return `http://${host}:${controlPort}/ui/${token === undefined ? '' : `#token=${token}`}`

@@ -1,15 +1,14 @@
 /* `holdfast down`: stops the supervisor, or else the nodes that it has left behind. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
-import { nodePid, orphans, removePid, resolveDirectory, supervisorPid } from './directory.ts'
-import { layout } from './layout.ts'
+import { keptLayout, nodePid, orphans, removePid, resolveDirectory, supervisorPid } from './directory.ts'
 import type { Words } from './wording.ts'
 
 /** Sentinels, replicas and the primary are stopped one after the other, and servers save their data first. */
 const stopPatienceMs = 400_000
 
 export async function down(data: string, words: Words): Promise<void> {
-  const plan = layout(0, 0, resolveDirectory(data, words))
+  const plan = keptLayout(resolveDirectory(data, words))
   const running = supervisorPid(plan)
   if (running) {
     process.kill(running, 'SIGTERM')

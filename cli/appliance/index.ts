@@ -5,6 +5,8 @@ import { holdfastWords, makeWords, USUAL } from './wording.ts'
 interface Options {
   readonly port?: string
   readonly sentinelPort?: string
+  readonly shards?: string
+  readonly busPort?: string
   readonly data: string
   readonly quorumWrites?: string
   readonly acceptLoss?: boolean
@@ -26,11 +28,16 @@ export function addAppliance(program: Command): void {
       )
   const wordsOf = ({ fromMake }: Options) => (fromMake ? makeWords : holdfastWords)
   const firstOf = (what: string, port: number) =>
-    `the first of the three ${what}' ports (default: that of the last run, else ${port})`
+    `the first of the ${what}' ports (default: that of the last run, else ${port})`
 
-  declare('up', 'run a primary, two replicas and three sentinels on loopback')
+  declare('up', 'run a primary, two replicas and three sentinels on loopback, or a cluster')
     .option('-p, --port <port>', firstOf('servers', USUAL.port))
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
+    .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
+    .option(
+      '--bus-port <port>',
+      "the first of a cluster's bus ports (default: as in the last run, else 10000 above --port)",
+    )
     .option(
       '--quorum-writes <mode>',
       'receipt, fsync, optional or no (default: that of the last run, else receipt)',

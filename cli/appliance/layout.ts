@@ -1,6 +1,6 @@
 /*
- * The nodes of `holdfast up`: three servers and three sentinels on loopback, with their ports, files and
- * initial configuration.
+ * The nodes of `holdfast up`: three servers and three sentinels on loopback, or three servers for each shard
+ * of a cluster, with their ports, files and initial configuration.
  */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
@@ -14,14 +14,23 @@ export const masterName = 'mymaster'
 /** The control plane of a node uses this much higher a port: 6379 -> 9379, 26379 -> 29379. */
 const controlOffset = 3000
 
+/** As in Redis. */
+const busOffset = 10_000
+
 const nodesPerKind = 3
+
+/** Three processes each are as many as one machine should run. */
+export const mostShards = 16
 
 export interface Node {
   kind: 'server' | 'sentinel'
-  /** `server-1` ... `sentinel-3`. */
+  /** `server-1` ... `sentinel-3`; in a cluster `node-1` and so on. */
   name: string
   port: number
   controlPort: number
+  /** Only in a cluster. The shards count from 1. */
+  busPort?: number
+  shard?: number
   /** Working directory, below the data directory. */
   directory: string
   configPath: string
@@ -35,57 +44,90 @@ export interface Layout {
   dataDirectory: string
   /** Contains the pid of the supervisor while it runs. */
   pidPath: string
+  /** 0 with sentinels. */
+  shards: number
   nodes: Node[]
 }
 
 /** @param mode `quorum-writes` in the first configuration */
-export function layout(
-  firstPort: number,
-  firstSentinelPort: number,
-  dataDirectory: string,
-  mode = 'no',
-): Layout {
-  const nodes: Node[] = []
+export function layout(settings: Omit<Settings, 'data'>, dataDirectory: string, mode = 'no'): Layout {
+  const { port: firstPort, sentinelPort, shards } = settings
   const token = randomBytes(9).toString('base64url')
-  for (const kind of ['server', 'sentinel'] as const) {
-    const configOf = kind === 'server' ? serverConfig : sentinelConfig
-    for (let at = 0; at < nodesPerKind; at++) {
-      const name = `${kind}-${at + 1}`
-      const directory = join(dataDirectory, name)
-      const port = (kind === 'server' ? firstPort : firstSentinelPort) + at
-      nodes.push({
-        kind,
-        name,
-        port,
-        controlPort: port + controlOffset,
-        directory,
-        configPath: join(directory, kind === 'server' ? 'redis.conf' : 'sentinel.conf'),
-        logPath: join(directory, 'log'),
-        pidPath: join(directory, 'pid'),
-        firstConfig: configOf(port, firstPort, mode) + controlConfig(port, token),
-      })
+  const nodeOf = (kind: Node['kind'], name: string, port: number, config: string): Node => {
+    const directory = join(dataDirectory, name)
+    return {
+      kind,
+      name,
+      port,
+      controlPort: port + controlOffset,
+      directory,
+      configPath: join(directory, kind === 'server' ? 'redis.conf' : 'sentinel.conf'),
+      logPath: join(directory, 'log'),
+      pidPath: join(directory, 'pid'),
+      firstConfig: config + controlConfig(port, token),
     }
   }
-  return { dataDirectory, pidPath: join(dataDirectory, 'appliance.pid'), nodes }
+  const nodes: Node[] = []
+  for (let at = 0; at < nodesPerKind * Math.max(1, shards); at++) {
+    const port = firstPort + at
+    if (shards > 0) {
+      const busPort = (settings.busPort || firstPort + busOffset) + at
+      const node = nodeOf('server', `node-${at + 1}`, port, serverConfig(port, mode, clusterLines(busPort)))
+      nodes.push({ ...node, busPort, shard: Math.floor(at / nodesPerKind) + 1 })
+    } else {
+      const follows = at === 0 ? [] : [`replicaof ${host} ${firstPort}`]
+      nodes.push(nodeOf('server', `server-${at + 1}`, port, serverConfig(port, mode, follows)))
+    }
+  }
+  for (let at = 0; shards === 0 && at < nodesPerKind; at++) {
+    const port = sentinelPort + at
+    nodes.push(nodeOf('sentinel', `sentinel-${at + 1}`, port, sentinelConfig(port, firstPort)))
+  }
+  return { dataDirectory, pidPath: join(dataDirectory, 'appliance.pid'), shards, nodes }
 }
 
-/** @returns an error text when the two base ports cannot be used together, else undefined */
+/** The setting for a first bus port; 0 for the usual one. */
+export function busSetting(port: number, busPort: number): number {
+  return busPort === port + busOffset ? 0 : busPort
+}
+
+/** @returns an error text when the base ports cannot be used together, else undefined */
 export function portProblem(settings: Settings, words: Words): string | undefined {
-  const highest = 65535 - controlOffset - nodesPerKind + 1
-  for (const name of ['port', 'sentinelPort'] as const) {
-    const port = settings[name]
-    if (!Number.isInteger(port) || port < 1 || port > highest) {
-      return `${words.names[name]} must be a number from 1 to ${highest}.`
+  const { port, shards, busPort } = settings
+  const last = 65535 - nodesPerKind * Math.max(1, shards) + 1
+  const second = shards > 0 ? 'busPort' : 'sentinelPort'
+  const hasUsualBus = shards > 0 && busPort === 0
+  const highest = {
+    port: last - (hasUsualBus ? busOffset : controlOffset),
+    sentinelPort: last - controlOffset,
+    busPort: last,
+  }
+  for (const name of hasUsualBus ? (['port'] as const) : (['port', second] as const)) {
+    const value = settings[name]
+    if (!Number.isInteger(value) || value < 1 || value > highest[name]) {
+      return `${words.names[name]} must be a number from 1 to ${highest[name]}.`
     }
   }
-  const { port, sentinelPort } = settings
-  const ports = layout(port, sentinelPort, '').nodes.flatMap(node => [node.port, node.controlPort])
+  const ports = layout(settings, '').nodes.flatMap(node =>
+    [node.port, node.controlPort, node.busPort ?? []].flat(),
+  )
   if (new Set(ports).size === ports.length) return undefined
-  const both = `${setting(words, 'port', port)} and ${setting(words, 'sentinelPort', sentinelPort)}`
+  const both = `${setting(words, 'port', port)} and ${setting(words, second, settings[second])}`
   return `${both} share ports; choose them further apart.`
 }
 
-function serverConfig(port: number, primaryPort: number, mode: string): string {
+function clusterLines(busPort: number): string[] {
+  return [
+    'cluster-enabled yes',
+    `cluster-port ${busPort}`,
+    '# On one machine two seconds of silence are death; across a network one would wait longer.',
+    'cluster-node-timeout 2000',
+    '# The nodes stay in their shards.',
+    'cluster-allow-replica-migration no',
+  ]
+}
+
+function serverConfig(port: number, mode: string, more: readonly string[]): string {
   const lines = [
     '# Written by the first `holdfast up` and kept from then on: failovers rewrite it.',
     `bind ${host}`,
@@ -97,8 +139,8 @@ function serverConfig(port: number, primaryPort: number, mode: string): string {
     `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',
     'repl-diskless-sync-delay 0',
+    ...more,
   ]
-  if (port !== primaryPort) lines.push(`replicaof ${host} ${primaryPort}`)
   return `${lines.join('\n')}\n`
 }
 

@@ -3,14 +3,8 @@
  * that of any deployment, because their state files count for more than their configuration.
  */
 import { Mistake } from '../mistake.ts'
-import { readTarget } from '../tools/connect/target.ts'
-import { acceptLoss } from '../tools/quorum/accept-loss.ts'
-import { switchMode } from '../tools/quorum/switch-mode.ts'
-import { host, masterName } from './layout.ts'
 import type { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, type Words } from './wording.ts'
-
-const waitSeconds = 60
 
 interface Wishes {
   readonly quorumWrites?: string
@@ -24,16 +18,15 @@ export async function startInMode(
   settings: Settings,
   words: Words,
 ): Promise<void> {
-  const target = () => readTarget(`${host}:${settings.sentinelPort}`, { name: masterName }, 'sentinel')
   const mode = wishes.quorumWrites
   let whyNot = await supervisor.start()
   if (supervisor.halted) {
     if (!wishes.acceptLoss) throw new Mistake(explainHalt(settings, words))
-    await acceptLoss(target(), null, waitSeconds)
+    await supervisor.observer.acceptLoss()
     whyNot = await supervisor.settle()
   }
   if (whyNot === undefined && mode !== undefined && mode !== supervisor.mode) {
-    await switchMode(target(), mode, waitSeconds)
+    await supervisor.observer.switchMode(mode)
     whyNot = await supervisor.settle()
   }
   if (whyNot !== undefined) throw new Mistake(whyNot)

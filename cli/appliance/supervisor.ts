@@ -2,15 +2,18 @@
  * Runs the appliance in the foreground: starts the nodes, waits until they are healthy, reports what happens
  * to them, restarts those that die, and stops everything in order.
  *
- * It never repairs anything itself. Promotion is the task of the sentinels; the supervisor acts like an init
- * system, and waits before a restart so that a node returns after the failover has ended.
+ * Promotion is the task of the sentinels or the cluster; the supervisor acts like an init system, and waits
+ * before a restart so that a node returns after the failover has ended.
  */
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/config-files.ts'
-import { askSentinel, askServer, health, Probe, type SentinelView } from './health.ts'
+import { ClusterObserver } from './cluster-observer.ts'
+import { askServer, Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
+import type { Observer } from './observer.ts'
+import { SentinelObserver } from './sentinel-observer.ts'
 
 const healthyWithinMs = 60_000
 const pollMs = 100
@@ -26,23 +29,28 @@ export class Supervisor {
   mode = 'no'
   /** The sync set cannot elect a leader until a loss is accepted. */
   halted = false
+  readonly observer: Observer
   private haltedFor = 0
   private readonly processes: NodeProcess[]
   private readonly probes: Probe[]
   private readonly restarts = new Set<NodeJS.Timeout>()
   private readonly returning = new Set<Node>()
-  private stopping = false
+  private readonly ending = new AbortController()
   private failedStart: string | undefined
-  private primary: Node | undefined
-  private primaryDiedAtMs: number | undefined
-  /** The last state reported by each sentinel that replies. */
-  private readonly views = new Map<Node, SentinelView>()
   private readonly answeredAtMs = new Map<Node, number>()
   private readonly silent = new Set<Node>()
 
-  constructor({ nodes }: Layout) {
+  constructor(plan: Layout) {
+    const { nodes } = plan
+    const tell = (what: string) => this.tell(what)
     this.processes = nodes.map(node => new NodeProcess(node))
     this.probes = nodes.map(node => new Probe(node))
+    this.observer =
+      plan.shards > 0 ? new ClusterObserver(plan, tell) : new SentinelObserver(this.probes, tell)
+  }
+
+  private get stopping(): boolean {
+    return this.ending.signal.aborted
   }
 
   /**
@@ -52,10 +60,11 @@ export class Supervisor {
    */
   async start(): Promise<string | undefined> {
     const limit = performance.now() + healthyWithinMs
-    const why =
-      (await this.startNodes('server', limit, () => this.silentServers())) ??
-      (await this.startNodes('sentinel', limit, () => this.problems()))
-    return why ?? this.supervise()
+    const why = await this.startNodes('server', limit, () => this.silentServers())
+    if (why !== undefined || this.stopping) return why
+    await this.observer.prepare(this.ending.signal)
+    const later = performance.now() + healthyWithinMs
+    return (await this.startNodes('sentinel', later, () => this.problems())) ?? this.supervise()
   }
 
   /** Waits until the nodes are healthy after a change; returns like `start`. */
@@ -106,12 +115,9 @@ export class Supervisor {
   }
 
   private async problems(): Promise<string[]> {
-    const { problems, primary, syncSet } = await health(this.probes)
-    this.primary = primary
-    this.mode = syncSet?.mode ?? 'no'
-    // Accepting the loss needs the sentinels.
-    const stuck = syncSet?.state === 'halted' && !problems.some(text => text.endsWith('does not answer'))
-    this.haltedFor = stuck ? this.haltedFor + 1 : 0
+    const { problems, mode, isHalted } = await this.observer.examine()
+    this.mode = mode
+    this.haltedFor = isHalted ? this.haltedFor + 1 : 0
     this.halted = this.haltedFor >= haltedLooks
     return problems
   }
@@ -119,7 +125,7 @@ export class Supervisor {
   /** One line per node. */
   endpoints(): string[][] {
     return this.processes.map(({ node, pid }) => [
-      node.kind === 'sentinel' ? 'sentinel' : node === this.primary ? 'primary' : 'replica',
+      node.kind === 'sentinel' ? 'sentinel' : this.observer.isPrimary(node) ? 'primary' : 'replica',
       `${host}:${node.port}`,
       String(pid),
       `http://${host}:${node.controlPort}`,
@@ -128,7 +134,7 @@ export class Supervisor {
   }
 
   get primaryProcess(): NodeProcess | undefined {
-    return this.processes.find(process => process.node === this.primary)
+    return this.processes.find(({ node }) => this.observer.isPrimary(node))
   }
 
   /** Reports failovers, and nodes that stop and resume replying, until stop() is called. */
@@ -141,13 +147,7 @@ export class Supervisor {
     const { node } = probe
     this.answeredAtMs.set(node, performance.now())
     while (!this.stopping) {
-      if (node.kind === 'sentinel') {
-        const view = await askSentinel(probe)
-        if (view === undefined) this.views.delete(node)
-        else this.views.set(node, view)
-        this.sawPrimary()
-      }
-      this.heard(node, this.views.has(node) || (await probe.answers()))
+      this.heard(node, await this.observer.look(probe, this.returning.has(node)))
       await this.greetReturning(probe)
       await sleep(pollMs)
     }
@@ -165,22 +165,21 @@ export class Supervisor {
       this.silent.delete(node)
     } else if (now - (this.answeredAtMs.get(node) ?? now) > silenceMs && !this.silent.has(node)) {
       this.silent.add(node)
-      const role = node === this.primary ? ', the primary,' : ''
-      this.tell(`${node.name}${role} does not answer, though its process ${process.pid} is there`)
+      this.tell(`${this.titleOf(node)} does not answer, though its process ${process.pid} is there`)
     }
   }
 
   /**
-   * Stops the sentinels first, so that they do not detect a failure; and the primary last, so that replicas
+   * Stops the sentinels first, so that they do not detect a failure; and primaries last, so that replicas
    * have all data.
    */
   async stop(): Promise<void> {
     if (this.stopping) return
-    this.stopping = true
+    this.ending.abort()
     for (const restart of this.restarts) clearTimeout(restart)
     for (const probe of this.probes) probe.close()
     const rank = (process: NodeProcess) =>
-      process.node.kind === 'sentinel' ? 0 : process.node === this.primary ? 2 : 1
+      process.node.kind === 'sentinel' ? 0 : this.observer.isPrimary(process.node) ? 2 : 1
     for (const turn of [0, 1, 2]) {
       await Promise.all(
         this.processes.filter(process => rank(process) === turn).map(process => process.stop()),
@@ -191,9 +190,8 @@ export class Supervisor {
   private died(process: NodeProcess, why: string): void {
     if (this.stopping) return
     const { node } = process
-    if (node === this.primary) this.primaryDiedAtMs = performance.now()
-    const role = node === this.primary ? ', the primary,' : ''
-    this.tell(`${node.name}${role} ${why}; it is started again in ${restartDelayMs / 1000} s`)
+    this.observer.died(node)
+    this.tell(`${this.titleOf(node)} ${why}; it is started again in ${restartDelayMs / 1000} s`)
     const restart = setTimeout(() => {
       this.restarts.delete(restart)
       if (!existsSync(node.configPath)) {
@@ -214,45 +212,21 @@ export class Supervisor {
     this.restarts.add(restart)
   }
 
-  /**
-   * The primary is the one that most sentinels report at the newest epoch; while fewer do, its failover may
-   * still fail.
-   */
-  private sawPrimary(): void {
-    const views = [...this.views.values()]
-    const newest = Math.max(...views.map(view => view.configEpoch))
-    const ports = views.filter(view => view.configEpoch === newest).map(view => view.primaryPort)
-    const sentinels = this.probes.filter(({ node }) => node.kind === 'sentinel').length
-    const port = ports.find(seen => ports.filter(other => other === seen).length > sentinels / 2)
-    if (port === undefined || port === this.primary?.port) return
-    const died = this.primaryDiedAtMs
-    const after = died === undefined ? '' : `, ${secondsSince(died)} s after the death of the last one`
-    this.primary = this.processes.find(({ node }) => node.port === port)?.node
-    this.primaryDiedAtMs = undefined
-    this.tell(
-      `the sentinels made ${this.primary?.name ?? 'a stranger'} (${host}:${port}) the primary${after}`,
-    )
-  }
-
   private async greetReturning(probe: Probe): Promise<void> {
     const { node } = probe
-    if (!this.returning.has(node)) return
-    if (node.kind === 'server') {
-      const view = await askServer(probe)
-      if (!view?.linkUp || (view.role === 'primary' && node !== this.primary)) return
-      this.tell(`${node.name} is back as a ${view.role}`)
-    } else {
-      if (this.views.get(node)?.primaryPort !== this.primary?.port) return
-      this.tell(`${node.name} is back`)
-    }
+    const greeting = this.returning.has(node) ? await this.observer.greeting(probe) : undefined
+    if (greeting === undefined) return
+    this.tell(`${node.name} ${greeting}`)
     this.returning.delete(node)
+  }
+
+  /** As the subject of a sentence. */
+  private titleOf(node: Node): string {
+    if (!this.observer.isPrimary(node)) return node.name
+    return `${node.name}, the primary${node.shard === undefined ? '' : ` of shard ${node.shard}`},`
   }
 
   private tell(what: string): void {
     if (!this.stopping) console.log(`${new Date().toISOString().slice(11, 23)}  ${what}`)
   }
-}
-
-function secondsSince(startMs: number): string {
-  return ((performance.now() - startMs) / 1000).toFixed(1)
 }

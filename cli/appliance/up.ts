@@ -6,12 +6,14 @@ import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
+import { count } from '../tools/output.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
   directoryProblem,
   keptConfigProblem,
   keptMode,
   keptPorts,
+  keptShards,
   orphans,
   pageLink,
   removePid,
@@ -21,7 +23,7 @@ import {
   writeFirstConfigs,
   writePid,
 } from './directory.ts'
-import { host, type Layout, layout, masterName, portProblem } from './layout.ts'
+import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
@@ -32,6 +34,8 @@ const starterPollMs = 500
 interface Given {
   readonly port?: string
   readonly sentinelPort?: string
+  readonly shards?: string
+  readonly busPort?: string
   readonly data: string
   readonly quorumWrites?: string
   readonly acceptLoss?: boolean
@@ -39,14 +43,12 @@ interface Given {
 
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
+  const settings = settingsOf(given, dataDirectory, words)
   const mode = given.quorumWrites ?? 'receipt'
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
-  const kept = keptPorts(dataDirectory)
-  const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
-  const settings = { port: portOf('port'), sentinelPort: portOf('sentinelPort'), data: given.data }
-  const plan = layout(settings.port, settings.sentinelPort, dataDirectory, keptMode(dataDirectory) ?? mode)
+  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode)
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 
@@ -61,7 +63,10 @@ export async function up(given: Given, words: Words): Promise<void> {
   }
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
-      if (!stopped) console.log('\nStopping: sentinels, replicas, primary.')
+      if (!stopped)
+        console.log(
+          `\nStopping: ${plan.shards > 0 ? 'replicas, primaries' : 'sentinels, replicas, primary'}.`,
+        )
       void stop()
     })
   }
@@ -69,7 +74,9 @@ export async function up(given: Given, words: Words): Promise<void> {
   process.stdout.on('error', () => {})
   stopWithStarter(stop, words.program === 'make')
 
-  console.log('Starting three servers and three sentinels ...')
+  const what =
+    plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
+  console.log(`Starting ${what} ...`)
   const failure = await attempt(startInMode(supervisor, given, settings, words))
   if (failure instanceof Mistake && !stopped) {
     await stop()
@@ -81,6 +88,33 @@ export async function up(given: Given, words: Words): Promise<void> {
   }
   await stop()
   console.log('Stopped.')
+}
+
+/** What is not given is as in the last run, or else as usual. */
+function settingsOf(given: Given, dataDirectory: string, words: Words): Settings {
+  if (
+    given.shards !== undefined &&
+    !(/^[1-9]\d?$/.test(given.shards) && Number(given.shards) <= mostShards)
+  ) {
+    throw new Mistake(`${words.names.shards} must be a number from 1 to ${mostShards}.`)
+  }
+  const shards = Number(given.shards ?? keptShards(dataDirectory) ?? 0)
+  // make always passes a port for the sentinels.
+  const isUsual = words.program === 'make' && Number(given.sentinelPort) === USUAL.sentinelPort
+  if (shards > 0 && given.sentinelPort !== undefined && !isUsual) {
+    const cluster = given.shards === undefined ? `${given.data} holds a cluster, which` : 'A cluster'
+    throw new Mistake(`${cluster} has no sentinels: leave out ${words.names.sentinelPort}.`)
+  }
+  if (shards === 0 && given.busPort !== undefined) {
+    throw new Mistake(`Only a cluster has a bus: ${words.names.busPort} needs ${words.names.shards}.`)
+  }
+  const kept = keptPorts(dataDirectory)
+  const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
+  const port = portOf('port')
+  // A 0 that was typed is no port.
+  const busPort =
+    given.busPort !== undefined && portOf('busPort') === 0 ? -1 : busSetting(port, portOf('busPort'))
+  return { port, sentinelPort: portOf('sentinelPort'), shards, busPort, data: given.data }
 }
 
 /** @returns why the appliance cannot start, or undefined */
@@ -98,6 +132,8 @@ async function obstacle(plan: Layout, settings: Settings, words: Words): Promise
   const elsewhere = commandFor(words, 'up', {
     port: 7001,
     sentinelPort: 27001,
+    shards: plan.shards,
+    busPort: USUAL.busPort,
     data: otherDirectory(plan, data),
   })
   const hint = orphans(plan.nodes).length
@@ -131,21 +167,33 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
   const header = ['ROLE', 'ADDRESS', 'PID', 'CONTROL PLANE', 'LOG']
   const rows = supervisor.endpoints().map(row => row.with(4, fromHere(row[4] ?? '')))
-  printTable([header, ...rows])
+  const shardCells = ['SHARD', ...plan.nodes.map(({ shard }) => `${shard}`)]
+  printTable([header, ...rows].map((row, at) => (plan.shards > 0 ? [shardCells[at]!, ...row] : row)))
   const primary = supervisor.primaryProcess
-  const watching = plan.nodes.filter(node => node.kind === 'sentinel')
-  const sentinels = watching.map(node => node.port)
+  const sentinels = plan.nodes.filter(node => node.kind === 'sentinel')
+  const first = sentinels[0] ?? plan.nodes[0]!
   console.log(`\n${describeMode(supervisor.mode, words)}`)
-  console.log(`\nOpen the dashboard: ${pageLink(watching[0]!)}`)
-  if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${settings.sentinelPort}`)
   console.log(
-    `\nTry it: ${words.client} -p ${primary?.node.port} set greeting hello, then kill -9 ${primary?.pid} ` +
-      'and watch here how the sentinels promote a replica and the dead node returns as one.',
+    `\nOpen the dashboard: ${pageLink(sentinels[0] ?? plan.nodes.findLast(node => node !== primary?.node)!)}`,
   )
+  if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${first.port}`)
+  const [client, promotion, clients] =
+    plan.shards > 0
+      ? [
+          `${words.client} -c`,
+          'a replica takes over',
+          `Cluster clients start from any node, such as ${host}:${first.port}`,
+        ]
+      : [
+          words.client,
+          'the sentinels promote a replica',
+          `Clients ask the sentinels on ${sentinels.map(({ port }) => port).join(', ')} for ${masterName}`,
+        ]
   console.log(
-    `Clients ask the sentinels on ${sentinels.join(', ')} for ${masterName}; ` +
-      `Ctrl-C here, or ${down} elsewhere, stops everything.\n`,
+    `\nTry it: ${client} -p ${primary?.node.port} set greeting hello, then kill -9 ${primary?.pid} ` +
+      `and watch here how ${promotion} and the dead node returns as one.`,
   )
+  console.log(`${clients}; Ctrl-C here, or ${down} elsewhere, stops everything.\n`)
 }
 
 /** As it is typed here; a path that leads out of this directory stays whole. */

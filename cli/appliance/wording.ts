@@ -4,9 +4,13 @@ export interface Settings {
   readonly port: number
   readonly sentinelPort: number
   readonly data: string
+  /** 0 with sentinels. */
+  readonly shards: number
+  /** Of a cluster; 0 for 10,000 above `port`. */
+  readonly busPort: number
 }
 
-export const USUAL: Settings = { port: 6379, sentinelPort: 26379, data: 'data' }
+export const USUAL: Settings = { port: 6379, sentinelPort: 26379, data: 'data', shards: 0, busPort: 0 }
 
 export interface Words {
   readonly program: 'holdfast' | 'make'
@@ -20,7 +24,14 @@ export interface Words {
 
 export const holdfastWords: Words = {
   program: 'holdfast',
-  names: { port: '--port', sentinelPort: '--sentinel-port', data: '--data', quorumWrites: '--quorum-writes' },
+  names: {
+    port: '--port',
+    sentinelPort: '--sentinel-port',
+    data: '--data',
+    shards: '--shards',
+    busPort: '--bus-port',
+    quorumWrites: '--quorum-writes',
+  },
   acceptLoss: '--accept-loss',
   separator: ' ',
   client: 'holdfast cli',
@@ -28,7 +39,14 @@ export const holdfastWords: Words = {
 
 export const makeWords: Words = {
   program: 'make',
-  names: { port: 'PORT', sentinelPort: 'SENTINEL_PORT', data: 'DATA', quorumWrites: 'QUORUM_WRITES' },
+  names: {
+    port: 'PORT',
+    sentinelPort: 'SENTINEL_PORT',
+    data: 'DATA',
+    shards: 'SHARDS',
+    busPort: 'BUS_PORT',
+    quorumWrites: 'QUORUM_WRITES',
+  },
   acceptLoss: 'ACCEPT_LOSS=yes',
   separator: '=',
   client: 'redis-cli',
@@ -47,7 +65,9 @@ export function setting(
 
 /** The command that starts or stops an appliance, with all settings that differ from the usual ones. */
 export function commandFor(words: Words, verb: 'up' | 'down', settings: Settings): string {
-  const names = verb === 'up' ? (['port', 'sentinelPort', 'data'] as const) : (['data'] as const)
+  const ofUp =
+    settings.shards > 0 ? (['shards', 'port', 'busPort'] as const) : (['port', 'sentinelPort'] as const)
+  const names = [...(verb === 'up' ? ofUp : []), 'data'] as const
   const unusual = names.filter(name => settings[name] !== USUAL[name])
   return [words.program, verb, ...unusual.map(name => setting(words, name, settings[name]))].join(' ')
 }

@@ -2,7 +2,7 @@
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from '../tools/connect/address.ts'
 import { readTarget } from '../tools/connect/target.ts'
-import { attempt } from '../tools/failure.ts'
+import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
@@ -10,6 +10,7 @@ import { addReplica, addShard, create } from './grow.ts'
 import { LiveCluster } from './live-cluster.ts'
 import { placeNodes } from './plan.ts'
 import { clusterProblems } from './problems.ts'
+import { acceptShardLoss, switchClusterMode } from './quorum-writes.ts'
 import { clusterReport, describeCluster } from './report.ts'
 import { planOf, rebalance, reshard } from './reshard.ts'
 import { failOver, removeNodes } from './shrink.ts'
@@ -202,13 +203,22 @@ export function rebalanceCluster(argument: string, flags: RebalanceFlags): Promi
   })
 }
 
-export function promote(argument: string, flags: Flags): Promise<undefined> {
+export function promote(argument: string, flags: Flags & { acceptLoss?: boolean }): Promise<undefined> {
   return operate(argument, flags, async cluster => {
     const [address, ...more] = cluster.target.addresses as [Address]
     if (more.length > 0) throw new Mistake('Name one replica.')
     await cluster.readServing()
-    await failOver(cluster, await cluster.ask({ address }, 'CLUSTER', 'MYID'))
+    const id = await cluster.ask<string>({ address }, 'CLUSTER', 'MYID')
+    await (flags.acceptLoss ? acceptShardLoss : failOver)(cluster, id)
   })
+}
+
+export async function quorumWrites(mode: string, argument: string, flags: Flags): Promise<number> {
+  let isSaved = true
+  await operate(argument, flags, async cluster => {
+    isSaved = await switchClusterMode(cluster, mode, flags.wait)
+  })
+  return isSaved ? exitCodes.ok : exitCodes.problems
 }
 
 export function fix(argument: string, flags: Flags): Promise<undefined> {

@@ -7,6 +7,7 @@ import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
 import { evenSlots } from './plan.ts'
+import { lackOfLeader, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
 import {
   type Answer,
   type ClusterView,
@@ -56,6 +57,10 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
       throw new Mistake(`${node.where} has the slots ${slotsText(own)} already; ${remedy}.`)
     }
   }
+  if (!isDivided) refuseMixedModes(nodes)
+  for (const [shard, node] of primaries.entries()) {
+    if (node.line.slots.length === 0) await refuseSmallShard(cluster, node, groups[shard]!.length)
+  }
   for (const [at, node] of nodes.entries()) {
     // Equal epochs would be told apart too, but one by one.
     const isBlank = node.answer.lines.length === 1 && node.line.configEpoch === 0n
@@ -70,7 +75,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
   await Promise.all(
     groups.flatMap((group, shard) => group.map(node => follow(cluster, node, primaries[shard]!))),
   )
-  await untilJoined(cluster, nodes)
+  await untilJoined(cluster, nodes, true)
 }
 
 /**
@@ -89,10 +94,19 @@ export async function addShard(cluster: LiveCluster, addresses: readonly Address
     if (shard.primary.id === node.id && shard.slots.length === 0) continue
     throw new Mistake(`${node.where} belongs to the shard of ${shard.primary.where}; remove it first.`)
   }
-  if (primary.line.slots.length === 0) await copyFunctions(cluster, view.shards[0]!.primary, primary)
+  const isNew = primary.line.slots.length === 0
+  const model =
+    view.shards.find(shard => heardFrom(shard.primary) !== null)?.primary ?? view.shards[0]!.primary
+  if (isNew) {
+    if (model.answer instanceof Mistake) throw model.answer
+    refuseMixedModes([model, ...nodes])
+    await refuseSmallShard(cluster, primary, nodes.length)
+  }
   await join(cluster, view, nodes)
   await Promise.all(nodes.map(node => follow(cluster, node, primary)))
-  await untilJoined(cluster, nodes)
+  await untilJoined(cluster, nodes, true)
+  // With quorum writes it takes none before it has its replicas.
+  if (isNew) await copyFunctions(cluster, model, primary)
   return primary.id
 }
 
@@ -112,7 +126,7 @@ export async function addReplica(cluster: LiveCluster, address: Address, memberI
   }
   await join(cluster, view, [node])
   await follow(cluster, node, primary)
-  await untilJoined(cluster, [node])
+  await untilJoined(cluster, [node], false)
 }
 
 async function questionAll(cluster: LiveCluster, addresses: readonly Address[]): Promise<Named[]> {
@@ -205,8 +219,15 @@ function unmet(node: NodeView, other: NodeView): Pending {
   return { lacks: `${node.where} has not met ${other.where}; ${needs}` }
 }
 
-/** Waits until all that answer know these nodes in their roles, and the replicas among them have the data. */
-async function untilJoined(cluster: LiveCluster, joining: readonly Named[]): Promise<void> {
+/**
+ * Waits until all that answer know these nodes in their roles, and the replicas among them have the data.
+ * @param areShards whether they are whole shards, which must take writes then
+ */
+async function untilJoined(
+  cluster: LiveCluster,
+  joining: readonly Named[],
+  areShards: boolean,
+): Promise<void> {
   await cluster.untilView(view => {
     for (const named of joining) {
       const node = view.nodes.find(({ id }) => id === named.id)
@@ -218,6 +239,8 @@ async function untilJoined(cluster: LiveCluster, joining: readonly Named[]): Pro
         const signs = [info.loading, info.master_sync_in_progress, primary.rdb_bgsave_in_progress]
         return { lacks: `${node.where} has no link to its primary; see its log`, isBusy: signs.includes('1') }
       }
+      const unled = areShards && info.role === 'master' ? lackOfLeader(node) : null
+      if (unled !== null) return unled
       if (clusterInfo.cluster_state !== 'ok') return { lacks: `${node.where} says that the cluster is down` }
     }
     const [dissenter] = [...dissentersOnMembers(view), ...dissentersOnSlots(view)]

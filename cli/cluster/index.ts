@@ -1,5 +1,6 @@
 /* `holdfast cluster` and its subcommands. Their code is loaded when one runs. */
-import { type Command, InvalidArgumentError } from 'commander'
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addLoginFlags, seconds, wholeNumber } from '../tools/flags.ts'
 import { addStatusFlags, run, tool } from '../tools/subcommand.ts'
 
@@ -50,7 +51,15 @@ export function addCluster(program: Command): void {
     .action((target, flags) => run(async () => (await commands()).rebalanceCluster(target, flags)))
   change('failover', 'make a replica the primary of its shard, without losing writes')
     .argument('<replica>', 'host:port or a URL')
+    .option(
+      '--accept-loss',
+      'when quorum writes of its shard have stopped: go on with the latest data that is left',
+    )
     .action((target, flags) => run(async () => (await commands()).promote(target, flags)))
+  change('quorum-writes', 'switch quorum writes on or off in every shard, while it serves')
+    .addArgument(new Argument('<mode>', 'the value of quorum-writes').choices(QUORUM_MODES))
+    .argument('<cluster>', CLUSTER)
+    .action((mode, target, flags) => run(async () => (await commands()).quorumWrites(mode, target, flags)))
   change('fix', 'finish the moves of slots that an interrupted reshard has left open')
     .argument('<cluster>', CLUSTER)
     .action((target, flags) => run(async () => (await commands()).fix(target, flags)))

@@ -10,20 +10,23 @@ import {
   warning,
 } from '../tools/status/problem.ts'
 import { ofReplica, ofServer } from '../tools/status/problems.ts'
+import { ofQuorumWrites } from '../tools/status/quorum-problems.ts'
 import { openSlots } from './legacy-move.ts'
 import { infoOf, shardRow, suspectersOf } from './report.ts'
+import { hasQuorumWrites } from './sync-sets.ts'
 import {
   type ClusterView,
   dissentersOnMembers,
   dissentersOnSlots,
   heardFrom,
+  membersOf,
   type NodeView,
   type Shard,
   shardOf,
   slotsText,
 } from './view.ts'
 
-/** With fewer, the primaries that are left after a failure are no majority. */
+/** With fewer, the primaries that are left after a failure are no majority. A sync set needs no votes. */
 const SHARDS_FOR_FAILOVER = 3
 
 /** The critical ones come first. */
@@ -57,8 +60,8 @@ function* ofSlots(view: ClusterView): Problems {
     )
   }
   const voters = shards.filter(({ slots }) => slots.length > 0).length
-  if (voters > 0 && voters < SHARDS_FOR_FAILOVER) {
-    const text = `An automatic failover needs ${SHARDS_FOR_FAILOVER} shards; the cluster has ${voters}.`
+  if (voters > 0 && voters < SHARDS_FOR_FAILOVER && !nodes.some(hasQuorumWrites)) {
+    const text = `An automatic failover needs ${SHARDS_FOR_FAILOVER} shards, or quorum writes.`
     yield critical('too-few-shards', null, text)
   }
 }
@@ -74,10 +77,16 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
   }
   if (slots.length === 0) {
     const remedy = '"holdfast cluster add-shard" gives it some, and "remove-shard" removes it'
-    yield warning('no-slots', where, `The primary ${where} has no slots; ${remedy}.`)
+    if (!(answer instanceof Mistake))
+      yield warning('no-slots', where, `The primary ${where} has no slots; ${remedy}.`)
   } else if (!row.replicas.some(({ promotable }) => promotable)) {
     const why = replicas.length === 0 ? 'has no replica' : 'has no replica that can be promoted'
     yield critical('nobody-promotable', where, `The primary ${where} ${why}, so a failover would fail.`)
+  }
+  if (slots.length > 0) {
+    const alive = membersOf(shard).find(heardFrom) ?? primary
+    const accept = `holdfast cluster failover --accept-loss ${alive.where}`
+    yield* ofQuorumWrites({ servers: membersOf(shard).map(infoOf) }, row.quorumWrites, accept)
   }
   yield* ofServer(infoOf(primary), grave)
   for (const [at, replica] of replicas.entries()) {

@@ -5,6 +5,7 @@ import { attempt } from '../tools/failure.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { planDrain } from './plan.ts'
 import { reshard } from './reshard.ts'
+import { refuseSmallShard, untilSpared } from './sync-sets.ts'
 import {
   type ClusterView,
   dissentersOnMembers,
@@ -69,6 +70,12 @@ export async function removeNodes(cluster: LiveCluster, ids: readonly string[]):
   const headless = view.shards.filter(({ primary }) => leaves(primary))
   const ending = headless.filter(shard => membersOf(shard).every(leaves))
   refuseRemoval(view, headless, leaves)
+  for (const shard of view.shards.filter(each => !ending.includes(each))) {
+    const staying = membersOf(shard).filter(node => !leaves(node))
+    // To forget the dead takes nothing away.
+    if (membersOf(shard).filter(leaves).some(heardFrom))
+      await refuseSmallShard(cluster, shard.primary, staying.length)
+  }
   for (const { replicas } of headless.filter(shard => !ending.includes(shard))) {
     const staying = replicas.filter(node => !leaves(node))
     const linked = staying.find(node => heardFrom(node)?.info.master_link_status === 'up')
@@ -121,7 +128,12 @@ async function dismiss(cluster: LiveCluster, leaves: (node: NodeView) => boolean
   })
   const leaving = view.nodes.filter(leaves)
   const alive = leaving.filter(heardFrom).sort((a, b) => Number(!a.line.primary) - Number(!b.line.primary))
-  for (const node of alive) await cluster.ask(node, 'CLUSTER', 'RESET', 'SOFT')
+  for (const [at, node] of alive.entries()) {
+    const primary = shardOf(view, node.id)?.primary
+    if (primary !== undefined && !leaves(primary))
+      await untilSpared(cluster, primary.id, alive.slice(0, at + 1))
+    await cluster.ask(node, 'CLUSTER', 'RESET', 'SOFT')
+  }
   await cluster.untilView(async ({ nodes }) => {
     const knowing = nodes.filter(node => !leaves(node) && heardFrom(node) !== null)
     const asked = knowing.flatMap(node =>

@@ -112,11 +112,13 @@ export function dissentersOnSlots({ nodes, shards }: ClusterView): NodeView[] {
   })
 }
 
-/** The nodes that lack a node of the view, or have it in another role. */
+/** The nodes that lack a node that answers, or have it in another role. A dead one may stay unknown. */
 export function dissentersOnMembers({ nodes }: ClusterView): NodeView[] {
-  const roles = (lines: readonly NodeLine[]) => String(lines.map(line => `${line.id} ${line.primary}`).sort())
-  const agreed = roles(nodes.map(({ line }) => line))
-  return nodes.filter(node => heardFrom(node) !== null && roles(heardFrom(node)!.lines) !== agreed)
+  const heard = nodes.filter(heardFrom)
+  return heard.filter(node => {
+    const primaries = new Map(heardFrom(node)!.lines.map(({ id, primary }) => [id, primary]))
+    return heard.some(({ id, line }) => primaries.get(id) !== line.primary)
+  })
 }
 
 /** `slots` must be in ascending order. */

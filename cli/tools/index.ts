@@ -97,6 +97,7 @@ function addCli(program: Command): void {
     .helpOption('--help')
     .passThroughOptions()
     .option('-n, --db <number>', 'the database')
+    .option('-c, --follow-redirects', 'follow MOVED and ASK in a cluster')
     .option('-2, --resp2', 'speak RESP2 (the default, except with --json)')
     .option('-3, --resp3', 'speak RESP3')
     .option('-x, --stdin-argument', 'read the last argument from stdin')

@@ -1,5 +1,5 @@
 /** Finds the processes behind a target: the sentinels that answer, and the primary that they name. */
-import { localSentinelPorts } from '../../appliance/directory.ts'
+import { localClusterNodes, localSentinelPorts } from '../../appliance/directory.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SENTINEL_PORT, SERVER_PORT } from './address.ts'
@@ -90,6 +90,8 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   const [first, ...others] = target.addresses
   if (target.sentinels || others.length > 0) return askForPrimary(target)
   if (first === undefined) {
+    const [node] = direct ? localClusterNodes() : []
+    if (node !== undefined) return { address: node, through: null }
     const local = await attempt(askForPrimary(target))
     const isLocal = !(local instanceof Mistake) && addressText(local.address).startsWith(`${LOOPBACK}:`)
     return isLocal ? local : { address: { host: LOOPBACK, port: SERVER_PORT }, through: null }

@@ -17,6 +17,7 @@ interface CliFlags extends TargetFlags {
   readonly raw?: boolean
   readonly csv?: boolean
   readonly json?: boolean
+  readonly followRedirects?: boolean
   readonly resp2?: boolean
   readonly resp3?: boolean
   readonly stdinArgument?: boolean
@@ -45,6 +46,7 @@ export async function cli(given: string[], flags: CliFlags): Promise<number> {
   const client = new Client(readTarget(url, flags, 'server'), {
     format: flags.json ? json : flags.csv ? csv : isRaw ? raw : formatted,
     resp3: flags.resp3 ?? (flags.json === true && !flags.resp2),
+    followsRedirects: flags.followRedirects === true,
     patienceMs: (flags.timeout ?? Infinity) * 1000,
   })
   try {

@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { printable } from '../../../shared/bytes/printable.ts'
 import { Mistake } from '../../mistake.ts'
+import { type Address, parsePort } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { logIn, NoPassword } from '../connect/log-in.ts'
 import type { Target } from '../connect/target.ts'
@@ -18,6 +19,7 @@ import { formatted, raw } from './format.ts'
 interface ClientOptions {
   readonly format: (reply: Reply) => string
   readonly resp3: boolean
+  readonly followsRedirects: boolean
   /** The longest wait for a reply; Infinity for no limit. */
   readonly patienceMs: number
 }
@@ -28,10 +30,14 @@ const PROSE = /^(info|lolwut|client (list|info)|memory (doctor|malloc-stats)|lat
 const ENDLESS = /^([ps]?subscribe|monitor)( |$)/
 const UNSUBSCRIBE = /^[ps]?unsubscribe( |$)/
 
+const REDIRECT = /^(MOVED|ASK) \d+ (.*):(\d{1,5})$/
+const REDIRECTS_MAX = 16
+
 export class Client {
   private readonly target: Target
   private readonly options: ClientOptions
   private wire: Wire | null = null
+  private address: Address | null = null
   private db: number
   /** The last AUTH and HELLO that succeeded. */
   private readonly greetings = new Map<string, Buffer[]>()
@@ -52,9 +58,12 @@ export class Client {
     )
   }
 
-  async connect(): Promise<Wire> {
+  /** @param named by a redirect */
+  async connect(named?: Address): Promise<Wire> {
     const { target, options } = this
-    const { address, through } = await locate(target, true)
+    const { address, through } =
+      named === undefined ? await locate(target, true) : { address: named, through: null }
+    this.address = address
     const wire = await Wire.open(address, target)
     this.wire = wire
     this.repliesAreOff = false
@@ -77,8 +86,8 @@ export class Client {
     return wire
   }
 
-  /** Returns false after an error reply. A command is never sent twice. */
-  async run(words: Buffer[]): Promise<boolean> {
+  /** Returns false after an error reply. A command is sent again only after a redirect. */
+  async run(words: Buffer[], redirects = 0): Promise<boolean> {
     const wire = this.wire?.isOpen ? this.wire : await this.reconnect()
     const command = lowerCase(
       words
@@ -94,6 +103,7 @@ export class Client {
       if (/^shutdown( |$)/.test(command) && reply.message.includes('was lost')) return true
       throw reply
     }
+    if (redirects < REDIRECTS_MAX && (await this.redirect(reply))) return this.run(words, redirects + 1)
     await this.show(reply, PROSE.test(command) && this.options.format === formatted ? raw : undefined)
     const isQueued = this.inTransaction
     this.follow(command, words, reply)
@@ -144,6 +154,18 @@ export class Client {
   close(): void {
     this.wire?.close()
     this.wire = null
+  }
+
+  /** Connects to the node that a reply names, if it should. A transaction cannot move. */
+  private async redirect(reply: Reply): Promise<boolean> {
+    const [, kind, named, port] = (reply.kind === 'error' && REDIRECT.exec(textOf(reply))) || []
+    if (kind === undefined || !this.options.followsRedirects || this.inTransaction) return false
+    // A node that does not know its endpoint leaves it out.
+    const host = named || (this.address !== null && 'host' in this.address ? this.address.host : '127.0.0.1')
+    this.close()
+    const wire = await this.connect({ host, port: parsePort(port!) })
+    if (kind === 'ASK') await wire.ask('ASKING')
+    return true
   }
 
   private async reconnect(): Promise<Wire> {

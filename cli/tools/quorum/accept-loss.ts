@@ -2,15 +2,19 @@
  * `holdfast failover --accept-loss`: makes the server with the latest data the primary of a sync set that can
  * elect none. It refuses whenever waiting would lose less.
  */
-import { byLatestData, summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
+import {
+  byLatestData,
+  type ServerInfo,
+  summarizeSyncSet,
+} from '../../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../../mistake.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { sentence } from '../failure.ts'
 import { warn } from '../output.ts'
-import { reportOf } from '../status/report.ts'
-import { answerOf, infosOf, isSameServer, type Survey } from '../status/survey.ts'
-import { awaitSurvey, surveyOne } from './deployment.ts'
+import { reportOf, type ServerRow } from '../status/report.ts'
+import { answerOf, infosOf, isSameServer } from '../status/survey.ts'
+import { awaitLook, surveyOne } from './deployment.ts'
 
 interface Choice {
   /** host:port */
@@ -20,22 +24,24 @@ interface Choice {
 }
 
 /**
+ * @param servers the primary comes first
  * @param wanted the user's choice, as the sentinels name it
  * @throws Mistake if no loss has to be accepted
  */
-function chooseSurvivor(survey: Survey, wanted: string | null): Choice {
-  const servers = infosOf(survey)
+export function chooseSurvivor(
+  name: string,
+  servers: readonly ServerInfo[],
+  rows: readonly ServerRow[],
+  wanted: string | null,
+): Choice {
   const set = summarizeSyncSet(servers)
   const ranked = byLatestData(servers)
   const refusal = (why: string) => new Mistake(`${why}, so nothing was changed.`)
-  if (set === null || ranked.length === 0)
-    throw refusal(`No server of ${survey.name} that answers has a sync set`)
+  if (set === null || ranked.length === 0) throw refusal(`No server of ${name} that answers has a sync set`)
   if (set.leader !== null) throw refusal(`${set.leader} leads the sync set, and there is no loss to accept`)
   const named = (wanted: string) => set.members.filter(({ state }) => state === wanted).map(m => m.address)
-  const { primary, replicas } = reportOf(survey)
-  const unseen = [primary, ...replicas].find(({ state }) => state === 'unknown')
-  if (unseen)
-    throw refusal(`${unseen.address} answers the sentinels but not this tool, and may have later data`)
+  const unseen = rows.find(({ state }) => state === 'unknown')
+  if (unseen) throw refusal(`${unseen.address} answers others but not this tool, and may have later data`)
   const loading = ranked.find(({ info }) => info!.loading === '1')
   if (loading) throw refusal(`${loading.address} is still loading its data`)
   if (named('intact').length >= set.needed) {
@@ -62,17 +68,22 @@ function chooseSurvivor(survey: Survey, wanted: string | null): Choice {
 /** Returns the new primary when the sentinels name it. */
 export async function acceptLoss(target: Target, wanted: string | null, seconds: number): Promise<string> {
   const survey = await surveyOne(target)
-  const { where, losses } = chooseSurvivor(survey, wanted)
+  const { name, primary, replicas } = reportOf(survey)
+  const { where, losses } = chooseSurvivor(name, infosOf(survey), [primary, ...replicas], wanted)
   const { address } = survey.servers.find(server => server.where === where)!
   await Session.with(address, 'server', target, session => session.ask('QUORUM', 'ACCEPT-LOSS'))
   for (const line of losses) warn(line)
-  const obstacle = await awaitSurvey(target, seconds, ({ servers, sentinels, newest }) => {
-    if (servers[0]!.where !== where) return `the sentinels still name ${servers[0]!.where}`
-    const info = answerOf(servers[0]!)
-    if (info?.quorum_state !== 'leader') return `it does not lead: ${info?.quorum_trouble ?? 'it is down'}`
-    const behind = sentinels.find(each => !isSameServer((answerOf(each) ?? newest).primary, newest.primary))
-    return behind === undefined ? null : `the sentinel ${behind.where} names another primary`
-  })
+  const obstacle = await awaitLook(
+    () => surveyOne(target),
+    seconds,
+    ({ servers, sentinels, newest }) => {
+      if (servers[0]!.where !== where) return `the sentinels still name ${servers[0]!.where}`
+      const info = answerOf(servers[0]!)
+      if (info?.quorum_state !== 'leader') return `it does not lead: ${info?.quorum_trouble ?? 'it is down'}`
+      const behind = sentinels.find(each => !isSameServer((answerOf(each) ?? newest).primary, newest.primary))
+      return behind === undefined ? null : `the sentinel ${behind.where} names another primary`
+    },
+  )
   if (obstacle !== null) throw new Mistake(sentence(`${where} has accepted the loss, but ${obstacle}`))
   return where
 }

@@ -14,15 +14,15 @@ export async function surveyOne(target: Target): Promise<Survey> {
   )
 }
 
-/** Surveys until `obstacleIn` finds none. Returns null, or the one that is left after `seconds`. */
-export async function awaitSurvey(
-  target: Target,
+/** Looks until `obstacleIn` finds none. Returns null, or the one that is left after `seconds`. */
+export async function awaitLook<Seen>(
+  look: () => Promise<Seen>,
   seconds: number,
-  obstacleIn: (survey: Survey) => string | null,
+  obstacleIn: (seen: Seen) => string | null,
 ): Promise<string | null> {
   const deadline = performance.now() + seconds * 1000
   for (;;) {
-    const obstacle = obstacleIn(await surveyOne(target))
+    const obstacle = obstacleIn(await look())
     if (obstacle === null || performance.now() > deadline) return obstacle
     await sleep(POLL_MS)
   }

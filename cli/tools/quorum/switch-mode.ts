@@ -9,7 +9,9 @@ import { attempt, exitCodes, sentence } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { print, warn } from '../output.ts'
 import { answerOf, type Survey } from '../status/survey.ts'
-import { awaitSurvey, surveyOne } from './deployment.ts'
+import { awaitLook, surveyOne } from './deployment.ts'
+
+type Servers = Survey['servers']
 
 interface SwitchFlags extends TargetFlags {
   /** Seconds. */
@@ -24,11 +26,25 @@ export async function quorumWrites(mode: string, argument: string | undefined, f
 
 /** `complete`: every server has the mode, also in its file. The others are named on stderr. */
 export async function switchMode(target: Target, mode: string, seconds: number) {
-  const { name, servers } = await surveyOne(target)
+  const { name } = await surveyOne(target)
+  const look = async () => (await surveyOne(target)).servers
+  return { name, complete: await switchServers(target, look, mode, seconds) }
+}
+
+/**
+ * The same for a primary and its replicas, however they are found; returns `complete`.
+ * @param look their INFO, the primary's first
+ */
+export async function switchServers(
+  target: Target,
+  look: () => Promise<Servers>,
+  mode: string,
+  seconds: number,
+): Promise<boolean> {
+  const servers = await look()
   const { address, where, answer: info } = servers[0]!
   if (info instanceof Mistake) throw new Mistake(`The primary does not answer. ${info.message}`)
-  if (info.role !== 'master')
-    throw new Mistake(`The sentinels name ${where}, but it is a replica; try again.`)
+  if (info.role !== 'master') throw new Mistake(`${where} has just become a replica; try again.`)
   if (info.quorum_mode === undefined) {
     throw new Mistake(
       `The primary ${where} is Redis, Valkey or an earlier Holdfast: it has no quorum writes.`,
@@ -41,7 +57,7 @@ export async function switchMode(target: Target, mode: string, seconds: number) 
       throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
   }
   await Session.with(address, 'server', target, setMode)
-  const obstacle = await awaitSurvey(target, seconds, survey => obstacleTo(mode, survey))
+  const obstacle = await awaitLook(look, seconds, now => obstacleTo(mode, now))
   if (obstacle !== null) throw new Mistake(sentence(`${where} has taken the mode ${mode}, but ${obstacle}`))
   let complete = true
   for (const server of servers) {
@@ -55,11 +71,11 @@ export async function switchMode(target: Target, mode: string, seconds: number) 
     warn(`${saved.message} Put "quorum-writes ${mode}" into the configuration of ${server.where}.`)
     complete = false
   }
-  return { name, complete }
+  return complete
 }
 
 /** Null when the primary keeps the mode, and its members that answer have heard of it. */
-function obstacleTo(mode: string, { servers }: Survey): string | null {
+function obstacleTo(mode: string, servers: Servers): string | null {
   const primary = answerOf(servers[0]!)
   if (primary === null) return 'the primary does not answer'
   if (primary.quorum_mode !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {

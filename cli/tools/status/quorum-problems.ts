@@ -3,9 +3,12 @@ import type { SyncSetSummary } from '../../../shared/replication/sync-set-summar
 import { critical, type Problems, warning } from './problem.ts'
 import { answerOf, type Survey } from './survey.ts'
 
-const ACCEPT = '"holdfast failover --accept-loss"'
-
-export function* ofQuorumWrites({ servers }: Survey, set: SyncSetSummary | null): Problems {
+/** @param accept the command that accepts a loss */
+export function* ofQuorumWrites(
+  { servers }: Pick<Survey, 'servers'>,
+  set: SyncSetSummary | null,
+  accept = 'holdfast failover --accept-loss',
+): Problems {
   if (set === null) return
   const { state, trouble, members, needed } = set
   const { where } = servers[0]!
@@ -22,11 +25,11 @@ export function* ofQuorumWrites({ servers }: Survey, set: SyncSetSummary | null)
     yield critical('stale-sync-set', where, `${what}, and do not follow it. ${remedy}.`)
   } else if (state === 'halted') {
     const what = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes`
-    yield critical('possible-loss', null, `${what}. ${ACCEPT} goes on with the latest data that is left.`)
+    yield critical('possible-loss', null, `${what}. "${accept}" goes on with the latest data that is left.`)
   } else {
     const down = named('down')
     const lacking = down.length > 0 && named('intact').length + named('loading').length < needed
-    const remedy = lacking ? ` Start ${down.join(', ')}; if that is impossible, run ${ACCEPT}.` : ''
+    const remedy = lacking ? ` Start ${down.join(', ')}; if that is impossible, run "${accept}".` : ''
     const why = trouble === null ? '' : `: ${trouble}`
     yield critical(
       'no-leader',

@@ -1,5 +1,6 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { localClusterNodes } from '../../appliance/directory.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
 import { type ClusterReport, clusterReport, describeCluster } from '../../cluster/report.ts'
@@ -39,8 +40,9 @@ const CLEAR_SCREEN = '\x1b[H\x1b[2J'
 
 export async function status(argument: string | undefined, flags: StatusFlags): Promise<number> {
   const target = readTarget(argument, flags, 'sentinel')
-  const cluster = new LiveCluster(target)
-  let isCluster = false
+  const local = target.addresses.length === 0 ? localClusterNodes() : []
+  const cluster = new LiveCluster({ ...target, addresses: [...target.addresses, ...local] })
+  let isCluster = local.length > 0
   return show(flags, async () => {
     if (isCluster) return judgeCluster(await attempt(cluster.read()), flags)
     const surveys = await attempt(surveyAll(target))

@@ -23,17 +23,20 @@ interface Options {
   env?: Record<string, string>
   /** Runs it on a terminal, where stderr is part of `out`. */
   terminal?: boolean
+  /** When it is ended. */
+  timeoutMs?: number
 }
 
 /** Input and output hold bytes, one per character. */
-export function launch(args: readonly (string | number)[], { input, env, terminal }: Options = {}) {
+export function launch(args: readonly (string | number)[], options: Options = {}) {
+  const { input, env, terminal, timeoutMs = 90_000 } = options
   const words = [node, program('cli'), ...args.map(String)]
   const onTerminal = ['script', '-qec', `stty cols 120; exec '${words.join("' '")}'`, '/dev/null']
   const [file, ...rest] = terminal ? onTerminal : words
   const child = spawn(file, rest, {
     cwd: directory,
     env: { PATH: process.env.PATH, HOLDFAST_TIMEOUT: '60', ...env },
-    timeout: 90_000,
+    timeout: timeoutMs,
   })
   const said = { out: '', err: '' }
   child.stdout.setEncoding('latin1').on('data', text => {

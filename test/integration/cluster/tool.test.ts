@@ -3,6 +3,10 @@
  * and BullMQ work on through a reshard and a kill.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { clusterProblems } from '../../../cli/cluster/problems.ts'
+import { membersOf, type Shard } from '../../../cli/cluster/view.ts'
+import { readTarget } from '../../../cli/tools/connect/target.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
 import { freePort } from '../../support/free-port.ts'
@@ -52,25 +56,16 @@ async function cluster(...args: string[]): Promise<string> {
 
 const refusal = (...args: string[]): Promise<string> => mistake('cluster', ...args, ...LOGIN)
 
-interface Row {
-  address: string
-  keys: number
-}
-
+/** Without a process, which would take most of a second. */
 async function status() {
-  const { code, out } = await holdfast('status', at[0]!, '--json', ...LOGIN)
-  const { shards, problems } = JSON.parse(out).cluster as {
-    shards: { slotCount: number; primary: Row; replicas: Row[] }[]
-    problems: { code: string }[]
-  }
-  const index = ({ address }: Row): number => at.indexOf(address)
+  const flags = { user: 'ops', password: 'secret', cacert: certificates.path('ca.crt'), timeout: 60 }
+  const live = new LiveCluster(readTarget(at[0], flags, 'server'))
+  const view = await live.read().finally(() => live.close())
+  const indexes = (shard: Shard) => membersOf(shard).map(({ where }) => at.indexOf(where))
   return {
-    code,
-    problems: problems.map(({ code }) => code),
+    problems: clusterProblems(view).map(({ code }) => code),
     /** The nodes by their index, the primary first, with the number of slots. */
-    shards: shards
-      .map(shard => `${[shard.primary, ...shard.replicas].map(index)}: ${shard.slotCount}`)
-      .sort(),
+    shards: view.shards.map(shard => `${indexes(shard)}: ${shard.slots.length}`).sort(),
   }
 }
 
@@ -88,7 +83,7 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
   const said = await cluster('create', ...six)
   expect(said).toContain(`${at[2]} gets the slots 10923-16383.\n`)
   expect(said).toMatch(/^cluster: healthy\n {2}5,461 slots: 0-5460\n {4}primary /m)
-  expect(await status()).toEqual({ code: 0, problems: [], shards: THREE })
+  expect(await status()).toEqual({ problems: [], shards: THREE })
   expect(await refusal('add-shard', at[0]!, at[6]!, at[3]!)).toContain(`belongs to the shard of ${at[0]}`)
   expect(await refusal('remove-shard', at[0]!, at[3]!)).toContain(`is a replica of ${at[0]}`)
   expect(await refusal('remove-node', at[0]!, ...six)).toContain('the last one cannot be removed')
@@ -134,7 +129,11 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
     }
   }
   await calmRound(clients)
-  expect(await status()).toMatchObject({ code: 2, problems: expect.arrayContaining(['nobody-promotable']) })
+  const checked = await holdfast('status', at[0]!, '--json', ...LOGIN)
+  expect(checked.code).toBe(2)
+  expect(JSON.parse(checked.out).cluster.problems).toContainEqual(
+    expect.objectContaining({ severity: 'critical', code: 'nobody-promotable', address: at[7] }),
+  )
 
   expect(await refusal('remove-shard', at[0]!, at[7]!)).toContain('start it, or remove it too')
   await cluster('remove-node', at[0]!, added!.id.slice(0, 8))

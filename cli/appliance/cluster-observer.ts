@@ -1,0 +1,193 @@
+/*
+ * The roles in an appliance that is a cluster. The first run forms it. Later runs only put nodes back that
+ * have lost their directories, so what `holdfast cluster` has changed meanwhile stays.
+ */
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { addReplica, create } from '../cluster/grow.ts'
+import { LiveCluster } from '../cluster/live-cluster.ts'
+import { clusterProblems } from '../cluster/problems.ts'
+import { acceptShardLoss, switchClusterMode } from '../cluster/quorum-writes.ts'
+import { shardRow } from '../cluster/report.ts'
+import { removeNodes } from '../cluster/shrink.ts'
+import { type ClusterView, heardFrom, type NodeView, type Shard, shardOf } from '../cluster/view.ts'
+import { Mistake } from '../mistake.ts'
+import { readTarget } from '../tools/connect/target.ts'
+import { attempt } from '../tools/failure.ts'
+import { askServer, type Probe } from './health.ts'
+import { host, type Layout, type Node } from './layout.ts'
+import { afterDeath, type Condition, type Observer, type Tell, WAIT_SECONDS } from './observer.ts'
+
+/** Problems that waiting does not cure, and with which the cluster serves. */
+const TOLERATED = ['too-few-shards', 'no-slots', 'open-slots', 'nobody-promotable', 'out-of-memory']
+
+/** A node gives a manual failover up after five seconds. */
+const FORCE_AGAIN_MS = 6000
+
+const addressOf = ({ port }: Node) => ({ host, port })
+
+export class ClusterObserver implements Observer {
+  private readonly nodes: Node[]
+  private readonly formedPath: string
+  private readonly tell: Tell
+  private readonly primaries = new Set<Node>()
+  /** Those that have been seen as replicas since they last were primaries. */
+  private readonly replicas = new Set<Node>()
+  /** By shard. */
+  private readonly diedAtMs = new Map<Node['shard'], number>()
+
+  constructor({ nodes, dataDirectory }: Layout, tell: Tell) {
+    this.nodes = nodes
+    this.formedPath = join(dataDirectory, 'formed')
+    this.tell = tell
+  }
+
+  private async use<T>(work: (cluster: LiveCluster) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const target = readTarget(this.nodes.map(({ port }) => `${host}:${port}`).join(), {}, 'server')
+    // A password in the environment is meant for other servers.
+    const logins = { url: undefined, server: undefined, sentinel: undefined }
+    const cluster = new LiveCluster({ ...target, logins, timeoutMs: target.patienceMs }, signal && { signal })
+    try {
+      return await work(cluster)
+    } finally {
+      cluster.close()
+    }
+  }
+
+  prepare(signal: AbortSignal): Promise<void> {
+    return this.use(async cluster => {
+      if (existsSync(this.formedPath)) return this.rejoin(cluster)
+      const shards = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
+      await create(
+        cluster,
+        shards.map(nodes => nodes.map(addressOf)),
+      )
+      writeFileSync(this.formedPath, '')
+    }, signal)
+  }
+
+  /** A node without its files has a new ID, and its former self is a ghost that never answers. */
+  private async rejoin(cluster: LiveCluster): Promise<void> {
+    const view = await cluster.read()
+    const isOurs = ({ line }: NodeView) => [0, ...this.nodes.map(({ port }) => port)].includes(line.tcpPort)
+    const ghosts = view.nodes.filter(node => node.answer instanceof Mistake && isOurs(node))
+    if (ghosts.length === 0) return
+    for (const node of this.nodes) {
+      const own = this.shardIn(view, node)
+      if (own !== undefined && own.slots.length > 0) continue
+      const siblings = this.nodes.filter(({ shard }) => shard === node.shard)
+      const shard = siblings.map(each => this.shardIn(view, each)).find(found => found?.slots.length)
+      if (shard === undefined) continue
+      const member = await untilLed(cluster, shard)
+      this.tell(`${node.name} has lost its files, and joins its shard as a replica`)
+      await addReplica(cluster, addressOf(node), member)
+    }
+    const lost = view.shards.find(
+      ({ primary, replicas, slots }) =>
+        slots.length > 0 && [primary, ...replicas].every(node => ghosts.includes(node)),
+    )
+    if (lost !== undefined) {
+      const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
+      throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
+    }
+    await removeNodes(
+      cluster,
+      ghosts.map(({ id }) => id),
+    )
+  }
+
+  private memberOf({ nodes }: ClusterView, { port }: Node): NodeView | undefined {
+    return nodes.find(node => node.where === `${host}:${port}` && heardFrom(node) !== null)
+  }
+
+  private shardIn(view: ClusterView, node: Node): Shard | undefined {
+    return shardOf(view, this.memberOf(view, node)?.id ?? '')
+  }
+
+  async examine(): Promise<Condition> {
+    const view = await attempt(this.use(cluster => cluster.read()))
+    if (view instanceof Mistake) return { problems: [view.message], mode: 'no', isHalted: false }
+    this.primaries.clear()
+    this.replicas.clear()
+    for (const node of this.nodes) {
+      const line = this.memberOf(view, node)?.line
+      if (line !== undefined) (line.primary === null ? this.primaries : this.replicas).add(node)
+    }
+    const own = [null, ...this.nodes.map(({ port }) => `${host}:${port}`)]
+    const problems = clusterProblems(view)
+      .filter(({ code, address }) => !TOLERATED.includes(code) && own.includes(address))
+      .map(({ message }) => message.replace(/\.$/, ''))
+    const sets = view.shards.map(shard => shardRow(view, shard).quorumWrites)
+    const modes = new Set(sets.map(set => set?.mode ?? 'no'))
+    return {
+      problems,
+      mode: [...modes].join(' and '),
+      isHalted: sets.some(set => set?.state === 'halted'),
+    }
+  }
+
+  /** A primary that returns takes itself for one until it hears of its successor. */
+  async look(probe: Probe, isReturning: boolean): Promise<boolean> {
+    const { node } = probe
+    const role = (await askServer(probe))?.role
+    if (role === 'primary' && !isReturning && this.replicas.delete(node)) {
+      for (const other of this.primaries) if (other.shard === node.shard) this.primaries.delete(other)
+      this.primaries.add(node)
+      const after = afterDeath(this.diedAtMs.get(node.shard))
+      this.diedAtMs.delete(node.shard)
+      this.tell(`${node.name} (${host}:${node.port}) is the primary of shard ${node.shard}${after}`)
+    } else if (role === 'replica') {
+      this.replicas.add(node)
+      this.primaries.delete(node)
+    }
+    return role !== undefined || probe.answers()
+  }
+
+  isPrimary(node: Node): boolean {
+    return this.primaries.has(node)
+  }
+
+  died(node: Node): void {
+    if (this.primaries.has(node)) this.diedAtMs.set(node.shard, performance.now())
+  }
+
+  async greeting(probe: Probe): Promise<string | undefined> {
+    const view = await askServer(probe)
+    if (!view?.linkUp) return undefined
+    // Nobody follows a primary that has been replaced.
+    if (view.role === 'primary' && !this.primaries.has(probe.node) && view.connectedReplicas === 0)
+      return undefined
+    return `is back as a ${view.role}`
+  }
+
+  acceptLoss(): Promise<unknown> {
+    return this.use(async cluster => {
+      const view = await cluster.read()
+      const halted = view.shards.filter(shard => shardRow(view, shard).quorumWrites?.state === 'halted')
+      for (const { primary } of halted) await acceptShardLoss(cluster, primary.id)
+    })
+  }
+
+  switchMode(mode: string): Promise<unknown> {
+    return this.use(cluster => switchClusterMode(cluster, mode, WAIT_SECONDS))
+  }
+}
+
+/**
+ * Waits until a shard's primary is alive, and returns its ID. Replicas that have not heard their primary
+ * since they started do not stand by themselves.
+ */
+async function untilLed(cluster: LiveCluster, { primary, replicas }: Shard): Promise<string> {
+  const offset = (node: NodeView): number => Number(heardFrom(node)?.info.master_repl_offset ?? -1)
+  const [best = primary] = replicas.toSorted((a, b) => offset(b) - offset(a))
+  let askedAt = Number.NEGATIVE_INFINITY
+  await cluster.untilView(async view => {
+    if (heardFrom(shardOf(view, best.id)?.primary ?? primary) !== null) return null
+    if (performance.now() - askedAt > FORCE_AGAIN_MS) {
+      askedAt = performance.now()
+      await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', 'FORCE'))
+    }
+    return { lacks: `${best.where} has not taken over from ${primary.where}, which has lost its files` }
+  })
+  return heardFrom(best) === null ? primary.id : best.id
+}

@@ -1,0 +1,40 @@
+/* What the supervisor knows of the roles of its nodes, with sentinels or in a cluster. */
+import type { Probe } from './health.ts'
+import type { Node } from './layout.ts'
+
+export interface Condition {
+  /** One phrase per problem; empty when everything is well. */
+  readonly problems: string[]
+  /** `quorum-writes`. */
+  readonly mode: string
+  /** A sync set cannot elect a leader until a loss is accepted, which is possible now. */
+  readonly isHalted: boolean
+}
+
+/** Reports an event. */
+export type Tell = (what: string) => void
+
+export interface Observer {
+  /** Called when all servers answer. */
+  prepare(signal: AbortSignal): Promise<void>
+  /** Asks all nodes. */
+  examine(): Promise<Condition>
+  /** Asks one node and tells of a new primary; returns whether the node has answered. */
+  look(probe: Probe, isReturning: boolean): Promise<boolean>
+  isPrimary(node: Node): boolean
+  died(node: Node): void
+  /** `is back as a replica` when a restarted node has found its place. */
+  greeting(probe: Probe): Promise<string | undefined>
+  /** Lets every halted sync set go on with its latest data. */
+  acceptLoss(): Promise<unknown>
+  switchMode(mode: string): Promise<unknown>
+}
+
+/** The longest wait for a change of the mode, or after an accepted loss. */
+export const WAIT_SECONDS = 60
+
+/** The end of the report of a failover. */
+export function afterDeath(diedAtMs: number | undefined): string {
+  if (diedAtMs === undefined) return ''
+  return `, ${((performance.now() - diedAtMs) / 1000).toFixed(1)} s after the death of the last one`
+}

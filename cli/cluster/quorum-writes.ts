@@ -1,0 +1,53 @@
+/** Quorum writes in a cluster, where each shard has a sync set of its own. */
+import { Mistake } from '../mistake.ts'
+import { warn } from '../tools/output.ts'
+import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
+import { switchServers } from '../tools/quorum/switch-mode.ts'
+import { answerOf } from '../tools/status/survey.ts'
+import type { LiveCluster } from './live-cluster.ts'
+import { infoOf, shardRow } from './report.ts'
+import { type ClusterView, heardFrom, membersOf, type Shard, shardOf } from './view.ts'
+
+function shardWith(view: ClusterView, id: string): Shard {
+  const shard = shardOf(view, id)
+  if (shard === undefined) throw new Mistake(`No shard of the cluster has the node ${id}.`)
+  return shard
+}
+
+/** Shard by shard. Returns whether every node has the mode, also in its file. */
+export async function switchClusterMode(
+  cluster: LiveCluster,
+  mode: string,
+  seconds: number,
+): Promise<boolean> {
+  let complete = true
+  for (const { primary } of (await cluster.readServing()).shards) {
+    const look = async () => membersOf(shardWith(await cluster.read(), primary.id)).map(infoOf)
+    if (!(await switchServers(cluster.target, look, mode, seconds))) complete = false
+  }
+  return complete
+}
+
+/**
+ * Lets a shard that can elect no leader go on with the latest data that is left.
+ * @param memberId any node of the shard
+ */
+export async function acceptShardLoss(cluster: LiveCluster, memberId: string): Promise<void> {
+  const view = await cluster.read()
+  const shard = shardWith(view, memberId)
+  const members = membersOf(shard)
+  const { primary, replicas } = shardRow(view, shard)
+  const servers = members.map(node => ({ address: node.where, info: answerOf(infoOf(node)) }))
+  const { where, losses } = chooseSurvivor('the shard', servers, [primary, ...replicas], null)
+  const survivor = members.find(node => node.where === where)!
+  await cluster.ask(survivor, 'QUORUM', 'ACCEPT-LOSS')
+  for (const line of losses) warn(line)
+  await cluster.untilView(now => {
+    const { primary } = shardWith(now, survivor.id)
+    const info = heardFrom(primary)?.info
+    if (info?.quorum_state === 'leader') return null
+    return {
+      lacks: `${where} has accepted the loss, but does not lead: ${info?.quorum_trouble ?? 'it is down'}`,
+    }
+  })
+}

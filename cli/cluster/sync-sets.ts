@@ -1,0 +1,68 @@
+/** What a shard with quorum writes needs when nodes come and go. */
+import { Mistake } from '../mistake.ts'
+import { linesOf, parsePairs } from '../tools/connect/fields.ts'
+import { attempt } from '../tools/failure.ts'
+import { count } from '../tools/output.ts'
+import type { LiveCluster, Pending } from './live-cluster.ts'
+import { heardFrom, type NodeView, shardOf } from './view.ts'
+
+/** The default of `quorum-min-servers`, for a user who may not ask. */
+const MIN_SERVERS = 3
+
+/** Also `no` for Redis and Valkey. */
+function modeOf(node: NodeView): string {
+  return heardFrom(node)?.info.quorum_mode ?? 'no'
+}
+
+export function hasQuorumWrites(node: NodeView): boolean {
+  return modeOf(node) !== 'no'
+}
+
+/** Slots move only between shards that both have the mode or both lack it. */
+export function refuseMixedModes(nodes: readonly NodeView[]): void {
+  const [on, off] = [true, false].map(wanted => nodes.find(node => hasQuorumWrites(node) === wanted))
+  if (on === undefined || off === undefined) return
+  throw new Mistake(
+    `${on.where} has "quorum-writes ${modeOf(on)}" and ${off.where} has not; all nodes need the same.`,
+  )
+}
+
+/** @param size the nodes that the shard of `primary` would have */
+export async function refuseSmallShard(cluster: LiveCluster, primary: NodeView, size: number): Promise<void> {
+  if (!hasQuorumWrites(primary)) return
+  const reply = await attempt(cluster.ask(primary, 'CONFIG', 'GET', 'quorum-min-servers'))
+  const least = Number(parsePairs(reply)['quorum-min-servers'] ?? MIN_SERVERS)
+  if (size >= least) return
+  const needs = `quorum writes need ${least} (quorum-min-servers)`
+  throw new Mistake(`The shard of ${primary.where} would have ${count(size, 'node')}, but ${needs}.`)
+}
+
+/** Null if the primary has no quorum writes, or leads a sync set. */
+export function lackOfLeader(primary: NodeView): Pending | null {
+  const info = heardFrom(primary)?.info
+  if (info?.quorum_state === undefined || info.quorum_state === 'leader') return null
+  return { lacks: `${primary.where} leads no sync set: ${info.quorum_trouble || info.quorum_state}` }
+}
+
+/**
+ * Waits until a shard's sync set has a majority without some nodes. The leader drops members that have left
+ * only after a while.
+ * @param gone as they were before they left; the last is about to leave
+ */
+export async function untilSpared(
+  cluster: LiveCluster,
+  primaryId: string,
+  gone: readonly NodeView[],
+): Promise<void> {
+  const ids = gone.map(node => heardFrom(node)?.info.quorum_member_id)
+  await cluster.untilView(view => {
+    const primary = shardOf(view, primaryId)?.primary
+    if (primary === undefined || !hasQuorumWrites(primary)) return null
+    const { info } = heardFrom(primary)!
+    const confirming = linesOf(info, /^quorum_member(\d+)$/).filter(
+      ([, { id, state }]) => (state === 'leader' || state === 'online') && !ids.includes(id),
+    )
+    if (confirming.length >= (Number(info.quorum_members_needed) || 0)) return null
+    return { lacks: `the sync set of ${primary.where} needs ${gone.at(-1)!.where} for its majority` }
+  })
+}

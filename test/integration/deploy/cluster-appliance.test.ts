@@ -1,0 +1,110 @@
+/* `make up SHARDS=2` as a new user runs it, with its page in a real browser. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { openBrowser } from '../../support/browser.ts'
+import { freePorts } from '../../support/free-port.ts'
+import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
+
+const root = join(import.meta.dirname, '../../..')
+const PATIENCE = { timeout: 120_000 }
+const port = await freePorts(6)
+const busPort = await freePorts(6)
+/** The default directory of the tools. */
+const data = join(directory, 'data')
+
+let running: ChildProcess | undefined
+let output = ''
+
+afterAll(() => holdfast('down'))
+
+async function up(child: ChildProcess): Promise<void> {
+  running = child
+  output = ''
+  for (const stream of [child.stdout, child.stderr]) stream?.on('data', chunk => (output += chunk))
+  await expect.poll(() => output.includes('stops everything') || child.exitCode !== null, PATIENCE).toBe(true)
+  expect(output).toContain('Cluster clients start from any node')
+}
+
+async function down(): Promise<void> {
+  const ended = once(running!, 'exit')
+  expect((await holdfast('down')).out).toBe('Stopped.\n')
+  expect((await ended)[0]).toBe(0)
+}
+
+function table() {
+  const rows = [...output.matchAll(/^(\d) +(primary|replica) +127\.0\.0\.1:(\d+) +(\d+) /gm)]
+  return rows.map(([, shard, role, port, pid], at) => ({ name: `node-${at + 1}`, shard, role, port, pid }))
+}
+
+test('mistakes are named before anything starts', async () => {
+  mkdirSync(join(directory, 'other/server-1'), { recursive: true })
+  writeFileSync(join(directory, 'other/server-1/redis.conf'), `port ${port}\n`)
+  const said = await Promise.all([
+    mistake('up', '--shards', '0'),
+    mistake('up', '--shards', '3', '--port', port, '--bus-port', port + 8),
+    mistake('up', '--shards', '3', '--data', 'other'),
+  ])
+  expect(said[0]).toBe('--shards must be a number from 1 to 16.\n')
+  expect(said[1]).toContain('share ports')
+  expect(said[2]).toContain('other holds an appliance with sentinels, not a cluster of 3 shards')
+})
+
+test('a cluster starts, heals itself, and goes on after a node has lost its files', {
+  timeout: 480_000,
+}, async () => {
+  const settings = ['SHARDS=2', `PORT=${port}`, `BUS_PORT=${busPort}`, `DATA=${data}`]
+  await up(spawn('make', ['up', ...settings], { cwd: root }))
+  expect(
+    table()
+      .map(({ shard }) => shard)
+      .join(''),
+  ).toBe('111222')
+  expect(output).toContain('Quorum writes (receipt)')
+  // The key is of the second shard.
+  await expect.poll(async () => (await holdfast('cli', '-c', 'set', 'a', 'hello')).out, PATIENCE).toBe('OK\n')
+
+  const browser = await openBrowser()
+  onTestFinished(() => browser.close())
+  const page = await browser.context.newPage()
+  const untilShown = (selector: string, text: string) =>
+    expect.poll(() => page.locator(selector).innerText(), PATIENCE).toContain(text)
+  page.setDefaultTimeout(PATIENCE.timeout)
+  await page.goto(/^Open the dashboard: (.*)$/m.exec(output)![1]!)
+  await untilShown('.summary', '2 shards and 6 nodes serve all slots')
+  await untilShown('.shard:first-child h2', '8,192 slots 0–8191')
+
+  // A busy machine may have changed the roles since the table was printed.
+  const address = await page.locator('.shard:first-child li').first().getAttribute('data-address')
+  const victim = table().find(row => address === `127.0.0.1:${row.port}`)!
+  process.kill(Number(victim.pid), 'SIGKILL')
+  await untilShown('.timeline', `has taken over from ${address}`)
+  await page.screenshot({ path: 'screenshots/cluster.png', fullPage: true })
+  await expect.poll(() => output, PATIENCE).toMatch(/node-[123] \(.*\) is the primary of shard 1/)
+  await expect.poll(() => output, PATIENCE).toContain(`${victim.name} is back as a replica`)
+  await page.close()
+  await down()
+
+  expect(await mistake('up', '--shards', '4')).toContain(
+    `data holds a cluster of 2 shards, not a cluster of 4 shards: run holdfast up --shards 2 --port ${port}`,
+  )
+  const lost = table().find(({ shard, role }) => shard === '2' && role === 'primary')!
+  rmSync(join(data, lost.name), { recursive: true })
+  await up(launch(['up'], { timeoutMs: 300_000 }).child)
+  expect(output).toContain(`${lost.name} has lost its files, and joins its shard as a replica`)
+  await expect.poll(async () => (await holdfast('cli', '-c', 'get', 'a')).out, PATIENCE).toBe('hello\n')
+  await expect
+    .poll(async () => (await holdfast('status')).out, PATIENCE)
+    .toMatch(/^cluster: healthy\n.* quorum writes receipt: serving/s)
+  const at = `127.0.0.1:${port}`
+  expect(await mistake('cluster', 'remove-node', at, at)).toContain(
+    'would have 2 nodes, but quorum writes need 3',
+  )
+  expect(await holdfast('cluster', 'quorum-writes', 'no', at)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('quorum writes off'),
+  })
+  await down()
+})
