@@ -1,7 +1,7 @@
 /*
- * `make lab`: takes real appliances in network namespaces through faults, then compares their throughput.
- * Exits with 1 if quorum writes lost a write or had two primaries, or if Holdfast did not recover; with 2 if
- * the lab cannot run. docs/contributing.md describes the variables and the results.
+ * `make lab`: takes real appliances in network namespaces through faults, then compares their throughput and
+ * the failovers of clusters. Exits with 1 if quorum writes lost a write or had two primaries, or if Holdfast
+ * did not recover; with 2 if the lab cannot run. docs/contributing.md describes the variables and results.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -10,9 +10,10 @@ import { join, resolve } from 'node:path'
 import { SingleBar } from 'cli-progress'
 import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
+import { compareClusterFailover } from './cluster-failover.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
-import { complaint, faultReport, passed, throughputReport } from './report.ts'
+import { clusterReport, complaint, faultReport, passed, throughputReport } from './report.ts'
 import { obstacle } from './sandbox.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
@@ -93,6 +94,15 @@ if (options.rounds > 0) {
     `\nTwo replicas, ${connections} connections, pipeline ${pipeline}, ${valueBytes} B values, ${machine()}\n`,
   )
   console.log(throughputReport(series))
+}
+
+if (options.kills > 0) {
+  const chosen = [...options.counts.keys()]
+  const kills = await withProgress('kills in clusters', options.kills * chosen.length, step =>
+    compareClusterFailover(chosen, options.kills, directory, step),
+  )
+  console.log(`\nClusters of three shards with two replicas each, ${machine()}\n`)
+  console.log(clusterReport(kills))
 }
 
 process.exitCode = passed(results) ? 0 : 1

@@ -7,6 +7,8 @@ import { systems } from './systems.ts'
 export interface Options extends Omit<Plan, 'directory'> {
   /** Rounds of the throughput comparison. */
   rounds: number
+  /** Kills of a cluster's primary, for each system. */
+  kills: number
   /** Where logs and journals are kept; without it they are kept only after a complaint. */
   logs: string | undefined
 }
@@ -28,7 +30,7 @@ function words(text: string | undefined, table: object): string[] {
 
 /** An empty value stands for the default, as make passes a variable that is not set. */
 export function parseOptions(args: string[]): Options {
-  const names = ['systems', 'faults', 'kinds', 'down-after', 'jobs', 'rounds', 'logs']
+  const names = ['systems', 'faults', 'kinds', 'down-after', 'jobs', 'rounds', 'kills', 'logs']
   const options = Object.fromEntries(names.map(name => [name, { type: 'string' as const }]))
   const given = parseArgs({ args, options }).values
   const each = integer('FAULTS', given.faults || '16', 0, 100_000)
@@ -43,6 +45,7 @@ export function parseOptions(args: string[]): Options {
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer('ROUNDS', given.rounds || '5', 0, 1000),
+    kills: integer('KILLS', given.kills || '9', 0, 1000),
     logs: given.logs || undefined,
   }
 }

@@ -2,6 +2,7 @@
 import { median } from '../benchmark/table.ts'
 import type { Result } from './campaign.ts'
 import { libraries } from './clients/client.ts'
+import type { Kills } from './cluster-failover.ts'
 import type { Outcome } from './experiment.ts'
 import { systems } from './systems.ts'
 import type { Series } from './throughput.ts'
@@ -77,6 +78,16 @@ export function throughputReport(all: readonly Series[]): string {
     ]
   })
   return table(['system', 'requests', 'writes/s', 'CPU µs/write, 3 servers', 'quorum / this', 'target'], rows)
+}
+
+export function clusterReport(all: readonly Kills[]): string {
+  const rows = all.map(({ system, nodeTimeoutMs, outagesMs }) => [
+    systems[system].title,
+    ...[nodeTimeoutMs, outagesMs.length, median(outagesMs)].map(whole),
+    `${whole(Math.min(...outagesMs))} to ${whole(Math.max(...outagesMs))}`,
+  ])
+  const head = ['system', 'node timeout', 'kills', 'median', 'range']
+  return `From kill -9 of a primary to the first write on its slots, in ms.\n\n${table(head, rows)}`
 }
 
 /** What is wrong with a result, or undefined. Only quorum writes promise to lose nothing. */

@@ -1,5 +1,6 @@
-// The first process of a sandbox: it runs one appliance, and performs the calls that sandbox.ts sends it.
+// The first process of a sandbox: it runs an appliance or a cluster, and performs the calls of sandbox.ts.
 import { Appliance, type Settings } from './appliance/appliance.ts'
+import { LabCluster } from './cluster.ts'
 import { Experiment } from './experiment.ts'
 import type { FaultName } from './faults.ts'
 import { type Load, measureThroughput } from './load.ts'
@@ -9,6 +10,7 @@ import { type SystemName, systems } from './systems.ts'
 const network = new Network()
 let experiment: Experiment
 let appliance: Appliance
+let cluster: LabCluster
 
 const calls = {
   async startExperiment(system: SystemName, settings: Settings) {
@@ -20,6 +22,10 @@ const calls = {
     appliance = await Appliance.start(systems[system], network, settings)
   },
   measureThroughput: (load: Load) => measureThroughput(appliance, load),
+  async startCluster(system: SystemName, directory: string, nodeTimeoutMs: number) {
+    cluster = await LabCluster.start(systems[system], network, directory, nodeTimeoutMs)
+  },
+  killClusterPrimary: () => cluster.killPrimary(),
 }
 
 export type Calls = typeof calls

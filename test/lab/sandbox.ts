@@ -46,7 +46,8 @@ export class Sandbox {
   private readonly exit: Promise<unknown>
 
   constructor() {
-    const program = [process.execPath, join(import.meta.dirname, 'sandbox-main.ts')]
+    const sources = join(import.meta.dirname, '../../shared/io/typescript-modules.ts')
+    const program = [process.execPath, '--import', sources, join(import.meta.dirname, 'sandbox-main.ts')]
     this.child = spawn('unshare', [...isolation, ...program], {
       env,
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
