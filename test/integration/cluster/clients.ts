@@ -14,7 +14,7 @@ interface Login {
   readonly password: string
 }
 
-const PAUSE_MS = 5
+const PAUSE_MS = 10
 
 class Counting {
   readonly library: string
@@ -43,14 +43,14 @@ class Counting {
     this.count++
   }
 
-  drive(incr: (key: string) => Promise<number>): this {
+  drive(incr: (key: string) => Promise<number>, atEnd = onTestFinished): this {
     let goesOn = true
     const done = (async () => {
       for (; goesOn; await sleep(PAUSE_MS)) {
         this.note(await incr(this.keys[this.count % this.keys.length]!).catch(error => error))
       }
     })()
-    onTestFinished(() => {
+    atEnd(() => {
       goesOn = false
     })
     this.stop = () => {
@@ -79,12 +79,23 @@ export async function calmRound(clients: readonly Counting[]): Promise<void> {
   expect(clients.flatMap(({ surprises }) => surprises)).toEqual([])
 }
 
-function connectIoredis(port: number, login: Login): Cluster {
+function connectIoredis(port: number, login: Login, atEnd = onTestFinished): Cluster {
   const client = new Cluster([{ host: '127.0.0.1', port }], { redisOptions: login })
   // It reports the connections that it loses when a node leaves; a failed request is an exception.
   client.on('error', () => {})
-  onTestFinished(() => client.disconnect())
+  atEnd(() => client.disconnect())
   return client
+}
+
+/** @param atEnd a concurrent test passes its own */
+export function startIoredis(
+  port: number,
+  login: Login,
+  tags: readonly string[],
+  atEnd = onTestFinished,
+): Counting {
+  const ioredis = connectIoredis(port, login, atEnd)
+  return new Counting('ioredis', tags).drive(key => ioredis.incr(key), atEnd)
 }
 
 const PYTHON = `
@@ -121,7 +132,6 @@ function viaRedisPy(port: number, { username, password }: Login, tags: readonly 
 
 /** ioredis, node-redis and redis-py, each with a key for each hash tag. */
 export async function startClients(port: number, login: Login, tags: readonly string[]): Promise<Counting[]> {
-  const ioredis = connectIoredis(port, login)
   const nodeRedis = createCluster({
     rootNodes: [{ url: `redis://127.0.0.1:${port}` }],
     defaults: login,
@@ -130,7 +140,7 @@ export async function startClients(port: number, login: Login, tags: readonly st
   await nodeRedis.on('error', () => {}).connect()
   onTestFinished(() => nodeRedis.destroy())
   return [
-    new Counting('ioredis', tags).drive(key => ioredis.incr(key)),
+    startIoredis(port, login, tags),
     new Counting('node-redis', tags).drive(key => nodeRedis.incr(key)),
     viaRedisPy(port, login, tags),
   ]
