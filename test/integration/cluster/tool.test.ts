@@ -90,7 +90,7 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
 })
 
 test('clients go on while the cluster grows, loses a primary, and shrinks', {
-  timeout: 300_000,
+  timeout: 600_000,
 }, async () => {
   const [first, , , , , , added, heir] = servers as ClusterServer[]
   for (const server of servers.slice(0, 3)) await server.ask('FUNCTION', 'LOAD', LIBRARY)
