@@ -25,8 +25,11 @@ import { Commit, type CommitWaiter } from './commit.ts'
 export interface LogFile {
   /** False after `appendonly no`. */
   readonly enabled: boolean
-  /** Everything before these log offsets is written, and synced; null while no complete file exists. */
-  readonly progress: { readonly written: number; readonly durable: number } | null
+  /**
+   * Everything before these log offsets is written, is synced, and is not cut off again after a failed sync;
+   * null while no complete file exists.
+   */
+  readonly progress: { readonly written: number; readonly durable: number; readonly offset: number } | null
   /** A failed sync may have left a hole that later syncs do not fill, and there is no new base yet. */
   readonly suspect: boolean
   /** Whether syncs must currently be omitted (`no-appendfsync-on-rewrite`). */

@@ -95,7 +95,7 @@ export class Durability {
   private offsetAt(level: Level): number {
     const { confirmation, replicationLog } = this.server
     if (level === Level.synced) return confirmation.synced
-    return level === Level.written ? (confirmation.file.progress?.written ?? -1) : replicationLog.committed
+    return level === Level.written ? (confirmation.file.progress?.offset ?? -1) : replicationLog.committed
   }
 
   /** Saves what has to be saved before `confirm` can go on. Not to be called while a command runs. */

@@ -56,7 +56,7 @@ interface WriterEvents {
 }
 
 export class AofWriter implements LogReader {
-  /** The log must keep everything from this offset on. */
+  /** The log must keep everything from this offset on; what is before it stays in the file. */
   offset: number
   /** Everything before these log offsets is written, and durable. */
   written: number
@@ -155,7 +155,7 @@ export class AofWriter implements LogReader {
 
   /** A new file's first lines count too: they have the offset of its base. */
   private get isUnsynced(): boolean {
-    return this.durable < this.written || this.synced.size < this.size
+    return this.durable < this.written || this.synced.size < this.size || this.syncError !== null
   }
 
   private get always(): boolean {
@@ -392,7 +392,8 @@ export class AofWriter implements LogReader {
 
   /** The log may drop what will not have to be written again. */
   private keepFrom(): void {
-    this.offset = Math.max(this.offset, this.always ? this.durable : this.written)
+    const rewinds = this.always && !this.events.syncsPaused()
+    this.offset = Math.max(this.offset, rewinds ? this.durable : this.written)
     this.annotations.drop(this.offset)
   }
 
