@@ -24,6 +24,8 @@ const UNFINISHED = clientState.blocked | clientState.replying
 interface Standing {
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number
+  /** Whether this replica cannot know yet what is committed. */
+  isJoining(): boolean
   /** What is wrong, for an error message. */
   trouble(): string
 }
@@ -79,7 +81,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   turn(): void {
     this.awaitsRole = this.parts.shard?.isSettled === false
-    this.leased = this.mayReply() && !this.awaitsRole
+    this.leased = this.mayReply() && !this.awaitsRole && !this.standing.isJoining()
     if (this.leased) this.leaselessMs = 0
   }
 

@@ -64,6 +64,7 @@ export class Quorum {
     this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
+      isJoining: () => this.isJoining,
       trouble: () => troubleOf(this) ?? 'the members have not confirmed the last writes',
     })
     wiring.consensus = this.stream
@@ -85,6 +86,11 @@ export class Quorum {
   /** Whether requests and replies depend on a quorum. */
   get enforced(): boolean {
     return this.state !== 'off' && this.state !== 'pending'
+  }
+
+  /** Whether this replica may have the uncommitted writes of a sync set that has not taken it in yet. */
+  private get isJoining(): boolean {
+    return this.state === 'pending' && !this.stream.asynchronous && this.follower.mayJoin(null)
   }
 
   // Start and end -------------------------------------------------------------------------------------------
@@ -190,12 +196,14 @@ export class Quorum {
     parts.shard?.changed()
     admission.turn()
     confirmation.commit.release()
-    if (this.state === before) return
+    const { gates } = replication.wiring
+    const check = this.enforced || this.isJoining ? admission : null
+    if (this.state === before && (this.state === 'off' || gates.quorum === check)) return
     confirmation.onProgress = this.state === 'off' ? null : () => this.stream.progressed()
-    replication.wiring.gates.quorum = this.enforced ? admission : null
-    replication.wiring.gates.refresh()
+    gates.quorum = check
+    gates.refresh()
     replication.wake()
-    this.tell(before)
+    if (this.state !== before) this.tell(before)
     this.keepTicking()
   }
 
@@ -225,7 +233,7 @@ export class Quorum {
       this.parts.links.tick(this.parts.now(), 2 * this.leaseMs)
       if (this.parts.file.failure !== null) this.parts.file.save()
       this.refresh()
-      if (this.enforced) this.admission.tick(ms)
+      if (this.enforced || this.isJoining) this.admission.tick(ms)
       if (this.state !== 'off') this.act()
       this.keepTicking()
     })

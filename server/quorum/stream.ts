@@ -56,6 +56,7 @@ export class QuorumStream implements Consensus {
       if (report?.leader && parts.shard === null && this.follower.mayJoin(report.set))
         parts.replication.follow(report.leader.host, report.leader.port)
       this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
+      parts.changed()
     })
   }
 

@@ -93,6 +93,10 @@ export class Deployment extends Appliance {
     if (switched !== this.switched) return
     const { random, time } = this.world
     const left = this.servers.filter(({ disk }) => !switched.has(disk))
+    // A value that was set on a replica gives way to an earlier change that reaches it late.
+    const undone = (server: Machine) =>
+      server.isReady && server.node.server.settings.quorumWrites !== this.mode
+    if (left.length === 0) left.push(...this.servers.filter(undone))
     if (left.length === 0) {
       this.modeSince = time.now
       return

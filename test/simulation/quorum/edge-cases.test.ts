@@ -128,6 +128,26 @@ describe('replies', () => {
     expect(subscriber.ask('PING')).toContain('pong')
   })
 
+  test('a new replica shows nothing that its primary could not commit', () => {
+    const it = new Trio()
+    const [a] = it.servers
+    const client = it.connect(a)
+    it.isolate(a)
+    client.send('SET dirty 1')
+    it.world.run(3000)
+    const joiner = it.add()
+    it.world.runUntil(() => joiner.isReady && joiner.node.server.keyspace.keys() === 1)
+    expect(it.ask(joiner, 'GET dirty') ?? '-NOREPLICAS').toMatch(/^-NOREPLICAS/)
+  })
+
+  test('a replica of an asynchronous primary serves reads although it has the directive', () => {
+    const it = new Trio('')
+    const [a, b] = it.servers
+    it.ask(a, 'SET kept 1')
+    it.ask(b, 'CONFIG SET quorum-writes receipt')
+    expect(it.ask(b, 'GET kept')).toBe(ONE)
+  })
+
   test('an emptied replica does not show its lack of keys as the data', () => {
     const it = new Trio()
     const [a, , c] = it.servers

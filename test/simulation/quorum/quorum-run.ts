@@ -165,10 +165,18 @@ export class QuorumRun extends Run {
   }
 
   private finalLists(): Map<string, string[]> {
-    const { primaries, world } = this.deployment
-    const client = new VirtualClient(world, primaries[0]!.host)
+    const { deployment } = this
+    const connect = (): VirtualClient => new VirtualClient(deployment.world, deployment.primaries[0]!.host)
+    let client = connect()
     const read = (list: string): [string, string[]] => {
-      const reply = client.ask(`LRANGE ${list} 0 -1`) ?? 'a closed connection'
+      const request = `LRANGE ${list} 0 -1`
+      let reply = client.ask(request)
+      // An operator's command that the network has held up may cause one more election.
+      if (reply === null) {
+        this.await(() => this.illness())
+        client = connect()
+        reply = client.ask(request) ?? 'a closed connection'
+      }
       demand(reply.startsWith('*'), 'healing', () => `the last read of ${list} gets ${reply}`)
       return [list, elementsOf(reply)]
     }
