@@ -18,7 +18,7 @@ const acceptLoss = command<NodeContext>({
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run({ node: { quorum }, reply, server }) {
-    if (!quorum.enforced) return reply.error(OFF)
+    if (quorum.state === 'off') return reply.error(OFF)
     if (quorum.state === 'leader')
       return reply.error('ERR this server has a quorum: there is no loss to accept')
     // Its members would take the new set for that of another deployment.
