@@ -6,6 +6,7 @@
  * nodes are Holdfast, a primary whose process is gone is suspected without a wait.
  */
 import { NodeFlag } from '../cluster-node.ts'
+import { dueForLease } from './lease.ts'
 import { header, sendHeartbeat, tell } from './packets.ts'
 import { send } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
@@ -21,6 +22,7 @@ const EAGER_DIALS = 3
 export function pingPeers(state: ClusterState): void {
   const idle = state.peers().filter(node => node.outbound?.isOpen && node.pingSent === null)
   const due = new Set(idle.filter(node => state.now - node.pongReceived > state.options.pingInterval))
+  for (const node of dueForLease(state, idle)) due.add(node)
   const { primary } = state.myself
   if (
     primary !== null &&
@@ -54,6 +56,7 @@ export function answered(state: ClusterState, node: Member): void {
   node.isGone = false
   node.pingSent = null
   node.pongReceived = state.now
+  node.leasedAt = node.outbound?.askedAt ?? node.leasedAt
   node.eagerDials = EAGER_DIALS
   node.flags &= ~NodeFlag.pfail
 }

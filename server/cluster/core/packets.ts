@@ -76,6 +76,7 @@ export function sendHeartbeat(
 ): void {
   if (link === null || !link.isOpen) return
   if (type !== 'pong' && !link.isInbound) {
+    if (link.node!.pingSent === null || link.pings === 0) link.askedAt = state.now
     link.node!.pingSent ??= state.now
     link.pings++
   }

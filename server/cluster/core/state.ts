@@ -26,6 +26,8 @@ export class Member extends ClusterNode {
   pingSent: number | null = null
   pongReceived = NEVER
   dataReceived = NEVER
+  /** It has answered a PING that we sent at this time, or later; see `lease.ts`. */
+  leasedAt = NEVER
   /** The header of its last heartbeat that we believed; null before the first. */
   claim: Header | null = null
   /** `Saving.latest` when that claim was last found to agree with the table. */
@@ -90,6 +92,8 @@ export class Link {
   /** Outbound: the numbers of our PINGs, and of their answers. */
   pings = 0
   pongs = 0
+  /** Outbound: when we last sent a PING while none was unanswered. */
+  askedAt = NEVER
   lastPacketAt: number
 
   constructor(node: Member | null, now: number) {
@@ -229,6 +233,8 @@ export class ClusterState {
   startingAt: number | null = null
   /** When we last reached no majority of the primaries. */
   minorityAt = NEVER
+  /** Writes have to wait; see `lease.ts`. */
+  lacksLease = false
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0

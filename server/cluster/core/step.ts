@@ -10,6 +10,7 @@ import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
 import { closed, handshakeMs, keepLinks, opened, repeatMeetings } from './links.ts'
+import { checkLease } from './lease.ts'
 import { advanceManualFailover } from './manual-failover.ts'
 import { removeMember } from './members.ts'
 import type { Options } from './options.ts'
@@ -41,6 +42,7 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   advanceManualFailover(state)
   standForElection(state)
   updateHealth(state)
+  checkLease(state)
   if (state.hasNews) tell(state, state.peers())
   state.hasNews = false
   saveIfNeeded(state)

@@ -16,7 +16,7 @@ import { addressOf } from '../../replication/lineage-guard.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
-/** The pause has no time limit of its own: it ends with the manual failover. */
+/** The pause has no time limit of its own: it ends with the manual failover, or the lack of a lease. */
 const PAUSE_MS = 1e12
 
 export class Role implements Facts {
@@ -93,7 +93,7 @@ export class Role implements Facts {
   }
 
   private get wantsPause(): boolean {
-    return this.state.manual?.replica != null
+    return this.state.manual?.replica != null || this.state.lacksLease
   }
 
   private get mayDrop(): boolean {

@@ -142,6 +142,29 @@ test('a primary in a minority stops serving, also after a restart', () => {
   shards.settle()
 })
 
+test.each([0, 400, 800])('a primary that is cut off after %i ms stops before its replica begins', ms => {
+  const { shards, world, key, a, ofA } = formed({ nodeTimeoutMs: 2000 })
+  const client = new VirtualClient(world, a.host)
+  world.run(ms)
+  shards.isolate(a)
+  let reply = client.ask(`SET ${key} v`)
+  for (; reply === '+OK'; reply = client.ask(`SET ${key} v`)) {
+    expect(clusterOf(ofA).topology.myself.isPrimary).toBe(false)
+    world.run(20)
+  }
+  expect(reply).toBe('-CLUSTERDOWN The cluster is down')
+  timeUntilServed(shards, ofA, key)
+})
+
+test('writes that have waited for the lease go on when it is back', () => {
+  const { shards, world, key, a, b, c } = formed({ nodeTimeoutMs: 5000 })
+  world.runUntil(() => [b, c].every(other => clusterOf(a).node(idOf(other))!.pingSent === null))
+  for (const other of [b, c]) other.pause(4950)
+  world.runUntil(() => clusterOf(a).state.lacksLease)
+  expect([shards.ask(a, `GET ${key}`), b.isPaused]).toEqual(['$-1', true])
+  expect([shards.ask(a, `SET ${key} v`), b.isPaused]).toEqual(['+OK', false])
+})
+
 test('a voter whose disk fails does not vote until it works again', () => {
   const { shards, world, key, a, b, ofA } = formed()
   b.disk.failsSyncs = true
