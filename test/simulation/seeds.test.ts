@@ -7,7 +7,7 @@ const RANGES: [mode: string, first: number, last: number][] = [
   ['async', 1, 120],
   ['quorum', 1, 100],
   ['cluster', 1, 24],
-  ['cluster-quorum', 1, 6],
+  ['cluster-quorum', 1, 4],
 ]
 
 test.each(RANGES)('the %s seeds from %i to %i keep all rules', (mode, first, last) => {

@@ -41,17 +41,21 @@ export function isAgreed(state: ClusterState, slots: readonly number[], asks: bo
     const { claim, isFailing, isVoter } = node
     if (claim === null) return !isFailing
     // The successor of a leader takes the slots of their sync set's record, and asks no voter.
-    if (
-      node.hasSyncSet &&
-      primaryOfShard(state, node.shardId, 0n) === node &&
-      node.shardId !== state.myself.shardId
-    )
-      return differs(claim) || (claim.holdfastFlags! & HoldfastFlag.unrecorded) !== 0
+    if (leadsOtherShard(state, node)) return differs(claim) || (mayBeOffering(node) && isUnrecorded(claim))
     return (isVoter || !isFailing) && differs(claim)
   })
   if (asks)
     for (const node of dissenters) if (node.pingSent === null) sendHeartbeat(state, node.outbound, 'ping')
   return dissenters.length === 0
+}
+
+function leadsOtherShard(state: ClusterState, node: Member): boolean {
+  if (!node.isPrimary || !node.hasSyncSet || node.shardId === state.myself.shardId) return false
+  return primaryOfShard(state, node.shardId, 0n) === node
+}
+
+function isUnrecorded({ holdfastFlags }: Header): boolean {
+  return ((holdfastFlags ?? 0) & HoldfastFlag.unrecorded) !== 0
 }
 
 /** Always under a new epoch, so that whoever has not heard of the claim can be told so. */

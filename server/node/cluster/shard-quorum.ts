@@ -181,7 +181,12 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   private get isDue(): boolean {
-    return this.isInOffice ? this.isUnrecorded : this.unfollowed !== null
+    return this.isInOffice ? this.isRecordDue : this.unfollowed !== null
+  }
+
+  /** In a shutdown, the final save has the last word on the log. */
+  private get isRecordDue(): boolean {
+    return this.isUnrecorded && !this.engine.server.pauses.has('shutdown')
   }
 
   private wake(): void {
@@ -249,8 +254,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   private keepRecord(): void {
     const { state } = this
-    // The final save has the last word on the log.
-    if (!this.isUnrecorded || !state.myself.isPrimary || this.engine.server.pauses.has('shutdown')) return
+    if (!this.isRecordDue || !state.myself.isPrimary) return
     this.comparedAt = state.saving.latest
     const record = this.describe()
     if (JSON.stringify(record) === JSON.stringify(this.quorum.set!.shard)) return

@@ -165,12 +165,13 @@ describe('failovers', () => {
     expect(it.ask(successor, `INCR ${KEY}`)).toBe(`:${count + 1}`)
   })
 
-  test('a primary that restarts without its data, or with an empty disk, serves nothing old', () => {
+  test('a primary that restarts without its data, its state file or its disk serves nothing old', () => {
     const it = new Scene(2, ['quorum-writes receipt', 'appendonly no'])
     it.demand(it.a[0], `SET ${KEY} 1`)
-    for (const isEmptied of [false, true]) {
+    for (const loss of ['data', 'state file', 'disk']) {
       const primary = it.leaderOf(0)!
-      if (isEmptied) it.empty(primary)
+      if (loss === 'state file') primary.node.quorum.parts.file.remove()
+      if (loss === 'disk') it.empty(primary)
       else primary.kill()
       primary.boot()
       it.world.runUntil(() => primary.isReady)

@@ -1,0 +1,28 @@
+/* The runs of clusters with quorum writes notice nodes that break the promise. */
+import { expect, onTestFinished, test } from 'vitest'
+import { SWITCHES } from '../quorum/rules.ts'
+import { runPlan } from '../scenarios/run-plan.ts'
+import type { ShardPlan } from './plan.ts'
+
+const setup = {
+  shards: 2,
+  servers: 6,
+  nodeTimeoutMs: 500,
+  directives: ['quorum-lease 300', 'quorum-timeout 300'],
+}
+
+function planOf(seed: number): ShardPlan {
+  const faults = [0, 1, 2, 3].map(n => ({
+    atMs: 100 + 200 * n,
+    kind: 'struck leader' as const,
+    ms: 900,
+    dice: 10 * seed + n,
+  }))
+  return { seed, setup, shardMode: 'receipt', faults }
+}
+
+test('a leader that confirms writes alone loses some', () => {
+  onTestFinished(SWITCHES['a write is confirmed when a majority has it']!())
+  const seeds = Array.from({ length: 20 }, (_, n) => n + 1)
+  expect(seeds.some(seed => runPlan(planOf(seed)).broken.includes('lost'))).toBe(true)
+})
