@@ -17,6 +17,8 @@ const APP = { username: 'app', password: 'for the application' }
 const LIBRARY = "#!lua name=shop\nredis.register_function('answer', function() return 42 end)"
 /** Its slot, 15495, goes to a fourth shard. */
 const MOVING = '{a}'
+/** For a command that moves a quarter of the slots beside working clients. */
+const RESHARD = { timeoutMs: 300_000 }
 
 const certificates = new Certificates()
 afterAll(() => certificates.remove())
@@ -90,7 +92,7 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
 })
 
 test('clients go on while the cluster grows, loses a primary, and shrinks', {
-  timeout: 600_000,
+  timeout: 900_000,
 }, async () => {
   const [first, , , , , , added, heir] = servers as ClusterServer[]
   for (const server of servers.slice(0, 3)) await server.ask('FUNCTION', 'LOAD', LIBRARY)
@@ -101,13 +103,13 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
 
   // The first run is killed as soon as it moves slots.
   const grow = ['cluster', 'add-shard', at[0]!, at[6]!, at[7]!, ...LOGIN]
-  const killed = launch(grow)
+  const killed = launch(grow, RESHARD)
   killed.child.stderr.on(
     'data',
     () => killed.said.err.includes('Moving (4,096 slots)') && killed.child.kill(9),
   )
   expect((await killed.ended).err).toContain('Moving (4,096 slots)')
-  expect(await holdfast(...grow)).toMatchObject({ code: 0 })
+  expect(await launch(grow, RESHARD).ended).toMatchObject({ code: 0 })
   await calmRound(clients)
   expect((await status()).shards).toEqual(['0,3: 4096', '1,4: 4096', '2,5: 4096', '6,7: 4096'])
   expect(await added!.ask('FCALL', 'answer', 1, MOVING)).toBe(42)
@@ -138,7 +140,7 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
   expect(await refusal('remove-shard', at[0]!, at[7]!)).toContain('start it, or remove it too')
   await cluster('remove-node', at[0]!, added!.id.slice(0, 8))
   const shrink = ['cluster', 'remove-shard', at[0]!, at[7]!, ...LOGIN]
-  const { code, out } = await launch(shrink, { terminal: true }).ended
+  const { code, out } = await launch(shrink, { ...RESHARD, terminal: true }).ended
   expect(code, out).toBe(0)
   expect(out).toMatch(/Moving \[#{24}\] 100%, 4,096 slots of 4,096 slots/)
   await calmRound(clients)
@@ -155,8 +157,9 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
 test('a node that has left joins again, and a primary hands over before it leaves', async () => {
   await cluster('add-replica', at[0]!, at[7]!, '--of', at[4]!)
   expect(await cluster('remove-node', at[1]!, at[1]!)).toContain(`${at[1]} has left the cluster`)
-  const { problems, shards } = await status()
-  expect(problems).toEqual([])
+  // The other replica has yet to link to its new primary.
+  await eventually(async () => expect((await status()).problems).toEqual([]))
+  const { shards } = await status()
   expect(shards.filter(shard => /^(4,7|7,4): 546/.test(shard))).toHaveLength(1)
 })
 
