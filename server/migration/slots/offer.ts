@@ -55,7 +55,7 @@ export class SlotOffer extends Job {
     if (isShardGone) this.takeBack('The cluster has forgotten the target')
     else if (this.answer?.text.startsWith('ABORTED'))
       this.takeBack(`The target has refused:${this.answer.text.slice(7)}`)
-    else if (this.foreign().length === this.slots.length && this.isAgreed()) {
+    else if (this.hasLeft() && this.isAgreed()) {
       this.isDue ||= !this.wasAgreed
       this.wasAgreed = true
       // DONE: its marker is gone, so the outcome shows when both ends are clean.
@@ -64,6 +64,11 @@ export class SlotOffer extends Job {
     }
     if (!this.isOver && this.isDue) this.inquire()
     return false
+  }
+
+  /** An old file may have the marker of a handover since which some of the slots have come back. */
+  private hasLeft(): boolean {
+    return this.foreign().length >= (this.answer?.text === 'DONE' ? 1 : this.slots.length)
   }
 
   /** The target's shard does not have the keys, whatever a former primary of it has claimed. */
@@ -100,15 +105,17 @@ export class SlotOffer extends Job {
       this.link?.destroy()
       this.link = new TargetLink(this.parts, node)
     } else if (this.link.pending > 0) return
+    const { link } = this
     this.isDue = false
     const answered: Answered = (text, isError) => {
       this.message = isError ? `The target has not answered: ${text}` : ''
-      if (isError) return
+      // The address may have passed to another node.
+      if (isError) return link.destroy()
       this.heard()
       this.answer = { text, from: node }
     }
     const words = [this.sourceId, this.name, node.id, peerShard, String(this.slots[0])]
-    this.link.ask(answered, 'CLUSTER', 'SYNCSLOTS', 'COMMIT', ...words)
+    link.ask(answered, 'CLUSTER', 'SYNCSLOTS', 'COMMIT', ...words)
   }
 
   protected pass(elapsedMs: number): void {

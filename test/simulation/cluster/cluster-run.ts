@@ -190,6 +190,7 @@ export class ClusterRun {
       if (job !== undefined) return `a migration at ${host} is ${job.state}`
       const { replicationLog, keyspace, migratingKeys } = node.server
       if (migratingKeys.size + keyspace.slots.hidden.size > 0) return `${host} has paused or hidden slots`
+      if (node.gates.admission.diskError() !== null) return `${host} cannot write to its disk`
       const { end } = this.primaryOf(server).node.server.replicationLog
       if (end !== replicationLog.end) return `${host} is behind its primary`
     }

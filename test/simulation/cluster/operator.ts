@@ -10,7 +10,7 @@ import type { Ledger } from './ledger.ts'
 import { clusterOf, idOf, PORT, type Shards, slotOf } from './shards.ts'
 
 /** Long, because a RESTORE that arrives after its MIGRATE was given up and repeated would undo writes. */
-const MIGRATE_TIMEOUT_MS = 60_000
+const MIGRATE_TIMEOUT_MS = 20_000
 /** For this long the operator waits for the cluster to help itself. */
 const PATIENCE_MS = 5000
 

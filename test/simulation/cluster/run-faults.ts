@@ -26,9 +26,10 @@ export const STRIKE_MS = 100
 const LIVE_CHANGES = ['appendfsync everysec', 'appendonly no', 'appendonly yes', 'repl-backlog-size 1']
 
 /** The server gets a new disk with its configuration and these files of the old one. */
-function replaceDisk(scene: Scene, server: Machine, ...kept: string[]): string {
+function replaceDisk(scene: Scene, server: Machine, ...wanted: string[]): string {
   crash(scene, () => server.kill(), [server])
   const files = new VirtualFiles(server.disk, new Life(scene.shards.world.time, server.host))
+  const kept = wanted.filter(name => files.existsNow(`/${name}`))
   const texts = kept.map(name => latin1(files.readNow(`/${name}`)))
   server.replaceDisk(latin1(files.readNow(PROCESS.configFile)))
   for (const [i, name] of kept.entries()) server.disk.install(`/${name}`, texts[i]!)

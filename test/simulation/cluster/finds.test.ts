@@ -1,0 +1,66 @@
+/* Plans with which the simulation has found a fault, as `make sim` prints them. */
+import { keepFinds } from '../keep-finds.ts'
+
+keepFinds([
+  [
+    'a source dials the target again when another node has its address',
+    'goes on',
+    {
+      cluster: true,
+      seed: 3775,
+      setup: {
+        shards: 3,
+        servers: 5,
+        nodeTimeoutMs: 1000,
+        hasNames: false,
+        directives: [
+          'save 1 1',
+          'cluster-replica-validity-factor 0',
+          'cluster-require-full-coverage no',
+          'cluster-secret 0123456789abcdef',
+        ],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 50, dice: 8378 },
+        { atMs: 4, kind: 'migration', ms: 900, dice: 9515 },
+        { atMs: 14, kind: 'delay', ms: 5, dice: 9072 },
+        { atMs: 14, kind: 'swapped addresses', ms: 5, dice: 1832 },
+        { atMs: 14, kind: 'delay', ms: 50, dice: 757 },
+        { atMs: 14, kind: 'migration with a failover', ms: 50, dice: 5683 },
+        { atMs: 348, kind: 'struck migration', ms: 5, dice: 876 },
+        { atMs: 1172, kind: 'swapped addresses', ms: 900, dice: 9637 },
+        { atMs: 1202, kind: 'reset', ms: 300, dice: 6816 },
+        { atMs: 1461, kind: 'migration with a failover', ms: 300, dice: 6635 },
+        { atMs: 1723, kind: 'swapped addresses', ms: 900, dice: 1217 },
+      ],
+    },
+  ],
+  [
+    'an old marker is given up although one of its slots has come back',
+    'goes on',
+    {
+      cluster: true,
+      seed: 3115,
+      setup: {
+        shards: 2,
+        servers: 5,
+        spares: 2,
+        nodeTimeoutMs: 600,
+        hasNames: true,
+        directives: ['save 1 1', 'shutdown-on-sigterm failover'],
+      },
+      faults: [
+        { atMs: 0, kind: 'migration', ms: 900, dice: 1184 },
+        { atMs: 5, kind: 'struck migration', ms: 5, dice: 7164 },
+        { atMs: 9, kind: 'moved keys', ms: 5, dice: 341 },
+        { atMs: 1203, kind: 'full disk', ms: 50, dice: 9930 },
+        { atMs: 1208, kind: 'full disk', ms: 50, dice: 4618 },
+        { atMs: 1233, kind: 'migration', ms: 50, dice: 6355 },
+        { atMs: 1237, kind: 'full disk', ms: 5, dice: 8363 },
+        { atMs: 1264, kind: 'new addresses', ms: 300, dice: 5360 },
+        { atMs: 1267, kind: 'new addresses', ms: 300, dice: 3266 },
+        { atMs: 1270, kind: 'full disk', ms: 5, dice: 2946 },
+      ],
+    },
+  ],
+])
