@@ -2,7 +2,7 @@
 server:
   replicas: 5
   resources:
-    requests: {cpu: "2", memory: 40Gi}
+    requests: {cpu: "3", memory: 40Gi}
     limits: {memory: 40Gi}
   maxmemory: 30gb
   persistence:
@@ -10,6 +10,8 @@ server:
   antiAffinity: hard
   saveSeconds: 600
   config:
+    # A processor for each: the main thread, and two for the clients' sockets.
+    io-threads: 3
     repl-backlog-size: 1gb
     min-replicas-to-write: 1
 sentinel:

@@ -219,6 +219,8 @@ describe('helm', () => {
   test.each(readdirSync(join(chartDirectory, 'sizes')))('the size %s renders', size => {
     const manifest = render(knownSecrets, '-f', join(chartDirectory, 'sizes', size))
     for (const object of manifest) validate(object)
+    const config = JSON.stringify(find(manifest, 'ConfigMap', 'holdfast-server').data)
+    expect(config.includes('io-threads 3')).toBe(size === 'large.yaml')
   })
 
   test('an update waits longer than names are cached, so that a majority of sentinels stays reachable', () => {
