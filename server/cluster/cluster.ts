@@ -139,7 +139,12 @@ export class Cluster {
     return this.state.facts.syncSet.governs
   }
 
-  /** Whether nodes.conf lacks a change. */
+  /** Whether nodes.conf has all changes. */
+  get isSaved(): boolean {
+    return !this.isUnsaved && this.state.saving.retryAt === null
+  }
+
+  /** Whether a change waits for its first attempt to save it. */
   get isUnsaved(): boolean {
     return this.state.saving.latest > this.state.saving.settled
   }

@@ -185,7 +185,7 @@ export abstract class Job {
   /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
   protected isAgreed(): boolean {
     const { cluster } = this.parts
-    return !cluster.isUnsaved && cluster.isAgreed(this.slots, this.pingsLeft-- > 0)
+    return cluster.isSaved && cluster.isAgreed(this.slots, this.pingsLeft-- > 0)
   }
 
   /**

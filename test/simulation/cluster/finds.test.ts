@@ -63,4 +63,28 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a handover does not end while nodes.conf cannot be saved',
+    'Could not save the cluster config file',
+    {
+      cluster: true,
+      seed: 3039,
+      setup: {
+        shards: 4,
+        servers: 6,
+        nodeTimeoutMs: 1000,
+        hasNames: false,
+        directives: ['save ""', 'cluster-require-full-coverage no', 'cluster-secret 0123456789abcdef'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 300, dice: 9538 },
+        { atMs: 5, kind: 'config change', ms: 900, dice: 5377 },
+        { atMs: 9, kind: 'failing fsync', ms: 300, dice: 1182 },
+        { atMs: 802, kind: 'failing fsync', ms: 50, dice: 4169 },
+        { atMs: 988, kind: 'failing fsync', ms: 1800, dice: 2774 },
+        { atMs: 989, kind: 'failing fsync', ms: 1800, dice: 3147 },
+        { atMs: 996, kind: 'struck migration', ms: 50, dice: 2141 },
+      ],
+    },
+  ],
 ])
