@@ -232,12 +232,16 @@ export class IoThreads implements Pool {
   }
 
   private readonly publish = (): void => {
+    const wasCongested = this.congested
     this.congested = false
     for (const { lane } of this.threads) {
       lane.orders.publish()
       lane.replied = false
       if (lane.orders.isFull) this.congested = true
     }
+    // This thread may have gone to sleep on unread requests. If a timer's turn finds the room before the
+    // reader has seen that it is wanted, nobody else rings.
+    if (wasCongested && !this.congested) this.bell.ring()
   }
 
   afterwards(act: () => void): void {
