@@ -14,14 +14,20 @@ const REPLIES_MS = 5000
 /** How long the client may then take to close its side. */
 const LINGER_MS = 1000
 
+/** Until when a connection may stay, by `steadyNow`. */
+interface Deadline {
+  readonly latest: number
+  /** Earlier than that while all its replies have left. */
+  current: number
+}
+
 export class Dismissals {
   /** Whether CLIENT KILL dismisses, instead of closing at once. */
   replaceKills: boolean
   private readonly server: Server
   /** Ends the client's wait, if it has one, without a reply. */
   private readonly endWait: (client: Client) => void
-  /** Until when each connection may stay, by `steadyNow`. */
-  private readonly deadlines: Map<Client, number>
+  private readonly deadlines: Map<Client, Deadline>
 
   constructor(server: Server, endWait: (client: Client) => void) {
     this.replaceKills = false
@@ -40,7 +46,8 @@ export class Dismissals {
     if (client.has(closed) || this.deadlines.has(client)) return
     this.endWait(client)
     client.set(closeAfterReply)
-    this.deadlines.set(client, this.server.keyspace.state.steadyNow + REPLIES_MS)
+    const latest = this.server.keyspace.state.steadyNow + REPLIES_MS
+    this.deadlines.set(client, { latest, current: latest })
   }
 
   /** At the end of a turn. */
@@ -50,7 +57,7 @@ export class Dismissals {
     const now = server.keyspace.state.steadyNow
     server.reply.spill()
     for (const [client, deadline] of this.deadlines) {
-      if (now >= deadline) {
+      if (now >= deadline.current) {
         this.deadlines.delete(client)
         server.close(client, true)
         continue
@@ -61,7 +68,8 @@ export class Dismissals {
         client.transport.end(true)
       }
       const sent = client.has(closed) && client.transport.pending() === 0
-      if (sent && deadline > now + LINGER_MS) this.deadlines.set(client, now + LINGER_MS)
+      // An I/O thread reports only later that replies wait for the client.
+      deadline.current = sent ? Math.min(deadline.current, now + LINGER_MS) : deadline.latest
     }
   }
 

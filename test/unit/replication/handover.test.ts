@@ -17,15 +17,20 @@ function connect(node: SimNode, onSend = () => {}) {
       peer.heard += Buffer.from(buf.subarray(start, end)).toString('latin1')
       return true
     },
-    pending: () => 0,
+    pending: (): number => peer.unsent,
     drained() {},
     end: close,
-    destroy: close,
+    destroy() {
+      peer.isDestroyed = true
+      close()
+    },
     pause() {},
   }
   const client = node.server.clients.add(transport, 'app:1', 'node:0', false, 0)
   const peer = {
     heard: '',
+    unsent: 0,
+    isDestroyed: false,
     say(...lines: string[]) {
       const bytes = Buffer.from(lines.map(line => `${line}\r\n`).join(''))
       peer.heard = ''
@@ -141,6 +146,20 @@ test('the clients are dismissed even if the sentinel dies half-way', () => {
   expect([blocked.heard, writer.heard]).toEqual(['', ''])
   network.run(1200)
   expect([blocked.heard, writer.heard]).toEqual(['END', 'END'])
+})
+
+test('a dismissed client has five seconds for replies that turn out to wait, and otherwise one', () => {
+  const { network, primary, app } = scene()
+  const [slow, quick] = [app(), app()]
+  primary.ask(...ASK)
+  network.run(200)
+  primary.ask(...SETTLE)
+  expect([slow.heard, quick.heard]).toEqual(['END', 'END'])
+  slow.unsent = 100
+  network.run(4000)
+  expect([slow.isDestroyed, quick.isDestroyed]).toEqual([false, true])
+  network.run(1200)
+  expect(slow.isDestroyed).toBe(true)
 })
 
 test('when the replica does not take over, nobody has noticed', () => {
