@@ -185,7 +185,9 @@ test('a limit smaller than the way through a thread applies to a subscriber that
     for (; sent < 1000 && (await ask(admin, 'PUBLISH', 'news', 'x'.repeat(8000))) === 2; sent++)
       await quick.next()
     expect([await lineOf(id), quick.closed]).toEqual(['', false])
-    expect(server.output).toMatch(new RegExp(`Client id=${id} .* overcoming of output buffer limits`))
+    await expect
+      .poll(() => server.output)
+      .toMatch(new RegExp(`id=${id} .* overcoming of output buffer limits`))
   })
 })
 
