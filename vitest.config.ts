@@ -11,8 +11,11 @@ const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
 const programs = ['test/support/programs.ts', 'test/support/starts.ts']
 /** The projects that start no servers. At their low priority, a test may take many times as long as usual. */
-export const computing = ['unit', 'property', 'simulation']
+export const computing = ['unit', 'unit-server', 'property', 'simulation']
 const lowPriorityTimeout = 20 * minute
+
+/** Loading a whole server takes longer than most of these files, so they share their modules. */
+const ofServer = 'test/unit/{cluster,commands,replication}/**/*.test.ts'
 
 /** The tests of sockets, which run a second time with I/O threads. */
 const ofSockets = [
@@ -26,6 +29,8 @@ interface Options {
   setupFiles?: string[]
   globalSetup?: string[]
   include?: string[]
+  exclude?: string[]
+  isolate?: boolean
   env?: Record<string, string>
 }
 
@@ -36,6 +41,8 @@ function project(name: string, options: Options) {
       setupFiles: options.setupFiles ?? [],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
+      exclude: options.exclude ?? [],
+      isolate: options.isolate ?? true,
       env: options.env ?? {},
       maxWorkers: 2,
       testTimeout: options.timeout,
@@ -49,9 +56,10 @@ export default defineConfig({
   test: {
     projects: [
       project('style', { timeout: minute }),
-      project('unit', { timeout: lowPriorityTimeout }),
+      project('unit', { timeout: lowPriorityTimeout, exclude: [ofServer] }),
+      project('unit-server', { timeout: lowPriorityTimeout, include: [ofServer], isolate: false }),
       project('property', { timeout: lowPriorityTimeout, setupFiles: ['test/support/property-seed.ts'] }),
-      project('simulation', { timeout: lowPriorityTimeout }),
+      project('simulation', { timeout: lowPriorityTimeout, isolate: false }),
       project('differential', { timeout: 2 * minute, globalSetup: programs }),
       project('released', { timeout: 2 * minute, globalSetup: programs }),
       project('integration', { timeout: 2 * minute, globalSetup: programs }),
