@@ -4,19 +4,36 @@
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { addReplica, create } from '../cluster/grow.ts'
 import { LiveCluster } from '../cluster/live-cluster.ts'
 import { clusterProblems } from '../cluster/problems.ts'
 import { acceptShardLoss, switchClusterMode } from '../cluster/quorum-writes.ts'
-import { shardRow } from '../cluster/report.ts'
+import { shardRow, suspectersOf } from '../cluster/report.ts'
 import { removeNodes } from '../cluster/shrink.ts'
-import { type ClusterView, heardFrom, type NodeView, type Shard, shardOf } from '../cluster/view.ts'
+import {
+  type ClusterView,
+  heardFrom,
+  membersOf,
+  type NodeView,
+  type Shard,
+  shardOf,
+} from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { askServer, type Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
-import { afterDeath, type Condition, type Observer, type Tell, WAIT_SECONDS } from './observer.ts'
+import {
+  afterDeath,
+  type Condition,
+  HALTED_LOOKS,
+  type Observer,
+  POLL_MS,
+  type Tell,
+  WAIT_SECONDS,
+} from './observer.ts'
 
 /** Problems that waiting does not cure, and with which the cluster serves. */
 const TOLERATED = ['too-few-shards', 'no-slots', 'open-slots', 'nobody-promotable', 'out-of-memory']
@@ -54,24 +71,40 @@ export class ClusterObserver implements Observer {
     }
   }
 
-  prepare(signal: AbortSignal): Promise<void> {
+  prepare(signal: AbortSignal, acceptsLoss: boolean): Promise<boolean> {
     return this.use(async cluster => {
-      if (existsSync(this.formedPath)) return this.rejoin(cluster)
+      if (existsSync(this.formedPath)) return this.rejoin(cluster, acceptsLoss)
       const shards = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
       await create(
         cluster,
         shards.map(nodes => nodes.map(addressOf)),
       )
       writeFileSync(this.formedPath, '')
+      return true
     }, signal)
   }
 
   /** A node without its files has a new ID, and its former self is a ghost that never answers. */
-  private async rejoin(cluster: LiveCluster): Promise<void> {
+  private async rejoin(cluster: LiveCluster, acceptsLoss: boolean): Promise<boolean> {
     const view = await cluster.read()
     const isOurs = ({ line }: NodeView) => [0, ...this.nodes.map(({ port }) => port)].includes(line.tcpPort)
     const ghosts = view.nodes.filter(node => node.answer instanceof Mistake && isOurs(node))
-    if (ghosts.length === 0) return
+    if (ghosts.length === 0) return true
+    const lost = view.shards.find(
+      ({ primary, replicas, slots }) =>
+        slots.length > 0 && [primary, ...replicas].every(node => ghosts.includes(node)),
+    )
+    if (lost !== undefined) {
+      const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
+      throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
+    }
+    // No node can join a shard without a leader.
+    const halted = await this.haltedShards(cluster)
+    if (halted.length > 0 && !acceptsLoss) return false
+    for (const { primary } of halted) {
+      await untilMissed(cluster, ghosts)
+      await acceptShardLoss(cluster, primary.id)
+    }
     for (const node of this.nodes) {
       const own = this.shardIn(view, node)
       if (own !== undefined && own.slots.length > 0) continue
@@ -82,18 +115,34 @@ export class ClusterObserver implements Observer {
       this.tell(`${node.name} has lost its files, and joins its shard as a replica`)
       await addReplica(cluster, addressOf(node), member)
     }
-    const lost = view.shards.find(
-      ({ primary, replicas, slots }) =>
-        slots.length > 0 && [primary, ...replicas].every(node => ghosts.includes(node)),
-    )
-    if (lost !== undefined) {
-      const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
-      throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
-    }
     await removeNodes(
       cluster,
       ghosts.map(({ id }) => id),
     )
+    return true
+  }
+
+  /** To the cluster a ghost is only down. The blank node at its address shows that it will not return. */
+  private async haltedShards(cluster: LiveCluster): Promise<Shard[]> {
+    for (let looks = 1; ; looks++) {
+      const view = await cluster.read()
+      const blank = await Promise.all(
+        this.nodes
+          .filter(node => !this.shardIn(view, node)?.slots.length)
+          .map(async node => ({
+            where: `${host}:${node.port}`,
+            answer: await cluster.question(addressOf(node)),
+          })),
+      )
+      const halted = view.shards.filter(shard => {
+        const servers = [...membersOf(shard), ...blank].flatMap(({ where, answer }) =>
+          answer instanceof Mistake ? [] : [{ address: where, info: answer.info }],
+        )
+        return shard.slots.length > 0 && summarizeSyncSet(servers)?.state === 'halted'
+      })
+      if (halted.length === 0 || looks === HALTED_LOOKS) return halted
+      await sleep(POLL_MS)
+    }
   }
 
   private memberOf({ nodes }: ClusterView, { port }: Node): NodeView | undefined {
@@ -171,6 +220,14 @@ export class ClusterObserver implements Observer {
   switchMode(mode: string): Promise<unknown> {
     return this.use(cluster => switchClusterMode(cluster, mode, WAIT_SECONDS))
   }
+}
+
+/** A loss is not accepted while the cluster takes a silent member for alive. */
+function untilMissed(cluster: LiveCluster, ghosts: readonly NodeView[]): Promise<unknown> {
+  return cluster.untilView(view => {
+    const ghost = ghosts.find(node => suspectersOf(view, node).length === 0)
+    return ghost === undefined ? null : { lacks: `no node has missed ${ghost.where}` }
+  })
 }
 
 /**

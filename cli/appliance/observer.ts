@@ -15,8 +15,8 @@ export interface Condition {
 export type Tell = (what: string) => void
 
 export interface Observer {
-  /** Called when all servers answer. */
-  prepare(signal: AbortSignal): Promise<void>
+  /** Called when all servers answer. False, with nothing changed, if it takes a loss that is not accepted. */
+  prepare(signal: AbortSignal, acceptsLoss: boolean): Promise<boolean>
   /** Asks all nodes. */
   examine(): Promise<Condition>
   /** Asks one node and tells of a new primary; returns whether the node has answered. */
@@ -29,6 +29,10 @@ export interface Observer {
   acceptLoss(): Promise<unknown>
   switchMode(mode: string): Promise<unknown>
 }
+
+/** The servers are asked one after the other, so a single look may be wrong about a halted sync set. */
+export const HALTED_LOOKS = 5
+export const POLL_MS = 100
 
 /** The longest wait for a change of the mode, or after an accepted loss. */
 export const WAIT_SECONDS = 60

@@ -19,7 +19,7 @@ export async function startInMode(
   words: Words,
 ): Promise<void> {
   const mode = wishes.quorumWrites
-  let whyNot = await supervisor.start()
+  let whyNot = await supervisor.start(wishes.acceptLoss === true)
   if (supervisor.halted) {
     if (!wishes.acceptLoss) throw new Mistake(explainHalt(settings, words))
     await supervisor.observer.acceptLoss()

@@ -22,7 +22,9 @@ export class SentinelObserver implements Observer {
   }
 
   /** The configuration files have made the roles. */
-  async prepare(): Promise<void> {}
+  async prepare(): Promise<boolean> {
+    return true
+  }
 
   async examine(): Promise<Condition> {
     const { problems, primary, syncSet } = await health(this.probes)

@@ -12,17 +12,13 @@ import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
-import type { Observer } from './observer.ts'
+import { HALTED_LOOKS, type Observer, POLL_MS } from './observer.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
 
 const healthyWithinMs = 60_000
-const pollMs = 100
 const restartDelayMs = 5000
 /** A running process that has not replied for this long is reported. */
 const silenceMs = 1500
-
-/** The servers are asked one after the other, so a single look may be wrong about a halted sync set. */
-const haltedLooks = 5
 
 export class Supervisor {
   /** `quorum-writes`, once it is healthy. */
@@ -58,11 +54,12 @@ export class Supervisor {
    *
    * @returns undefined once all nodes are healthy, or why they are not
    */
-  async start(): Promise<string | undefined> {
+  async start(acceptsLoss: boolean): Promise<string | undefined> {
     const limit = performance.now() + healthyWithinMs
     const why = await this.startNodes('server', limit, () => this.silentServers())
     if (why !== undefined || this.stopping) return why
-    await this.observer.prepare(this.ending.signal)
+    this.halted = !(await this.observer.prepare(this.ending.signal, acceptsLoss))
+    if (this.halted) return 'A sync set has stopped.'
     const later = performance.now() + healthyWithinMs
     return (await this.startNodes('sentinel', later, () => this.problems())) ?? this.supervise()
   }
@@ -98,7 +95,7 @@ export class Supervisor {
 
   private async until(limit: number, look: () => Promise<string[]>): Promise<string | undefined> {
     for (;;) {
-      await sleep(pollMs)
+      await sleep(POLL_MS)
       const problems = await look()
       if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
       if (this.halted) return `Not healthy: ${problems.join(', ')}.`
@@ -118,7 +115,7 @@ export class Supervisor {
     const { problems, mode, isHalted } = await this.observer.examine()
     this.mode = mode
     this.haltedFor = isHalted ? this.haltedFor + 1 : 0
-    this.halted = this.haltedFor >= haltedLooks
+    this.halted = this.haltedFor >= HALTED_LOOKS
     return problems
   }
 
@@ -149,7 +146,7 @@ export class Supervisor {
     while (!this.stopping) {
       this.heard(node, await this.observer.look(probe, this.returning.has(node)))
       await this.greetReturning(probe)
-      await sleep(pollMs)
+      await sleep(POLL_MS)
     }
   }
 

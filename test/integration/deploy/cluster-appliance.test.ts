@@ -52,8 +52,8 @@ test('mistakes are named before anything starts', async () => {
   expect(said[2]).toContain('other holds an appliance with sentinels, not a cluster of 3 shards')
 })
 
-test('a cluster starts, heals itself, and goes on after a node has lost its files', {
-  timeout: 480_000,
+test('a cluster starts, heals itself, and goes on after nodes have lost their files', {
+  timeout: 600_000,
 }, async () => {
   const settings = ['SHARDS=2', `PORT=${port}`, `BUS_PORT=${busPort}`, `DATA=${data}`]
   await up(spawn('make', ['up', ...settings], { cwd: root }))
@@ -92,7 +92,13 @@ test('a cluster starts, heals itself, and goes on after a node has lost its file
   )
   const lost = table().find(({ shard, role }) => shard === '2' && role === 'primary')!
   rmSync(join(data, lost.name), { recursive: true })
-  await up(launch(['up'], { timeoutMs: 300_000 }).child)
+  // The first shard loses its majority.
+  const beaten = table().filter(({ shard, name }) => shard === '1' && name !== victim.name)
+  for (const { name } of beaten) rmSync(join(data, name), { recursive: true })
+  const refused = await launch(['up'], { timeoutMs: 300_000 }).ended
+  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('--accept-loss') })
+  await up(launch(['up', '--accept-loss'], { timeoutMs: 300_000 }).child)
+  expect(output).toContain(`Going on with the data of ${address}`)
   expect(output).toContain(`${lost.name} has lost its files, and joins its shard as a replica`)
   await expect.poll(async () => (await holdfast('cli', '-c', 'get', 'a')).out, PATIENCE).toBe('hello\n')
   await expect
