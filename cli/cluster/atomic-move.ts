@@ -2,10 +2,12 @@
 import { Mistake } from '../mistake.ts'
 import { type Fields, parseRows } from '../tools/connect/fields.ts'
 import { sentence } from '../tools/failure.ts'
-import type { LiveCluster } from './live-cluster.ts'
+import type { LiveCluster, Pending } from './live-cluster.ts'
 import { type NodeView, rangesOf, slotsText } from './view.ts'
 
 const OUTCOMES = ['success', 'failed', 'cancelled']
+/** The states of the handover, which waits for other nodes without a limit. Each earlier one has its own. */
+const HANDOVER = ['offering', 'committing', 'claiming']
 
 /** Somebody has cancelled the migration, so it is not tried again. */
 export class Cancelled extends Mistake {}
@@ -15,8 +17,18 @@ async function migrationsOf(cluster: LiveCluster, node: NodeView): Promise<Field
   return parseRows(await cluster.ask(node, 'CLUSTER', 'GETSLOTMIGRATIONS'))
 }
 
-export async function isMigrating(cluster: LiveCluster, node: NodeView): Promise<boolean> {
-  return (await migrationsOf(cluster, node)).some(({ state = '' }) => !OUTCOMES.includes(state))
+/** Null unless the node takes part in a migration that has not ended. */
+export async function pendingMigration(cluster: LiveCluster, node: NodeView): Promise<Pending | null> {
+  const job = (await migrationsOf(cluster, node)).find(({ state = '' }) => !OUTCOMES.includes(state))
+  return job === undefined ? null : pendingAt(node, job)
+}
+
+function pendingAt({ where }: NodeView, { state = '', slot_ranges, target_node }: Fields): Pending {
+  if (!HANDOVER.includes(state)) return { lacks: `${where} is still migrating slots`, isBusy: true }
+  const lacks = `the handover of the slots ${slot_ranges} is still ${state} at ${where}`
+  if (state !== 'committing') return { lacks: `${lacks}; "holdfast cluster check" names missing nodes` }
+  const remedy = 'start it, or remove it and its replicas with "holdfast cluster remove-node"'
+  return { lacks: `${lacks}. If the target ${target_node} is down, ${remedy}` }
 }
 
 export async function moveAtomically(
@@ -34,8 +46,7 @@ export async function moveAtomically(
     if (job === undefined) throw new Mistake(`${what} has ended, because the source has restarted.`)
     if (job.state === 'success') return null
     if (job.state === 'cancelled') throw new Cancelled(`${what} was cancelled.`)
-    // The source has limits of its own for each stage.
-    if (job.state !== 'failed') return { lacks: `the migration is ${job.state}`, isBusy: true }
+    if (job.state !== 'failed') return pendingAt(source, job)
     const isLogin = /NOAUTH|NOPERM|WRONGPASS/.test(job.message ?? '')
     const hint = isLogin ? ' The source logs in to the target as masteruser with masterauth.' : ''
     throw new Mistake(`${sentence(`${what} has failed: ${job.message}`)}${hint}`)

@@ -7,7 +7,7 @@ import { Mistake } from '../mistake.ts'
 import { isOurs, keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { size } from '../tools/output.ts'
-import { Cancelled, isMigrating, moveAtomically } from './atomic-move.ts'
+import { Cancelled, moveAtomically, pendingMigration } from './atomic-move.ts'
 import { closeSlot, moveByKeys, openSlots } from './legacy-move.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
 import { type Holding, type Move, planBalance } from './plan.ts'
@@ -123,9 +123,8 @@ function untilAtRest(cluster: LiveCluster, byNode: Weights): Promise<ClusterView
     if (silent?.answer instanceof Mistake) return { lacks: `a primary is missing. ${silent.answer.message}` }
     if (silent !== undefined) return { lacks: `${silent.where} is loading its data`, isBusy: true }
     for (const node of primaries.filter(isHoldfast)) {
-      const isBusy = await attempt(isMigrating(cluster, node))
-      if (isBusy instanceof Mistake) return { lacks: isBusy.message }
-      if (isBusy) return { lacks: `${node.where} is still migrating slots`, isBusy }
+      const pending = await attempt(pendingMigration(cluster, node))
+      if (pending !== null) return pending instanceof Mistake ? { lacks: pending.message } : pending
     }
     const dissenter = dissentersOnSlots(view).find(node => primaries.includes(node))
     if (dissenter !== undefined) return { lacks: `${dissenter.where} disagrees about the slots' owners` }

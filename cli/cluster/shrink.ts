@@ -2,6 +2,7 @@
 import { Mistake } from '../mistake.ts'
 import { keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
+import { openSlots } from './legacy-move.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { planDrain } from './plan.ts'
 import { reshard } from './reshard.ts'
@@ -86,7 +87,10 @@ export async function removeNodes(cluster: LiveCluster, ids: readonly string[]):
   for (const node of drained.filter(heardFrom)) {
     await attempt(cluster.ask(node, 'CONFIG', 'SET', 'cluster-allow-replica-migration', 'no'))
   }
-  await reshard(cluster, new Map(drained.map(({ id }) => [id, 0])), planDrain)
+  // A living primary without slots may be getting some. A handover to a dead one rests only after FORGET.
+  if (ending.some(({ primary }) => !(primary.answer instanceof Mistake))) {
+    await reshard(cluster, new Map(drained.map(({ id }) => [id, 0])), planDrain)
+  }
   await dismiss(cluster, leaves)
 }
 
@@ -98,6 +102,12 @@ function refuseRemoval(view: ClusterView, headless: Shard[], leaves: (node: Node
     if (leaves(node) || !(node.answer instanceof Mistake)) continue
     const remedy = 'It would bring the others back when it returns: start it, or remove it too'
     throw new Mistake(`${node.answer.message} ${remedy}.`)
+  }
+  for (const { slot, targets } of openSlots(view)) {
+    const dead = targets.find(node => leaves(node) && node.answer instanceof Mistake)
+    if (dead === undefined) continue
+    const remedy = `start it, or give them up with CLUSTER SETSLOT ${slot} STABLE on the slot's owner`
+    throw new Mistake(`${dead.where} is down, and may have keys of the open slot ${slot}: ${remedy}.`)
   }
   for (const { primary, replicas, slots } of headless) {
     if (slots.length > 0 && primary.answer instanceof Mistake) {
