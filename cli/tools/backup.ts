@@ -1,24 +1,28 @@
 /**
  * `holdfast backup`: asks a server for a snapshot as a replica would, and stores it as an RDB file. The
- * checksum is verified without parsing the values, so a backup also holds types that Holdfast lacks.
+ * checksum is verified without parsing the values, so a backup also holds types that Holdfast lacks. A
+ * cluster gives one file for each shard.
  */
 import { Crc64 } from '../../shared/bytes/crc64.ts'
+import { refuseMoved, shardAt, shardFileName, sourcesOf } from '../cluster/backup-sources.ts'
+import { LiveCluster } from '../cluster/live-cluster.ts'
 import { Mistake } from '../mistake.ts'
 import type { Address } from './connect/address.ts'
 import { addressIn, listedReplicas, parseInfo } from './connect/fields.ts'
-import { type Located, linkedReplicas, locate } from './connect/locate.ts'
+import { type Located, linkedReplicas, locate, NotASentinel } from './connect/locate.ts'
 import { logIn } from './connect/log-in.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
 import { textOf, Wire } from './connect/wire.ts'
-import { exitCodes, sentence } from './failure.ts'
+import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
-import { writeNewFile } from './new-file.ts'
+import { notRegular, writeNewFiles } from './new-file.ts'
 import { print, size, warn, writeOut } from './output.ts'
 import { withProgress } from './progress.ts'
 
 interface BackupFlags extends TargetFlags {
   readonly replica?: boolean
+  readonly oneShard?: boolean
   readonly force?: boolean
   readonly quiet?: boolean
 }
@@ -37,16 +41,57 @@ export async function backup(
   const target = readTarget(argument, flags, 'server')
   const toStdout = path === '-'
   if (toStdout && process.stdout.isTTY) throw new Mistake('A backup is binary; redirect it, or name a file.')
-  const fill = async (write: Write) => {
-    const located = await locate(target)
-    const address = flags.replica ? await findReplica(located, target) : located.address
-    return download(address, target, flags.quiet === true, write)
+  const located = await attempt(locate(target))
+  // Several addresses are sentinels, or nodes of a cluster.
+  const isList = located instanceof NotASentinel && !target.sentinels && !flags.oneShard
+  const shard = await (located instanceof Mistake
+    ? isList && shardAt(target.addresses[0]!, target)
+    : shardAt(located.address, target))
+  if (shard && !flags.oneShard) {
+    const addresses = located instanceof Mistake ? target.addresses : [located.address]
+    return backUpCluster(path, addresses, target, flags)
   }
-  const summary = await (toStdout ? fill(writeOut) : writeNewFile(path, flags.force === true, fill))
+  if (located instanceof Mistake) throw located
+  const fill = async ([write]: Write[]) => {
+    const address = flags.replica ? await findReplica(located, target) : located.address
+    return download(address, target, flags.quiet === true, write!)
+  }
+  const saved = await (toStdout ? fill([writeOut]) : writeNewFiles([path], flags.force === true, fill))
   if (flags.quiet) return exitCodes.ok
+  const summary = shard ? `${saved}; it has only ${shard}` : saved
   if (toStdout) warn(`Sent ${summary}.`)
   else print(`Saved ${path}: ${summary}.`)
   return exitCodes.ok
+}
+
+async function backUpCluster(
+  path: string,
+  addresses: readonly Address[],
+  target: Target,
+  flags: BackupFlags,
+): Promise<number> {
+  if (path === '-') {
+    throw new Mistake('A cluster takes one file for each shard: name a file, or add --one-shard.')
+  }
+  if (/(^|\/)$/.test(path)) throw notRegular(path)
+  const cluster = new LiveCluster({ ...target, addresses })
+  try {
+    const sources = await sourcesOf(cluster, flags.replica === true)
+    const paths = sources.map(({ slots }) => shardFileName(path, slots))
+    const lines = await writeNewFiles(paths, flags.force === true, async writes => {
+      const saved: string[] = []
+      for (const [at, { address }] of sources.entries()) {
+        const summary = await download(address, cluster.target, flags.quiet === true, writes[at]!)
+        saved.push(`Saved ${paths[at]}: ${summary}.`)
+      }
+      await refuseMoved(cluster, sources)
+      return saved
+    })
+    if (!flags.quiet) print(...lines)
+    return exitCodes.ok
+  } finally {
+    cluster.close()
+  }
 }
 
 async function findReplica({ address, through }: Located, target: Target): Promise<Address> {

@@ -58,11 +58,12 @@ function addQuorumWrites(program: Command): void {
 }
 
 function addBackup(program: Command): void {
-  const summary = 'save a snapshot of a running server as an RDB file'
+  const summary = 'save a snapshot of a running server, or of each shard of a cluster, as an RDB file'
   const command = tool(program, 'backup', summary, '0 the file is complete and on disk, 1 otherwise')
     .argument('<file>', 'the file to write; - for stdout')
-    .argument('[target]', 'a server, or sentinels for their primary')
+    .argument('[target]', 'a server, sentinels for their primary, or a node of a cluster')
     .option('--replica', 'take it from a replica')
+    .option('--one-shard', 'of a cluster, save only the shard of the node that is named')
     .option('-f, --force', 'overwrite the file if it exists')
     .option('-q, --quiet', 'print only errors')
     .action((file, target, flags) =>

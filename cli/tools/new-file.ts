@@ -21,22 +21,21 @@ import { orCannot } from './failure.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** The file is complete when `fill` returns. If it throws, or a signal ends the process, nothing is left. */
-export async function writeNewFile<T>(
-  given: string,
+type Write = (bytes: Uint8Array) => void
+
+/**
+ * The files are complete when `fill` returns, and none appears earlier. If it throws, or a signal ends the
+ * process, nothing is left.
+ */
+export async function writeNewFiles<T>(
+  paths: readonly string[],
   overwrite: boolean,
-  fill: (write: (bytes: Uint8Array) => void) => Promise<T>,
+  fill: (writes: Write[]) => Promise<T>,
 ): Promise<T> {
-  const writing = <R>(act: () => R) => orCannot(`write ${given}`, act)
-  const existing = writing(() => statSync(given, { throwIfNoEntry: false }))
-  if (existing?.isFile() === false || /(^|\/)$/.test(given)) {
-    throw new Mistake(`Cannot write ${given}: it is not the name of a regular file.`)
+  const files: NewFile[] = []
+  const remove = () => {
+    for (const { temporary } of files) rmSync(temporary, { force: true })
   }
-  if (existing !== undefined && !overwrite) throw exists(given)
-  const path = existing === undefined ? given : realpathSync(given)
-  const temporary = join(dirname(path), `.holdfast-${randomBytes(6).toString('hex')}.part`)
-  const fd = writing(() => openSync(temporary, 'wx', 0o600))
-  const remove = () => rmSync(temporary, { force: true })
   const interrupted = (signal: NodeJS.Signals) => {
     remove()
     process.kill(process.pid, signal)
@@ -44,21 +43,59 @@ export async function writeNewFile<T>(
   for (const signal of SIGNALS) process.once(signal, interrupted)
   process.once('exit', remove)
   try {
-    const result = await fill(bytes => {
-      for (let at = 0; at < bytes.length; ) at += writing(() => writeSync(fd, bytes, at))
-    })
-    writing(() => {
-      fsyncSync(fd)
-      if (overwrite) renameSync(temporary, path)
-      else nameIfFree(temporary, path)
-      syncDirectoryNow(dirname(path))
-    })
+    for (const path of paths) files.push(new NewFile(path, overwrite))
+    const result = await fill(files.map(file => bytes => file.write(bytes)))
+    for (const file of files) file.sync()
+    for (const file of files) file.name()
     return result
   } finally {
-    closeSync(fd)
+    for (const { fd } of files) closeSync(fd)
     remove()
     for (const signal of SIGNALS) process.off(signal, interrupted)
   }
+}
+
+class NewFile {
+  readonly temporary: string
+  readonly fd: number
+  private readonly given: string
+  private readonly path: string
+  private readonly overwrite: boolean
+
+  constructor(given: string, overwrite: boolean) {
+    this.given = given
+    this.overwrite = overwrite
+    const existing = this.writing(() => statSync(given, { throwIfNoEntry: false }))
+    if (existing?.isFile() === false || /(^|\/)$/.test(given)) throw notRegular(given)
+    if (existing !== undefined && !overwrite) throw exists(given)
+    this.path = existing === undefined ? given : realpathSync(given)
+    this.temporary = join(dirname(this.path), `.holdfast-${randomBytes(6).toString('hex')}.part`)
+    this.fd = this.writing(() => openSync(this.temporary, 'wx', 0o600))
+  }
+
+  write(bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length; ) at += this.writing(() => writeSync(this.fd, bytes, at))
+  }
+
+  sync(): void {
+    this.writing(() => fsyncSync(this.fd))
+  }
+
+  name(): void {
+    this.writing(() => {
+      if (this.overwrite) renameSync(this.temporary, this.path)
+      else nameIfFree(this.temporary, this.path)
+      syncDirectoryNow(dirname(this.path))
+    })
+  }
+
+  private writing<R>(act: () => R): R {
+    return orCannot(`write ${this.given}`, act)
+  }
+}
+
+export function notRegular(path: string): Mistake {
+  return new Mistake(`Cannot write ${path}: it is not the name of a regular file.`)
 }
 
 function exists(path: string): Mistake {

@@ -84,13 +84,13 @@ async function askForPrimary(target: Target): Promise<Located> {
 
 /**
  * The server that the target means. A sentinel stands for its primary, unless `direct`. Without an address it
- * is the primary of an appliance on this machine, or else the usual port.
+ * is the primary of an appliance on this machine, or a node of its cluster, or else the usual port.
  */
 export async function locate(target: Target, direct = false): Promise<Located> {
   const [first, ...others] = target.addresses
   if (target.sentinels || others.length > 0) return askForPrimary(target)
   if (first === undefined) {
-    const [node] = direct ? localClusterNodes() : []
+    const [node] = localClusterNodes()
     if (node !== undefined) return { address: node, through: null }
     const local = await attempt(askForPrimary(target))
     const isLocal = !(local instanceof Mistake) && addressText(local.address).startsWith(`${LOOPBACK}:`)

@@ -2,7 +2,10 @@
  * `holdfast cluster` takes one cluster through its life, over TLS and as a user of its own. Client libraries
  * and BullMQ work on through a reshard and a kill.
  */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { addShard } from '../../../cli/cluster/grow.ts'
 import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { clusterProblems } from '../../../cli/cluster/problems.ts'
 import { membersOf, type Shard } from '../../../cli/cluster/view.ts'
@@ -10,7 +13,7 @@ import { readTarget } from '../../../cli/tools/connect/target.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
 import { freePort } from '../../support/free-port.ts'
-import { holdfast, launch, mistake } from '../cli/tool.ts'
+import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
 import { calmRound, round, startBullmq, startClients } from './clients.ts'
 
 const APP = { username: 'app', password: 'for the application' }
@@ -59,10 +62,14 @@ async function cluster(...args: string[]): Promise<string> {
 const refusal = (...args: string[]): Promise<string> => mistake('cluster', ...args, ...LOGIN)
 
 /** Without a process, which would take most of a second. */
-async function status() {
+function withLive<T>(work: (live: LiveCluster) => Promise<T>): Promise<T> {
   const flags = { user: 'ops', password: 'secret', cacert: certificates.path('ca.crt'), timeout: 60 }
   const live = new LiveCluster(readTarget(at[0], flags, 'server'))
-  const view = await live.read().finally(() => live.close())
+  return work(live).finally(() => live.close())
+}
+
+async function status() {
+  const view = await withLive(live => live.read())
   const indexes = (shard: Shard) => membersOf(shard).map(({ where }) => at.indexOf(where))
   return {
     problems: clusterProblems(view).map(({ code }) => code),
@@ -89,6 +96,26 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
   expect(await refusal('add-shard', at[0]!, at[6]!, at[3]!)).toContain(`belongs to the shard of ${at[0]}`)
   expect(await refusal('remove-shard', at[0]!, at[3]!)).toContain(`is a replica of ${at[0]}`)
   expect(await refusal('remove-node', at[0]!, ...six)).toContain('the last one cannot be removed')
+})
+
+test('a backup has a file for each shard', async () => {
+  const secrets = SHARD_KEYS.map((_, shard) => `secret ${shard}`)
+  for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.demand('SET', key, secrets[shard]!)
+  const [all, one] = await Promise.all([
+    holdfast('backup', 'all.rdb', `${at[3]},${at[1]}`, ...LOGIN),
+    holdfast('backup', 'one.rdb', at[4]!, '--one-shard', ...LOGIN),
+  ])
+  expect(all.code, all.err).toBe(0)
+  expect(one.out).toContain('it has only the slots 5461-10922 of a cluster')
+  const files = readdirSync(directory).filter(name => name.startsWith('all.'))
+  const held = (name: string) =>
+    secrets.filter(secret => readFileSync(join(directory, name)).includes(secret))
+  expect(Object.fromEntries(files.map(name => [name, held(name)]))).toEqual({
+    'all.0-5460.rdb': ['secret 0'],
+    'all.5461-10922.rdb': ['secret 1'],
+    'all.10923-16383.rdb': ['secret 2'],
+  })
+  for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.ask('DEL', key)
 })
 
 test('clients go on while the cluster grows, loses a primary, and shrinks', {
@@ -171,6 +198,7 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
   await source.demand('CLUSTER', 'SETSLOT', 3300, 'MIGRATING', target.id)
   await source.demand('MIGRATE', '127.0.0.1', at[2]!.split(':')[1]!, `{${key}}1`, 0, 60_000)
   expect((await status()).problems).toEqual(['open-slots'])
+  expect(await mistake('backup', 'open.rdb', at[0]!, ...LOGIN)).toContain('Slots are moving')
 
   const weighted = ['rebalance', at[0]!, '--weight', `${at[2]}=2`]
   await target.demand('CONFIG', 'SET', 'maxmemory', 1000)
@@ -180,4 +208,25 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
   expect(await target.ask('MGET', `{${key}}1`, `{${key}}2`)).toEqual(['1', '2'])
   expect(await status()).toMatchObject({ problems: [], shards: expect.arrayContaining(['2,5: 8192']) })
   expect(await cluster(...weighted, '--dry-run')).toBe('No slot has to move.\n')
+})
+
+test('a handover to a dead node is named, and ends when the node is removed', async () => {
+  const [source, target] = servers as [ClusterServer, ClusterServer]
+  const id = await withLive(live => addShard(live, readTarget(at[1], {}, 'server').addresses))
+  const untilState = (state: string) =>
+    eventually(async () => {
+      const [newest] = (await source.ask('CLUSTER', 'GETSLOTMIGRATIONS')) as unknown[]
+      expect(newest).toContain(state)
+    })
+  // Without a majority of the primaries the target cannot claim the slot.
+  const voters = [2, 4, 7].map(index => servers[index]!.process)
+  for (const voter of voters) voter.pause()
+  await source.demand('ACL', 'SETUSER', 'default', '+cluster|migrateslots')
+  await source.demand('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', 0, 0, 'NODE', id)
+  await untilState('committing')
+  await target.process.kill9()
+  for (const voter of voters) voter.resume()
+  expect(await refusal('fix', at[0]!, '--wait', '0.2')).toContain(`If the target ${id} is down, start it`)
+  await cluster('remove-node', at[0]!, id)
+  await untilState('failed')
 })
