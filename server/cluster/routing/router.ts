@@ -79,7 +79,7 @@ export class Router {
     if (slot === NO_SLOT) return null
     this.slot = this.server.keyspace.slots.expected = slot
     if (topology.isUp && topology.settled[slot] === 1) return null
-    const channels = hasShardChannels(entry)
+    const channels = requests.some(request => hasShardChannels(request.entry))
     const writes = (flags & flagBit.write) !== 0
     const down = topology.isUp ? null : this.whileDown(channels, writes)
     if (down !== null) return down

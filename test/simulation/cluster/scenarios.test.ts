@@ -418,6 +418,12 @@ test('messages reach every node once, those of a shard channel only its shard', 
   ])
 })
 
+test('a replica publishes to a shard channel within a transaction', () => {
+  const { world, key, ofA } = formed({ servers: 4 })
+  const client = new VirtualClient(world, ofA.host)
+  expect(['MULTI', `SPUBLISH ${key} x`, 'EXEC'].map(line => client.ask(line)).at(-1)).toBe('*1\r\n:0')
+})
+
 test('a link whose peer does not read is closed at cluster-link-sendbuf-limit', () => {
   const { shards, a, b } = formed({ servers: 3, directives: ['cluster-link-sendbuf-limit 100kb'] })
   b.pause(1000)
