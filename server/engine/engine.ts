@@ -260,7 +260,7 @@ export class Engine<Parts extends object = object> {
     if (verdict === 'run') {
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
-      if (this.router?.stats.enabled) this.measure(this.router, client, entry, args)
+      if (this.router?.stats.enabled) this.measure(this.router, client, entry, args, again)
       else this.call(client, entry, args)
       state.noTouch = false
       const { monitors } = this.server
@@ -273,8 +273,9 @@ export class Engine<Parts extends object = object> {
     else this.refuse(client, entry, args, verdict.error)
   }
 
-  private measure({ stats, slot }: Router, client: Client, entry: CommandEntry, args: Args): void {
-    stats.measure(slot, args.extent() + client.parser.queued, () => this.call(client, entry, args))
+  private measure({ stats, slot }: Router, client: Client, entry: CommandEntry, args: Args, again: boolean): void {
+    const bytes = again ? 0 : args.extent() + client.parser.queued
+    stats.measure(slot, bytes, () => this.call(client, entry, args))
   }
 
   private refuse(client: Client, entry: CommandEntry | null, args: Args, error: string): void {

@@ -72,7 +72,22 @@ function hearReplica(state: ClusterState, sender: Member, header: Header): void 
 
 /** A claim at second hand. */
 export function hearUpdate(state: ClusterState, node: Member, claim: Claim): void {
-  if (node !== state.myself && claim.configEpoch > node.configEpoch) applyClaim(state, node, claim)
+  if (claim.configEpoch <= node.configEpoch) return
+  if (node !== state.myself) applyClaim(state, node, claim)
+  else recallEpoch(state, claim.configEpoch)
+}
+
+/**
+ * We have announced this epoch while our disk failed, and restarted without it. We take it back only after the
+ * others have corrected our slots, which that restart may have made older too.
+ */
+function recallEpoch(state: ClusterState, epoch: bigint): void {
+  const { myself } = state
+  if (!myself.isPrimary || state.startingAt !== null || !state.facts.syncSet.mayTakeEpoch()) return
+  myself.configEpoch = epoch
+  if (epoch > state.currentEpoch) state.currentEpoch = epoch
+  claimed(state)
+  state.log.warning(`The cluster knows this node with configEpoch ${epoch}, which was not saved. Taking it again.`)
 }
 
 function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots }: Claim): void {
@@ -172,7 +187,7 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
       }
     }
   }
-  for (const owner of owners) if (owner !== link.node) sendUpdate(state, link, owner)
+  for (const owner of owners) if (owner !== node || owner.claim?.holdfastFlags != null) sendUpdate(state, link, owner)
   return owners.size > 0
 }
 

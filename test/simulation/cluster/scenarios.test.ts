@@ -176,6 +176,26 @@ test('a voter whose disk fails does not vote until it works again', () => {
   timeUntilServed(shards, ofA, key)
 })
 
+test('a primary that restarts without an epoch that it has announced takes it again', () => {
+  const { shards, a } = formed({ servers: 3, nodeTimeoutMs: 1000 })
+  a.disk.room = 0
+  expect(shards.ask(a, 'CLUSTER BUMPEPOCH')).toContain('error saving')
+  shards.world.run(10)
+  a.kill()
+  a.disk.room = Number.POSITIVE_INFINITY
+  a.boot()
+  shards.settle()
+  expect(logOf(a)).toContain('with configEpoch 4, which was not saved')
+})
+
+test('SLOT-STATS counts a request that has blocked once', () => {
+  const { shards, world, a } = formed({ shards: 1, servers: 1, directives: ['cluster-slot-stats-enabled yes'] })
+  new VirtualClient(world, a.host).send('BLPOP b 0')
+  world.run(5)
+  shards.ask(a, 'RPUSH b x')
+  expect(shards.ask(a, 'CLUSTER SLOT-STATS SLOTSRANGE 3300 3300')).toContain('network-bytes-in\r\n:58\r\n')
+})
+
 test('CLUSTER FAILOVER and a shutdown with failover lose no write', () => {
   const { shards, world, key, a, ofA } = formed({ directives: ['shutdown-on-sigterm failover'] })
   const writer = new Writer(shards, key, 2)
