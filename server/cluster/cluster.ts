@@ -129,10 +129,7 @@ export class Cluster {
   }
 
   knowsShard(shardId: string): boolean {
-    // A leader is elected without the bus, and may not have heard every node say which is its shard.
-    return this.state
-      .peers()
-      .some(node => node.shardId === shardId || (this.hasSyncSet && node.claim === null))
+    return handover.knowsShard(this.state, shardId)
   }
 
   get hasSyncSet(): boolean {

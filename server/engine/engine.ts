@@ -273,7 +273,13 @@ export class Engine<Parts extends object = object> {
     else this.refuse(client, entry, args, verdict.error)
   }
 
-  private measure({ stats, slot }: Router, client: Client, entry: CommandEntry, args: Args, again: boolean): void {
+  private measure(
+    { stats, slot }: Router,
+    client: Client,
+    entry: CommandEntry,
+    args: Args,
+    again: boolean,
+  ): void {
     const bytes = again ? 0 : args.extent() + client.parser.queued
     stats.measure(slot, bytes, () => this.call(client, entry, args))
   }

@@ -40,7 +40,9 @@ export class Canvass {
     return this.state.now - this.since < Math.max(RECENT_MIN_MS, this.state.options.nodeTimeout / 2)
   }
 
+  /** False while our own replica stands for election, whatever the others say. */
   get hasMajority(): boolean {
+    if (this.state.isChallenged()) return false
     const voters = this.state.voters()
     return voters.length === 0 || voters.filter(node => this.hasAnswered(node)).length > voters.length / 2
   }

@@ -7,7 +7,7 @@ import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members
 import { retarget } from './open-slots.ts'
 import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
 import { changed, claimed } from './saving.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import { type ClusterState, type Link, type Member, NEVER } from './state.ts'
 
 /** Two nodes that both defend a slot must not go on for ever. */
 const DEFENCES_MAX = 4
@@ -78,8 +78,8 @@ export function hearUpdate(state: ClusterState, node: Member, claim: Claim): voi
 }
 
 /**
- * We have announced this epoch while our disk failed, and restarted without it. We take it back only after the
- * others have corrected our slots, which that restart may have made older too.
+ * We have announced this epoch while our disk failed, and restarted without it. We take it back only after
+ * the others have corrected our slots, which that restart may have made older too.
  */
 function recallEpoch(state: ClusterState, epoch: bigint): void {
   const { myself } = state
@@ -87,7 +87,9 @@ function recallEpoch(state: ClusterState, epoch: bigint): void {
   myself.configEpoch = epoch
   if (epoch > state.currentEpoch) state.currentEpoch = epoch
   claimed(state)
-  state.log.warning(`The cluster knows this node with configEpoch ${epoch}, which was not saved. Taking it again.`)
+  state.log.warning(
+    `The cluster knows this node with configEpoch ${epoch}, which was not saved. Taking it again.`,
+  )
 }
 
 function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots }: Claim): void {
@@ -107,8 +109,9 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   const known = bitmapOf(state, claimant)
   for (const slot of slotsIn(slots, known)) {
     const owner = topology.owner(slot)
-    if (owner !== null && owner !== claimant && owner.configEpoch >= configEpoch && !unclaimed.has(slot))
-      continue
+    // A successor wins a tie: its primary has taken the same epoch without a vote.
+    const least = owner === former && !claimant.hasSyncSet ? configEpoch + 1n : configEpoch
+    if (owner !== null && owner !== claimant && owner.configEpoch >= least && !unclaimed.has(slot)) continue
     assignSlot(state, slot, claimant)
     if (owner === claimant) continue
     if (owner === shard) lost.push(slot)
@@ -187,7 +190,8 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
       }
     }
   }
-  for (const owner of owners) if (owner !== node || owner.claim?.holdfastFlags != null) sendUpdate(state, link, owner)
+  for (const owner of owners)
+    if (owner !== node || owner.claim?.holdfastFlags != null) sendUpdate(state, link, owner)
   return owners.size > 0
 }
 
@@ -195,6 +199,10 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
 function resolveCollision(state: ClusterState, other: Member): void {
   const { myself } = state
   if (!myself.isPrimary || other.configEpoch !== myself.configEpoch || other.id < myself.id) return
+  if (state.isChallenged() || state.startingAt !== null) {
+    other.agreedAt = -1
+    return
+  }
   if (!state.facts.syncSet.mayTakeEpoch()) return
   myself.configEpoch = ++state.currentEpoch
   claimed(state)
@@ -223,6 +231,7 @@ export function replacePrimary(state: ClusterState): void {
   for (const slot of slotsOf(state, former)) if (!state.unclaimed.has(slot)) assignSlot(state, slot, myself)
   state.manual = null
   state.election = null
+  state.challengedAt = NEVER
   state.startingAt = null
   claimed(state)
 }

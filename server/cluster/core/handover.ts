@@ -16,6 +16,15 @@ export function mayBeOffering({ claim }: Member): boolean {
   return ((claim?.holdfastFlags ?? 0) & HoldfastFlag.offering) !== 0
 }
 
+/** False only if every working node of ours has said that it belongs to another. */
+export function knowsShard(state: ClusterState, shardId: string): boolean {
+  const isUnsure = (node: Member): boolean =>
+    (!node.hasToldShard && !node.isFailing && node.claim?.holdfastFlags !== null) ||
+    // A leader is elected without the bus, and may not have heard every node say which is its shard.
+    (state.facts.syncSet.governs && node.claim === null)
+  return state.peers().some(node => node.shardId === shardId || isUnsure(node))
+}
+
 /** The latest primary of a shard, if it has had at least that epoch. */
 export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigint): Member | null {
   let latest: Member | null = null
@@ -32,7 +41,7 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
  */
 export function isAgreed(state: ClusterState, slots: readonly number[], asks: boolean): boolean {
   if (slots.some(slot => claimantOf(state, slot)?.isFailing !== false)) return false
-  if (!state.facts.syncSet.isInCharge) return false
+  if (!state.facts.syncSet.isInCharge || state.saving.retryAt !== null) return false
   const differs = (header: Header): boolean => {
     const shard = header.primary ?? header.sender
     return slots.some(slot => hasSlot(header.slots, slot) !== (state.topology.owner(slot)!.id === shard))

@@ -108,11 +108,12 @@ function hearRequest(state: ClusterState, link: Link, sender: Member, packet: Pa
       return markFailed(state, node)
     }
     case 'update': {
-      const node = known(state, packet.node)
+      const node = packet.node === state.myself.id ? state.myself : known(state, packet.node)
       if (node !== null) hearUpdate(state, node, packet)
       return
     }
     case 'auth-req':
+      if (sender.primary === state.myself) state.challengedAt = state.now
       return vote(state, link, sender, packet.header)
     case 'auth-ack':
       return countVote(state, sender, packet.header)
@@ -200,6 +201,7 @@ function hearExtensions(state: ClusterState, sender: Member, header: Header, ext
   sender.clientIpv6 = extensions.clientIpv6 ?? ''
   sender.clientPort = extensions.clientPort ?? 0
   sender.clientTlsPort = extensions.clientTlsPort ?? 0
+  sender.hasToldShard ||= shardId !== undefined
   if (shardId !== undefined && shardId !== sender.shardId && sender.primary === null) {
     for (const node of [sender, ...sender.replicas]) node.shardId = shardId
     state.hasNews ||= sender === state.myself.primary

@@ -11,6 +11,8 @@ import type { Topology } from '../topology.ts'
 import type { Options } from './options.ts'
 
 export const NEVER: number = Number.NEGATIVE_INFINITY
+/** The time that a candidate has to win, and to tell us. */
+const CHALLENGE_MS = 2000
 
 /** A node, with what the bus knows of it. */
 export class Member extends ClusterNode {
@@ -35,6 +37,8 @@ export class Member extends ClusterNode {
   offset = 0
   /** Whether it knows the extensions of Redis 7.2. Redis 7.0 logs a warning for each. */
   readsExtensions = false
+  /** Whether `shardId` comes from the node itself. */
+  hasToldShard = false
   /** How often a lost link is dialled again without waiting for the next tick. */
   eagerDials = 0
   /** When it was last dialled by its host name. */
@@ -231,6 +235,8 @@ export class ClusterState {
   hasNews = false
   /** After a restart, until we first serve: when the data was last seen to be loading. */
   startingAt: number | null = null
+  /** When one of our replicas last asked for votes. */
+  challengedAt = NEVER
   /** When we last reached no majority of the primaries. */
   minorityAt = NEVER
   /** Writes have to wait; see `lease.ts`. */
@@ -267,6 +273,14 @@ export class ClusterState {
   /** The smallest majority of the voters. */
   quorum(): number {
     return Math.floor(this.voters().length / 2) + 1
+  }
+
+  /**
+   * Whether a replica of ours may be winning an election. An epoch that we took now without a vote could beat
+   * it, and undo what it has served by then.
+   */
+  isChallenged(): boolean {
+    return this.manual?.replica != null || this.now - this.challengedAt < CHALLENGE_MS
   }
 
   /** Whether every node that we have heard is Holdfast. */

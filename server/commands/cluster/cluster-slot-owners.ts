@@ -113,8 +113,8 @@ function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
     if (args.argc === argc + 1) return reply.error('ERR Missing timeout value')
     if (readTimeoutMs(ctx, args, argc + 1) < 0) return
   }
-  if (ctx.node.slotMigrations!.isBeingHandedOver([slot])) {
-    return reply.error(`ERR Slot ${slot} is being handed over by CLUSTER MIGRATESLOTS.`)
+  if (ctx.node.slotMigrations!.holds(slot)) {
+    return reply.error(`ERR Slot ${slot} is being moved by CLUSTER MIGRATESLOTS.`)
   }
   change(ctx, cluster, (state, { openSlot, closeSlot, giveSlot }) => {
     if (argc === 4 && args.is(3, 'STABLE')) return closeSlot(state, slot)

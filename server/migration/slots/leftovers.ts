@@ -78,6 +78,11 @@ export class Leftovers {
     return this.queue.some(({ first }) => first === slot)
   }
 
+  /** Whether keys of this slot are still to be deleted. */
+  covers(slot: number): boolean {
+    return this.queue.some(({ slots }) => slots.includes(slot))
+  }
+
   /** Leaves nothing of earlier migrations in these slots. */
   clear(slots: readonly number[]): void {
     this.tick()

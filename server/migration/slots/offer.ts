@@ -101,7 +101,7 @@ export class SlotOffer extends Job {
     const node = cluster.primaryOfShard(peerShard, peerEpoch)
     // A node that has just started may not know yet that the slots have moved on from there.
     if (node === null || node.ip === '' || !cluster.hasStarted) return
-    if (this.link?.node !== node || this.link.isLost) {
+    if (this.link?.node !== node || this.link.isLost || this.link.ip !== node.ip) {
       this.link?.destroy()
       this.link = new TargetLink(this.parts, node)
     } else if (this.link.pending > 0) return

@@ -120,7 +120,14 @@ export class SlotMigrations {
     this.add(new SlotExport(this.parts, slots, target, () => !this.isBeingHandedOver(slots)))
   }
 
-  isBeingHandedOver(slots: readonly number[]): boolean {
+  /** Whether SETSLOT would mix the keys of a migration with those that MIGRATE brings. */
+  holds(slot: number): boolean {
+    const { leftovers, shardLog } = this.parts
+    const isDirty = leftovers.covers(slot) && !shardLog.mayLog()
+    return isDirty || this.isImporting(slot) || this.isBeingHandedOver([slot])
+  }
+
+  private isBeingHandedOver(slots: readonly number[]): boolean {
     return this.running.some(job => isHandingOver(job) && slots.some(slot => job.has(slot)))
   }
 

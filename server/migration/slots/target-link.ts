@@ -9,6 +9,8 @@ export type Answered = (line: string, isError: boolean) => void
 
 export class TargetLink implements TargetUser {
   readonly node: ClusterNode
+  /** Where the node was when it was dialled. */
+  readonly ip: string
   isLost = false
   /** For how long a reply has been due; the owner adds the time. */
   waitedMs = 0
@@ -28,6 +30,7 @@ export class TargetLink implements TargetUser {
     const [user, password] = [store.text('masteruser'), store.text('masterauth')]
     const isTls = store.bool('tls-cluster')
     this.node = node
+    this.ip = node.ip
     this.wake = wake
     this.target = new Target(dial, node.ip, isTls ? node.tlsPort : node.tcpPort, this, () => {})
     const note: Answered = (line, isError) => {

@@ -70,7 +70,7 @@ export class ClusterRun {
     this.shards = shards
     this.ledger = new Ledger(!faults.every(({ kind }) => PLANNED.includes(kind)))
     this.operator = new Operator(shards, this.ledger)
-    this.owners = new Owners(shards.keys.map(slotOf), this.ledger, this.operator)
+    this.owners = new Owners(shards, this.ledger, this.operator)
     this.isDurable =
       setup.directives.includes('appendfsync always') && !faults.some(({ kind }) => DAMAGING.includes(kind))
     for (const server of shards.servers) {
@@ -154,7 +154,12 @@ export class ClusterRun {
     )
     const job = source.node.slotMigrations!.jobs.at(-1)!
     for (let waited = 0; !job.isOver && waited < HEALING_MAX_MS; waited += 20) world.run(20)
-    demand(job.outcome === 'success', 'healing', () => `a last migration is ${job.state}: ${job.message}`)
+    // A target refuses writes until its next save after a full disk.
+    demand(
+      job.outcome === 'success' || job.message.includes('MISCONF'),
+      'healing',
+      () => `a last migration is ${job.state}: ${job.message}`,
+    )
   }
 
   /** A key in each slot that only a migration touches, and that the replicas and their files have. */

@@ -4,7 +4,8 @@
  * it. Only an accident of its holder excuses its loss:
  *
  * - the holder's replica is promoted without it, or the holder restarts without it;
- * - it is sent to a primary that has been replaced.
+ * - it is sent to a primary that has been replaced, or to one that was promoted without the end of its
+ *   predecessor's log, in which the slot was given away.
  *
  * A migration excuses nothing.
  */
@@ -38,9 +39,11 @@ export class Ledger {
    * The slots that were open for MIGRATE during an accident: their keys may be on both sides, as in Redis.
    */
   readonly torn = new Set<number>()
+  /** `node slot` for each such promotion, until the node has lost the slot. */
+  readonly uninformed = new Set<string>()
   private readonly replaced = new Set<string>()
   /** False if the run has no accidents. */
-  private readonly excuses: boolean
+  readonly excuses: boolean
 
   constructor(excuses: boolean) {
     this.excuses = excuses
@@ -50,7 +53,8 @@ export class Ledger {
   add(key: string, server: Machine): Write {
     const holder = idOf(server)
     const id = `w${this.writes.length}`
-    const isExcused = this.excuses && this.replaced.has(holder)
+    const isExcused =
+      this.excuses && (this.replaced.has(holder) || this.uninformed.has(`${holder} ${slotOf(key)}`))
     const write: Write = { key, slot: slotOf(key), id, outcome: 'unknown', holder, isExcused }
     this.writes.push(write)
     return write
@@ -71,9 +75,9 @@ export class Ledger {
     this.passOn(server, write => write.slot === slot, false)
   }
 
-  /** A node is gone for good, and no other has taken its place. */
+  /** A node is gone for good, or has crashed before its promotion was saved; no other has taken its place. */
   abandoned(id: string): void {
-    for (const write of this.writes) write.isExcused ||= write.holder === id
+    for (const write of this.writes) write.isExcused ||= this.excuses && write.holder === id
   }
 
   tear(slots: Iterable<number>): void {

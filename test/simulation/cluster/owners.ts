@@ -5,17 +5,19 @@ import { demand } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Ledger } from './ledger.ts'
 import type { Operator } from './operator.ts'
-import { clusterOf } from './shards.ts'
+import { clusterOf, type Shards, slotOf } from './shards.ts'
 
 export class Owners {
   private readonly slots: readonly number[]
+  private readonly servers: readonly Machine[]
   private readonly ledger: Ledger
   private readonly operator: Operator
   /** By slot and epoch: the shard that has served it. Within a shard, `Wiretap` checks the elections. */
   private readonly served = new Map<string, string>()
 
-  constructor(slots: readonly number[], ledger: Ledger, operator: Operator) {
-    this.slots = slots
+  constructor({ keys, servers }: Shards, ledger: Ledger, operator: Operator) {
+    this.slots = keys.map(slotOf)
+    this.servers = servers
     this.ledger = ledger
     this.operator = operator
   }
@@ -30,15 +32,29 @@ export class Owners {
     if (myself.isPrimary) {
       ledger.restarted(server)
       ledger.tear(this.operator.open)
-    }
+    } else ledger.abandoned(myself.id)
     onStep.push(() => {
       const before = owned
       owned = own()
       if (primary !== null && myself.isPrimary) {
         ledger.promoted(server, primary.id)
+        const { pausedSlots } = server.node.server.migratingKeys
+        for (const slot of ledger.excuses ? owned : []) {
+          const isGiven = this.servers.some(({ node }) =>
+            node.slotMigrations!.jobs.some(
+              job =>
+                job.operation === 'IMPORT' &&
+                job.isCommitted &&
+                job.sourceId === primary!.id &&
+                job.has(slot),
+            ),
+          )
+          if (isGiven && !pausedSlots.has(slot)) ledger.uninformed.add(`${myself.id} ${slot}`)
+        }
         ledger.tear(this.operator.open)
       } else for (const slot of owned) if (!before.includes(slot)) ledger.claimed(server, slot)
       primary = myself.primary
+      for (const slot of before) if (!owned.includes(slot)) ledger.uninformed.delete(`${myself.id} ${slot}`)
       if (topology.isUp) for (const slot of owned) this.serves(server, slot)
     })
   }
@@ -48,7 +64,8 @@ export class Owners {
     const { settled, myself } = topology
     // A restart takes back an epoch that is not saved, and SETSLOT takes one without asking anybody.
     const isSaved = state.saving.claimed <= state.saving.settled && state.saving.retryAt === null
-    if (!isSaved || this.operator.opened.has(slot)) return
+    if (!isSaved || this.operator.opened.has(slot) || this.ledger.uninformed.has(`${myself.id} ${slot}`))
+      return
     if (settled[slot] === 0 || server.node.server.migratingKeys.pausedSlots.has(slot)) return
     const reign = `slot ${slot} in epoch ${myself.configEpoch}`
     const [id, shardId] = (this.served.get(reign) ?? '').split(' ')

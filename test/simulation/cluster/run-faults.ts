@@ -127,7 +127,10 @@ export const RUN_FAULTS = {
     shards.readdress(new Map(shards.servers.map(server => [server, next(server.host)])))
     return 'all'
   },
-  'lost data': scene => replaceDisk(scene, scene.dice.pick(scene.shards.servers), 'nodes.conf'),
+  'lost data': scene =>
+    scene.operator.hasReplacedDisk
+      ? 'nobody'
+      : replaceDisk(scene, scene.dice.pick(scene.shards.servers), 'nodes.conf'),
   'empty disk'(scene) {
     const { shards, operator, dice } = scene
     if (operator.hasReplacedDisk) return 'nobody'

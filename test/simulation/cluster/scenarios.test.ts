@@ -188,8 +188,26 @@ test('a primary that restarts without an epoch that it has announced takes it ag
   expect(logOf(a)).toContain('with configEpoch 4, which was not saved')
 })
 
+test.each([1, 2, 3])(
+  'an elected replica wins, although its primary has taken the same epoch (seed %i)',
+  seed => {
+    const { shards, world, key, a, ofA } = formed({ servers: 4 }, seed)
+    shards.isolate(a)
+    shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
+    timeUntilServed(shards, ofA, key)
+    expect(shards.ask(a, 'CLUSTER BUMPEPOCH')).toBe(`+BUMPED ${clusterOf(ofA).topology.myself.configEpoch}`)
+    world.network.heal()
+    shards.settle()
+    expect(shards.ask(ofA, `SCARD ${key}`)).toBe(':1')
+  },
+)
+
 test('SLOT-STATS counts a request that has blocked once', () => {
-  const { shards, world, a } = formed({ shards: 1, servers: 1, directives: ['cluster-slot-stats-enabled yes'] })
+  const { shards, world, a } = formed({
+    shards: 1,
+    servers: 1,
+    directives: ['cluster-slot-stats-enabled yes'],
+  })
   new VirtualClient(world, a.host).send('BLPOP b 0')
   world.run(5)
   shards.ask(a, 'RPUSH b x')

@@ -1,5 +1,6 @@
 /* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
 import { describe, expect, test } from 'vitest'
+import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
 import { markerKey } from '../../../server/migration/slots/marker.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'
@@ -152,6 +153,7 @@ test('the target neither shows, expires nor evicts what it imports', () => {
     ),
   ).toEqual([':1', 'c', '0,c', 'c'])
   expect(scene.ask(target, `CLUSTER FLUSHSLOT ${SLOT}`)).toBe('-ERR Slot import in progress.')
+  expect(scene.ask(target, `CLUSTER SETSLOT ${SLOT} IMPORTING ${idOf(source)}`)).toContain('is being moved')
   scene.demand(target, 'CONFIG SET maxmemory 1')
   world.run(500)
   scene.demand(target, 'CONFIG SET maxmemory 0')
@@ -275,6 +277,46 @@ describe('what the target has acknowledged stays', () => {
     scene.bootIn(target, 5000)
     expectMoved(scene, replica)
   })
+})
+
+test('a target claims nothing while its replica stands for election', () => {
+  const scene = new Scene(6)
+  const { source, target, servers, world } = scene
+  const replica = servers[4]!
+  scene.load(source, ['SET b old'])
+  clusterOf(replica).bus.droppedType = PACKET_TYPES.indexOf('auth-ack')
+  scene.demand(replica, 'CLUSTER FAILOVER FORCE')
+  scene.begin()
+  world.run(500)
+  expect([scene.job(target)!.state, scene.owner('b')]).toEqual(['claiming', source])
+  clusterOf(replica).bus.droppedType = -1
+  scene.reach(source, 'success')
+  expect(scene.ask(replica, 'GET b')).toBe('$3\r\nold')
+})
+
+test('an offer follows its target to another address', () => {
+  const scene = new Scene(3)
+  const { source, target, servers, world } = scene
+  const other = servers[2]!
+  scene.load(source, ['SET b old'])
+  scene.begin()
+  scene.reach(target, 'claiming')
+  for (const server of [target, other]) server.kill()
+  scene.readdress(
+    new Map([
+      [target, other.host],
+      [other, target.host],
+    ]),
+  )
+  world.network.cut(source.host, target.host)
+  clusterOf(source).bus.droppedType = -2
+  for (const server of [target, other]) server.boot()
+  world.run(500)
+  world.network.heal()
+  clusterOf(source).bus.droppedType = -1
+  scene.reach(source, 'failed')
+  scene.settle()
+  expect(scene.ask(source, 'GET b')).toBe('$3\r\nold')
 })
 
 test('an export ends as soon as its silent target has been replaced', () => {
