@@ -48,6 +48,7 @@ const DIALECT: readonly (readonly [RegExp, string])[] = [
   [/Deleting keys in dirty slot( 0)?/g, 'keys of slots that other nodes have taken over'],
   [/Failover election in progress\*Resetting the election/g, 'Manual failover user request accepted'],
   [/Valkey is now ready to exit/g, 'Redis is now ready to exit'],
+  [/Invalid (IPv[46] address)/g, 'must be an $1'],
   // It sets the default.
   [/^.*debug disable-cluster-random-ping 0\n/gm, ''],
   // There is no child process to log about, or to kill.

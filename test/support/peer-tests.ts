@@ -100,6 +100,8 @@ async function failuresOf(unit: string): Promise<string[]> {
     ...details!.matchAll(/^\[(?:err|exception)\]: (.*?)(?: in tests\/\S+\.tcl)?$/gm),
     // A test that waits for ever, which ends its unit.
     ...details!.matchAll(/\(IN PROGRESS\) (.*)$/gm),
+    // The same between tests.
+    ...details!.matchAll(/=> \((SPAWN.* SERVER)\)/gm),
   ]
   return [...new Set(failed.map(([, name]) => name!))]
 }

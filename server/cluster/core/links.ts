@@ -73,7 +73,6 @@ export function attribute(state: ClusterState, link: Link, sender: Member | null
   if (sender === null) return
   close(state, sender.inbound)
   sender.inbound = link
-  sender.meetAgainAt = null
 }
 
 /**

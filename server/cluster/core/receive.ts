@@ -140,6 +140,9 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
       link.isByName = false
       answered(state, sender)
     }
+    // A node in its handshake sends one PING, and no extension.
+    const isRepeated = link.isInbound && type === 'ping' && ++link.pings > 1
+    if (isRepeated || packet.extensions.shardId !== undefined) sender.meetAgainAt = null
     sender.flags = (sender.flags & ~NodeFlag.noFailover) | (header.flags & NodeFlag.noFailover)
     hearClaim(state, link, sender, header)
     if (sender === state.myself.primary) {

@@ -19,7 +19,7 @@ export class Member extends ClusterNode {
   declare primary: Member | null
   declare replicas: readonly Member[]
   createdAt = NEVER
-  /** We have sent it MEET, and it has not dialled us since: when to send that again. */
+  /** We have sent it MEET, and it has not shown that it knows us: when to send that again. */
   meetAgainAt: number | null = null
   /** Our connection to it, and its connection to us. */
   outbound: Link | null = null
@@ -93,7 +93,7 @@ export class Link {
   isAnswered = false
   /** The node's other link has brought a newer claim than this one has so far. */
   lags = false
-  /** Outbound: the numbers of our PINGs, and of their answers. */
+  /** The number of PINGs on it; outbound, also that of their answers. */
   pings = 0
   pongs = 0
   /** Outbound: when we last sent a PING while none was unanswered. */

@@ -293,7 +293,7 @@ test('MEET is repeated if the other node has given up its handshake', () => {
   shards.demand(joiner, `CLUSTER MEET ${a.host} ${PORT}`)
   shards.until(() => logOf(a).includes('No node has answered'))
   clusterOf(a).bus.droppedType = -1
-  shards.settle()
+  world.run(2000)
   expect(clusterOf(a).node(idOf(joiner))).not.toBeNull()
 })
 
