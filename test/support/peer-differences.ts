@@ -7,6 +7,16 @@
 type Reasons = Record<string, readonly string[]>
 
 const notBuilt: Reasons = {
+  'SLOT-STATS counts neither replication nor messages, nor scripts that declare no key': [
+    'CLUSTER SLOT-STATS cpu-usec for lua-scripts, without cross-slot keys.',
+    'CLUSTER SLOT-STATS cpu-usec for functions, without cross-slot keys.',
+    'CLUSTER SLOT-STATS network-bytes-out, replication stream egress.',
+    'CLUSTER SLOT-STATS network-bytes-out, sharded pub/sub, single channel.',
+    'CLUSTER SLOT-STATS network-bytes-out, sharded pub/sub, cross-slot channels.',
+    'CLUSTER SLOT-STATS metrics replication for new keys',
+    'CLUSTER SLOT-STATS metrics replication for existing keys',
+    'CLUSTER SLOT-STATS metrics replication for deleting keys',
+  ],
   'not built for cluster mode, or not run in it': [
     'nstance has cluster support disabled',
     'Executing test client: key "pid" not known in dictionary.',
@@ -60,6 +70,24 @@ const asRedis: Reasons = {
 }
 
 const internal: Reasons = {
+  'SLOT-STATS has a clock of its own, counts a request before it blocks, and leaves out framing': [
+    'CLUSTER SLOT-STATS cpu-usec for slot specific commands.',
+    'CLUSTER SLOT-STATS cpu-usec for blocking commands, unblocked on keyspace update.',
+    'CLUSTER SLOT-STATS cpu-usec for blocking commands, unblocked on timeout.',
+    'CLUSTER SLOT-STATS cpu-usec for transactions.',
+    'CLUSTER SLOT-STATS network-bytes-in, in-line buffer processing.',
+    'CLUSTER SLOT-STATS network-bytes-in, blocking command.',
+    'CLUSTER SLOT-STATS network-bytes-in, multi-exec transaction.',
+  ],
+  "it tests a feature of valkey-cli that Debian's redis-cli does not have": [
+    'Create 1 node cluster',
+    'Create 2 node cluster',
+    'use previous hostip in "cluster-preferred-endpoint-type unknown-endpoint" mode',
+    'valkey-cli -4 --cluster create using 127.0.0.1 with cluster-port',
+    'valkey-cli -4 --cluster add-node using 127.0.0.1 with cluster-port',
+    'valkey-cli -4 --cluster create using localhost with cluster-port',
+    'valkey-cli -4 --cluster add-node using localhost with cluster-port',
+  ],
   'it looks at the size of a buffer for requests': [
     'avoid client eviction when client is freed by output buffer limit',
     'evict clients in right order (large to small)',

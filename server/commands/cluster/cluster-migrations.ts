@@ -138,7 +138,7 @@ function synchronise({ client, node }: NodeContext, args: Args): string {
     return job.isOver ? `ERR ${job.message}` : 'OK'
   }
   if (args.is(2, 'ESTABLISH') || args.is(2, 'CONF') || (args.is(2, 'BEGIN') && args.argc === 6)) {
-    return 'ERR Holdfast imports slots atomically only from its own version: move them with redis-cli --cluster'
+    return 'ERR Holdfast imports slots atomically only from its own version: use redis-cli --cluster'
   }
   if (args.argc !== 8 || !NAME.test(readId(args, 4))) return errors.syntax
   const request: SourceRequest = {
