@@ -149,6 +149,9 @@ export class Leadership {
     follower.release()
     if (replication.isReplica()) replication.promote()
     else if (!set.founding || !replication.backlogActive()) replication.branch(this.usedReplid)
+    // Otherwise the first sync would begin a history with another ID than that of the epoch.
+    if (!replication.backlogActive()) server.replicationLog.beginHistory()
+    server.replicationLog.mode({ backlog: true })
     server.confirmation.commit.stalledMs = 0
     this.usedReplid = replication.history.id
     follower.adopt(set, set.epoch)

@@ -31,18 +31,12 @@ export function change(ctx: NodeContext, cluster: Cluster, wanted: Change): void
 /** Replies when nodes.conf has the changes; in a transaction, at once. Other clients are served meanwhile. */
 export function replyWhenSaved(ctx: NodeContext, cluster: Cluster, status = 'OK'): void {
   if (!cluster.isUnsaved || !ctx.mayWait()) return ctx.reply.status(status)
-  const { client } = ctx
   const { waiting } = ctx.engine
   const outcome = ctx.waitForOutcome()
-  cluster.whenSaved(failure =>
-    ctx.server.outsideScript(() => {
-      const { showsData } = client
-      if (failure === null) waiting.finish(outcome, `+${status}\r\n`)
-      else waiting.fail(outcome, `ERR error saving the cluster node config: ${failure}`)
-      // A late reply passes for one with data, and would wait for a quorum that may not exist yet.
-      client.showsData = showsData
-    }),
-  )
+  cluster.whenSaved(failure => {
+    const error = failure === null ? null : `ERR error saving the cluster node config: ${failure}`
+    ctx.server.outsideScript(() => waiting.report(outcome, error, status))
+  })
 }
 
 /** Argument i as the ID of a node, short enough for an error. */

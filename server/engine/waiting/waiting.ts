@@ -80,6 +80,15 @@ export class Waiting {
     this.end(wait, `-${error}\r\n`, error)
   }
 
+  /** Ends a wait with a reply that shows no data, and so does not wait for a quorum as other late ones do. */
+  report(wait: Wait, error: string | null, status = 'OK'): void {
+    const { client } = wait
+    const { showsData } = client
+    if (error === null) this.finish(wait, `+${status}\r\n`)
+    else this.fail(wait, error)
+    client.showsData = showsData
+  }
+
   private end(wait: Wait, reply: string, error: string | null): void {
     const { client } = wait
     if (this.byClient.get(client) !== wait) return

@@ -128,6 +128,28 @@ describe('replies', () => {
     expect(subscriber.ask('PING')).toContain('pong')
   })
 
+  test('CONFIG REWRITE is answered without a quorum', () => {
+    const it = new Trio()
+    const [a] = it.servers
+    it.isolate(a)
+    it.until(a, 'state', 'isolated')
+    expect(it.ask(a, 'CONFIG REWRITE')).toBe('+OK')
+  })
+
+  test('the others follow a replica that has accepted a loss before it had any link', () => {
+    const it = new Trio()
+    const [a, b, c] = it.servers
+    it.ask(a, 'SET kept 1')
+    it.world.run(2000)
+    for (const server of it.servers) server.losePower()
+    for (const server of it.servers) server.boot()
+    it.world.run(2000)
+    expect(it.ask(b, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+    for (const server of [a, c]) it.until(server, 'intact', '1')
+    expect([it.info(b, 'state'), it.info(b, 'epoch')]).toEqual(['leader', '1'])
+    expect(it.ask(c, 'GET kept')).toBe(ONE)
+  })
+
   test('a new replica shows nothing that its primary could not commit', () => {
     const it = new Trio()
     const [a] = it.servers

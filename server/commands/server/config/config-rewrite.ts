@@ -25,10 +25,7 @@ export const configRewrite = command<NodeContext>({
     const outcome = ctx.waitForOutcome()
     node.configFile.rewrite(failure => {
       const error = logged(server.logger, failure)
-      server.outsideScript(() => {
-        if (error === null) engine.waiting.finish(outcome, '+OK\r\n')
-        else engine.waiting.fail(outcome, error)
-      })
+      server.outsideScript(() => engine.waiting.report(outcome, error))
     })
   },
 })
