@@ -73,6 +73,7 @@ export class ClusterObserver implements Observer {
 
   prepare(signal: AbortSignal, acceptsLoss: boolean): Promise<boolean> {
     return this.use(async cluster => {
+      await this.untilLoaded(cluster)
       if (existsSync(this.formedPath)) return this.rejoin(cluster, acceptsLoss)
       const shards = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
       await create(
@@ -82,6 +83,18 @@ export class ClusterObserver implements Observer {
       writeFileSync(this.formedPath, '')
       return true
     }, signal)
+  }
+
+  /** While a node loads it does not say who it is, so a blank one would pass for its former self. */
+  private untilLoaded(cluster: LiveCluster): Promise<void> {
+    return cluster.until(async () => {
+      for (const node of this.nodes) {
+        const answer = await attempt(cluster.question(addressOf(node)))
+        if (answer instanceof Mistake) return { lacks: `${node.name} does not answer` }
+        if (answer.info.loading === '1') return { lacks: `${node.name} is loading`, isBusy: true }
+      }
+      return null
+    })
   }
 
   /** A node without its files has a new ID, and its former self is a ghost that never answers. */
@@ -111,7 +124,8 @@ export class ClusterObserver implements Observer {
       const siblings = this.nodes.filter(({ shard }) => shard === node.shard)
       const shard = siblings.map(each => this.shardIn(view, each)).find(found => found?.slots.length)
       if (shard === undefined) continue
-      const member = await untilLed(cluster, shard)
+      const member = await untilLed(cluster, shard, async () => (await this.haltedShards(cluster)).length > 0)
+      if (member === null) return this.rejoin(cluster, acceptsLoss)
       this.tell(`${node.name} has lost its files, and joins its shard as a replica`)
       await addReplica(cluster, addressOf(node), member)
     }
@@ -231,20 +245,28 @@ function untilMissed(cluster: LiveCluster, ghosts: readonly NodeView[]): Promise
 }
 
 /**
- * Waits until a shard's primary is alive, and returns its ID. Replicas that have not heard their primary
- * since they started do not stand by themselves.
+ * Waits until a shard's primary is alive, and returns its ID; null if a shard turns out to be halted. Replicas
+ * that have not heard their primary since they started do not stand by themselves.
  */
-async function untilLed(cluster: LiveCluster, { primary, replicas }: Shard): Promise<string> {
+async function untilLed(
+  cluster: LiveCluster,
+  { primary, replicas }: Shard,
+  looksHalted: () => Promise<boolean>,
+): Promise<string | null> {
   const offset = (node: NodeView): number => Number(heardFrom(node)?.info.master_repl_offset ?? -1)
   const [best = primary] = replicas.toSorted((a, b) => offset(b) - offset(a))
   let askedAt = Number.NEGATIVE_INFINITY
+  let isHalted = false
   await cluster.untilView(async view => {
     if (heardFrom(shardOf(view, best.id)?.primary ?? primary) !== null) return null
     if (performance.now() - askedAt > FORCE_AGAIN_MS) {
       askedAt = performance.now()
+      isHalted = await looksHalted()
+      if (isHalted) return null
       await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', 'FORCE'))
     }
     return { lacks: `${best.where} has not taken over from ${primary.where}, which has lost its files` }
   })
+  if (isHalted) return null
   return heardFrom(best) === null ? primary.id : best.id
 }
