@@ -47,7 +47,7 @@ export async function reshard(cluster: LiveCluster, weights: Weights, planner: P
     const [open] = openSlots(view)
     const moves = planner(holdingsOf(view, byNode))
     const left = moves.reduce((sum, { slots }) => sum + slots.length, 0)
-    if (total === 0 && !cluster.options.ignoresMemory) refuseOverflow(view, moves)
+    if (total === 0 && !cluster.options.ignoresMemory) refuseOverflow(cluster, view, moves)
     total = Math.max(total, left)
     moved = total - left
     if (total > 0) cluster.progress(moved, total)
@@ -65,8 +65,11 @@ export async function reshard(cluster: LiveCluster, weights: Weights, planner: P
   }
 }
 
-/** A shard that is full fails the move half way, or evicts keys. Slots are taken to be equally large. */
-function refuseOverflow(view: ClusterView, moves: readonly Move[]): void {
+/**
+ * A shard that is full fails the move half way, unless it may evict any key: a cache is always full. Slots
+ * are taken to be equally large.
+ */
+function refuseOverflow(cluster: LiveCluster, view: ClusterView, moves: readonly Move[]): void {
   const field = (id: string, name: string): number =>
     Number(heardFrom(shardOf(view, id)!.primary)!.info[name]) || 0
   const bytesOf = ({ from, slots }: Move): number =>
@@ -76,8 +79,12 @@ function refuseOverflow(view: ClusterView, moves: readonly Move[]): void {
     const [used, limit] = [field(to, 'used_memory'), field(to, 'maxmemory')]
     if (limit === 0 || used + more <= limit) continue
     const would = `uses ${size(used)} and would get about ${size(more)}`
-    const figures = `${would}, but its maxmemory is ${size(limit)}`
-    throw new Mistake(`${shardOf(view, to)!.primary.where} ${figures}. No slot was moved.`)
+    const { primary } = shardOf(view, to)!
+    const figures = `${primary.where} ${would}, but its maxmemory is ${size(limit)}`
+    const { maxmemory_policy: policy = '' } = heardFrom(primary)!.info
+    // An earlier run may have moved some.
+    if (!policy.startsWith('allkeys-')) throw new Mistake(`${figures}. The slots stay where they are now.`)
+    cluster.tell(`${figures}. It will evict keys (${policy}).`)
   }
 }
 

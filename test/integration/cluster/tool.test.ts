@@ -202,7 +202,7 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
 
   const weighted = ['rebalance', at[0]!, '--weight', `${at[2]}=2`]
   await target.demand('CONFIG', 'SET', 'maxmemory', 1000)
-  expect(await refusal(...weighted, '-q')).toMatch(/but its maxmemory is 1000 B\. No slot was moved/)
+  expect(await refusal(...weighted, '-q')).toMatch(/but its maxmemory is 1000 B\. The slots stay/)
   await target.demand('CONFIG', 'SET', 'maxmemory', 0)
   expect(await cluster(...weighted)).toContain('Finishing the move of slot 3300')
   expect(await target.ask('MGET', `{${key}}1`, `{${key}}2`)).toEqual(['1', '2'])
