@@ -173,7 +173,7 @@ function refuseOutsider(node: Named, view: ClusterView, companions: readonly Nam
 }
 
 /** As source code, because not every maker reads the others' FUNCTION DUMP. */
-async function copyFunctions(cluster: LiveCluster, from: NodeView, to: NodeView): Promise<void> {
+export async function copyFunctions(cluster: LiveCluster, from: NodeView, to: NodeView): Promise<void> {
   const reply = await attempt(cluster.ask(from, 'FUNCTION', 'LIST', 'WITHCODE'))
   if (reply instanceof Mistake && !/unknown command/.test(reply.message)) throw reply
   for (const { library_code = '' } of parseRows(reply)) {

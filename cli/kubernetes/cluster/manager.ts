@@ -6,7 +6,7 @@
 import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../../shared/io/conversation.ts'
-import { addShard, create } from '../../cluster/grow.ts'
+import { addShard, copyFunctions, create } from '../../cluster/grow.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { rebalance } from '../../cluster/reshard.ts'
 import { removeNodes } from '../../cluster/shrink.ts'
@@ -159,9 +159,10 @@ class Manager {
   }
 
   /** One that fails does not hold up the others. */
-  private async repair({ pod, commands, why }: Repair): Promise<void> {
+  private async repair({ pod, commands, why, functionsFrom }: Repair): Promise<void> {
     const asking = this.asking!
     const send = async (): Promise<void> => {
+      if (functionsFrom !== undefined) await copyFunctions(asking, functionsFrom, pod)
       if (commands.length === 1) return asking.ask(pod, 'CLUSTER', ...commands[0]!)
       await asking.ask(pod, 'MULTI')
       for (const words of commands) await asking.ask(pod, 'CLUSTER', ...words)

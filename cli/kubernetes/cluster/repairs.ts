@@ -4,6 +4,7 @@
  * alone never leads to a command that could lose data.
  */
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
+import { lackOfLeader } from '../../cluster/sync-sets.ts'
 import { has, heardFrom, type NodeView, rangesOf, type Shard, shardOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import { keyCount } from '../../tools/connect/fields.ts'
@@ -18,6 +19,8 @@ export interface Repair {
   readonly why: string
   /** It makes a primary. The cluster may be about to do that itself, so it gets a moment. */
   readonly isPromotion?: boolean
+  /** The pod gets the function libraries of this one first. */
+  readonly functionsFrom?: HeardPod | undefined
 }
 
 /** A repair, or a sentence about what is wrong. */
@@ -125,7 +128,8 @@ function* ofEmptyShard(census: Census, pods: readonly HeardPod[]): Generator<Fin
 }
 
 /** The primary's pod has come back empty, and all pods of its shard answer. */
-function* succeed(census: Census, { primary, replicas, slots }: Shard, pods: HeardPod[]): Generator<Finding> {
+function* succeed(census: Census, owner: Shard, pods: HeardPod[]): Generator<Finding> {
+  const { primary, replicas } = owner
   const lost = `${primary.where} has lost its volume`
   const [best] = pods.filter(({ line }) => line.primary === primary.id).sort(byData)
   if (best !== undefined && Number(best.answer.info.quorum_members) > 0) {
@@ -137,19 +141,31 @@ function* succeed(census: Census, { primary, replicas, slots }: Shard, pods: Hea
     yield { pod: best, commands, why: `${lost}; ${best.name} takes over.`, isPromotion: true }
   } else if (replicas.some(node => !isReplaced(census, node)) || pods.some(hasKeys)) {
     yield `${lost}, and its data may be on a pod that is missing or cannot take over.`
-  } else {
-    const first = pods[0]!
-    const meetings = [...introduce(census, first)]
-    yield* meetings
-    if (meetings.length > 0) return
-    const commands = [
-      ...(knows(first, primary.id) ? [['FORGET', primary.id]] : []),
-      ['ADDSLOTSRANGE', ...rangesOf(slots).flat()],
-      ['BUMPEPOCH'],
-    ]
-    const why = `All pods of ${first.shard.name} have lost their volumes: its slots begin empty.`
-    yield { pod: first, commands, why, isPromotion: true }
+  } else yield* beginEmpty(census, owner, pods)
+}
+
+/** The functions come before the slots: afterwards nothing would show that they are missing. */
+function* beginEmpty(census: Census, { primary, slots }: Shard, pods: HeardPod[]): Generator<Finding> {
+  const first = pods.find(({ answer }) => answer.info.quorum_state === 'leader') ?? pods[0]!
+  const meetings = [...introduce(census, first)]
+  yield* meetings
+  if (meetings.length > 0) return
+  const lost = `All pods of ${first.shard.name} have lost their volumes`
+  const holders = census.members.filter(
+    ({ shard, answer }) => shard !== first.shard && Number(answer.info.number_of_libraries) > 0,
+  )
+  const functionsFrom = holders.find(({ line }) => line.slots.length > 0) ?? holders[0]
+  if (functionsFrom !== undefined && lackOfLeader(first) !== null) {
+    yield `${lost}, and need a sync set before they take the function libraries.`
+    for (const pod of pods) yield* join(census, pod, first, true)
+    return
   }
+  const commands = [
+    ...(knows(first, primary.id) ? [['FORGET', primary.id]] : []),
+    ['ADDSLOTSRANGE', ...rangesOf(slots).flat()],
+    ['BUMPEPOCH'],
+  ]
+  yield { pod: first, commands, why: `${lost}: its slots begin empty.`, isPromotion: true, functionsFrom }
 }
 
 function hasKeys({ answer }: HeardPod): boolean {

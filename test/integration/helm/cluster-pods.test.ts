@@ -264,6 +264,7 @@ test('all pods return at other addresses, a primary and a whole shard without vo
   await whole()
   expect(manager().output).toContain('All pods of holdfast-shard-1 have lost their volumes')
   expect((await primaryOf(0)).pod).not.toBe(first.pod)
+  expect(await ask(kubernetes.pod((await primaryOf(1)).pod), 'FCALL', 'one', '0')).toBe('1')
   const missing = await lost()
   expect(missing.length).toBeGreaterThan(0)
   expect(missing.filter(slot => !second.slots.includes(slot))).toEqual([])

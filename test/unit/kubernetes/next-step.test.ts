@@ -59,7 +59,10 @@ function stepIn({ known, others = [], shards = 3, sizes = [1, 1, 1], isKept = tr
   if (step.kind !== 'repair')
     return `${step.kind} ${'sets' in step ? step.sets.map(({ name }) => name) : ''}`.trim()
   const shown = (words: readonly unknown[]) => words.slice(0, words[0] === 'FAILOVER' ? 2 : 1).join(' ')
-  return step.repairs.map(({ pod, commands }) => `${pod.name} ${commands.map(shown).join('+')}`).join(', ')
+  const told = step.repairs.map(({ pod, commands, functionsFrom: from }) => {
+    return `${pod.name} ${commands.map(shown).join('+')}${from ? ` with the functions of ${from.name}` : ''}`
+  })
+  return told.join(', ')
 }
 
 const a: Node = { pod: '0-0', slots: '0-5460' }
@@ -138,6 +141,18 @@ test('slots begin empty only when every copy is known to be gone', () => {
   const removed: Node = { pod: '0-1', follows: lost, isDown: true }
   expect(stepIn({ known: [lost, removed, again, b, c] })).toMatch(/^wait/)
   expect(stepIn({ known: [lost, { ...again, info: { db0: 'keys=1' } }, b, c] })).toMatch(/^wait/)
+})
+
+test('a shard that begins empty gets the functions first, which with quorum writes takes a leader', () => {
+  const others = [{ ...a, isDown: true }, b, { ...c, info: { number_of_libraries: '1' } }]
+  const stepWith = (info: Record<string, string>) => {
+    const pods = ['0-0', '0-1'].map(pod => ({ pod, volume: 'b', info }))
+    return stepIn({ known: [...others, ...pods], sizes: [2, 1, 1] })
+  }
+  const begins = 's0-0 FORGET+ADDSLOTSRANGE+BUMPEPOCH with the functions of s2-0'
+  expect(stepWith({})).toBe(begins)
+  expect(stepWith({ quorum_state: 'forming' })).toBe('s0-1 REPLICATE')
+  expect(stepWith({ quorum_state: 'leader' })).toBe(begins)
 })
 
 test('a volume of another cluster is never introduced', () => {
