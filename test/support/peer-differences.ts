@@ -70,6 +70,9 @@ const asRedis: Reasons = {
 }
 
 const internal: Reasons = {
+  'it waits for async_loading, and a full sync is no loading here': [
+    'Main db not affected when fail to diskless load',
+  ],
   'SLOT-STATS has a clock of its own, counts a request before it blocks, and leaves out framing': [
     'CLUSTER SLOT-STATS cpu-usec for slot specific commands.',
     'CLUSTER SLOT-STATS cpu-usec for blocking commands, unblocked on keyspace update.',
@@ -140,6 +143,14 @@ const internal: Reasons = {
 }
 
 const onPurpose: Reasons = {
+  'only the gossip of a known node adds nodes, not that in a MEET': [
+    'Handshake eventually succeeds after node handshake timeout on both sides with inconsistent view of the cluster',
+  ],
+  'a target does not take a slot that its source has given up, which may have gone to a third node': [
+    'Slot is auto-claimed by target after source relinquishes ownership',
+    'Slot migration is ok when the replicas are down',
+  ],
+  'SETSLOT does not wait for replicas': ['CLUSTER SETSLOT with an explicit timeout'],
   'DEBUG RELOAD NOFLUSH replaces the libraries of functions by those of the file': [
     'FUNCTION - test debug reload different options',
     'FUNCTION - test debug reload with nosave and noflush',

@@ -11,6 +11,25 @@ import type { Process, ProcessInfo } from '../../../shared/ports/process.ts'
 const MICROS = 1e-6
 const UUID_LENGTH = 36
 
+const startDirectory = workingDirectory()
+
+function workingDirectory(): string {
+  try {
+    return process.cwd()
+  } catch {
+    return '.'
+  }
+}
+
+/** Relative paths among the arguments were meant there, and `dir` has led elsewhere. */
+function returnToStart(): void {
+  try {
+    process.chdir(startDirectory)
+  } catch {
+    // It is gone; absolute paths still work.
+  }
+}
+
 /** `beforeEnd` is called before an exit or a restart. */
 export function systemProcess(
   store: ConfigStore,
@@ -31,6 +50,7 @@ export function systemProcess(
       beforeEnd()
       sleep(delayMs)
       const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
+      returnToStart()
       process.execve!(process.execPath, argv, process.env)
     },
     fault: () => process.kill(process.pid, 'SIGSEGV'),

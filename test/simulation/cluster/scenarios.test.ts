@@ -202,6 +202,21 @@ test.each([1, 2, 3])(
   },
 )
 
+test('a primary resolves no collision of epochs while it waits for a manual failover', () => {
+  const { shards, world } = formed({ nodeTimeoutMs: 1000 })
+  const [first, second] = shards.servers.slice(0, 3).sort((x, y) => (idOf(x) < idOf(y) ? -1 : 1)) as Six
+  const replica = shards.servers[shards.servers.indexOf(first) + 3]!
+  replica.node.replication.link.client!.transport.pause(true)
+  shards.ask(first, `SADD ${shards.keys[shards.servers.indexOf(first)]} unreplicated`)
+  shards.demand(replica, 'CLUSTER FAILOVER')
+  world.run(20)
+  for (const { state } of [first, second].map(clusterOf)) state.myself.configEpoch = state.currentEpoch = 50n
+  const { myself } = clusterOf(first).topology
+  world.run(2000)
+  expect(myself.configEpoch).toBe(50n)
+  shards.until(() => myself.configEpoch > 50n)
+})
+
 test('SLOT-STATS counts a request that has blocked once', () => {
   const { shards, world, a } = formed({
     shards: 1,
@@ -370,16 +385,35 @@ describe('a slot that is open for MIGRATE', () => {
   })
 })
 
-test('a replica that is promoted with the keys of a slot that has moved away deletes them', () => {
-  const { shards, world, key, a, b, ofA } = formed()
-  shards.demand(a, `SET ${key} v`)
-  world.run(10)
-  ofA.node.replication.link.client!.transport.pause(true)
-  shards.demand(a, `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(key)} ${slotOf(key)} NODE ${idOf(b)}`)
-  shards.until(() => a.node.slotMigrations!.jobs[0]!.state === 'success')
-  shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
-  shards.until(() => !ofA.node.replication.isReplica())
-  expect([shards.ask(ofA, 'DBSIZE'), shards.ask(b, 'DBSIZE')]).toEqual([':0', ':1'])
+describe('a replica that is promoted with the keys of a slot that has moved away', () => {
+  function lagging() {
+    const scene = formed({ directives: ['appendonly yes'] })
+    const { shards, world, key, a, b, ofA } = scene
+    shards.demand(a, `SET ${key} v`)
+    world.run(100)
+    ofA.node.replication.link.client!.transport.pause(true)
+    shards.demand(a, `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(key)} ${slotOf(key)} NODE ${idOf(b)}`)
+    shards.until(() => a.node.slotMigrations!.jobs[0]!.state === 'success')
+    return scene
+  }
+
+  test('deletes them', () => {
+    const { shards, b, ofA } = lagging()
+    shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
+    shards.until(() => !ofA.node.replication.isReplica())
+    expect([shards.ask(ofA, 'DBSIZE'), shards.ask(b, 'DBSIZE')]).toEqual([':0', ':1'])
+  })
+
+  test('opens the slot, if it has restarted since', () => {
+    const { shards, world, key, a, b, ofA } = lagging()
+    ofA.kill()
+    a.losePower()
+    ofA.boot()
+    world.run(200)
+    shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
+    world.run(200)
+    expect(shards.ask(ofA, 'CLUSTER NODES')).toContain(`[${slotOf(key)}-<-${idOf(b)}]`)
+  })
 })
 
 test('REPLICATE NO ONE makes a replica the empty primary of a new shard', () => {

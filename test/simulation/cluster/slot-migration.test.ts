@@ -256,6 +256,10 @@ describe('what the target has acknowledged stays', () => {
     const replica = servers[3]!
     handOverUnheard(scene, target, source, replica)
     clusterOf(replica).state.currentEpoch += 5n
+    // It has not even heard which shard the target belongs to.
+    for (const each of [target, servers[4]!]) {
+      Object.assign(clusterOf(replica).node(idOf(each))!, { shardId: 'f'.repeat(40), hasToldShard: false })
+    }
     scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
     const client = new VirtualClient(world, replica.host)
     client.send('SADD b lost')
