@@ -70,6 +70,9 @@ const asRedis: Reasons = {
 }
 
 const internal: Reasons = {
+  'a replica logs its rank only if it stands for election': [
+    'Make sure the replicas always get the different ranks',
+  ],
   'it waits for async_loading, and a full sync is no loading here': [
     'Main db not affected when fail to diskless load',
   ],
@@ -143,6 +146,10 @@ const internal: Reasons = {
 }
 
 const onPurpose: Reasons = {
+  'the keys of a lost slot are deleted when a pause has ended, not during it': [
+    'Primary lost a slot during the shutdown waiting',
+    'Primary lost a slot during the client pause command',
+  ],
   'only the gossip of a known node adds nodes, not that in a MEET': [
     'Handshake eventually succeeds after node handshake timeout on both sides with inconsistent view of the cluster',
   ],
