@@ -245,8 +245,8 @@ function untilMissed(cluster: LiveCluster, ghosts: readonly NodeView[]): Promise
 }
 
 /**
- * Waits until a shard's primary is alive, and returns its ID; null if a shard turns out to be halted. Replicas
- * that have not heard their primary since they started do not stand by themselves.
+ * Waits until a shard's primary is alive, and returns its ID; null if a shard turns out to be halted.
+ * Replicas that have not heard their primary since they started do not stand by themselves.
  */
 async function untilLed(
   cluster: LiveCluster,
