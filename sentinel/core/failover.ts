@@ -214,8 +214,7 @@ function waitForPromotion(step: Step, master: Master): void {
   if (yieldsToLeader(step, master)) return
   if (now - master.failoverStateTime > promotionPatience(master)) {
     chosen.failedPromotions++
-    if (master.handover !== 'no' || master.primaryPaused) endPause(step, master)
-    abort(step, master, '-failover-abort-slave-timeout', retryDelay(step, master))
+    abandonPromotion(step, master)
     return
   }
   const again = master.handover === 'no' && now - chosen.reconfSentTime >= PROMOTION_RESEND_MS
@@ -229,7 +228,10 @@ function waitForPromotion(step: Step, master: Master): void {
  */
 export function promotedRebooted(step: Step, master: Master, chosen: Instance): void {
   const open = master.failoverState === 'send_slaveof_noone' || master.failoverState === 'wait_promotion'
-  if (!open || isMember(master, chosen)) return
+  if (open && !isMember(master, chosen)) abandonPromotion(step, master)
+}
+
+function abandonPromotion(step: Step, master: Master): void {
   if (master.handover !== 'no' || master.primaryPaused) endPause(step, master)
   abort(step, master, '-failover-abort-slave-timeout', retryDelay(step, master))
 }
