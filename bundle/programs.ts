@@ -33,6 +33,12 @@ const LAUNCHER = 'cli/launch/launcher.sh'
 /** These are loaded by the user's Node, which may lack process.getBuiltinModule(). */
 const FOR_NODE_20 = [...COMMANDS, 'cli/library/index.ts']
 
+/**
+ * All that these load at the start is in one file, also what their later parts use. A name from another file
+ * is a getter, which V8 often cannot inline; a request would pass dozens of them.
+ */
+const IN_ONE_PIECE = ['server/boot.ts', 'sentinel/boot.ts']
+
 /** Makes Node run the sources; a bundle uses its counterpart instead. */
 const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
@@ -82,6 +88,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     dir: place.directory,
     format: 'cjs',
     dynamicImportInCjs: false,
+    codeSplitting: IN_ONE_PIECE.includes(source) ? { groups: [{ name: 'core', tags: ['$initial'] }] } : true,
     entryFileNames: fileName,
     // The name depends on the content, so a running server still finds its own parts after its files were
     // replaced.

@@ -3,6 +3,7 @@
  * a file, or on when a module is loaded, is the same.
  */
 import { spawnSync } from 'node:child_process'
+import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
 import { freePort } from '../../support/free-port.ts'
@@ -28,6 +29,16 @@ function said(form: Form, name: Program, option: string): string {
 test('bundles that are fresh are left alone', async () => {
   await bundle()
   expect(await bundle()).toBe(false)
+})
+
+test.each(['server', 'sentinel'] as const)('the %s starts from one file of its own code', name => {
+  const boot = join(dirname(program(name, 'bundle')), 'boot.js')
+  const script = 'require(process.argv[1]); console.log(Object.keys(require.cache).join("\\n"))'
+  const { stdout } = spawnSync(node, ['-e', script, boot], { encoding: 'utf8' })
+  const own = stdout
+    .split('\n')
+    .filter(path => dirname(path) === dirname(boot) && !path.includes('-runtime-'))
+  expect(own).toEqual([boot])
 })
 
 test.each(['server', 'sentinel'] as const)('%s --version and --help say the same', name => {
