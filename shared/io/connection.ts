@@ -1,20 +1,16 @@
-/**
- * One accepted socket as a Transport. It reads through `onread` into one static buffer for all sockets. Node
- * offers `onread` only to the `net.Socket` constructor, so the accepted handle is wrapped in a second socket.
- * This is undocumented, and therefore done only here; if `HOLDFAST_ONREAD=0` is set or the handle is not
- * accessible, `data` events are used instead.
- */
-import { Socket } from 'node:net'
+/** One accepted socket as a Transport. All sockets read into one static buffer. */
+import type { Socket } from 'node:net'
 import { viewedBuffer } from '../bytes/view.ts'
 import type { Accepted, ConnectionEvents } from '../ports/network.ts'
 import { formatAddress } from './bind-address.ts'
 import { userNamesOf } from './certificate-names.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
 import { HoldingConnection } from './holding-connection.ts'
+import { readInto } from './read-into.ts'
+import { writeCopy } from './write-copy.ts'
 import { writeNow } from './write-now.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
-const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 /** See `unread`: what a turn's replies may add up to before they count, in bytes. */
 export const IN_TRANSIT_BYTES = 32 * 1024
 
@@ -39,31 +35,9 @@ export class Connection extends HoldingConnection implements Accepted {
     super()
     this.events = null
     this.reader = null
-    const taken = (accepted as unknown as WithHandle)._handle
-    this.fd = taken?.fd ?? -1
+    this.fd = descriptorOf(accepted)
     this.isPlain = this.fd >= 0 && !('encrypted' in accepted)
-    // The handle of a TLS connection reads encrypted bytes.
-    const handle = USE_ONREAD && !('encrypted' in accepted) ? taken : null
-    if (handle === null || handle === undefined) {
-      this.socket = accepted
-      accepted.on('data', (chunk: Buffer) => this.reader?.data(chunk, chunk.length))
-    } else {
-      ;(accepted as unknown as WithHandle)._handle = null
-      const options = {
-        handle,
-        allowHalfOpen: true,
-        // Otherwise it would read before `open`, and the bytes would be lost.
-        pauseOnCreate: true,
-        onread: {
-          buffer: READ_BUFFER,
-          callback: (n: number, buffer: Uint8Array) => {
-            this.reader?.data(buffer, n)
-            return true
-          },
-        },
-      }
-      this.socket = new Socket(options as unknown as ConstructorParameters<typeof Socket>[0])
-    }
+    this.socket = readInto(accepted, READ_BUFFER, (bytes, n) => this.reader?.data(bytes, n))
     this.socket.on('error', () => this.socket.destroy())
     this.socket.on('end', () => setImmediate(() => this.leave()))
     this.socket.on('close', () => this.gone())
@@ -127,18 +101,10 @@ export class Connection extends HoldingConnection implements Accepted {
       if (socket.writable) this.keep(buf, start, end)
       return true
     }
-    if (socket.writableLength > 0) {
-      // The kernel did not accept everything: a copy of the rest waits, and the caller keeps its buffer.
-      const copy = Buffer.allocUnsafeSlow(end - start)
-      copy.set(buf.subarray(start, end))
-      socket.write(copy, error => {
-        // Frees the memory now, instead of whenever the garbage collector finds it: a large reply consists of
-        // many such copies.
-        if (!error) copy.buffer.transfer(0)
-      })
-      return true
-    }
-    return this.write(buf, start, end)
+    if (this.isPlain && socket.writableLength === 0) return this.write(buf, start, end)
+    // Other bytes wait, or TLS completes the write in a later round.
+    if (socket.writable) writeCopy(socket, buf.subarray(start, end))
+    return true
   }
 
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {

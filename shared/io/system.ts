@@ -4,6 +4,9 @@ import { openSync, readSync } from 'node:fs'
 import type { Clock } from '../ports/clock.ts'
 import type { Random } from '../ports/random.ts'
 
+/** The global is a getter. */
+const { performance } = globalThis
+
 /** How far the wall clock is ahead of the monotonic one, in microseconds, as measured by `wallUs`. */
 let ahead = Number.NEGATIVE_INFINITY
 
@@ -58,9 +61,9 @@ function take(count: number): number {
 const uint32 = (): number => POOL.readUInt32LE(take(4))
 
 export const systemRandom: Random = {
-  // For a bound far below 2 ** 32 the bias is negligible; for others 53 bits are used.
+  // For 2 ** 32 and a bound far below it the bias is negligible; for others 53 bits are used.
   below: bound =>
-    bound <= 65536
+    bound <= 65536 || bound === 2 ** 32
       ? uint32() % bound
       : Math.floor(((uint32() * 2 ** 21 + (uint32() >>> 11)) / 2 ** 53) * bound),
   hex: count => {

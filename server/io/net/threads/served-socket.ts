@@ -2,13 +2,12 @@
 import type { Socket } from 'node:net'
 import { closeAfterPeer, closeAfterSending } from '../../../../shared/io/closing.ts'
 import { IN_TRANSIT_BYTES } from '../../../../shared/io/connection.ts'
+import { writeCopy } from '../../../../shared/io/write-copy.ts'
 import { writeNow } from '../../../../shared/io/write-now.ts'
 import { Order, REPORTED_BYTES, Report } from './protocol.ts'
 
 /** The most bytes in one report. */
 const VALUE_MAX = 1 << 30
-/** A shorter copy that leaves at once is taken from Node's pool. */
-const POOLED_BYTES = 4096
 
 type Reporter = (kind: number, id: number, value?: number) => void
 
@@ -46,23 +45,8 @@ export class ServedSocket {
     if (!socket.writable) return
     this.unreported += end - start
     const rest = fd < 0 ? start : start + writeNow(socket, fd, buf, start, end)
-    if (rest < end) this.enqueue(buf.subarray(rest, end))
+    if (rest < end) writeCopy(socket, buf.subarray(rest, end), this.check)
     this.check()
-  }
-
-  private enqueue(bytes: Uint8Array): void {
-    const { socket } = this
-    if (bytes.length < POOLED_BYTES && socket.writableLength === 0) {
-      socket.write(Buffer.from(bytes), this.check)
-      return
-    }
-    const copy = Buffer.allocUnsafeSlow(bytes.length)
-    copy.set(bytes)
-    socket.write(copy, error => {
-      // Frees the memory now, instead of whenever the garbage collector finds it.
-      if (!error) copy.buffer.transfer(0)
-      this.check()
-    })
   }
 
   /** Reports when a stall begins or ends, and when enough bytes have added up. */

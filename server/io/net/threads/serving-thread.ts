@@ -2,6 +2,7 @@
  * The program of an I/O thread, which `io-thread.ts` starts. It reads its sockets into the ring of reports,
  * and does what the ring of orders says. It decides nothing about clients.
  */
+
 import { Socket, type SocketConstructorOpts } from 'node:net'
 import type { SecureContext } from 'node:tls'
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
@@ -9,6 +10,7 @@ import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import { userNamesOf } from '../../../../shared/io/certificate-names.ts'
 import { loadFfi } from '../../../../shared/io/ffi.ts'
 import { shakeHands } from '../../../../shared/io/handshake.ts'
+import { readInto } from '../../../../shared/io/read-into.ts'
 import { Bell } from './bell.ts'
 import {
   type CertificateNames,
@@ -106,7 +108,7 @@ function secure(id: number, fd: number): void {
     secured(socket) {
       const served = new ServedSocket(id, socket, -1, report)
       sockets[id] = served
-      socket.on('data', (chunk: Buffer) => sockets[id] === served && received(id, chunk, chunk.length))
+      readInto(socket, readBuffer, (bytes, n) => sockets[id] === served && received(id, bytes, n))
       const names: CertificateNames = { CN: userNamesOf(socket, 'CN'), URI: userNamesOf(socket, 'URI') }
       messages.postMessage(names)
       report(Report.secured, id)

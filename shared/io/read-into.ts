@@ -1,0 +1,56 @@
+/**
+ * Makes accepted sockets read into a buffer of the caller (`onread`). Otherwise Node allocates memory for
+ * each read, which also causes full collections. Node offers that option only for sockets that it connects,
+ * so both ways here are undocumented; if `HOLDFAST_ONREAD=0` is set or Node has changed, `data` events are
+ * used instead.
+ */
+import { Socket, type SocketConstructorOpts } from 'node:net'
+
+const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
+
+/** Gets `bytes[0, n)`, which are valid only during the call. */
+type Reader = (bytes: Uint8Array, n: number) => void
+type WithHandle = { _handle: { useUserBuffer?(buffer: Uint8Array): void } | null | undefined }
+
+/** Returns the socket to use from now on; like `accepted`, it is paused. */
+export function readInto(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
+  const isPlain = !('encrypted' in accepted)
+  const handle = USE_ONREAD ? (accepted as unknown as WithHandle)._handle : null
+  if (handle && isPlain) return rewrap(accepted, buffer, read)
+  accepted.on('data', (chunk: Buffer) => read(chunk, chunk.length))
+  if (handle) redirect(accepted, buffer, read)
+  return accepted
+}
+
+/** Moves the handle to a second socket, whose constructor takes `onread`. */
+function rewrap(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
+  const holder = accepted as unknown as WithHandle
+  const handle = holder._handle
+  holder._handle = null
+  const callback = (n: number): boolean => {
+    read(buffer, n)
+    return true
+  }
+  // Without `pauseOnCreate` it would read at once, and the bytes would be lost.
+  const options = { handle, allowHalfOpen: true, pauseOnCreate: true, onread: { buffer, callback } }
+  return new Socket(options as SocketConstructorOpts)
+}
+
+/** Sets the fields that the constructor would have set: a TLS socket cannot give up its handle. */
+function redirect(socket: Socket, buffer: Uint8Array, read: Reader): void {
+  const fields = Object.getOwnPropertySymbols(socket)
+  const bufferField = fields.find(field => field.description === 'kBuffer')
+  const callbackField = fields.find(field => field.description === 'kBufferCb')
+  const handle = (socket as unknown as WithHandle)._handle!
+  if (!bufferField || !callbackField || !handle.useUserBuffer) return
+  const callback = (n: number): boolean => {
+    // TLS decrypts all that it has read, also after a pause. Such bytes wait in the stream, in their order.
+    if (!socket.readableFlowing || socket.readableLength > 0) {
+      return socket.push(Buffer.from(buffer.subarray(0, n)))
+    }
+    read(buffer, n)
+    return true
+  }
+  Object.assign(socket, { [bufferField]: buffer, [callbackField]: callback })
+  handle.useUserBuffer(buffer)
+}
