@@ -25,6 +25,8 @@ const SENTINEL_PERIODS = { publish: 500, tiltPeriod: 300, electionTimeout: 1000,
 const UNUSED_GROUPS = ['hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo', 'cluster']
 const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 const COMMAND_TIMEOUT_MS = 1000
+/** From this time on, the operator asks for an append only file that is still missing. */
+const PATIENCE_MS = 30_000
 const RETRY_MS = 100
 const DISCOVERY_MS = 200
 
@@ -41,6 +43,8 @@ export class Deployment extends Appliance {
   private readonly quorum: QuorumSetup
   /** The disks whose configuration has `mode`. */
   private switched = new Set<VirtualDisk>()
+  /** Number of replies to the commands of changes that had been given up. */
+  private lateReplies = 0
 
   constructor(seed: number, setup: Setup, quorum: QuorumSetup) {
     super(seed, setup)
@@ -104,11 +108,18 @@ export class Deployment extends Appliance {
     const server = random.pick(left)
     const { disk } = server
     const lines = [...this.modeDirectives().map(line => `CONFIG SET ${line}`), 'CONFIG REWRITE']
+    const { lateReplies } = this
     this.commands(server, lines, COMMAND_TIMEOUT_MS, replies => {
       const done = replies.filter(reply => reply === '+OK').length === lines.length && server.disk === disk
-      if (done) switched.add(disk)
+      if (done && lateReplies === this.lateReplies) switched.add(disk)
       // A command of an earlier change may have overtaken those of the current one.
-      if (switched !== this.switched) this.switched.delete(disk)
+      if (switched !== this.switched) {
+        this.switched.delete(disk)
+        this.lateReplies++
+      }
+      // After several failures, a server would wait for minutes before it tries again by itself.
+      if (this.world.time.now > PATIENCE_MS && replies.some(reply => reply.endsWith('no append only file')))
+        for (const each of this.servers) this.commands(each, ['BGREWRITEAOF'], COMMAND_TIMEOUT_MS, () => {})
       time.after(done ? random.between(0, 20) : RETRY_MS, () => this.switchNext(switched))
     })
   }
