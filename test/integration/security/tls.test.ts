@@ -3,10 +3,15 @@
  * certificate is its own authority.
  */
 import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { request } from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { connect, createServer } from 'node:tls'
 import { afterAll, expect, test } from 'vitest'
+import { readInto } from '../../../shared/io/read-into.ts'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import {
@@ -165,4 +170,28 @@ test.each([
   await expect(launch({ args: [...control, '--tls-cert-file', ''] })).rejects.toThrow(
     'No tls-cert-file configured!',
   )
+})
+
+test('an accepted socket reads into the given buffer, in order, and nothing while it is paused', async () => {
+  const sent = randomBytes(1 << 20)
+  const buffer = Buffer.alloc(65536)
+  const pieces: Buffer[] = []
+  const seen = { inBuffer: 0, whilePaused: 0 }
+  const listener = createServer({ cert: readFileSync(cert), key: readFileSync(key) }).listen(0, '127.0.0.1')
+  await once(listener, 'listening')
+  const { port } = listener.address() as AddressInfo
+  connect({ port, host: '127.0.0.1', rejectUnauthorized: false }).end(sent).resume()
+  const [accepted] = await once(listener, 'secureConnection')
+  const socket = readInto(accepted.pause(), buffer, (bytes, n) => {
+    if (bytes === buffer) seen.inBuffer++
+    if (socket.isPaused()) seen.whilePaused++
+    if (pieces.push(Buffer.from(bytes.subarray(0, n))) % 5 > 0) return
+    socket.pause()
+    setImmediate(() => socket.resume())
+  })
+  await once(socket.resume(), 'end')
+  listener.close()
+  expect(Buffer.concat(pieces).equals(sent)).toBe(true)
+  expect(seen.whilePaused).toBe(0)
+  expect(seen.inBuffer).toBeGreaterThan(0)
 })
