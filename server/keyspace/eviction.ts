@@ -7,6 +7,7 @@
 import { copyOf } from '../../shared/bytes/text.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Database } from './database.ts'
+import { type Candidate, EvictionPool } from './eviction-pool.ts'
 import type { Keyspace } from './keyspace.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { stampModified } from './modified-clock.ts'
@@ -29,7 +30,6 @@ export interface EvictionHost {
   onBatch(policy: string, keys: number): void
 }
 
-const POOL_SIZE = 16
 /**
  * The most keys that a call evicts per point of tenacity: 200 at the default 10, about half a millisecond.
  */
@@ -39,16 +39,13 @@ const DRAWS_MAX = 256
 /** Segments of flushed tables that are freed before any key is evicted: about a millisecond's work. */
 const RECLAIM_SLICES = 16
 
-type Candidate = { score: number; db: number; key: Uint8Array }
-
 export class Eviction {
   /** Memory is still over the limit and more keys can be evicted: call `makeRoom` again in a later turn. */
   unfinished: boolean
   private readonly keyspace: Keyspace
   private readonly random: Random
   private readonly host: EvictionHost
-  /** Ascending by score: the best candidate is the last. */
-  private readonly pool: Candidate[]
+  private readonly pool: EvictionPool
   /** The policy that computed the scores in the pool. */
   private pooledFor: string
   private nextDb: number
@@ -60,7 +57,7 @@ export class Eviction {
     this.keyspace = keyspace
     this.random = random
     this.host = host
-    this.pool = []
+    this.pool = new EvictionPool()
     this.pooledFor = ''
     this.nextDb = 0
     this.left = 0
@@ -136,13 +133,12 @@ export class Eviction {
   private evictOne(policy: string): boolean {
     const volatile = policy.startsWith('volatile-')
     if (policy.endsWith('-random')) return this.evictRandom(volatile)
-    if (policy !== this.pooledFor) this.pool.length = 0
+    if (policy !== this.pooledFor) this.pool.clear()
     this.pooledFor = policy
     for (;;) {
       if (!this.fillPool(policy, volatile)) return false
-      while (this.pool.length > 0) {
-        const { db, key } = this.pool.pop()!
-        if (this.evictKey(this.keyspace.databases[db]!, key, volatile)) return true
+      for (let best = this.pool.take(); best !== null; best = this.pool.take()) {
+        if (this.evictKey(best, volatile)) return true
       }
     }
   }
@@ -163,8 +159,9 @@ export class Eviction {
   }
 
   /** Evicts a candidate, unless the key no longer exists or may no longer be evicted. */
-  private evictKey(db: Database, key: Uint8Array, volatile: boolean): boolean {
-    const ref = db.table.peek(key)
+  private evictKey(candidate: Candidate, volatile: boolean): boolean {
+    const db = this.keyspace.databases[candidate.db]!
+    const ref = db.table.peek(candidate.key, 0, candidate.length)
     if (ref === 0 || db.table.isHidden(ref)) return false
     if (volatile && (db.records.word0(ref) & EXPIRES) === 0) return false
     db.writeRecord(ref)
@@ -194,32 +191,23 @@ export class Eviction {
 
   /** Samples candidates from every database; false when there is no key to sample. */
   private fillPool(policy: string, volatile: boolean): boolean {
-    const { state, databases } = this.keyspace
+    const { keyspace, pool } = this
+    const samples = this.host.samples()
+    const order = policy === 'volatile-ttl' ? 'ttl' : policy.endsWith('-lfu') ? 'lfu' : 'idle'
     let any = false
-    for (const db of databases) {
-      const keys = volatile ? db.expires.count : db.table.count
-      for (let i = Math.min(keys, this.host.samples()); i > 0; i--) {
+    for (const db of keyspace.databases) {
+      const { records } = db
+      for (let i = Math.min(volatile ? db.expires.count : db.table.count, samples); i > 0; i--) {
         const ref = this.draw(db, volatile)
         if (ref === 0) break
         any = true
-        this.offer(db, ref, scoreOf(state, db, ref, policy))
+        const score = scoreOf(keyspace.state, db, ref, order)
+        if (!pool.wants(score)) continue
+        records.load(ref)
+        pool.add(score, db.index, records.bytes, records.keyAt, records.keyLength)
       }
     }
     return any
-  }
-
-  /** Puts a key in the pool if there is room or it beats the worst candidate. */
-  private offer(db: Database, ref: number, score: number): void {
-    const { pool } = this
-    let at = 0
-    while (at < pool.length && pool[at]!.score < score) at++
-    if (at === 0 && pool.length === POOL_SIZE) return
-    const { records } = db
-    records.load(ref)
-    const key = copyOf(records.bytes, records.keyAt, records.keyLength)
-    for (const held of pool) if (held.db === db.index && Buffer.compare(held.key, key) === 0) return
-    pool.splice(at, 0, { score, db: db.index, key })
-    if (pool.length > POOL_SIZE) pool.shift()
   }
 }
 
@@ -227,10 +215,10 @@ export class Eviction {
  * The key with the highest score is evicted first: seconds idle, rareness of use (0 to 255), or nearness of
  * expiry.
  */
-function scoreOf(state: KeyspaceState, db: Database, ref: number, policy: string): number {
-  if (policy === 'volatile-ttl') return -db.records.expiry(ref)
+function scoreOf(state: KeyspaceState, db: Database, ref: number, order: 'idle' | 'lfu' | 'ttl'): number {
+  if (order === 'ttl') return -db.records.expiry(ref)
   const clock = db.records.word0(ref) & CLOCK_MASK
-  return policy.endsWith('-lfu') ? 255 - state.lfuDecayed(clock) : state.idleSeconds(clock)
+  return order === 'lfu' ? 255 - state.lfuDecayed(clock) : state.idleSeconds(clock)
 }
 
 /**
