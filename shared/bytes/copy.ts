@@ -10,6 +10,8 @@ import type { Viewed } from './view.ts'
 const VIEWS_MAX = 160
 /** Up to this many bytes a loop is faster than the call. */
 const LOOP_MAX = 16
+/** An array of up to this size may lie in V8's heap. A native call would first have to move it out. */
+const IN_HEAP_MAX = 64
 /** Longer ranges without views are compared by a native call. */
 const LONG = 128
 
@@ -25,7 +27,8 @@ export function copyBytes(from: Viewed, fromAt: number, to: Viewed, toAt: number
       return
     }
   }
-  if (len > LOOP_MAX) nativeCopy.call(from as Buffer, to, toAt, fromAt, fromAt + len)
+  if (len > LOOP_MAX && from.length > IN_HEAP_MAX)
+    nativeCopy.call(from as Buffer, to, toAt, fromAt, fromAt + len)
   else if (from !== to || toAt <= fromAt) for (let i = 0; i < len; i++) to[toAt + i] = from[fromAt + i]!
   else for (let i = len - 1; i >= 0; i--) to[toAt + i] = from[fromAt + i]!
 }

@@ -16,7 +16,7 @@ const latin1Slice = Buffer.prototype.latin1Slice
  * for names and messages, not for values.
  */
 export function latin1(bytes: Uint8Array, off = 0, len = bytes.length - off): string {
-  if (len > 16) return latin1Slice.call(bytes as Buffer, off, off + Math.min(len, TEXT_MAX))
+  if (len > 10) return latin1Slice.call(bytes as Buffer, off, off + Math.min(len, TEXT_MAX))
   let text = ''
   for (let i = 0; i < len; i++) text += String.fromCharCode(bytes[off + i]!)
   return text
@@ -49,7 +49,10 @@ export function readable(message: string): string {
 
 /** A copy of `bytes[off, off + len)` with its own memory; `slice` of a Buffer is only a view. */
 export function copyOf(bytes: Uint8Array, off: number, len: number): Uint8Array<ArrayBuffer> {
-  return Uint8Array.prototype.slice.call(bytes, off, off + len)
+  if (len >= NATIVE_FROM) return Uint8Array.prototype.slice.call(bytes, off, off + len)
+  const copy = new Uint8Array(len)
+  for (let i = 0; i < len; i++) copy[i] = bytes[off + i]!
+  return copy
 }
 
 /** Whether two ranges have the same bytes. */
