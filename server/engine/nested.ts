@@ -12,6 +12,7 @@ import type { CallTimer } from './call-timer.ts'
 import type { ServerContext } from './context.ts'
 import type { Propagation } from './propagation.ts'
 import type { Server } from './server.ts'
+import { recycle } from './transaction.ts'
 
 /** The engine, as far as commands inside a command need it. */
 interface NestingEngine {
@@ -165,6 +166,7 @@ export class Nested {
       }
     }
     this.leave(frame)
+    recycle(queue)
   }
 
   /** The error if the client's user may no longer run the queued command, else null. */

@@ -4,7 +4,6 @@
  * the constructor.
  */
 
-import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { Clients } from '../../shared/client/clients.ts'
 import type { CommandHost } from '../../shared/command/context.ts'
@@ -174,7 +173,7 @@ export class Server implements ReplySink {
     this.pubsub = new PubSub(this.clients)
     const { keyspace } = this
     const { state } = keyspace
-    this.watches = new Watches(state.events, (db, key) => keyspace.databases[db]!.presence(latin1Bytes(key)))
+    this.watches = new Watches(state.events, (db, key) => keyspace.databases[db]!.presence(key))
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)

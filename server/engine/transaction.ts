@@ -1,13 +1,43 @@
 /** The queue of a transaction. */
-import { type Client, clientState } from '../../shared/client/client.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
+import { type Client, clientState, type Queued } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
-import type { Args } from '../../shared/resp/args.ts'
+import { Args } from '../../shared/resp/args.ts'
 import type { Server } from './server.ts'
+
+/**
+ * Allocating the copy of a request costs more than most commands, so the copies of short requests are used
+ * again. Only the first ones of a queue take such a copy, which bounds the room that they leave unused.
+ */
+const SPARE_BYTES = 512
+const SPARES_PER_QUEUE = 16
+const SPARES_MAX = 256
+
+const spares: Args[] = []
 
 /** Keeps a request for EXEC. It counts against client-query-buffer-limit, unless our primary sent it. */
 export function enqueue(client: Client, entry: CommandEntry, args: Args): void {
-  client.queue!.push({ entry, args: args.clone() })
+  const queue = client.queue!
+  const isShort = args.end > args.start && args.end - args.start <= SPARE_BYTES
+  const isSpare = isShort && queue.length < SPARES_PER_QUEUE
+  queue.push({ entry, args: isSpare ? args.copyTo(spares.pop() ?? newSpare()) : args.clone() })
   if (!client.has(clientState.master)) client.parser.queued += args.extent()
+}
+
+function newSpare(): Args {
+  const args = new Args()
+  args.buf = viewedBuffer(SPARE_BYTES)
+  return args
+}
+
+/** The commands of a queue have run, and nothing refers to their arguments any more. */
+export function recycle(queue: readonly Queued[]): void {
+  for (let i = Math.min(queue.length, SPARES_PER_QUEUE, SPARES_MAX - spares.length) - 1; i >= 0; i--) {
+    const { args } = queue[i]!
+    // Only a spare that is in use has original bytes.
+    if (args.end > 0) spares.push(args)
+    args.end = 0
+  }
 }
 
 /** The end of a transaction, run or not: no queue, no watched keys. */

@@ -2,105 +2,166 @@
  * Keys that clients watch (WATCH): when such a key changes, the client's next EXEC is refused. A watched key
  * that expires has changed. A key that had already expired when WATCH came is watched as a missing key: its
  * deletion is no change.
+ *
+ * While any key is watched, every change looks here, so keys are found by their hash and stay bytes.
  */
+import { hashBytes } from '../../shared/bytes/hash.ts'
+import { copyOf, equalBytes, latin1 } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { KeyEvents, KeyWatch, Presence } from '../keyspace/key-events.ts'
 
-/** The current value under a key (latin1). */
-type LookAt = (db: number, key: string) => Presence
+/** The current value under a key. */
+type LookAt = (db: number, key: Uint8Array) => Presence
+
+interface WatchedKey {
+  readonly db: number
+  readonly bytes: Uint8Array
+  readonly hash: number
+  /** Another key with the same hash. */
+  other: WatchedKey | null
+  first: Watch | null
+}
+
+/** One client's watch, in the list of those of its key. */
+interface Watch {
+  readonly client: Client
+  readonly key: WatchedKey
+  /** The key had already expired. */
+  wasExpired: boolean
+  previous: Watch | null
+  next: Watch | null
+}
+
+/** A hash that V8 keeps as a small integer. */
+const HASH_MASK = 0x3fffffff
+const NONE: readonly Watch[] = []
+
+const watchesOf = (client: Client): Watch[] | null => client.watched as Watch[] | null
 
 export class Watches implements KeyWatch {
-  /** Clients by `db:key`. */
-  private readonly byKey: Map<string, Set<Client>>
+  /** Number of watched keys, and of clients that watch any. */
+  size: number
+  clients: number
+  private readonly byHash: Map<number, WatchedKey>
   private readonly events: KeyEvents
   private readonly lookAt: LookAt
 
   constructor(events: KeyEvents, lookAt: LookAt) {
-    this.byKey = new Map()
+    this.size = 0
+    this.clients = 0
+    this.byHash = new Map()
     this.events = events
     this.lookAt = lookAt
     events.watch = this
   }
 
-  /** Number of watched keys. */
-  get size(): number {
-    return this.byKey.size
-  }
-
-  /** Number of clients that watch keys. */
-  clients(): number {
-    const all = new Set<Client>()
-    for (const clients of this.byKey.values()) for (const client of clients) all.add(client)
-    return all.size
-  }
-
-  add(client: Client, db: number, key: string): void {
-    const name = `${db}:${key}`
-    client.watched ??= new Map()
-    if (client.watched.has(name)) return
-    client.watched.set(name, this.lookAt(db, key) === 'expired')
-    const clients = this.byKey.get(name)
-    if (clients === undefined) this.byKey.set(name, new Set([client]))
-    else clients.add(client)
+  /** Watches the key `buf[off, off + len)`. */
+  add(client: Client, db: number, buf: Uint8Array, off: number, len: number): void {
+    const hash = hashBytes(buf, off, len) & HASH_MASK
+    const key = this.find(hash, db, buf, off, len) ?? this.insert(hash, db, copyOf(buf, off, len))
+    const own = watchesOf(client)
+    if (own !== null && isWatchedBy(key, client, own)) return
+    const wasExpired = this.lookAt(db, key.bytes) === 'expired'
+    const watch: Watch = { client, key, wasExpired, previous: null, next: key.first }
+    if (key.first !== null) key.first.previous = watch
+    key.first = watch
+    if (own !== null) own.push(watch)
+    else {
+      client.watched = [watch]
+      this.clients++
+    }
     this.events.setWatched(true)
   }
 
   drop(client: Client): void {
-    if (client.watched === null) return
-    for (const name of client.watched.keys()) {
-      const clients = this.byKey.get(name)
-      clients?.delete(client)
-      if (clients?.size === 0) this.byKey.delete(name)
+    const own = watchesOf(client)
+    if (own === null) return
+    for (const { key, previous, next } of own) {
+      if (next !== null) next.previous = previous
+      if (previous !== null) previous.next = next
+      else key.first = next
+      if (key.first === null) this.remove(key)
     }
     client.watched = null
-    this.events.setWatched(this.byKey.size > 0)
+    this.clients--
+    this.events.setWatched(this.size > 0)
   }
 
   /** Whether a key has expired since the client began to watch it. */
   anyExpired(client: Client): boolean {
-    for (const [name, expired] of client.watched ?? []) {
-      const colon = name.indexOf(':')
-      if (!expired && this.lookAt(Number(name.slice(0, colon)), name.slice(colon + 1)) === 'expired')
-        return true
+    for (const { key, wasExpired } of watchesOf(client) ?? NONE) {
+      if (!wasExpired && this.lookAt(key.db, key.bytes) === 'expired') return true
     }
     return false
   }
 
-  /** The key has changed. */
-  touch(db: number, key: string): void {
-    const name = `${db}:${key}`
-    const clients = this.byKey.get(name)
-    if (clients === undefined) return
-    for (const client of clients) {
-      const watched = client.watched!
-      if (watched.get(name) && this.lookAt(db, key) === 'nothing') watched.set(name, false)
-      else client.set(clientState.dirtyCas)
+  /** See `KeyWatch`. */
+  touch(db: number, buf: Uint8Array, off: number, len: number): void {
+    const key = this.find(hashBytes(buf, off, len) & HASH_MASK, db, buf, off, len)
+    if (key === null) return
+    for (let watch = key.first; watch !== null; watch = watch.next) {
+      if (watch.wasExpired && this.lookAt(db, key.bytes) === 'nothing') watch.wasExpired = false
+      else watch.client.set(clientState.dirtyCas)
     }
   }
 
-  /** Called before two databases exchange their contents. */
+  /** See `KeyWatch`. */
   exchanged(a: number, b: number): void {
-    this.replaced(a, key => this.lookAt(b, key))
-    this.replaced(b, key => this.lookAt(a, key))
+    this.replaceAll(a, key => this.lookAt(b, key))
+    this.replaceAll(b, key => this.lookAt(a, key))
   }
 
-  /** Called before a database gets new contents; `will` returns what each key will hold. */
+  /** See `KeyWatch`. */
   replaced(db: number, will: (key: string) => Presence): void {
-    const prefix = `${db}:`
-    for (const [name, clients] of this.byKey) {
-      if (!name.startsWith(prefix)) continue
-      const key = name.slice(prefix.length)
-      const before = this.lookAt(db, key)
-      const after = will(key)
-      if (before === 'nothing' && after === 'nothing') continue
-      for (const client of clients) this.replaceKey(client, name, before, after)
+    this.replaceAll(db, key => will(latin1(key)))
+  }
+
+  private replaceAll(db: number, will: (key: Uint8Array) => Presence): void {
+    for (const first of this.byHash.values()) {
+      for (let key: WatchedKey | null = first; key !== null; key = key.other) {
+        if (key.db === db) replace(key, this.lookAt(db, key.bytes), will(key.bytes))
+      }
     }
   }
 
-  private replaceKey(client: Client, name: string, before: Presence, after: Presence): void {
-    const watched = client.watched!
-    if (watched.get(name) && after !== 'live') watched.set(name, after === 'expired')
-    else if (before === 'nothing' && after === 'expired') watched.set(name, true)
-    else client.set(clientState.dirtyCas)
+  private find(hash: number, db: number, buf: Uint8Array, off: number, len: number): WatchedKey | null {
+    for (let key = this.byHash.get(hash) ?? null; key !== null; key = key.other) {
+      if (key.db === db && equalBytes(key.bytes, 0, key.bytes.length, buf, off, len)) return key
+    }
+    return null
+  }
+
+  private insert(hash: number, db: number, bytes: Uint8Array): WatchedKey {
+    const key = { db, bytes, hash, other: this.byHash.get(hash) ?? null, first: null }
+    this.byHash.set(hash, key)
+    this.size++
+    return key
+  }
+
+  private remove(key: WatchedKey): void {
+    this.size--
+    let before = this.byHash.get(key.hash)!
+    if (before !== key) {
+      while (before.other !== key) before = before.other!
+      before.other = key.other
+    } else if (key.other === null) this.byHash.delete(key.hash)
+    else this.byHash.set(key.hash, key.other)
+  }
+}
+
+/** Walks both lists at once, so that the shorter one decides the time. */
+function isWatchedBy(key: WatchedKey, client: Client, own: readonly Watch[]): boolean {
+  for (let watch = key.first, i = 0; watch !== null && i < own.length; watch = watch.next, i++) {
+    if (watch.client === client || own[i]!.key === key) return true
+  }
+  return false
+}
+
+function replace(key: WatchedKey, before: Presence, after: Presence): void {
+  if (before === 'nothing' && after === 'nothing') return
+  for (let watch = key.first; watch !== null; watch = watch.next) {
+    if (watch.wasExpired && after !== 'live') watch.wasExpired = after === 'expired'
+    else if (before === 'nothing' && after === 'expired') watch.wasExpired = true
+    else watch.client.set(clientState.dirtyCas)
   }
 }

@@ -39,7 +39,7 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
     gauge('redis_tracking_clients', 'Clients told of changes to keys they read (CLIENT TRACKING).'),
   ),
   field('pubsub_clients', s => s.clients.subscribed),
-  field('watching_clients', s => s.server.watches.clients()),
+  field('watching_clients', s => s.server.watches.clients),
   field(
     'clients_in_timeout_table',
     s => s.context.engine.waiting.timed,

@@ -47,10 +47,11 @@ export interface KeyLog {
   evicted(db: number, key: Uint8Array): void
 }
 
-/** The watched keys; keys are latin1. */
+/** The watched keys. */
 export interface KeyWatch {
-  touch(db: number, key: string): void
-  /** Called before a database gets new contents; `will` returns what each key will hold. */
+  /** The key `buf[off, off + len)` has changed. */
+  touch(db: number, buf: Uint8Array, off: number, len: number): void
+  /** Called before a database gets new contents; `will` returns what each key (latin1) will hold. */
   replaced(db: number, will: (key: string) => Presence): void
   /** Called before two databases exchange their contents. */
   exchanged(a: number, b: number): void
@@ -271,7 +272,7 @@ export class KeyEvents {
   /** Like `changed`, where Redis sends no notification. */
   touched(db: number, buf: Uint8Array, off: number, len: number, byCommand = true): void {
     if ((this.wanted & STAMPED) !== 0 && byCommand) this.stamp!(db, buf, off, len)
-    if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, latin1(buf, off, len))
+    if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, buf, off, len)
     if ((this.wanted & TRACKED) !== 0) this.tracking!.touch(latin1(buf, off, len), byCommand)
   }
 

@@ -99,8 +99,8 @@ export class Client {
   everAuthenticated: boolean
   lastCommand: CommandEntry | null
   queue: Queued[] | null
-  /** Watched keys, as `db:key` texts, each with whether it had already expired. */
-  watched: Map<string, boolean> | null
+  /** One element for each watched key; they belong to the server's `Watches`. */
+  watched: unknown[] | null
   channels: Set<string> | null
   patterns: Set<string> | null
   shardChannels: Set<string> | null

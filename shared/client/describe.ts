@@ -39,7 +39,7 @@ export function describeClient(client: Client, now: number, argvBytes: number): 
     ['psub', client.patterns?.size ?? 0],
     ['ssub', client.shardChannels?.size ?? 0],
     ['multi', queue === null ? -1 : queue.length],
-    ['watch', client.watched?.size ?? 0],
+    ['watch', client.watched?.length ?? 0],
     ['qbuf', kept],
     ['qbuf-free', Math.max(0, held - kept)],
     ['argv-mem', argvBytes],
@@ -85,7 +85,7 @@ export function clientMemory(client: Client): number {
   const names =
     client.subscriptions() +
     (shardChannels?.size ?? 0) +
-    (watched?.size ?? 0) +
+    (watched?.length ?? 0) +
     (tracking?.prefixes.length ?? 0)
   return CLIENT_COST + buffers + queuedBytes(client) + names * NAME_COST
 }

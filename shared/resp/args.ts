@@ -122,6 +122,21 @@ export class Args {
     return copy
   }
 
+  /** Makes `copy` the same request, with its original bytes; these must exist, and fit into `copy.buf`. */
+  copyTo(copy: Args): Args {
+    const { argc, start, end, off, len } = this
+    copy.reserve(argc)
+    copyBytes(this.buf, start, copy.buf, 0, end - start)
+    for (let i = 0; i < argc; i++) {
+      copy.off[i] = off[i]! - start
+      copy.len[i] = len[i]!
+    }
+    copy.argc = argc
+    copy.start = 0
+    copy.end = end - start
+    return copy
+  }
+
   /**
    * The arguments from the i-th on, with the same bytes: for a command inside a command (COMMAND GETKEYS).
    */

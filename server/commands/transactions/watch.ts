@@ -21,7 +21,7 @@ export const watch = command<ServerContext>({
     }
     if (!client.has(clientState.dirtyCas)) {
       for (let i = 1; i < args.argc; i++) {
-        server.watches.add(client, db.index, args.text(i))
+        server.watches.add(client, db.index, args.buf, args.off[i]!, args.len[i]!)
       }
     }
     reply.ok()

@@ -1,5 +1,6 @@
 // WATCH: every command that changes a watched key, in any way, aborts the transaction.
 import { describe, expect, it } from 'vitest'
+import { SeededRandom } from '../../simulation/world/random.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 /** Whether EXEC still runs after another connection ran `line` while `key` was watched. */
@@ -69,4 +70,35 @@ describe('WATCH', () => {
     room.say('MULTI', watcher)
     expect(room.say('EXEC', watcher)).toBe('(nil)')
   })
+})
+
+it('watchers of equal names in several databases come and go in any order', () => {
+  const room = new ServerRoom()
+  const random = new SeededRandom(1)
+  const watchers = Array.from({ length: 5 }, () => ({
+    client: room.connect(),
+    keys: new Set<string>(),
+    isDirty: false,
+  }))
+  for (let step = 0; step < 3000; step++) {
+    const [db, key] = [random.below(3), random.pick(['a', 'b', 'long'.repeat(20)])]
+    const watcher = random.pick(watchers)
+    const { client, keys } = watcher
+    const choice = random.below(10)
+    room.say(`SELECT ${db}`, client)
+    if (choice < 7) {
+      room.say(`WATCH ${key}`, client)
+      if (!watcher.isDirty) keys.add(`${db} ${key}`)
+    } else if (choice < 8) {
+      room.say(`SET ${key} 1`, client)
+      for (const each of watchers) each.isDirty ||= each.keys.has(`${db} ${key}`)
+    } else {
+      room.say('MULTI', client)
+      expect(room.say('EXEC', client) !== '[]').toBe(watcher.isDirty)
+      keys.clear()
+      watcher.isDirty = false
+    }
+    expect(room.server.watches.size).toBe(new Set(watchers.flatMap(each => [...each.keys])).size)
+    expect(room.server.watches.clients).toBe(watchers.filter(each => each.keys.size > 0).length)
+  }
 })
