@@ -5,8 +5,9 @@
  */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { type AddressInfo, createServer, Socket, type SocketConstructorOpts } from 'node:net'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
+import { readInto } from '../../shared/io/read-into.ts'
 import { readBuffer, writeDirectly } from './closed-load.ts'
 
 interface Exchange {
@@ -41,31 +42,20 @@ export async function startBareNode(tls?: { cert: string; key: string }): Promis
 function serve([cert, key]: string[]): void {
   let requestBytes = 0
   let replies = Buffer.alloc(0)
-  const reader = (socket: () => Socket) => {
+  const accept = (accepted: Socket) => {
     let received = 0
-    return (length: number) => {
+    const socket = readInto(accepted, readBuffer, (_, length) => {
       received += length
       if (received < requestBytes) return
       received = 0
-      writeDirectly(socket(), replies)
-    }
-  }
-  const plain = (accepted: Socket) => {
-    // Only the constructor takes `onread`, so the handle moves to a second socket.
-    const holder = accepted as unknown as { _handle: unknown }
-    const options = { handle: holder._handle, onread: { buffer: readBuffer, callback: reader(() => socket) } }
-    holder._handle = null
-    const socket: Socket = new Socket(options as SocketConstructorOpts)
+      writeDirectly(socket, replies)
+    })
     socket.on('error', () => socket.destroy()).resume()
-  }
-  const encrypted = (socket: Socket) => {
-    const read = reader(() => socket)
-    socket.on('error', () => socket.destroy()).on('data', bytes => read(bytes.length))
   }
   const server =
     cert === undefined
-      ? createServer({ noDelay: true, pauseOnConnect: true }, plain)
-      : createTlsServer({ noDelay: true, cert, key }, encrypted)
+      ? createServer({ noDelay: true, pauseOnConnect: true }, accept)
+      : createTlsServer({ noDelay: true, cert, key }, accept)
   server.listen(0, '127.0.0.1', () => process.send!((server.address() as AddressInfo).port))
   process.on('message', (exchange: Exchange) => {
     requestBytes = exchange.requestBytes
