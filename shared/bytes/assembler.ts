@@ -3,7 +3,8 @@
  * that need what JavaScript lacks: 64-bit integers, and memory access without bounds checks.
  *
  * Code is written as expressions. `add(at, 8)` is the sequence of instructions that leaves a sum on the
- * stack; a plain number as an operand is a 32-bit constant. Operations use 32 bits unless they are in `wide`.
+ * stack; a plain number as an operand is a 32-bit constant. Operations use 32 bits unless they are in `wide`
+ * or `vector`.
  */
 
 export type Code = readonly number[]
@@ -11,7 +12,8 @@ type Operand = Code | number
 
 export const I32 = 0x7f
 export const I64 = 0x7e
-type Type = typeof I32 | typeof I64
+export const V128 = 0x7b
+type Type = typeof I32 | typeof I64 | typeof V128
 
 export const PAGE: number = 64 * 1024
 const NO_RESULT = 0x40
@@ -75,6 +77,30 @@ export const wide = {
   low: taking(0xa7),
 }
 
+const simd = (opcode: number, ...more: number[]): ((...operands: Operand[]) => Code) =>
+  taking(0xfd, ...unsigned(opcode), ...more)
+
+/** Sixteen bytes, or four words. */
+export const vector = {
+  load: simd(0, 0, 0),
+  store: simd(11, 0, 0),
+  constant: (bytes: readonly number[]): Code => simd(12, ...bytes)(),
+  /** The bytes of `value` at these positions. */
+  shuffle: (value: Code, positions: readonly number[]): Code => simd(13, ...positions)(value, value),
+  word: (value: Code, position: number): Code => simd(27, position)(value),
+  and: simd(78),
+  andNot: simd(79),
+  or: simd(80),
+  xor: simd(81),
+  /** The number of set bits in each byte. */
+  population: simd(98),
+  maxOfBytes: simd(121),
+  /** Adds the four bytes of each word. */
+  sumsOfBytes: (value: Code): Code => simd(127)(simd(125)(value)),
+  shiftWordsLeft: simd(171),
+  addWords: simd(174),
+}
+
 /** A block of code; `leave(0)` in it continues after its end. Each block or loop in between adds one. */
 export const block = (...body: Code[]): Code => [0x02, NO_RESULT, ...body.flat(), END]
 /** A block of code that runs once; `leave(0)` in it restarts it. */
@@ -92,7 +118,7 @@ export const leave = (depth: number): Code => [0x0c, depth]
 export const leaveIf = (depth: number, condition: Code): Code => [...condition, 0x0d, depth]
 export const giveBack = taking(0x0f)
 
-interface Func {
+export interface Func {
   readonly name: string
   /** Number of parameters, all 32-bit integers. */
   readonly parameters: number

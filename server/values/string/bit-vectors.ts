@@ -1,9 +1,22 @@
 /**
  * Operations on sixteen bytes at a time: JavaScript has no vector instructions, but WebAssembly does. The
- * module is assembled below by hand and works on a small memory of its own, to which pieces of each string
+ * module is assembled below and works on a small memory of its own, to which pieces of each string
  * are copied. Measured for 1 MB (ms): AND of two strings 0.18, by words in JavaScript 0.35 (redis-server 7.0
  * 0.19); counting 0.11, in JavaScript 0.42 (0.35).
  */
+import {
+  add,
+  assemble,
+  type Code,
+  type Func,
+  leaveIf,
+  less,
+  local,
+  loop,
+  set,
+  V128,
+  vector,
+} from '../../../shared/bytes/assembler.ts'
 
 /** Size of a piece in bytes; a place is its offset in `bytes`. */
 export const PIECE = 16 * 1024
@@ -44,118 +57,72 @@ export function bitVectors(): BitVectors {
 }
 
 function instantiate(): BitVectors {
-  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(assemble()))
+  const { exports } = new WebAssembly.Instance(program())
   const { memory, ...functions } = exports as unknown as Omit<BitVectors, 'bytes'> & {
     memory: WebAssembly.Memory
   }
   return { ...functions, bytes: new Uint8Array(memory.buffer) }
 }
 
-// The assembler: WebAssembly's binary format, https://webassembly.github.io/spec/core/binary
-// -----------------------
+const advance = (variable: Code, by: number): Code => set(variable, add(variable, by))
 
-const I32 = 0x7f
-const V128 = 0x7b
-const EMPTY = 0x40
-const LOOP = 0x03
-const END = 0x0b
-const BRANCH_IF = 0x0d
-const GET = 0x20
-const SET = 0x21
-const TEE = 0x22
-const CONST = 0x41
-const ADD = 0x6a
-const LESS = 0x49
-const PAGE = 64 * 1024
-
-function number(n: number): number[] {
-  const bytes: number[] = []
-  for (; n >= 0x80; n >>>= 7) bytes.push((n & 0x7f) | 0x80)
-  return [...bytes, n]
+/** `combine` gets the vector at `a`, and a variable that holds the one at `b`. */
+function combining(name: string, combine: (first: Code, second: Code) => Code, stepOfB = 16): Func {
+  const [a, b, to, end, second] = [local(0), local(1), local(2), local(3), local(4)]
+  const body = [
+    // Turns the size into the end position.
+    set(end, add(to, end)),
+    loop(
+      set(second, vector.load(b)),
+      vector.store(to, combine(vector.load(a), second)),
+      advance(a, 16),
+      advance(b, stepOfB),
+      advance(to, 16),
+      leaveIf(0, less(to, end)),
+    ),
+  ]
+  return { name, parameters: 4, returns: false, locals: [V128], body }
 }
 
-const simd = (opcode: number): number[] => [0xfd, ...number(opcode)]
-const ALIGNED = [4, 0]
-const LOAD = [...simd(0), ...ALIGNED]
-const STORE = [...simd(11), ...ALIGNED]
-const VECTOR = simd(12)
-const SHUFFLE = simd(13)
-const AND = simd(78)
-const AND_NOT = simd(79)
-const OR = simd(80)
-const XOR = simd(81)
-const POPULATION = simd(98)
-const MAX_OF_BYTES = simd(121)
-const PAIRS_OF_BYTES = simd(125)
-const PAIRS_OF_SHORTS = simd(127)
-const SHIFT_WORDS = simd(171)
-const ADD_WORDS = simd(174)
-const LANE = simd(27)
-/** Adds to a local variable; `then` keeps the sum on the stack (TEE) or not (SET). */
-const step = (local: number, then: number, by = 16): number[] => [GET, local, CONST, by, ADD, then, local]
-
-/** Parameters: a, b, to, size. `to` advances to the end of the result. Local variable 4 is a vector. */
-function combining(operation: number[], stepOfB = 16): number[] {
-  const result = [GET, 2, GET, 0, ...LOAD, GET, 1, ...LOAD, ...operation, ...STORE]
-  const again = [...step(0, SET), ...step(1, SET, stepOfB), ...step(2, TEE), GET, 3, LESS, BRANCH_IF, 0]
-  // Turns the size into the end position.
-  return [1, 1, V128, GET, 2, GET, 3, ADD, SET, 3, LOOP, EMPTY, ...result, ...again, END, END]
-}
-
-/** Turns the first twelve bytes of the vector on the stack into sixteen of six bits each. */
-function unpacking(): number[] {
+/** Turns the first twelve bytes of a variable into sixteen of six bits each; the variable is changed. */
+function unpacked(packed: Code): Code {
   const lanes = (of: (word: number, byte: number) => number): number[] =>
     Array.from({ length: 16 }, (_, lane) => of(lane >> 2, lane & 3))
   // Each word gets three bytes; then number n of a word moves up by 2n bits, to byte n.
-  const spread = [TEE, 4, GET, 4, ...SHUFFLE, ...lanes((word, byte) => 3 * word + byte), SET, 4]
-  const moved = (n: number): number[] => {
-    const mask = [...VECTOR, ...lanes((_, byte) => (byte === n ? 63 : 0))]
-    return [GET, 4, CONST, 2 * n, ...SHIFT_WORDS, ...mask, ...AND]
-  }
-  return [...spread, ...moved(0), ...[1, 2, 3].flatMap(n => [...moved(n), ...OR])]
+  const spread = set(
+    packed,
+    vector.shuffle(
+      packed,
+      lanes((word, byte) => 3 * word + byte),
+    ),
+  )
+  const moved = (n: number): Code =>
+    vector.and(
+      vector.shiftWordsLeft(packed, 2 * n),
+      vector.constant(lanes((_, byte) => (byte === n ? 63 : 0))),
+    )
+  return [...spread, ...[0, 1, 2, 3].map(moved).reduce((all, one) => vector.or(all, one))]
 }
 
-/** Parameters: a, size. A local variable holds four sums of 32 bits. */
-function counting(): number[] {
-  const sums = [
-    GET,
-    2,
-    GET,
-    0,
-    ...LOAD,
-    ...POPULATION,
-    ...PAIRS_OF_BYTES,
-    ...PAIRS_OF_SHORTS,
-    ...ADD_WORDS,
-    SET,
-    2,
+function counting(): Func {
+  const [at, end, sums] = [local(0), local(1), local(2)]
+  const body = [
+    set(end, add(at, end)),
+    loop(
+      set(sums, vector.addWords(sums, vector.sumsOfBytes(vector.population(vector.load(at))))),
+      advance(at, 16),
+      leaveIf(0, less(at, end)),
+    ),
+    [0, 1, 2, 3].map(n => vector.word(sums, n)).reduce((all, one) => add(all, one)),
   ]
-  const again = [...step(0, TEE), GET, 1, LESS, BRANCH_IF, 0]
-  const lane = (n: number): number[] => [GET, 2, ...LANE, n]
-  const total = [...lane(0), ...lane(1), ADD, ...lane(2), ADD, ...lane(3), ADD]
-  return [1, 1, V128, GET, 0, GET, 1, ADD, SET, 1, LOOP, EMPTY, ...sums, ...again, END, ...total, END]
+  return { name: 'count', parameters: 2, returns: true, locals: [V128], body }
 }
 
-function assemble(): Uint8Array<ArrayBuffer> {
-  const list = (items: number[][]): number[] => [...number(items.length), ...items.flat()]
-  const section = (id: number, content: number[]): number[] => [id, ...number(content.length), ...content]
-  const exported = (name: string, kind: number, index: number): number[] => [
-    ...number(name.length),
-    ...Buffer.from(name, 'latin1'),
-    kind,
-    index,
+function program(): WebAssembly.Module {
+  const functions = [
+    ...(['and', 'or', 'xor', 'andNot'] as const).map(name => combining(name, vector[name])),
+    combining('maxOfPacked', (bytes, packed) => vector.maxOfBytes(bytes, unpacked(packed)), 12),
+    counting(),
   ]
-  const maxOfPacked = combining([...unpacking(), ...MAX_OF_BYTES], 12)
-  const bodies = [combining(AND), combining(OR), combining(XOR), combining(AND_NOT), maxOfPacked, counting()]
-  const names = ['and', 'or', 'xor', 'andNot', 'maxOfPacked', 'count']
-  const four = [0x60, ...list([[I32], [I32], [I32], [I32]]), 0]
-  const two = [0x60, ...list([[I32], [I32]]), ...list([[I32]])]
-  return Uint8Array.from([
-    ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
-    ...section(1, list([four, two])),
-    ...section(3, list([[0], [0], [0], [0], [0], [1]])),
-    ...section(5, list([[0, Math.ceil((FIRST_PLACE + PIECE * PLACES) / PAGE)]])),
-    ...section(7, list([...names.map((name, i) => exported(name, 0, i)), exported('memory', 2, 0)])),
-    ...section(10, list(bodies.map(body => [...number(body.length), ...body]))),
-  ])
+  return assemble(functions, FIRST_PLACE + PIECE * PLACES)
 }
