@@ -17,9 +17,8 @@ import { sameBytes } from '../../shared/bytes/copy.ts'
 import { hashBytes } from '../../shared/bytes/hash.ts'
 import { type RequestParser, SKIMMED } from '../../shared/resp/request-parser.ts'
 import type { Database } from '../keyspace/database.ts'
+import { ENTRIES_MIN, LINE_WORDS, toCandidates, touch } from '../keyspace/prefetch.ts'
 import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { candidate } from '../memory/buckets.ts'
 import { TREE_WORD } from '../values/sorted-set/sorted-set.ts'
 import { SortedTree } from '../values/sorted-set/sorted-tree.ts'
 import { MemberTable, SET_KIND, ZSET_KIND } from '../values/table/member-table.ts'
@@ -32,12 +31,8 @@ const MOST = 16
 const FEWEST = 4
 /** A data set smaller than this is expected to be in the processor's cache. */
 const MEMORY_MIN = 8 << 20
-/** A table with fewer entries is expected to be in the processor's cache. */
-const ENTRIES_MIN = 16384
 /** After a look-ahead that found nothing to do, this many requests run without one. */
 const REST = 31
-/** Two cache lines of a record or an entry are touched. */
-const LINE_WORDS = 16
 
 const ZSETS = type.zset << TYPE_SHIFT
 /** Where `SKIMMED` numbers have arguments 1, 2 and 3. */
@@ -62,8 +57,6 @@ export class Lookahead {
   /** Root of the sorted set that is popped from, 0 for none; and the end at which it is popped. */
   private popped: number
   private poppedLast: boolean
-  /** Keeps V8 from removing the reads as dead code. */
-  private sum: number
 
   constructor(arena: Arena) {
     this.arena = arena
@@ -76,7 +69,6 @@ export class Lookahead {
     this.resting = 0
     this.popped = 0
     this.poppedLast = false
-    this.sum = 0
   }
 
   /** Looks at the next requests of a connection in `db`; returns how many to run before the next look. */
@@ -117,10 +109,10 @@ export class Lookahead {
       hashes[i] = len < 0 ? 0 : hashBytes(bytes, off, len)
       refs[i] = len < 0 ? 0 : table.homeOf(hashes[i]!, bytes, off, len)
     }
-    if (table.count >= ENTRIES_MIN) this.touch(count, 0)
-    this.toCandidates(count)
+    if (table.count >= ENTRIES_MIN) touch(this.arena, refs, count, 0)
+    toCandidates(this.arena, refs, hashes, count)
     if (table.count < ENTRIES_MIN) return false
-    this.touch(count, LINE_WORDS)
+    touch(this.arena, refs, count, LINE_WORDS)
     return true
   }
 
@@ -160,9 +152,9 @@ export class Lookahead {
       any = true
     }
     if (!any) return false
-    this.touch(count, 0)
-    this.toCandidates(count)
-    this.touch(count, LINE_WORDS)
+    touch(this.arena, refs, count, 0)
+    toCandidates(this.arena, refs, hashes, count)
+    touch(this.arena, refs, count, LINE_WORDS)
     return true
   }
 
@@ -187,32 +179,8 @@ export class Lookahead {
     if (scored.count < ENTRIES_MIN) return
     tree.open(scored.rootWords, scored.rootAt + TREE_WORD)
     const known = tree.edge(this.poppedLast, count, refs)
-    this.touch(known, 0)
+    touch(this.arena, refs, known, 0)
     for (let i = 0; i < known; i++) refs[i] = scored.homeOf(scored.hashOf(refs[i]!))
-    this.touch(known, 0)
-  }
-
-  /** Replaces each bucket in `refs` by the reference that will probably be found there. */
-  private toCandidates(count: number): void {
-    const { arena, hashes, refs } = this
-    for (let i = 0; i < count; i++) {
-      const ref = refs[i]!
-      if (ref === 0) continue
-      refs[i] = candidate(arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1, hashes[i]!)
-    }
-  }
-
-  /** Reads a word at each reference, and one that is `further` words on. */
-  private touch(count: number, further: number): void {
-    const { refs } = this
-    const { words } = this.arena
-    let sum = 0
-    for (let i = 0; i < count; i++) {
-      const ref = refs[i]!
-      const segment = words[ref >>> SEGMENT_SHIFT]!
-      const w = (ref & SEGMENT_MASK) << 1
-      sum ^= segment[w]! ^ segment[w + further]!
-    }
-    this.sum ^= sum
+    touch(this.arena, refs, known, 0)
   }
 }

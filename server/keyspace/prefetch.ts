@@ -11,22 +11,24 @@ import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import { candidate } from '../memory/buckets.ts'
 import type { Table } from './table.ts'
 
-/** A table with fewer keys is expected to be in the processor's cache. */
-const TABLE_MIN = 16384
+/** A table with fewer entries is expected to be in the processor's cache. */
+export const ENTRIES_MIN = 16384
 const KEYS_MIN = 3
 /** More would push the first ones out of the cache before the command reads them. */
 const KEYS_MAX = 4096
 const BATCH = 32
-/** Two cache lines of a record are read. */
-const LINE_WORDS = 16
+/** Two cache lines of a record or an entry are read. */
+export const LINE_WORDS = 16
 
 const hashes = new Int32Array(BATCH)
-/** One reference per key: a bucket, later a record; 0 for none. The last element takes what was read. */
-const refs = new Int32Array(BATCH + 1)
+/** One reference per key: a bucket, later a record; 0 for none. */
+const refs = new Int32Array(BATCH)
+/** Keeps V8 from removing the reads as dead code. */
+const read = new Int32Array(1)
 
 /** Prefetches the keys at the arguments `from`, `from + step` and so on, before `end`. */
 export function prefetchKeys(table: Table, args: Args, from: number, step: number, end = args.argc): void {
-  if (end - from < KEYS_MIN * step || table.count < TABLE_MIN) return
+  if (end - from < KEYS_MIN * step || table.count < ENTRIES_MIN) return
   const { arena } = table
   const { buf, off, len } = args
   const stop = Math.min(end, from + KEYS_MAX * step)
@@ -37,25 +39,28 @@ export function prefetchKeys(table: Table, args: Args, from: number, step: numbe
       hashes[count] = hash
       refs[count] = table.homeOf(hash, buf, off[i]!, len[i]!)
     }
-    touch(arena, count, 0)
-    for (let k = 0; k < count; k++) {
-      const ref = refs[k]!
-      if (ref === 0) continue
-      refs[k] = candidate(arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1, hashes[k]!)
-    }
-    touch(arena, count, LINE_WORDS)
+    touch(arena, refs, count, 0)
+    toCandidates(arena, refs, hashes, count)
+    touch(arena, refs, count, LINE_WORDS)
+  }
+}
+
+/** Replaces each bucket in `refs` by the reference that will probably be found there. */
+export function toCandidates({ words }: Arena, refs: Int32Array, hashes: Int32Array, count: number): void {
+  for (let i = 0; i < count; i++) {
+    const ref = refs[i]!
+    if (ref !== 0) refs[i] = candidate(words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1, hashes[i]!)
   }
 }
 
 /** Reads a word at each reference, and one that is `further` words on. */
-function touch({ words }: Arena, count: number, further: number): void {
+export function touch({ words }: Arena, refs: Int32Array, count: number, further: number): void {
   let sum = 0
-  for (let k = 0; k < count; k++) {
-    const ref = refs[k]!
+  for (let i = 0; i < count; i++) {
+    const ref = refs[i]!
     const segment = words[ref >>> SEGMENT_SHIFT]!
     const w = (ref & SEGMENT_MASK) << 1
     sum ^= segment[w]! ^ segment[w + further]!
   }
-  // Keeps V8 from removing the reads as dead code.
-  refs[BATCH] = sum
+  read[0] = sum
 }
