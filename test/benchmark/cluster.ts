@@ -1,6 +1,6 @@
 /*
- * What cluster mode costs a node that has all slots, beside a standalone Holdfast (in the column of Redis); and
- * the atomic migration of 1,000 slots with a million keys beside Valkey's, while a client writes to them.
+ * What cluster mode costs a node that has all slots, beside a standalone Holdfast (in the column of Redis) and
+ * a node of Valkey; and the atomic migration of 1,000 slots with a million keys beside Valkey's, while a client writes to them.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { keySlot } from '../../shared/bytes/key-slot.ts'
@@ -10,7 +10,7 @@ import { plain } from '../support/reply.ts'
 import { type Maker, type ServerProcess, startServer } from '../support/server-process.ts'
 import { ask, info } from './contestants.ts'
 import type { Options } from './options.ts'
-import { redisBenchmark } from './redis-benchmark.ts'
+import { type Load, redisBenchmark, type Throughput } from './redis-benchmark.ts'
 import { median, type Row, ratioGoal } from './table.ts'
 
 const KEYS = 1_000_000
@@ -40,6 +40,7 @@ async function startCluster(maker: Maker, count: number): Promise<ServerProcess[
 
 async function costs({ quick, rounds }: Options): Promise<Row[]> {
   const servers = [await startServer('holdfast', { args: DEBUG }), ...(await startCluster('holdfast', 1))]
+  if (hasOracles) servers.push(...(await startCluster('valkey-9.1', 1)))
   const bytes: number[] = []
   for (const server of servers) {
     await ask(server, 'DEBUG', 'POPULATE', KEYS, 'key', 64)
@@ -60,25 +61,54 @@ async function costs({ quick, rounds }: Options): Promise<Row[]> {
   ]
   for (const pipeline of [16, 1]) {
     for (const name of ['set', 'get']) {
-      const requests = (pipeline === 1 ? 50_000 : 500_000) / (quick ? 2 : 1)
-      const taken: [number[], number[]] = [[], []]
-      for (let round = 0; round < rounds; round++) {
-        for (const i of round % 2 === 0 ? [0, 1] : [1, 0]) {
-          taken[i]!.push(
-            (await redisBenchmark(servers[i]!, { words: ['-t', name], pipeline, requests })).cpuUsPerRequest,
-          )
-        }
-      }
-      rows.push({
-        what: `${name.toUpperCase()} -P ${pipeline}, server CPU, standalone and in a cluster`,
-        redis: `${median(taken[0]).toFixed(2)} us`,
-        holdfast: `${median(taken[1]).toFixed(2)} us`,
-        ...ratioGoal(median(taken[1].map((us, round) => us / taken[0][round]!)), '<= 1.05'),
-      })
+      const requests = (pipeline === 1 ? 20_000 : 200_000) / (quick ? 2 : 1)
+      const load = { words: ['-t', name], pipeline, requests }
+      const taken = await interleaved(pipeline === 1 ? servers.slice(0, 2) : servers, load, rounds)
+      const [standalone, node, valkey] = taken as [Throughput[], Throughput[], Throughput[]?]
+      const what = `${name.toUpperCase()} -P ${pipeline}`
+      rows.push(
+        compare(
+          `${what}, CPU in us, standalone and in a cluster`,
+          standalone,
+          node,
+          'cpuUsPerRequest',
+          '<= 1.05',
+        ),
+      )
+      if (valkey === undefined) continue
+      rows.push(
+        compare(`${what}, CPU in us, nodes of Valkey 9.1 and ours`, valkey, node, 'cpuUsPerRequest', '<= 1'),
+      )
+      rows.push(
+        compare(`${what}, per second, nodes of Valkey 9.1 and ours`, valkey, node, 'perSecond', '>= 1'),
+      )
     }
   }
   for (const server of servers) await server.stop()
   return rows
+}
+
+/** For each server, one result per round. */
+async function interleaved(servers: ServerProcess[], load: Load, rounds: number): Promise<Throughput[][]> {
+  const taken = servers.map((): Throughput[] => [])
+  for (let round = 0; round < rounds; round++) {
+    for (const server of round % 2 === 0 ? servers : servers.toReversed())
+      taken[servers.indexOf(server)]!.push(await redisBenchmark(server, load))
+  }
+  return taken
+}
+
+function compare(
+  what: string,
+  others: Throughput[],
+  ours: Throughput[],
+  figure: keyof Throughput,
+  goal: string,
+): Row {
+  const show = (runs: Throughput[]) =>
+    median(runs.map(run => run[figure])).toFixed(figure === 'perSecond' ? 0 : 2)
+  const ratios = ours.map((run, round) => run[figure] / others[round]![figure])
+  return { what, redis: show(others), holdfast: show(ours), ...ratioGoal(median(ratios), goal) }
 }
 
 /** A hash tag for each of the first slots. */
