@@ -366,7 +366,8 @@ export class Aof implements LogFile {
     // Only one manifest may be written at a time.
     const naming = this.files.busy || this.writer?.turning || this.retiring.size > 0
     if (this.rewrite !== null || naming || !this.mayWalk()) return false
-    return this.history.limit(keyspace.state.now, logger, shuttingDown)
+    const urgency = shuttingDown ? 'shutdown' : this.state === 'starting' ? 'no file' : null
+    return this.history.limit(keyspace.state.now, logger, urgency)
   }
 
   /** At start the data is complete, although clients still get LOADING errors. */

@@ -1,13 +1,14 @@
 /**
  * INFO's fields about rewrites, and the delay after failures: the first two retries come at once, the third
- * after a minute, and then the delay doubles up to an hour, as in Redis. A shutdown waits only a second.
+ * after a minute, and then the delay doubles up to an hour, as in Redis. The delay stays short if the
+ * rewrite is urgent: a shutdown waits for it, or there is no file without it, and so nothing is durable.
  */
 import type { Log } from '../../../shared/ports/log.ts'
 
 const FREE_FAILURES = 3
 const MINUTE_MS = 60_000
 const MOST_MINUTES = 60
-const AWAITED_MS = 1000
+const URGENT_MS = { shutdown: 1000, 'no file': 10_000 }
 
 export class RewriteHistory {
   begun: number
@@ -45,10 +46,10 @@ export class RewriteHistory {
     }
   }
 
-  /** Whether an automatic rewrite may begin; safe to call at any time. `awaited`: by a shutdown. */
-  limit(now: number, logger: Log, awaited: boolean): boolean {
+  /** Whether an automatic rewrite may begin; safe to call at any time. */
+  limit(now: number, logger: Log, urgency: keyof typeof URGENT_MS | null = null): boolean {
     if (this.consecutiveFailures < FREE_FAILURES) return true
-    if (awaited) return Math.abs(now - this.endedAt) >= AWAITED_MS
+    if (urgency !== null) return Math.abs(now - this.endedAt) >= URGENT_MS[urgency]
     // A time further away than that shows that the clock was set back.
     if (this.until > 0) return now >= this.until || this.until - now > MOST_MINUTES * MINUTE_MS
     this.minutes = Math.min(MOST_MINUTES, Math.max(1, this.minutes * 2))

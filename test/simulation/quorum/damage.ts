@@ -27,8 +27,9 @@ export class Damage {
     server.onEnd = () => {
       if (!server.isReady) return
       const hasFile = server.node.persistence.aof.state === 'on'
-      if (!hasFile || (!this.confirmsOnlySynced() && this.mayLag(server.disk)))
-        this.damaged.set(server.disk, null)
+      // A server tries a failed disk again only once a second.
+      const lags = this.mayLag(server.disk) || server.node.gates.admission.diskError() !== null
+      if (!hasFile || (lags && !this.confirmsOnlySynced())) this.damaged.set(server.disk, null)
     }
     server.onPowerLoss = () => {
       if (!this.confirmsOnlySynced()) this.damaged.set(server.disk, null)

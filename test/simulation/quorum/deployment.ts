@@ -25,8 +25,6 @@ const SENTINEL_PERIODS = { publish: 500, tiltPeriod: 300, electionTimeout: 1000,
 const UNUSED_GROUPS = ['hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo', 'cluster']
 const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 const COMMAND_TIMEOUT_MS = 1000
-/** From this time on, the operator asks for an append only file that is still missing. */
-const PATIENCE_MS = 30_000
 const RETRY_MS = 100
 const DISCOVERY_MS = 200
 
@@ -117,9 +115,6 @@ export class Deployment extends Appliance {
         this.switched.delete(disk)
         this.lateReplies++
       }
-      // After several failures, a server would wait for minutes before it tries again by itself.
-      if (this.world.time.now > PATIENCE_MS && replies.some(reply => reply.endsWith('no append only file')))
-        for (const each of this.servers) this.commands(each, ['BGREWRITEAOF'], COMMAND_TIMEOUT_MS, () => {})
       time.after(done ? random.between(0, 20) : RETRY_MS, () => this.switchNext(switched))
     })
   }

@@ -32,3 +32,10 @@ test('from the third failure on it waits, twice as long each time, however often
   history.mayRetry()
   expect(may(now)).toBe(true)
 })
+
+test('a server without a file tries every ten seconds', () => {
+  const history = new RewriteHistory()
+  const log = { debug() {}, verbose() {}, notice() {}, warning() {} }
+  for (let failures = 0; failures < 8; failures++) history.ended(0, 0, false)
+  expect([9999, 10_000].map(now => history.limit(now, log, 'no file'))).toEqual([false, true])
+})
