@@ -41,8 +41,6 @@ export class Deployment extends Appliance {
   private readonly quorum: QuorumSetup
   /** The disks whose configuration has `mode`. */
   private switched = new Set<VirtualDisk>()
-  /** Number of replies to the commands of changes that had been given up. */
-  private lateReplies = 0
 
   constructor(seed: number, setup: Setup, quorum: QuorumSetup) {
     super(seed, setup)
@@ -106,15 +104,12 @@ export class Deployment extends Appliance {
     const server = random.pick(left)
     const { disk } = server
     const lines = [...this.modeDirectives().map(line => `CONFIG SET ${line}`), 'CONFIG REWRITE']
-    const { lateReplies } = this
+    const { mode } = this
     this.commands(server, lines, COMMAND_TIMEOUT_MS, replies => {
       const done = replies.filter(reply => reply === '+OK').length === lines.length && server.disk === disk
-      if (done && lateReplies === this.lateReplies) switched.add(disk)
+      if (done) switched.add(disk)
       // A command of an earlier change may have overtaken those of the current one.
-      if (switched !== this.switched) {
-        this.switched.delete(disk)
-        this.lateReplies++
-      }
+      if (mode !== this.mode) this.switchTo(this.mode)
       time.after(done ? random.between(0, 20) : RETRY_MS, () => this.switchNext(switched))
     })
   }
