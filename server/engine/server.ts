@@ -354,6 +354,7 @@ export class Server implements ReplySink {
     if (now) {
       client.transport.destroy()
       client.set(clientState.closed)
+      client.cutAt ||= this.keyspace.state.steadyNow
     } else client.set(clientState.closeAfterReply)
   }
 }

@@ -272,7 +272,7 @@ export class PrimaryLink {
     if (client === null) return
     this.client = null
     this.streamDb = client.db
-    this.downSince = this.wiring.now()
+    this.downSince = client.cutAt || this.wiring.now()
     this.record.lost(this.downSince)
     this.guard.lost(this.lastIo)
     if (client.has(clientState.multi)) gates.discard(client)

@@ -113,6 +113,8 @@ export class Client {
   outLength: number
   /** Since when the soft output limit has been exceeded, wall-clock ms; 0 when it is not. */
   softLimitSince: number
+  /** When the server cut the connection, by the clock of replication; 0 if it has not. */
+  cutAt: number
   bytesIn: number
   bytesOut: number
   commandsRun: number
@@ -159,6 +161,7 @@ export class Client {
     this.out = EMPTY
     this.outLength = 0
     this.softLimitSince = 0
+    this.cutAt = 0
     this.bytesIn = 0
     this.bytesOut = 0
     this.commandsRun = 0

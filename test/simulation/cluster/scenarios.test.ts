@@ -299,6 +299,18 @@ test('a replica that has never had the data of its shard is not elected', () => 
   expect(logOf(ofB)).toContain('Currently unable to failover: It has not got the data of its shard yet.')
 })
 
+test('a replica whose link was cut before a long stop is too old to be elected', () => {
+  const directives = ['cluster-replica-validity-factor 1', 'repl-ping-replica-period 1']
+  const { shards, world, key, a, ofA } = formed({ nodeTimeoutMs: 500, servers: 4, directives })
+  const { server, link } = ofA.node.replication
+  server.close(link.client!, true)
+  ofA.pause(3000)
+  a.losePower()
+  world.run(4500)
+  expect(shards.owner(key)).toBeUndefined()
+  expect(logOf(ofA)).toContain('Currently unable to failover: Disconnected from master for longer')
+})
+
 test('MEET is repeated if the other node has given up its handshake', () => {
   const { shards, world, a } = formed({ shards: 1, servers: 1, nodeTimeoutMs: 1000 })
   const joiner = shards.addServer()
