@@ -163,7 +163,9 @@ function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array)
   let isContested = false
   for (const [slot, move] of state.imported) {
     if (move.source.shardId !== claimant.shardId) continue
-    if (!hasSlot(slots, slot) || (isHigher && ++move.defences > DEFENCES_MAX)) state.imported.delete(slot)
+    // A source that has joined our shard has given up. The claimant is then our successor.
+    const isSettled = claimant.shardId === state.myself.shardId || !hasSlot(slots, slot)
+    if (isSettled || (isHigher && ++move.defences > DEFENCES_MAX)) state.imported.delete(slot)
     else isContested ||= isHigher
   }
   if (!isContested) return

@@ -354,6 +354,30 @@ test('an imported slot stays, although its source takes a higher epoch before it
   expect(shards.ask(b, `EXISTS ${key}`)).toBe(':1')
 })
 
+test('a replaced primary does not defend a slot whose source has become its replica', () => {
+  const { shards, world, key, a, b, ofA } = formed({ nodeTimeoutMs: 1000, servers: 5, spares: 1 })
+  const source = shards.servers[4]!
+  const move = (from: Machine, to: Machine): void => {
+    shards.demand(to, `CLUSTER SETSLOT ${slotOf(key)} IMPORTING ${idOf(from)}`)
+    for (const end of [to, from]) shards.demand(end, `CLUSTER SETSLOT ${slotOf(key)} NODE ${idOf(to)}`)
+    shards.settle()
+  }
+  move(a, source)
+  shards.demand(a, `CLUSTER SETSLOT ${slotOf(key)} IMPORTING ${idOf(source)}`)
+  shards.demand(a, `CLUSTER SETSLOT ${slotOf(key)} NODE ${idOf(a)}`)
+  shards.until(() => clusterOf(a).topology.myself.replicas.length === 2)
+  source.kill()
+  shards.isolate(a)
+  timeUntilServed(shards, ofA, key)
+  world.network.heal()
+  source.boot()
+  shards.settle()
+  expect([shards.ask(b, `SCARD ${key}`), shards.ask(ofA, `SCARD ${key}`)]).toEqual([
+    `-MOVED ${slotOf(key)} ${ofA.host}:${PORT}`,
+    ':1',
+  ])
+})
+
 describe('a slot that is open for MIGRATE', () => {
   /** One of its two keys has moved from `a` to `b`. */
   function halfMoved(setup: Partial<ClusterSetup> = {}) {
