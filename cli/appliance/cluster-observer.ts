@@ -111,23 +111,18 @@ export class ClusterObserver implements Observer {
       const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
       throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
     }
-    // No node can join a shard without a leader.
-    const halted = await this.haltedShards(cluster)
-    if (halted.length > 0 && !acceptsLoss) return false
-    for (const { primary } of halted) {
-      await untilMissed(cluster, ghosts)
-      await acceptShardLoss(cluster, primary.id)
-    }
-    for (const node of this.nodes) {
-      const own = this.shardIn(view, node)
-      if (own !== undefined && own.slots.length > 0) continue
-      const siblings = this.nodes.filter(({ shard }) => shard === node.shard)
-      const shard = siblings.map(each => this.shardIn(view, each)).find(found => found?.slots.length)
-      if (shard === undefined) continue
-      const member = await untilLed(cluster, shard, async () => (await this.haltedShards(cluster)).length > 0)
-      if (member === null) return this.rejoin(cluster, acceptsLoss)
+    const joining = this.nodes.flatMap(node => {
+      if (this.shardIn(view, node)?.slots.length) return []
+      const sibling = this.nodes.find(
+        each => each.shard === node.shard && this.shardIn(view, each)?.slots.length,
+      )
+      return sibling === undefined ? [] : [{ node, siblingId: this.memberOf(view, sibling)!.id }]
+    })
+    const siblingIds = [...new Set(joining.map(({ siblingId }) => siblingId))]
+    if (!(await this.untilLed(cluster, siblingIds, ghosts, acceptsLoss))) return false
+    for (const { node, siblingId } of joining) {
       this.tell(`${node.name} has lost its files, and joins its shard as a replica`)
-      await addReplica(cluster, addressOf(node), member)
+      await addReplica(cluster, addressOf(node), siblingId)
     }
     await removeNodes(
       cluster,
@@ -136,27 +131,62 @@ export class ClusterObserver implements Observer {
     return true
   }
 
+  /**
+   * Waits until the shards of these members have leaders, without which no node can join them. False if that
+   * takes a loss that is not accepted.
+   */
+  private async untilLed(
+    cluster: LiveCluster,
+    memberIds: readonly string[],
+    ghosts: readonly NodeView[],
+    acceptsLoss: boolean,
+  ): Promise<boolean> {
+    let haltedLooks = 0
+    let forcedAt = Number.NEGATIVE_INFINITY
+    await cluster.untilView(async view => {
+      const halted = await this.haltedShards(cluster, view)
+      haltedLooks = halted.length === 0 ? 0 : haltedLooks + 1
+      if (halted.length > 0) {
+        if (haltedLooks < HALTED_LOOKS) await sleep(POLL_MS)
+        else if (!acceptsLoss) return null
+        else {
+          // A loss is not accepted while the cluster takes a silent member for alive.
+          const unmissed = ghosts.find(ghost => suspectersOf(view, ghost).length === 0)
+          if (unmissed !== undefined) return { lacks: `no node has missed ${unmissed.where}` }
+          for (const { primary } of halted) await acceptShardLoss(cluster, primary.id)
+        }
+        return { lacks: `the sync set of ${halted[0]!.primary.where} has stopped` }
+      }
+      const shards = memberIds.flatMap(id => shardOf(view, id) ?? [])
+      const orphaned = shards.filter(({ primary }) => heardFrom(primary) === null)
+      if (orphaned.length > 0 && performance.now() - forcedAt > FORCE_AGAIN_MS) {
+        forcedAt = performance.now()
+        for (const shard of orphaned) await forceFailover(cluster, shard)
+      }
+      const unled =
+        orphaned[0] ?? shards.find(shard => shardRow(view, shard).quorumWrites?.state === 'leaderless')
+      if (unled !== undefined) return { lacks: `the shard of ${unled.primary.where} has elected no primary` }
+      return shards.length < memberIds.length ? { lacks: 'the nodes disagree about their roles' } : null
+    })
+    return haltedLooks === 0
+  }
+
   /** To the cluster a ghost is only down. The blank node at its address shows that it will not return. */
-  private async haltedShards(cluster: LiveCluster): Promise<Shard[]> {
-    for (let looks = 1; ; looks++) {
-      const view = await cluster.read()
-      const blank = await Promise.all(
-        this.nodes
-          .filter(node => !this.shardIn(view, node)?.slots.length)
-          .map(async node => ({
-            where: `${host}:${node.port}`,
-            answer: await cluster.question(addressOf(node)),
-          })),
+  private async haltedShards(cluster: LiveCluster, view: ClusterView): Promise<Shard[]> {
+    const blank = await Promise.all(
+      this.nodes
+        .filter(node => !this.shardIn(view, node)?.slots.length)
+        .map(async node => ({
+          where: `${host}:${node.port}`,
+          answer: await cluster.question(addressOf(node)),
+        })),
+    )
+    return view.shards.filter(shard => {
+      const servers = [...membersOf(shard), ...blank].flatMap(({ where, answer }) =>
+        answer instanceof Mistake ? [] : [{ address: where, info: answer.info }],
       )
-      const halted = view.shards.filter(shard => {
-        const servers = [...membersOf(shard), ...blank].flatMap(({ where, answer }) =>
-          answer instanceof Mistake ? [] : [{ address: where, info: answer.info }],
-        )
-        return shard.slots.length > 0 && summarizeSyncSet(servers)?.state === 'halted'
-      })
-      if (halted.length === 0 || looks === HALTED_LOOKS) return halted
-      await sleep(POLL_MS)
-    }
+      return shard.slots.length > 0 && summarizeSyncSet(servers)?.state === 'halted'
+    })
   }
 
   private memberOf({ nodes }: ClusterView, { port }: Node): NodeView | undefined {
@@ -236,37 +266,9 @@ export class ClusterObserver implements Observer {
   }
 }
 
-/** A loss is not accepted while the cluster takes a silent member for alive. */
-function untilMissed(cluster: LiveCluster, ghosts: readonly NodeView[]): Promise<unknown> {
-  return cluster.untilView(view => {
-    const ghost = ghosts.find(node => suspectersOf(view, node).length === 0)
-    return ghost === undefined ? null : { lacks: `no node has missed ${ghost.where}` }
-  })
-}
-
-/**
- * Waits until a shard's primary is alive, and returns its ID; null if a shard turns out to be halted.
- * Replicas that have not heard their primary since they started do not stand by themselves.
- */
-async function untilLed(
-  cluster: LiveCluster,
-  { primary, replicas }: Shard,
-  looksHalted: () => Promise<boolean>,
-): Promise<string | null> {
+/** Replicas that have not heard their primary since they started do not stand by themselves. */
+async function forceFailover(cluster: LiveCluster, { replicas }: Shard): Promise<void> {
   const offset = (node: NodeView): number => Number(heardFrom(node)?.info.master_repl_offset ?? -1)
-  const [best = primary] = replicas.toSorted((a, b) => offset(b) - offset(a))
-  let askedAt = Number.NEGATIVE_INFINITY
-  let isHalted = false
-  await cluster.untilView(async view => {
-    if (heardFrom(shardOf(view, best.id)?.primary ?? primary) !== null) return null
-    if (performance.now() - askedAt > FORCE_AGAIN_MS) {
-      askedAt = performance.now()
-      isHalted = await looksHalted()
-      if (isHalted) return null
-      await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', 'FORCE'))
-    }
-    return { lacks: `${best.where} has not taken over from ${primary.where}, which has lost its files` }
-  })
-  if (isHalted) return null
-  return heardFrom(best) === null ? primary.id : best.id
+  const [best] = replicas.toSorted((a, b) => offset(b) - offset(a))
+  if (best !== undefined) await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', 'FORCE'))
 }
