@@ -8,13 +8,14 @@ import { count, print, warn } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
 import { addReplica, addShard, create } from './grow.ts'
 import { LiveCluster } from './live-cluster.ts'
-import { placeNodes } from './plan.ts'
+import { placeNodes, placeReplica, type Site } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { acceptShardLoss, switchClusterMode } from './quorum-writes.ts'
 import { clusterReport, describeCluster } from './report.ts'
 import { planOf, rebalance, reshard } from './reshard.ts'
 import { failOver, removeNodes } from './shrink.ts'
 import {
+  type Answer,
   type ClusterView,
   findNode,
   heardFrom,
@@ -98,6 +99,29 @@ async function resolveShard(cluster: LiveCluster, view: ClusterView, name: strin
   return shard
 }
 
+function siteOf(address: Address, { info }: Answer): Site {
+  return { zone: info.availability_zone ?? '', host: 'host' in address ? address.host : '' }
+}
+
+/** Of the nodes that answer. */
+function sitesOf(nodes: readonly NodeView[]): Site[] {
+  return nodes.filter(heardFrom).map(node => siteOf(node.address, heardFrom(node)!))
+}
+
+/** Names the shards that have all their nodes in one zone, though the cluster has several. */
+async function tellOfZones(cluster: LiveCluster): Promise<void> {
+  const { nodes, shards } = await cluster.read()
+  const zonesOf = (some: readonly NodeView[]) => [...new Set(sitesOf(some).map(({ zone }) => zone))]
+  if (zonesOf(nodes).filter(Boolean).length < 2) return
+  for (const shard of shards.filter(each => each.replicas.length > 0 && membersOf(each).every(heardFrom))) {
+    const [zone, ...others] = zonesOf(membersOf(shard))
+    if (!zone || others.length > 0) continue
+    cluster.tell(
+      `All nodes of the shard of ${shard.primary.where} are in the zone ${zone}, and fail with it.`,
+    )
+  }
+}
+
 export function createCluster(nodes: string[], flags: Flags & { replicas: number }): Promise<undefined> {
   const addresses = addressesOf(nodes)
   if (addresses.length % (1 + flags.replicas) !== 0) {
@@ -106,15 +130,23 @@ export function createCluster(nodes: string[], flags: Flags & { replicas: number
       `${count(addresses.length, 'node')} cannot be divided into shards of ${shard}; see --replicas.`,
     )
   }
-  const shards = placeNodes(addresses, flags.replicas, address => ('host' in address ? address.host : ''))
-  return operate(addressText(addresses[0]!), flags, cluster => create(cluster, shards))
+  return operate(addressText(addresses[0]!), flags, async cluster => {
+    const sites = await Promise.all(
+      addresses.map(async address => ({ address, ...siteOf(address, await cluster.question(address)) })),
+    )
+    const shards = placeNodes(sites, flags.replicas).map(shard => shard.map(({ address }) => address))
+    await create(cluster, shards)
+    await tellOfZones(cluster)
+  })
 }
 
 export function growByShard(argument: string, nodes: string[], flags: Flags): Promise<undefined> {
   const addresses = addressesOf(nodes)
-  return operate(argument, flags, async cluster =>
-    rebalance(cluster, new Map([[await addShard(cluster, addresses), 1]])),
-  )
+  return operate(argument, flags, async cluster => {
+    const id = await addShard(cluster, addresses)
+    await tellOfZones(cluster)
+    await rebalance(cluster, new Map([[id, 1]]))
+  })
 }
 
 export function growByReplica(
@@ -126,14 +158,15 @@ export function growByReplica(
   if (more.length > 0) throw new Mistake('Add one replica at a time.')
   return operate(argument, flags, async cluster => {
     const view = await cluster.readServing()
-    const own = shardOf(view, ownLine(await cluster.question(address))?.id ?? '')
-    const working = ({ replicas }: Shard): number => replicas.filter(heardFrom).length
+    const answer = await cluster.question(address)
+    const own = shardOf(view, ownLine(answer)?.id ?? '')
     const serving = view.shards.filter(({ slots }) => slots.length > 0)
+    const choices = serving.map(shard => ({ shard, sites: sitesOf(membersOf(shard)) }))
     // An earlier run may have chosen already.
-    const usual =
-      serving.find(shard => shard === own) ?? serving.toSorted((a, b) => working(a) - working(b))[0]!
+    const usual = serving.find(shard => shard === own) ?? placeReplica(siteOf(address, answer), choices).shard
     const shard = flags.of === undefined ? usual : await resolveShard(cluster, view, flags.of)
     await addReplica(cluster, address, shard.primary.id)
+    await tellOfZones(cluster)
   })
 }
 

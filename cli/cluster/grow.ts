@@ -57,6 +57,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
       throw new Mistake(`${node.where} has the slots ${slotsText(own)} already; ${remedy}.`)
     }
   }
+  for (const group of groups) for (const node of group) refuseRegrouping(node, group)
   if (!isDivided) refuseMixedModes(nodes)
   for (const [shard, node] of primaries.entries()) {
     if (node.line.slots.length === 0) await refuseSmallShard(cluster, node, groups[shard]!.length)
@@ -162,6 +163,13 @@ function refuseKeys({ where, line, answer }: Named): void {
   const keys = keyCount(answer.info)
   if (keys === 0 || line.primary !== null) return
   throw new Mistake(`${where} has ${count(keys, 'key')}; a new node must be empty.`)
+}
+
+/** Another order of the nodes, or other zones, would give a replica to another shard. */
+function refuseRegrouping({ where, line, answer }: Named, group: readonly Named[]): void {
+  if (line.primary === null || keyCount(answer.info) === 0 || group.some(({ id }) => id === line.primary))
+    return
+  throw new Mistake(`${where} is a replica with data already; "holdfast cluster add-replica --of" moves one.`)
 }
 
 /** A node that is no member yet must be blank, or know only the members and its companions. */

@@ -23,26 +23,51 @@ export function evenSlots(shards: number): number[][] {
   )
 }
 
+/** What can fail as a whole. Nodes without a zone count as one zone. */
+export interface Site {
+  readonly zone: string
+  readonly host: string
+}
+
 /**
- * Divides nodes into shards of `1 + replicas`, the primary first. No shard has a host twice if that is
- * possible, and the primaries are spread over the hosts. Where the hosts do not decide, the first nodes are
- * the primaries.
+ * Divides nodes into shards of `1 + replicas`, the primary first. No shard has a zone or a host twice if that
+ * is possible, and the primaries are spread too. Where the sites do not decide, the first nodes are the
+ * primaries.
  */
-export function placeNodes<Node>(
-  nodes: readonly Node[],
-  replicas: number,
-  hostOf: (node: Node) => string,
-): Node[][] {
+export function placeNodes<Node extends Site>(nodes: readonly Node[], replicas: number): Node[][] {
   const count = nodes.length / (1 + replicas)
-  const byHost = [...Map.groupBy(nodes, hostOf).values()].flat()
-  const leading: string[] = []
+  const bySite = [...Map.groupBy(nodes, ({ zone }) => zone).values()].flatMap(inZone =>
+    [...Map.groupBy(inZone, ({ host }) => host).values()].flat(),
+  )
+  const primaries: Node[] = []
   return Array.from({ length: count }, (_, shard) => {
-    const dealt = byHost.filter((_, at) => at % count === shard)
-    const loads = dealt.map(node => leading.filter(host => host === hostOf(node)).length)
-    const [primary] = dealt.splice(loads.indexOf(Math.min(...loads)), 1) as [Node]
-    leading.push(hostOf(primary))
-    return [primary, ...dealt]
+    const dealt = bySite.filter((_, at) => at % count === shard)
+    const primary = dealt.toSorted((a, b) => compareCrowds([a, primaries], [b, primaries]))[0]!
+    primaries.push(primary)
+    return [primary, ...dealt.filter(node => node !== primary)]
   })
+}
+
+/**
+ * The shard for a new replica: of those with the fewest nodes, the one with the fewest in its zone, and then
+ * on its host.
+ */
+export function placeReplica<Shard extends { readonly sites: readonly Site[] }>(
+  replica: Site,
+  shards: readonly Shard[],
+): Shard {
+  return shards.toSorted(
+    (a, b) => a.sites.length - b.sites.length || compareCrowds([replica, a.sites], [replica, b.sites]),
+  )[0]!
+}
+
+type Crowd = readonly [site: Site, others: readonly Site[]]
+
+/** Negative if the first site shares its zone, or else its host, with fewer others than the second does. */
+function compareCrowds(a: Crowd, b: Crowd): number {
+  const sharing = ([site, others]: Crowd, level: keyof Site): number =>
+    others.filter(other => other[level] === site[level]).length
+  return sharing(a, 'zone') - sharing(b, 'zone') || sharing(a, 'host') - sharing(b, 'host')
 }
 
 /** The fewest moves after which the slots are divided by weight. Some weight must be above 0. */

@@ -101,6 +101,6 @@ export const replication = [
     name: 'availability-zone',
     kind: text({ keepEmpty: true }),
     default: '',
-    about: 'a name that INFO tells to clients, so that they can prefer replicas near them',
+    about: 'a name in INFO, by which clients prefer near replicas and `holdfast cluster` places nodes',
   }),
 ]

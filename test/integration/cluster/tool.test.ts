@@ -20,6 +20,8 @@ const APP = { username: 'app', password: 'for the application' }
 const LIBRARY = "#!lua name=shop\nredis.register_function('answer', function() return 42 end)"
 /** Its slot, 15495, goes to a fourth shard. */
 const MOVING = '{a}'
+/** Of the nodes, by their index. */
+const ZONES = 'acbbacbb'
 /** For a command that moves a quarter of the slots beside working clients. */
 const RESHARD = { timeoutMs: 300_000 }
 
@@ -39,7 +41,8 @@ beforeAll(async () => {
     ports.map(port => ClusterServer.start('holdfast', [...args, '--tls-port', `${port}`])),
   )
   at = ports.map(port => `127.0.0.1:${port}`)
-  for (const server of servers) {
+  for (const [index, server] of servers.entries()) {
+    await server.demand('CONFIG', 'SET', 'availability-zone', ZONES[index]!)
     await server.demand('ACL', 'SETUSER', 'ops', 'on', '>secret', '~*', '+@all')
     await server.demand('ACL', 'SETUSER', APP.username, 'on', `>${APP.password}`, '~*', '+@all')
     await server.demand(
@@ -81,7 +84,8 @@ async function status() {
 const THREE = ['0,3: 5461', '1,4: 5462', '2,5: 5461']
 
 test('create refuses what is no set of empty nodes, and finishes an earlier run', async () => {
-  const six = at.slice(0, 6)
+  // In this order, only the zones pair them as in THREE.
+  const six = [0, 2, 1, 4, 3, 5].map(index => at[index]!)
   expect(await refusal('create', ...at.slice(0, 5))).toContain('5 nodes cannot be divided into shards')
   expect(await refusal('create', at[0]!, at[0]!.replace('127.0.0.1', 'localhost'))).toContain('the same node')
   await servers[1]!.demand('CLUSTER', 'ADDSLOTS', 7)
@@ -115,6 +119,10 @@ test('a backup has a file for each shard', async () => {
     'all.5461-10922.rdb': ['secret 1'],
     'all.10923-16383.rdb': ['secret 2'],
   })
+  await eventually(async () => expect(await servers[3]!.ask('DBSIZE')).toBe(1))
+  expect(await refusal('create', ...[4, 0, 3, 2, 5, 1].map(index => at[index]!))).toContain(
+    'a replica with data',
+  )
   for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.ask('DEL', key)
 })
 
@@ -136,7 +144,10 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
     () => killed.said.err.includes('Moving (4,096 slots)') && killed.child.kill(9),
   )
   expect((await killed.ended).err).toContain('Moving (4,096 slots)')
-  expect(await launch(grow, RESHARD).ended).toMatchObject({ code: 0 })
+  expect(await launch(grow, RESHARD).ended).toMatchObject({
+    code: 0,
+    err: expect.stringContaining(`All nodes of the shard of ${at[6]} are in the zone b`),
+  })
   await calmRound(clients)
   expect((await status()).shards).toEqual(['0,3: 4096', '1,4: 4096', '2,5: 4096', '6,7: 4096'])
   expect(await added!.ask('FCALL', 'answer', 1, MOVING)).toBe(42)
@@ -182,7 +193,8 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
 })
 
 test('a node that has left joins again, and a primary hands over before it leaves', async () => {
-  await cluster('add-replica', at[0]!, at[7]!, '--of', at[4]!)
+  // Only the second shard has no node in its zone.
+  await cluster('add-replica', at[0]!, at[7]!)
   expect(await cluster('remove-node', at[1]!, at[1]!)).toContain(`${at[1]} has left the cluster`)
   // The other replica has yet to link to its new primary.
   await eventually(async () => expect((await status()).problems).toEqual([]))

@@ -6,6 +6,7 @@ import {
   type Holding,
   type Move,
   placeNodes,
+  placeReplica,
   planBalance,
   planDrain,
 } from '../../../cli/cluster/plan.ts'
@@ -77,12 +78,24 @@ test('a drain moves only the slots of those that leave, to those with the fewest
   expect(sizes(after(holdings, planDrain(holdings)))).toEqual([100, 30, 30, 0])
 })
 
+/** `Xa1` is a node on the host `a` in the zone `X`; `a1` has no zone. */
+function sitesOf(names: string) {
+  return names.split(' ').map(name => ({ name, zone: name.slice(0, -2), host: name.at(-2)! }))
+}
+
+const place = (names: string, replicas: number): string[][] =>
+  placeNodes(sitesOf(names), replicas).map(shard => shard.map(({ name }) => name))
+
 test.each([
   ['a1 a2 a3 a4 a5 a6', 1, 'a1,a4 a2,a5 a3,a6'],
   ['a1 a2 a3', 0, 'a1 a2 a3'],
   ['a1 b1 c1 d1 e1 f1', 1, 'a1,d1 b1,e1 c1,f1'],
+  ['Xa1 Yb1 Zc1 Xd1 Ye1 Zf1', 1, 'Xa1,Ye1 Zc1,Xd1 Yb1,Zf1'],
+  ['Xa1 Yb1 Xc1 Yd1 Xe1 Yf1', 2, 'Xa1,Xe1,Yd1 Yb1,Xc1,Yf1'],
+  ['Xa1 Xb1 Xa2 Xb2', 1, 'Xa1,Xb1 Xb2,Xa2'],
+  ['Xa1 Yb1 Zc1 Xd1 Ye1 Zf1 Xg1 Yh1 Zi1', 2, 'Xa1,Yb1,Zc1 Ye1,Xd1,Zf1 Zi1,Xg1,Yh1'],
 ])('%s with %i replicas become %s', (nodes, replicas, shards) => {
-  expect(placeNodes(nodes.split(' '), replicas, node => node[0]!).join(' ')).toBe(shards)
+  expect(place(nodes, replicas).join(' ')).toBe(shards)
 })
 
 test.each([
@@ -92,7 +105,17 @@ test.each([
   ['a1 a2 a3 b1 b2 b3 c1 c2 c3', 2],
   ['a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4', 2],
 ])('of %s with %i replicas no shard has a host twice', (nodes, replicas) => {
-  const shards = placeNodes(nodes.split(' '), replicas, node => node[0]!)
+  const shards = place(nodes, replicas)
   expect(shards.flat().sort()).toEqual(nodes.split(' ').sort())
   for (const shard of shards) expect(new Set(shard.map(node => node[0])).size).toBe(1 + replicas)
+})
+
+test.each([
+  ['Xa9', 'Yb1 Zc1 Zd1,Xa1 Xe1', 1],
+  ['Xa9', 'Xb1 Yc1,Yd1 Ze1', 1],
+  ['a9', 'a1 b1,b2 c1', 1],
+  ['a9', 'b1 c1,b2 c2', 0],
+])('the replica %s of %s joins shard %i', (replica, names, wanted) => {
+  const shards = names.split(',').map(shard => ({ sites: sitesOf(shard) }))
+  expect(placeReplica(sitesOf(replica)[0]!, shards)).toBe(shards[wanted])
 })
