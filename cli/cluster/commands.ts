@@ -1,4 +1,5 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
+import { lookup } from 'node:dns/promises'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from '../tools/connect/address.ts'
 import { readTarget } from '../tools/connect/target.ts'
@@ -87,9 +88,22 @@ async function resolve(cluster: LiveCluster, view: ClusterView, name: string): P
   const own = answer === null || answer instanceof Mistake ? undefined : ownLine(answer)
   const node = view.nodes.find(({ id }) => id === own?.id)
   if (node !== undefined) return node
+  const silent = address === null ? undefined : await silentNodeAt(view, address)
+  if (silent !== undefined) return silent
   if (!(answer instanceof Mistake) && answer?.lines.length === 1 && own?.slots.length === 0) return null
   const shown = address === null ? name : addressText(address)
   throw new Mistake(`The cluster has no node ${shown}; "holdfast cluster check" lists its nodes.`)
+}
+
+/** A dead node cannot say who it is, and the cluster may know only its IP address. */
+async function silentNodeAt(view: ClusterView, address: Address): Promise<NodeView | undefined> {
+  if ('path' in address) return undefined
+  const silent = { ...view, nodes: view.nodes.filter(({ answer }) => answer instanceof Mistake) }
+  if (silent.nodes.length === 0) return undefined
+  const ips = await lookup(address.host, { all: true }).catch(() => [])
+  return [address.host, ...ips.map(ip => ip.address)]
+    .map(host => findNode(silent, addressText({ host, port: address.port })))
+    .find(Boolean)
 }
 
 async function resolveShard(cluster: LiveCluster, view: ClusterView, name: string): Promise<Shard> {

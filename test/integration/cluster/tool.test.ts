@@ -176,7 +176,7 @@ test('clients go on while the cluster grows, loses a primary, and shrinks', {
   )
 
   expect(await refusal('remove-shard', at[0]!, at[7]!)).toContain('start it, or remove it too')
-  await cluster('remove-node', at[0]!, added!.id.slice(0, 8))
+  await cluster('remove-node', at[0]!, at[6]!.replace('127.0.0.1', 'localhost'))
   const shrink = ['cluster', 'remove-shard', at[0]!, at[7]!, ...LOGIN]
   const { code, out } = await launch(shrink, { ...RESHARD, terminal: true }).ended
   expect(code, out).toBe(0)
@@ -239,6 +239,6 @@ test('a handover to a dead node is named, and ends when the node is removed', as
   await target.process.kill9()
   for (const voter of voters) voter.resume()
   expect(await refusal('fix', at[0]!, '--wait', '0.2')).toContain(`If the target ${id} is down, start it`)
-  await cluster('remove-node', at[0]!, id)
+  await cluster('remove-node', at[0]!, id.slice(0, 8))
   await untilState('failed')
 })
