@@ -96,6 +96,11 @@ export async function addShard(cluster: LiveCluster, addresses: readonly Address
     throw new Mistake(`${node.where} belongs to the shard of ${shard.primary.where}; remove it first.`)
   }
   const isNew = primary.line.slots.length === 0
+  // An earlier run has given it slots only after all its nodes had joined.
+  if (!isNew && nodes.some(({ id }) => shardOf(view, id)?.primary.id !== primary.id)) {
+    const remedy = 'name only empty nodes, or use "holdfast cluster add-replica"'
+    throw new Mistake(`${primary.where} is the primary of a shard already; ${remedy}.`)
+  }
   const model =
     view.shards.find(shard => heardFrom(shard.primary) !== null)?.primary ?? view.shards[0]!.primary
   if (isNew) {

@@ -40,6 +40,8 @@ export function rebalance(cluster: LiveCluster, weights: Weights = new Map()): P
 
 export async function reshard(cluster: LiveCluster, weights: Weights, planner: Planner): Promise<number> {
   const byNode = spread(await cluster.read(), weights)
+  // A migration of an earlier run may end between a look's view and its question about migrations.
+  await untilAtRest(cluster, byNode)
   let moved = 0
   let total = 0
   for (let failures = 0; ; ) {

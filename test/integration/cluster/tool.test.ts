@@ -98,6 +98,7 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
   expect(said).toMatch(/^cluster: healthy\n {2}5,461 slots: 0-5460\n {4}primary /m)
   expect(await status()).toEqual({ problems: [], shards: THREE })
   expect(await refusal('add-shard', at[0]!, at[6]!, at[3]!)).toContain(`belongs to the shard of ${at[0]}`)
+  expect(await refusal('add-shard', at[0]!, at[6]!, at[1]!)).toContain(`${at[1]} is the primary of a shard`)
   expect(await refusal('remove-shard', at[0]!, at[3]!)).toContain(`is a replica of ${at[0]}`)
   expect(await refusal('remove-node', at[0]!, ...six)).toContain('the last one cannot be removed')
 })
