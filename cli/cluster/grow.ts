@@ -160,7 +160,8 @@ function isLoopback(ip: string): boolean {
 function refuseStranger({ where, answer }: Named, known: readonly NodeView[]): void {
   const other = answer.lines.find(line => !known.some(({ id }) => id === line.id))
   if (other === undefined) return
-  const otherWhere = addressText({ host: other.ip, port: other.tcpPort })
+  const otherWhere =
+    other.ip === '' ? `the node ${other.id}` : addressText({ host: other.ip, port: other.tcpPort })
   throw new Mistake(`${where} is in a cluster with ${otherWhere}; CLUSTER RESET takes a node out of one.`)
 }
 

@@ -73,7 +73,12 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
   const grave = slots.length > 0 ? critical : warning
   if (answer instanceof Mistake) {
     if (row.primary.state === 'unknown') yield warning('unreachable', where, answer.message)
-    else yield grave('primary-down', where, `The primary ${where} is down. ${answer.message}`)
+    else if (slots.length > 0)
+      yield critical('primary-down', where, `The primary ${where} is down. ${answer.message}`)
+    else {
+      const remedy = 'If a replica has taken over, start it again, or use "holdfast cluster remove-node"'
+      yield warning('primary-down', where, `${where} is down, and has no slots. ${answer.message} ${remedy}.`)
+    }
   }
   if (slots.length === 0) {
     const remedy = '"holdfast cluster add-shard" gives it some, and "remove-shard" removes it'

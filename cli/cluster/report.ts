@@ -78,10 +78,13 @@ export function describeCluster({ shards, problems }: ClusterReport): string[] {
   const isOff = shards.every(({ quorumWrites }) => quorumWrites === null)
   return [
     headline('cluster', problems),
-    ...shards.flatMap(({ slots, slotCount, replicas, quorumWrites }) => [
+    ...shards.flatMap(({ slots, slotCount, primary, replicas, quorumWrites }) => [
       `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
       ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
-      ...(isOff ? [] : describeMode(quorumWrites).map(line => `    ${line}`)),
+      // Only its own nodes know the mode of a shard.
+      ...(isOff || [primary, ...replicas].every(({ version }) => version === null)
+        ? []
+        : describeMode(quorumWrites).map(line => `    ${line}`)),
     ]),
     ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
     ...describeProblems(problems),

@@ -22,9 +22,8 @@ export function hasQuorumWrites(node: NodeView): boolean {
 export function refuseMixedModes(nodes: readonly NodeView[]): void {
   const [on, off] = [true, false].map(wanted => nodes.find(node => hasQuorumWrites(node) === wanted))
   if (on === undefined || off === undefined) return
-  throw new Mistake(
-    `${on.where} has "quorum-writes ${modeOf(on)}" and ${off.where} has not; all nodes need the same.`,
-  )
+  const remedy = 'start all nodes with the same directive'
+  throw new Mistake(`${on.where} has "quorum-writes ${modeOf(on)}" and ${off.where} has not; ${remedy}.`)
 }
 
 /** @param size the nodes that the shard of `primary` would have */

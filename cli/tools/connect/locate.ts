@@ -3,11 +3,12 @@ import { localClusterNodes, localSentinelPorts } from '../../appliance/directory
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SENTINEL_PORT, SERVER_PORT } from './address.ts'
-import { addressIn, type Fields, hasFlag, isSentinel, parseRows } from './fields.ts'
+import { addressIn, type Fields, hasFlag, isSentinel, parseInfo, parsePairs, parseRows } from './fields.ts'
 import { Declined, Session } from './session.ts'
 import type { Target } from './target.ts'
 
 const LOOPBACK = '127.0.0.1'
+const FOR_CLUSTERS = 'see "holdfast cluster --help"'
 
 /** A sentinel, and its rows of SENTINEL MASTERS. */
 interface Watcher {
@@ -29,6 +30,9 @@ async function askSentinel(session: Session): Promise<Watcher> {
   if (!(reply instanceof Declined)) return { address: session.address, primaries: parseRows(reply) }
   if (!reply.text.startsWith('ERR unknown command')) {
     throw new Mistake(`${session.where} refused SENTINEL MASTERS: ${reply.text}.`)
+  }
+  if (parsePairs(await attempt(session.request(['HELLO']))).mode === 'cluster') {
+    throw new NotASentinel(`${session.where} is a node of a cluster, not a sentinel; ${FOR_CLUSTERS}.`)
   }
   throw new NotASentinel(
     `${session.where} is a server, not a sentinel; sentinels usually have port ${SENTINEL_PORT}.`,
@@ -52,6 +56,9 @@ export async function findSentinels(target: Target): Promise<{ found: Watcher[];
   const telling = failures.find(({ message }) => !message.startsWith('Cannot connect'))
   if (telling !== undefined || addresses.length === 1) throw telling ?? failures[0]
   if (target.addresses.length > 0) throw new Mistake(failures.map(({ message }) => message).join(' '))
+  if (localClusterNodes().length > 0) {
+    throw new Mistake(`The appliance here is a cluster, which has no sentinels; ${FOR_CLUSTERS}.`)
+  }
   throw new Mistake(`No sentinel answers at ${addressText(addresses[0]!)}; name one, or run "holdfast up".`)
 }
 

@@ -69,13 +69,16 @@ export class Destination {
   private static async of(wire: Wire): Promise<Destination> {
     const info = await infoOf(wire)
     if (info.role === undefined) throw new Mistake(`${wire.where} is a sentinel, not a server.`)
+    if (info.cluster_enabled === '1') {
+      const remedy = 'restore into a single server, and copy from there with "redis-cli --cluster import"'
+      throw new Mistake(`${wire.where} is in cluster mode; ${remedy}.`)
+    }
     if (info.role !== 'master') {
       const primary = `${info.master_host}:${info.master_port}`
       throw new Mistake(
         `${wire.where} is a replica; restore into its primary, ${primary}, or name a sentinel.`,
       )
     }
-    if (info.cluster_enabled === '1') throw new Mistake(`${wire.where} is in cluster mode.`)
     const limits = [
       await setting(wire, 'proto-max-bulk-len'),
       await setting(wire, 'client-query-buffer-limit'),

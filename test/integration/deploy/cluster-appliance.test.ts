@@ -105,9 +105,14 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
     .poll(async () => (await holdfast('status')).out, PATIENCE)
     .toMatch(/^cluster: healthy\n.* quorum writes receipt: serving/s)
   const at = `127.0.0.1:${port}`
-  expect(await mistake('cluster', 'remove-node', at, at)).toContain(
-    'would have 2 nodes, but quorum writes need 3',
-  )
+  const refusals = await Promise.all([
+    mistake('cluster', 'remove-node', at, at),
+    mistake('failover', at),
+    mistake('quorum-writes', 'no'),
+  ])
+  expect(refusals[0]).toContain('would have 2 nodes, but quorum writes need 3')
+  expect(refusals[1]).toContain('is a node of a cluster, not a sentinel')
+  expect(refusals[2]).toContain('The appliance here is a cluster')
   expect(await holdfast('cluster', 'quorum-writes', 'no', at)).toMatchObject({
     code: 0,
     out: expect.stringContaining('quorum writes off'),
