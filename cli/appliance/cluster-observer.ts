@@ -21,6 +21,7 @@ import {
   shardOf,
 } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
+import { parseInfo } from '../tools/connect/fields.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { askServer, type Probe } from './health.ts'
@@ -223,7 +224,10 @@ export class ClusterObserver implements Observer {
   async look(probe: Probe, isReturning: boolean): Promise<boolean> {
     const { node } = probe
     const role = (await askServer(probe))?.role
-    if (role === 'primary' && !isReturning && this.replicas.delete(node)) {
+    const isPromoted = role === 'primary' && !isReturning && this.replicas.delete(node)
+    if (isPromoted && (await isAlone(probe))) {
+      this.tell(`${node.name} has left the cluster`)
+    } else if (isPromoted) {
       for (const other of this.primaries) if (other.shard === node.shard) this.primaries.delete(other)
       this.primaries.add(node)
       const after = afterDeath(this.diedAtMs.get(node.shard))
@@ -238,6 +242,10 @@ export class ClusterObserver implements Observer {
 
   isPrimary(node: Node): boolean {
     return this.primaries.has(node)
+  }
+
+  isSpare(node: Node): boolean {
+    return !this.primaries.has(node) && !this.replicas.has(node)
   }
 
   died(node: Node): void {
@@ -264,6 +272,11 @@ export class ClusterObserver implements Observer {
   switchMode(mode: string): Promise<unknown> {
     return this.use(cluster => switchClusterMode(cluster, mode, WAIT_SECONDS))
   }
+}
+
+/** A replica that is reset becomes a primary too. */
+async function isAlone(probe: Probe): Promise<boolean> {
+  return parseInfo(String(await probe.ask('CLUSTER', 'INFO'))).cluster_known_nodes === '1'
 }
 
 /** Replicas that have not heard their primary since they started do not stand by themselves. */

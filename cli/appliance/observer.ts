@@ -22,6 +22,8 @@ export interface Observer {
   /** Asks one node and tells of a new primary; returns whether the node has answered. */
   look(probe: Probe, isReturning: boolean): Promise<boolean>
   isPrimary(node: Node): boolean
+  /** It runs, but has been removed from the cluster. */
+  isSpare(node: Node): boolean
   died(node: Node): void
   /** `is back as a replica` when a restarted node has found its place. */
   greeting(probe: Probe): Promise<string | undefined>

@@ -45,6 +45,10 @@ export class SentinelObserver implements Observer {
     return this.views.has(node) || probe.answers()
   }
 
+  isSpare(): boolean {
+    return false
+  }
+
   isPrimary(node: Node): boolean {
     return node === this.primary
   }

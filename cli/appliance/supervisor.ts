@@ -122,12 +122,18 @@ export class Supervisor {
   /** One line per node. */
   endpoints(): string[][] {
     return this.processes.map(({ node, pid }) => [
-      node.kind === 'sentinel' ? 'sentinel' : this.observer.isPrimary(node) ? 'primary' : 'replica',
+      this.roleOf(node),
       `${host}:${node.port}`,
       String(pid),
       `http://${host}:${node.controlPort}`,
       node.logPath,
     ])
+  }
+
+  private roleOf(node: Node): string {
+    if (node.kind === 'sentinel') return 'sentinel'
+    if (this.observer.isSpare(node)) return 'spare'
+    return this.observer.isPrimary(node) ? 'primary' : 'replica'
   }
 
   get primaryProcess(): NodeProcess | undefined {

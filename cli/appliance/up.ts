@@ -171,10 +171,11 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   printTable([header, ...rows].map((row, at) => (plan.shards > 0 ? [shardCells[at]!, ...row] : row)))
   const primary = supervisor.primaryProcess
   const sentinels = plan.nodes.filter(node => node.kind === 'sentinel')
-  const first = sentinels[0] ?? plan.nodes[0]!
+  const members = plan.nodes.filter(node => !supervisor.observer.isSpare(node))
+  const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
   console.log(`\n${describeMode(supervisor.mode, words)}`)
   console.log(
-    `\nOpen the dashboard: ${pageLink(sentinels[0] ?? plan.nodes.findLast(node => node !== primary?.node)!)}`,
+    `\nOpen the dashboard: ${pageLink(sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first)}`,
   )
   if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${first.port}`)
   const [client, promotion, clients] =

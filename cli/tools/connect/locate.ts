@@ -97,7 +97,7 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   const [first, ...others] = target.addresses
   if (target.sentinels || others.length > 0) return askForPrimary(target)
   if (first === undefined) {
-    const [node] = localClusterNodes()
+    const node = await localMember(target)
     if (node !== undefined) return { address: node, through: null }
     const local = await attempt(askForPrimary(target))
     const isLocal = !(local instanceof Mistake) && addressText(local.address).startsWith(`${LOOPBACK}:`)
@@ -107,6 +107,18 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   if (watcher === null) return { address: first, through: null }
   const { name, sentinel, row } = choosePrimary([watcher], target)
   return { address: addressIn(row), through: { sentinel, name } }
+}
+
+/** A node of the cluster on this machine. Some may be down, or removed from it. */
+async function localMember(target: Target): Promise<Address | undefined> {
+  const nodes = localClusterNodes()
+  for (const node of nodes) {
+    const info = await attempt(
+      Session.with(node, 'server', target, session => session.ask('CLUSTER', 'INFO')),
+    )
+    if (!(info instanceof Mistake) && Number(parseInfo(String(info)).cluster_slots_assigned) > 0) return node
+  }
+  return nodes[0]
 }
 
 /** A user who may only replicate cannot run INFO, and is on a server. */

@@ -35,7 +35,7 @@ async function down(): Promise<void> {
 }
 
 function table() {
-  const rows = [...output.matchAll(/^(\d) +(primary|replica) +127\.0\.0\.1:(\d+) +(\d+) /gm)]
+  const rows = [...output.matchAll(/^(\d) +(primary|replica|spare) +127\.0\.0\.1:(\d+) +(\d+) /gm)]
   return rows.map(([, shard, role, port, pid], at) => ({ name: `node-${at + 1}`, shard, role, port, pid }))
 }
 
@@ -117,5 +117,9 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
     code: 0,
     out: expect.stringContaining('quorum writes off'),
   })
+
+  // The tools ask the first node first.
+  expect((await holdfast('cluster', 'remove-node', at, at)).code).toBe(0)
+  await expect.poll(async () => (await holdfast('cli', '-c', 'get', 'a')).out, PATIENCE).toBe('hello\n')
   await down()
 })
