@@ -162,7 +162,7 @@ export class ClusterObserver implements Observer {
       const orphaned = shards.filter(({ primary }) => heardFrom(primary) === null)
       if (orphaned.length > 0 && performance.now() - forcedAt > FORCE_AGAIN_MS) {
         forcedAt = performance.now()
-        for (const shard of orphaned) await forceFailover(cluster, shard)
+        for (const shard of orphaned) await forceFailover(cluster, shard, ghosts)
       }
       const unled =
         orphaned[0] ?? shards.find(shard => shardRow(view, shard).quorumWrites?.state === 'leaderless')
@@ -279,9 +279,17 @@ async function isAlone(probe: Probe): Promise<boolean> {
   return parseInfo(String(await probe.ask('CLUSTER', 'INFO'))).cluster_known_nodes === '1'
 }
 
-/** Replicas that have not heard their primary since they started do not stand by themselves. */
-async function forceFailover(cluster: LiveCluster, { replicas }: Shard): Promise<void> {
+/**
+ * Replicas that have not heard their primary since they started do not stand by themselves. The successor of a
+ * ghost needs no votes, for which too few primaries may be left.
+ */
+async function forceFailover(
+  cluster: LiveCluster,
+  { primary, replicas }: Shard,
+  ghosts: readonly NodeView[],
+): Promise<void> {
   const offset = (node: NodeView): number => Number(heardFrom(node)?.info.master_repl_offset ?? -1)
   const [best] = replicas.toSorted((a, b) => offset(b) - offset(a))
-  if (best !== undefined) await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', 'FORCE'))
+  const way = ghosts.some(({ id }) => id === primary.id) ? 'TAKEOVER' : 'FORCE'
+  if (best !== undefined) await attempt(cluster.ask(best, 'CLUSTER', 'FAILOVER', way))
 }
