@@ -73,10 +73,10 @@ function addBackup(program: Command): void {
 }
 
 function addRestore(program: Command): void {
-  const summary = 'load an RDB file into a running primary and its replicas'
+  const summary = 'load an RDB file into a running primary and its replicas, or into a cluster'
   const command = tool(program, 'restore', summary, '0 everything was restored, 1 otherwise')
     .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
-    .argument('[target]', 'a primary, or its sentinels')
+    .argument('[target]', 'a primary, its sentinels, or a node of a cluster')
     .addOption(new Option('--replace', 'delete all keys and functions first').conflicts('merge'))
     .option('--merge', 'keep the keys and functions that the file does not have')
     .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')

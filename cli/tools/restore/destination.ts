@@ -8,6 +8,7 @@ import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
 import { type, typeOf } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
 import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
@@ -22,30 +23,38 @@ import type { Contents } from '../rdb-file.ts'
 const MAX_PAYLOAD_BYTES = 1024 * 1024
 const POLL_MS = 100
 
+/** The server is a node of a cluster, so each shard is a destination. */
+export class InCluster extends Mistake {}
+
+type Slots = ReadonlySet<number> | null
+
 export class Destination {
   readonly wire: Wire
   /** Its INFO before the restore. */
   readonly before: Fields
   /** The longest argument that it accepts. */
   readonly maxBulkBytes: number
+  /** Null outside a cluster. */
+  private readonly slots: Slots
   /** The replicas that have kept up so far. */
   private replicas: number
   /** A request that must wait until the server has been emptied. */
   private postponed: (string | Buffer)[] | null = null
 
-  private constructor(wire: Wire, before: Fields, maxBulkBytes: number) {
+  private constructor(wire: Wire, before: Fields, maxBulkBytes: number, slots: Slots) {
     this.wire = wire
+    this.slots = slots
     this.before = before
     this.maxBulkBytes = maxBulkBytes
     this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
   }
 
-  static async open(address: Address, target: Target): Promise<Destination> {
+  static async open(address: Address, target: Target, slots: Slots = null): Promise<Destination> {
     const wire = await Wire.open(address, target)
     try {
       await logIn(wire, address, 'server', target)
       wire.patienceMs = target.patienceMs
-      return await Destination.of(wire)
+      return await Destination.of(wire, slots)
     } catch (error) {
       wire.close()
       throw error
@@ -66,13 +75,11 @@ export class Destination {
     return (await attempt(role())) !== 'master'
   }
 
-  private static async of(wire: Wire): Promise<Destination> {
+  private static async of(wire: Wire, slots: Slots): Promise<Destination> {
     const info = await infoOf(wire)
     if (info.role === undefined) throw new Mistake(`${wire.where} is a sentinel, not a server.`)
-    if (info.cluster_enabled === '1') {
-      const remedy = 'restore into a single server, and copy from there with "redis-cli --cluster import"'
-      throw new Mistake(`${wire.where} is in cluster mode; ${remedy}.`)
-    }
+    if (info.cluster_enabled === '1' && slots === null)
+      throw new InCluster(`${wire.where} is in cluster mode.`)
     if (info.role !== 'master') {
       const primary = `${info.master_host}:${info.master_port}`
       throw new Mistake(
@@ -83,7 +90,23 @@ export class Destination {
       await setting(wire, 'proto-max-bulk-len'),
       await setting(wire, 'client-query-buffer-limit'),
     ]
-    return new Destination(wire, info, Math.min(...limits.map(limit => Number(limit ?? Infinity))))
+    return new Destination(wire, info, Math.min(...limits.map(limit => Number(limit ?? Infinity))), slots)
+  }
+
+  get isShard(): boolean {
+    return this.slots !== null
+  }
+
+  takes(key: Uint8Array): boolean {
+    return this.slots === null || this.slots.has(keySlot(key, 0, key.length))
+  }
+
+  /** A key of this server that nobody uses. */
+  private unusedKey(): string {
+    for (;;) {
+      const key = randomUUID()
+      if (this.takes(Buffer.from(key))) return key
+    }
   }
 
   /** A stream may be larger: its nodes load quickly, and commands cannot say when its consumers were seen. */
@@ -131,7 +154,7 @@ export class Destination {
     if (maxmemory > 0 && needs.bytes > maxmemory) {
       throw cannot(`the keys take at least ${size(needs.bytes)}, and its maxmemory is ${size(maxmemory)}`)
     }
-    const key = randomUUID()
+    const key = this.unusedKey()
     // RESTORE reads a value whose time has passed, and does not store it.
     for (const { what, features, payload } of needs.samples.values()) {
       const error = await wire.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')

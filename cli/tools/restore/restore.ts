@@ -1,14 +1,17 @@
 /**
- * `holdfast restore`: writes the keys and functions of an RDB file to a running primary. They arrive as
- * ordinary writes, so the replicas and the append only file get them too. The price is that clients see the
- * keys arrive one by one.
+ * `holdfast restore`: writes the keys and functions of an RDB file to a running primary, or to those of a
+ * cluster. They arrive as ordinary writes, so the replicas and the append only file get them too. The price
+ * is that clients see the keys arrive one by one.
  *
  * The file is read twice: nothing is changed before all of it has proved sound.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
+import { LiveCluster } from '../../cluster/live-cluster.ts'
+import { slotsText } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
+import type { Address } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
@@ -17,7 +20,7 @@ import { openInput } from '../input-file.ts'
 import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { type Contents, damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
-import { Destination, type Needs } from './destination.ts'
+import { Destination, InCluster, type Needs } from './destination.ts'
 import { Requests } from './requests.ts'
 
 interface RestoreFlags extends TargetFlags {
@@ -27,11 +30,23 @@ interface RestoreFlags extends TargetFlags {
   readonly quiet?: boolean
 }
 
+/** What one primary has got. */
+interface Outcome {
+  readonly where: string
+  readonly sent: number
+  readonly expired: number
+  /** Where its data is, in words. */
+  readonly places: readonly string[]
+}
+
 /** How far the replicas may fall behind. */
 const AHEAD_BYTES = 16 * 1024 * 1024
 /** A failover ends a try. */
 const MAX_TRIES = 3
 const RETRY_MS = 250
+/** The second file of a backup would delete the keys of the first. */
+const NO_REPLACE =
+  'A cluster is restored file by file, so without --replace: send FLUSHALL to each primary, and use --merge.'
 
 export async function restore(
   path: string,
@@ -43,30 +58,48 @@ export async function restore(
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
   using file = await openInput(path)
   const { address, through } = await locate(target)
-  let destination = await Destination.open(address, target)
+  const destinations: Destination[] = []
   try {
-    const contents = await prepare(file, destination, flags)
-    const again = `The restore is incomplete; run it again with ${flags.merge ? '--merge' : '--replace'}.`
+    const single = await attempt(Destination.open(address, target))
+    if (single instanceof InCluster) {
+      if (flags.replace) throw new Mistake(NO_REPLACE)
+      for await (const shard of openShards(address, target)) destinations.push(shard)
+    } else if (single instanceof Mistake) throw single
+    else destinations.push(single)
+    const contents = await prepare(file, destinations, flags)
+    const flag = flags.merge || single instanceof InCluster ? '--merge' : '--replace'
+    const again = `The restore is incomplete; run it again with ${flag}.`
     process.once('SIGINT', () => {
       warn(again)
       process.kill(process.pid, 'SIGINT')
     })
-    let result = await attempt(transfer(file, destination, flags))
+    let result = await attempt(transfer(file, destinations, flags))
     for (let tries = 1; result instanceof Mistake; tries++) {
-      const follows = through !== null && tries < MAX_TRIES && (await destination.isGone())
+      const follows = through !== null && tries < MAX_TRIES && (await destinations[0]!.isGone())
       const next = follows ? await nextPrimary(target) : null
       if (next === null) throw new Mistake(`${result.message} ${again}`)
-      destination.wire.close()
-      destination = next
+      destinations[0]!.wire.close()
+      destinations[0] = next
       // The new primary may lack any part of what the old one had accepted.
       warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
       const functions = next.loadFunctions(contents.libraries, flags.replace === true)
-      result = await attempt(functions.then(() => transfer(file, next, flags)))
+      result = await attempt(functions.then(() => transfer(file, destinations, flags)))
     }
-    if (!flags.quiet) print(summary(contents, destination.wire.where, result))
+    if (!flags.quiet) print(...result.map(outcome => summary(contents, outcome)))
     return exitCodes.ok
   } finally {
-    destination.wire.close()
+    for (const { wire } of destinations) wire.close()
+  }
+}
+
+/** The primaries of the cluster that has this node. Together they take every key. */
+async function* openShards(address: Address, target: Target): AsyncGenerator<Destination> {
+  const cluster = new LiveCluster({ ...target, addresses: [address] })
+  const { shards, unassigned } = await cluster.readServing().finally(() => cluster.close())
+  if (unassigned.length > 0) throw new Mistake(`No node has the slots ${slotsText(unassigned)}.`)
+  for (const { primary, slots } of shards.filter(shard => shard.slots.length > 0)) {
+    if (primary.answer instanceof Mistake) throw primary.answer
+    yield await Destination.open(primary.address, cluster.target, new Set(slots))
   }
 }
 
@@ -81,31 +114,41 @@ async function nextPrimary(target: Target): Promise<Destination | null> {
   return null
 }
 
-/** Checks the file and the server. Its last step is the first change: the functions, all or none. */
-async function prepare(file: OpenFile, destination: Destination, flags: RestoreFlags): Promise<Contents> {
-  const { wire } = destination
+/** Checks the file and the servers. Its last step is the first change: the functions, all or none on each. */
+async function prepare(
+  file: OpenFile,
+  destinations: readonly Destination[],
+  flags: RestoreFlags,
+): Promise<Contents> {
   const refuseToOverwrite = async () => {
-    const holdings = flags.replace || flags.merge ? null : await destination.holdings()
-    if (holdings === null) return
-    throw new Mistake(
-      `${wire.where} holds ${holdings}; --replace deletes them, --merge overwrites those that the file has.`,
-    )
+    for (const destination of flags.replace || flags.merge ? [] : destinations) {
+      const holdings = await destination.holdings()
+      if (holdings === null) continue
+      const ways = `${destination.isShard ? '' : '--replace deletes them, '}--merge overwrites those that the file has`
+      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
+    }
   }
   await refuseToOverwrite()
-  const { contents, needs } = await inspect(file, destination, flags)
-  await destination.dryRun(contents, needs, flags.replace === true)
+  const { contents, parts } = await inspect(file, destinations, flags)
+  for (const { destination, needs } of parts)
+    await destination.dryRun(contents, needs, flags.replace === true)
   await refuseToOverwrite()
-  await destination.loadFunctions(contents.libraries, flags.replace === true)
+  for (const destination of destinations)
+    await destination.loadFunctions(contents.libraries, flags.replace === true)
   return contents
 }
 
 async function inspect(
   file: OpenFile,
-  destination: Destination,
+  destinations: readonly Destination[],
   { quiet = false, skipUnsupported }: RestoreFlags,
 ) {
-  const needs: Needs = { bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
+  const parts = destinations.map(destination => {
+    const needs: Needs = { bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
+    return { destination, needs }
+  })
   const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
+    const { destination, needs } = parts.find(part => part.destination.takes(key))!
     if (destination.hasPassed(expireAtMs)) return
     needs.bytes += bytes
     if (value instanceof Uint8Array) {
@@ -133,40 +176,53 @@ async function inspect(
   }
   if (unsupported !== '') warn(`Leaving out ${unsupported}.`)
   for (const what of contents.ignored) warn(`Leaving out ${what}.`)
-  return { contents, needs }
+  return { contents, parts }
 }
 
-async function transfer(file: OpenFile, destination: Destination, { replace, quiet = false }: RestoreFlags) {
-  const { wire } = destination
-  if (replace) await destination.empty()
-  const requests = new Requests(wire, destination)
-  const keys = { sent: 0, expired: 0 }
-  const visit = (key: Visited) => {
-    const hasExpired = destination.hasPassed(key.expireAtMs)
+async function transfer(
+  file: OpenFile,
+  destinations: readonly Destination[],
+  { replace, quiet = false }: RestoreFlags,
+): Promise<Outcome[]> {
+  if (replace) for (const destination of destinations) await destination.empty()
+  const parts = destinations.map(destination => ({
+    destination,
+    requests: new Requests(destination.wire, destination),
+    keys: { sent: 0, expired: 0 },
+    confirmedBytes: 0,
+  }))
+  const visit = (visited: Visited) => {
+    const { destination, requests, keys } = parts.find(part => part.destination.takes(visited.key))!
+    const hasExpired = destination.hasPassed(visited.expireAtMs)
     keys[hasExpired ? 'expired' : 'sent']++
-    if (!hasExpired) requests.add(key)
+    if (!hasExpired) requests.add(visited)
   }
-  let confirmed = 0
   const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
     const afterPiece = async (done: number) => {
-      const isAhead = requests.bytesWritten - confirmed > AHEAD_BYTES
-      await requests.settle(isAhead)
+      for (const part of parts) {
+        const isAhead = part.requests.bytesWritten - part.confirmedBytes > AHEAD_BYTES
+        await part.requests.settle(isAhead)
+        if (!isAhead) continue
+        await part.destination.awaitReplicas()
+        part.confirmedBytes = part.requests.bytesWritten
+      }
       advance(done)
-      if (!isAhead) return
-      await destination.awaitReplicas()
-      confirmed = requests.bytesWritten
     }
     return readRdb(file, afterPiece, visit)
   })
-  await requests.settle(true)
+  for (const { requests } of parts) await requests.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
-  return { ...keys, places: await destination.secure() }
+  const outcomes: Outcome[] = []
+  for (const { destination, keys } of parts) {
+    outcomes.push({ where: destination.wire.where, ...keys, places: await destination.secure() })
+  }
+  return outcomes
 }
 
-function summary({ libraries }: Contents, where: string, done: Awaited<ReturnType<typeof transfer>>): string {
+function summary({ libraries }: Contents, done: Outcome): string {
   const functions =
     libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
   const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''
   const places = done.places.length > 0 ? `; the data is ${done.places.join(' and ')}` : ''
-  return `Restored ${count(done.sent, 'key')}${expired}${functions} to ${where}${places}.`
+  return `Restored ${count(done.sent, 'key')}${expired}${functions} to ${done.where}${places}.`
 }

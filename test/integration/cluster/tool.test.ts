@@ -103,7 +103,7 @@ test('create refuses what is no set of empty nodes, and finishes an earlier run'
   expect(await refusal('remove-node', at[0]!, ...six)).toContain('the last one cannot be removed')
 })
 
-test('a backup has a file for each shard', async () => {
+test('a backup has a file for each shard, and a restore gives each key to its shard', async () => {
   const secrets = SHARD_KEYS.map((_, shard) => `secret ${shard}`)
   for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.demand('SET', key, secrets[shard]!)
   const [all, one] = await Promise.all([
@@ -124,7 +124,16 @@ test('a backup has a file for each shard', async () => {
   expect(await refusal('create', ...[4, 0, 3, 2, 5, 1].map(index => at[index]!))).toContain(
     'a replica with data',
   )
-  for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.ask('DEL', key)
+
+  await servers[1]!.ask('DEL', SHARD_KEYS[1])
+  const restore = ['restore', 'one.rdb', at[3]!, ...LOGIN]
+  const [whole, cautious] = await Promise.all([mistake(...restore, '--replace'), mistake(...restore)])
+  expect(whole).toContain('without --replace')
+  expect(cautious).toContain(`${at[0]} holds 1 key; --merge overwrites`)
+  const merged = await holdfast(...restore, '--merge')
+  expect(merged.out, merged.err).toContain(`Restored 1 key to ${at[1]}`)
+  for (const [shard, key] of SHARD_KEYS.entries())
+    expect(await servers[shard]!.ask('GETDEL', key)).toBe(secrets[shard])
 })
 
 test('clients go on while the cluster grows, loses a primary, and shrinks', {
