@@ -280,8 +280,8 @@ async function isAlone(probe: Probe): Promise<boolean> {
 }
 
 /**
- * Replicas that have not heard their primary since they started do not stand by themselves. The successor of a
- * ghost needs no votes, for which too few primaries may be left.
+ * Replicas that have not heard their primary since they started do not stand by themselves. The successor of
+ * a ghost needs no votes, for which too few primaries may be left.
  */
 async function forceFailover(
   cluster: LiveCluster,

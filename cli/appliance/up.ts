@@ -173,10 +173,9 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const sentinels = plan.nodes.filter(node => node.kind === 'sentinel')
   const members = plan.nodes.filter(node => !supervisor.observer.isSpare(node))
   const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
+  const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   console.log(`\n${describeMode(supervisor.mode, words)}`)
-  console.log(
-    `\nOpen the dashboard: ${pageLink(sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first)}`,
-  )
+  console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
   if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${first.port}`)
   const [client, promotion, clients] =
     plan.shards > 0

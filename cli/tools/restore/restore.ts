@@ -124,7 +124,8 @@ async function prepare(
     for (const destination of flags.replace || flags.merge ? [] : destinations) {
       const holdings = await destination.holdings()
       if (holdings === null) continue
-      const ways = `${destination.isShard ? '' : '--replace deletes them, '}--merge overwrites those that the file has`
+      const replace = destination.isShard ? '' : '--replace deletes them, '
+      const ways = `${replace}--merge overwrites those that the file has`
       throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
     }
   }
