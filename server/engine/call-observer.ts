@@ -6,6 +6,7 @@
 import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { encodedSize } from '../../shared/resp/sizes.ts'
 import type { Settings } from '../config/settings.ts'
 import { type CallLog, seenCall } from '../observability/call-log.ts'
 import type { CallTimer } from './call-timer.ts'
@@ -48,7 +49,7 @@ export class CallObserver {
   /** Looks at a call that has ended with a reply of `replyBytes`. */
   look(entry: CommandEntry, client: Client, args: Args, replyBytes: number): void {
     const { callLogs, hotKeys } = this.server
-    const requestBytes = requestSize(args)
+    const requestBytes = encodedSize(args)
     this.log(callLogs.largeRequest, requestBytes, entry, client, args)
     if (replyBytes < NEVER) this.log(callLogs.largeReply, replyBytes, entry, client, args)
     if (!hotKeys.active) return
@@ -88,16 +89,4 @@ export class CallObserver {
       if (bytes >= largeReply.least) largeReply.add(bytes, seen)
     }
   }
-}
-
-/** Size in bytes of a request as it arrived; for a request that was kept, its size in RESP. */
-function requestSize(args: Args): number {
-  if (args.end > args.start) return args.end - args.start
-  let bytes = headSize(args.argc)
-  for (let i = 0; i < args.argc; i++) bytes += headSize(args.len[i]!) + args.len[i]! + 2
-  return bytes
-}
-
-function headSize(n: number): number {
-  return String(n).length + 3
 }

@@ -260,7 +260,7 @@ export class Engine<Parts extends object = object> {
     if (verdict === 'run') {
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
-      if (this.router?.stats.enabled) this.measure(this.router, client, entry, args, again)
+      if (this.router?.stats.enabled) this.router.stats.call(this, client, entry, args, again)
       else this.call(client, entry, args)
       state.noTouch = false
       const { monitors } = this.server
@@ -271,17 +271,6 @@ export class Engine<Parts extends object = object> {
       this.reply.status('QUEUED')
     } else if (verdict === 'postpone') this.postponed.add(client, args)
     else this.refuse(client, entry, args, verdict.error)
-  }
-
-  private measure(
-    { stats, slot }: Router,
-    client: Client,
-    entry: CommandEntry,
-    args: Args,
-    again: boolean,
-  ): void {
-    const bytes = again ? 0 : args.extent() + client.parser.queued
-    stats.measure(slot, bytes, () => this.call(client, entry, args))
   }
 
   private refuse(client: Client, entry: CommandEntry | null, args: Args, error: string): void {
@@ -402,6 +391,7 @@ export class Engine<Parts extends object = object> {
     client.commandsRun++
     stats.commands++
     this.timer.ended(entry, usec)
+    this.router?.stats.ended(client, usec)
     if (error === null) return
     entry.failed++
     stats.error(error)
@@ -452,7 +442,10 @@ export class Engine<Parts extends object = object> {
 
   /** See `Runner`. */
   answer(client: Client, reply: Uint8Array): void {
-    if (!client.has(SILENCED)) this.server.clients.queue(client, reply)
+    if (!client.has(SILENCED)) {
+      this.server.clients.queue(client, reply)
+      this.router?.stats.answered(client, reply.length)
+    }
     client.clear(replySkip)
   }
 

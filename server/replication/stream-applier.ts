@@ -61,11 +61,12 @@ export class StreamApplier {
   }
 
   private apply(chunk: Uint8Array, off: number, end: number): void {
-    const { server } = this.wiring
+    const { server, gates } = this.wiring
     const { client } = this
     const { parser } = client
     const bytes = off === 0 ? chunk : chunk.subarray(off)
     const n = end - off
+    const isChecked = !server.settings.replicaIgnoreMaxmemory || gates.checks.router?.stats.enabled === true
     let wrong: string | null = null
     let applied = server.replicationLog.end
     this.fed += n
@@ -85,7 +86,7 @@ export class StreamApplier {
         wrong = `an inline command, '${parser.args.text(0, 64)}'`
         break
       }
-      this.run(unwrapOptional(parser.args))
+      this.run(unwrapOptional(parser.args), isChecked)
       if (server.divergence.command !== null) break
       if (!client.has(clientState.multi)) applied = this.fed - parser.unparsed()
     }
@@ -100,7 +101,7 @@ export class StreamApplier {
   }
 
   /** Runs one command: directly in the usual case, otherwise through all checks, which may evict keys. */
-  private run(args: Args): void {
+  private run(args: Args, isChecked: boolean): void {
     const { client } = this
     const { engine, server } = this.wiring
     const { reply } = server
@@ -111,7 +112,7 @@ export class StreamApplier {
       entry.run !== null &&
       entry.subcommands === null &&
       client.state === clientState.master &&
-      server.settings.replicaIgnoreMaxmemory
+      !isChecked
     if (!plain || (entry.arity > 0 ? args.argc !== entry.arity : args.argc < -entry.arity)) {
       engine.execute(client, args)
       return

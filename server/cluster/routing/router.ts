@@ -57,8 +57,7 @@ export class Router {
     if (slot < 0) return slot === NO_SLOT
     const { topology, server } = this
     server.keyspace.slots.expected = slot
-    const isWatched = this.stats.enabled || server.migratingKeys.pausedSlots.size > 0
-    return topology.settled[slot] === 1 && topology.isUp && !isWatched
+    return topology.settled[slot] === 1 && topology.isUp && server.migratingKeys.pausedSlots.size === 0
   }
 
   /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */

@@ -32,6 +32,7 @@ export function routeCall(
   if (!script.oneSlot || router.slot === NO_SLOT) return null
   if (script.slot === NO_SLOT) script.slot = declaredSlot(script.request)
   if (script.slot === NO_SLOT) script.slot = router.slot
+  router.stats.bind(script.slot)
   return script.slot === router.slot
     ? null
     : 'Script attempted to access keys that do not hash to the same slot'

@@ -74,7 +74,7 @@ class LargeReply {
   /** Bytes sent, without the first ones that the command wrote. */
   bytes: number
   /** Called with that number when the reply is complete. */
-  onSent: ((bytes: number) => void) | null
+  readonly onSent: ((bytes: number) => void)[]
 
   constructor(client: Client, root: Root, producer: Producer) {
     this.client = client
@@ -83,7 +83,7 @@ class LargeReply {
     this.fresh = true
     this.waiting = false
     this.bytes = 0
-    this.onSent = null
+    this.onSent = []
   }
 }
 
@@ -149,7 +149,7 @@ export class LargeReplies {
   /** Calls `onSent` with the size in bytes of the client's large reply when it has been sent. */
   follow(client: Client, onSent: ((bytes: number) => void) | null): void {
     const large = this.pending.find(each => each.client === client)
-    if (large !== undefined) large.onSent = onSent
+    if (onSent !== null) large?.onSent.push(onSent)
   }
 
   /** Works for a slice; true when there is more to do in a later turn. */
@@ -248,7 +248,7 @@ export class LargeReplies {
     this.pending.splice(this.pending.indexOf(large), 1)
     this.release(large)
     large.client.clear(clientState.replying)
-    large.onSent?.(large.bytes)
+    for (const tell of large.onSent) tell(large.bytes)
     this.freed.push(large.client)
     this.onWork()
   }

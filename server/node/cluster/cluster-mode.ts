@@ -8,6 +8,7 @@ import { nodesFile } from '../../cluster/core/describe.ts'
 import { accountForKeys, load } from '../../cluster/core/load.ts'
 import { configure, TICK_MS } from '../../cluster/core/step.ts'
 import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../../cluster/nodes-file.ts'
+import type { SlotStats } from '../../cluster/routing/slot-stats.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
@@ -32,6 +33,7 @@ export class ClusterMode implements BusPort {
   private readonly turns: Turns
   private readonly ports: NodePorts
   private readonly role: Role
+  private readonly stats: SlotStats
   private readonly shard: ShardQuorum
   private readonly file: ClusterConfigFile
 
@@ -42,6 +44,7 @@ export class ClusterMode implements BusPort {
     this.server = server
     this.turns = turns
     this.ports = ports
+    this.stats = parts.gates.checks.router!.stats
     this.port = busPortOf(store)
     this.file = new ClusterConfigFile(ports.files, store.path('cluster-config-file'))
     this.shard = new ShardQuorum(engine, parts.quorum, turns)
@@ -57,8 +60,10 @@ export class ClusterMode implements BusPort {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
       return leave(options, abandoned)
     }
-    server.broadcast = (sharded, channel, message) =>
+    server.broadcast = (sharded, channel, message) => {
+      if (sharded) this.stats.published(channel, message)
       cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
+    }
     server.onResetStats.push(() => cluster.bus.resetStats())
   }
 
@@ -184,8 +189,10 @@ export class ClusterMode implements BusPort {
     const { pubsub, busy } = this.server
     const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
     const [name, text] = [kept(channel), kept(message)]
-    this.turns.outsideScript(() =>
-      type === 'publish' ? pubsub.publish(name, text) : pubsub.spublish(name, text),
-    )
+    this.turns.outsideScript(() => {
+      if (type === 'publish') return void pubsub.publish(name, text)
+      pubsub.spublish(name, text)
+      this.stats.published(name, text)
+    })
   }
 }

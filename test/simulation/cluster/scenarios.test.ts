@@ -217,16 +217,27 @@ test('a primary resolves no collision of epochs while it waits for a manual fail
   shards.until(() => myself.configEpoch > 50n)
 })
 
-test('SLOT-STATS counts a request that has blocked once', () => {
-  const { shards, world, a } = formed({
-    shards: 1,
-    servers: 1,
-    directives: ['cluster-slot-stats-enabled yes'],
-  })
-  new VirtualClient(world, a.host).send('BLPOP b 0')
-  world.run(5)
-  shards.ask(a, 'RPUSH b x')
-  expect(shards.ask(a, 'CLUSTER SLOT-STATS SLOTSRANGE 3300 3300')).toContain('network-bytes-in\r\n:58\r\n')
+test('SLOT-STATS has the time of commandstats, and counts replication and messages on both nodes', () => {
+  const { shards, world } = formed({ shards: 1, servers: 2 })
+  const { servers } = shards
+  for (const server of servers) {
+    new VirtualClient(world, server.host).ask('SSUBSCRIBE c')
+    shards.demand(server, 'CONFIG SET cluster-slot-stats-enabled yes')
+  }
+  shards.demand(servers[0]!, 'SET b 1')
+  shards.ask(servers[0]!, 'SPUBLISH c m')
+  world.run(20)
+  const figures = (server: Machine, key: string): number[] => {
+    const reply = shards.ask(server, `CLUSTER SLOT-STATS SLOTSRANGE ${slotOf(key)} ${slotOf(key)}`)!
+    return [...reply.matchAll(/:(\d+)/g)].slice(2).map(([, figure]) => Number(figure))
+  }
+  const usec = (server: Machine): number =>
+    Number(/cmdstat_set:calls=1,usec=([1-9]\d*)/.exec(shards.ask(server, 'INFO commandstats')!)![1])
+  expect(servers.map(server => figures(server, 'b'))).toEqual([
+    [usec(servers[0]!), 27, 5 + 27],
+    [usec(servers[1]!), 27, 0],
+  ])
+  expect(servers.map(server => figures(server, 'c')[2])).toEqual([4 + 32, 32])
 })
 
 test('CLUSTER FAILOVER and a shutdown with failover lose no write', () => {

@@ -149,6 +149,52 @@ test('SLOT-STATS counts requests for their slots, until the slot is lost', () =>
   expect(stats(C)).toContain('"network-bytes-in" :0')
 })
 
+describe('SLOT-STATS', () => {
+  function measured() {
+    const room = new Room({ 'cluster-slot-stats-enabled': 'net' })
+    const traffic = (slot = B): number[] => {
+      const figures = room.say(`CLUSTER SLOT-STATS SLOTSRANGE ${slot} ${slot}`).match(/\d+/g)!
+      return figures.slice(2).map(Number)
+    }
+    return { room, traffic }
+  }
+
+  test('counts a blocked request once, when it is served or unblocked', () => {
+    const { room, traffic } = measured()
+    const client = room.connect()
+    room.say('BLPOP b 0', client)
+    expect(traffic()).toEqual([0, 0])
+    room.say('RPUSH b x')
+    expect(traffic()).toEqual([29 + 29, 4 + 18])
+    room.say('BLPOP c 0', client)
+    room.say(`CLIENT UNBLOCK ${client.id}`)
+    expect(traffic(C)).toEqual([29, 5])
+  })
+
+  test('counts a transaction as a whole', () => {
+    const { room, traffic } = measured()
+    room.pipeline('MULTI', 'PING', 'SET b 1', 'EXEC')
+    expect(traffic()).toEqual([15 + 14 + 27 + 14, 4 + 7 + 5])
+  })
+
+  test('counts a script for the slot to which it is bound, although it declares no key', () => {
+    const { room, traffic } = measured()
+    expect(room.raw(['EVAL', "return redis.call('incr','b')", '0'])).toBe(':1\r\n')
+    expect(traffic()).toEqual([0, 0])
+    room.raw(['EVAL', "#!lua\nreturn redis.call('incr','b')", '0'])
+    expect(traffic()).toEqual([63, 4])
+  })
+
+  test('counts the whole of a reply that leaves in pieces', () => {
+    const { room, traffic } = measured()
+    room.say('RPUSH b x y z')
+    room.engine.largeReplies.elements = 2
+    room.say('LRANGE b 0 -1')
+    while (room.engine.largeReplies.slice());
+    expect(traffic()[1]).toBe(4 + 4 + 3 * 7)
+  })
+})
+
 test('SCAN reaches every slot', () => {
   const room = new Room()
   for (let slot = 8192; slot < SLOT_COUNT; slot++) room.topology.setOwner(slot, room.topology.myself)
