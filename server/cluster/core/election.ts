@@ -51,7 +51,7 @@ export function standForElection(state: ClusterState): void {
   } else if (now - round.askedAt > patience(state, election)) {
     state.log.notice(`Failover attempt expired, with ${round.votes.size} of ${state.quorum()} needed votes.`)
     const pause = state.isAllOurs()
-      ? state.random.below(QUICK_RETRY_MS)
+      ? state.random.below(QUICK_RETRY_MS) + turnOfShard(state) * patience(state, election)
       : patience(state, election) + state.random.below(DELAY_MS)
     state.election = { dueAt: now + pause, attempt: election.attempt + 1, round: null }
   } else if (round.votes.size >= state.quorum()) {
@@ -99,6 +99,17 @@ function isHindered(state: ClusterState, cause: Cause): boolean {
 function patience(state: ClusterState, { attempt }: Election): number {
   const usual = Math.max(2 * state.options.nodeTimeout, 2000)
   return state.isAllOurs() ? Math.min(usual, QUICK_RETRY_MS * 2 ** attempt) : usual
+}
+
+/**
+ * Candidates of several shards that ask in one epoch split the votes, and would ask together again. Returns
+ * the place of our primary among the failed ones, from 0 to 1.
+ */
+function turnOfShard(state: ClusterState): number {
+  const failed = state
+    .voters()
+    .filter(node => node.has(NodeFlag.fail) && node.replicas.some(replica => !replica.isFailing))
+  return failed.filter(({ id }) => id < state.myself.primary!.id).length / Math.max(1, failed.length)
 }
 
 function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause): boolean {

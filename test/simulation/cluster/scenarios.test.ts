@@ -75,6 +75,16 @@ test('two of five primaries that die together are both replaced soon', () => {
   expect(times[0]! + times[1]!).toBeLessThan(1000)
 })
 
+test('the replicas of four failed primaries do not go on splitting votes that are slow to come', () => {
+  const { shards, world } = formed({ shards: 9, servers: 13 })
+  const { servers } = shards
+  for (const { disk } of servers) disk.slowestMs = 300
+  const start = world.time.now
+  for (const primary of servers.slice(0, 4)) primary.kill()
+  shards.until(() => servers.slice(9).every(({ node }) => !node.replication.isReplica()))
+  expect(world.time.now - start).toBeLessThan(15_000)
+})
+
 test('a cluster of 22 nodes that starts from its files comes through a failover and a migration', () => {
   const { violation, trace } = runPlan(largeClusterPlanOf(1, 22))
   expect(violation).toBeNull()
