@@ -3,20 +3,11 @@
  * feature is not built; Redis behaves as we do; it looks at something that no client or operator depends on;
  * or we depart from both on purpose. Every other failure is a fault.
  */
+import { hasOracles } from './oracles.ts'
 
 type Reasons = Record<string, readonly string[]>
 
 const notBuilt: Reasons = {
-  'SLOT-STATS counts neither replication nor messages, nor scripts that declare no key': [
-    'CLUSTER SLOT-STATS cpu-usec for lua-scripts, without cross-slot keys.',
-    'CLUSTER SLOT-STATS cpu-usec for functions, without cross-slot keys.',
-    'CLUSTER SLOT-STATS network-bytes-out, replication stream egress.',
-    'CLUSTER SLOT-STATS network-bytes-out, sharded pub/sub, single channel.',
-    'CLUSTER SLOT-STATS network-bytes-out, sharded pub/sub, cross-slot channels.',
-    'CLUSTER SLOT-STATS metrics replication for new keys',
-    'CLUSTER SLOT-STATS metrics replication for existing keys',
-    'CLUSTER SLOT-STATS metrics replication for deleting keys',
-  ],
   'not built for cluster mode, or not run in it': [
     'nstance has cluster support disabled',
     'Executing test client: key "pid" not known in dictionary.',
@@ -76,24 +67,6 @@ const internal: Reasons = {
   'it waits for async_loading, and a full sync is no loading here': [
     'Main db not affected when fail to diskless load',
   ],
-  'SLOT-STATS has a clock of its own, counts a request before it blocks, and leaves out framing': [
-    'CLUSTER SLOT-STATS cpu-usec for slot specific commands.',
-    'CLUSTER SLOT-STATS cpu-usec for blocking commands, unblocked on keyspace update.',
-    'CLUSTER SLOT-STATS cpu-usec for blocking commands, unblocked on timeout.',
-    'CLUSTER SLOT-STATS cpu-usec for transactions.',
-    'CLUSTER SLOT-STATS network-bytes-in, in-line buffer processing.',
-    'CLUSTER SLOT-STATS network-bytes-in, blocking command.',
-    'CLUSTER SLOT-STATS network-bytes-in, multi-exec transaction.',
-  ],
-  "it tests a feature of valkey-cli that Debian's redis-cli does not have": [
-    'Create 1 node cluster',
-    'Create 2 node cluster',
-    'use previous hostip in "cluster-preferred-endpoint-type unknown-endpoint" mode',
-    'valkey-cli -4 --cluster create using 127.0.0.1 with cluster-port',
-    'valkey-cli -4 --cluster add-node using 127.0.0.1 with cluster-port',
-    'valkey-cli -4 --cluster create using localhost with cluster-port',
-    'valkey-cli -4 --cluster add-node using localhost with cluster-port',
-  ],
   'it looks at the size of a buffer for requests': [
     'avoid client eviction when client is freed by output buffer limit',
     'evict clients in right order (large to small)',
@@ -146,6 +119,9 @@ const internal: Reasons = {
 }
 
 const onPurpose: Reasons = {
+  'a replica serves its old data during a full sync, so CLUSTER SLOTS still lists it': [
+    'Replica in loading state is hidden',
+  ],
   'the keys of a lost slot are deleted when a pause has ended, not during it': [
     'Primary lost a slot during the shutdown waiting',
     'Primary lost a slot during the client pause command',
@@ -174,11 +150,28 @@ const onPurpose: Reasons = {
     ['EVAL timeout with slow verbatim Lua script from AOF'],
 }
 
+/** Without the oracles, the tests of clusters also run with Debian's redis-cli. */
+const withoutOracles: Reasons = {
+  "it tests a feature of valkey-cli that Debian's redis-cli does not have": [
+    'Create 1 node cluster',
+    'Create 2 node cluster',
+    'use previous hostip in "cluster-preferred-endpoint-type unknown-endpoint" mode',
+    'valkey-cli -4 --cluster create using 127.0.0.1 with cluster-port',
+    'valkey-cli -4 --cluster add-node using 127.0.0.1 with cluster-port',
+    'valkey-cli -4 --cluster create using localhost with cluster-port',
+    'valkey-cli -4 --cluster add-node using localhost with cluster-port',
+  ],
+}
+
 /** The reason why a test fails, by its name. */
 export const differences: Readonly<Record<string, string>> = Object.fromEntries(
-  Object.entries({ ...notBuilt, ...asRedis, ...internal, ...onPurpose }).flatMap(([reason, names]) =>
-    names.map(name => [name, reason]),
-  ),
+  Object.entries({
+    ...notBuilt,
+    ...asRedis,
+    ...internal,
+    ...onPurpose,
+    ...(hasOracles ? {} : withoutOracles),
+  }).flatMap(([reason, names]) => names.map(name => [name, reason])),
 )
 
 /** Tests that are left out, because they would wait for ever or make others fail. */

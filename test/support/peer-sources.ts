@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { hasOracles, oracleProgram } from './oracles.ts'
 import { node } from './programs.ts'
 
 /** The version that valkey-source.sh fetches. */
@@ -64,7 +65,7 @@ export function peerSources(): string {
   program('server', `${server} "$@"`)
   program('sentinel', `${server} "$@" --sentinel`)
   program('check-aof', `${server} --check-aof "$@"`)
-  for (const tool of ['cli', 'benchmark', 'check-rdb']) program(tool, `redis-${tool} "$@"`)
+  for (const tool of ['benchmark', 'check-rdb']) program(tool, `redis-${tool} "$@"`)
   for (const file of globSync(
     'tests/{integration/*,support/*,unit/cluster/*,unit/{auth,expire,introspection,scripting}}.tcl',
     {
@@ -77,6 +78,11 @@ export function peerSources(): string {
     if (said !== text) writeFileSync(path, said, 'latin1')
   }
   return folder
+}
+
+/** The tests of clusters use options of valkey-cli that Debian's redis-cli does not have. */
+export function chooseCli(forClusters: boolean): void {
+  program('cli', `"${forClusters && hasOracles ? oracleProgram('valkey-9.1', 'cli') : 'redis-cli'}" "$@"`)
 }
 
 function unpackSources(): void {

@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { differences, skipped } from './peer-differences.ts'
-import { peerSources } from './peer-sources.ts'
+import { chooseCli, peerSources } from './peer-sources.ts'
 
 const UNIT_MAX_MS = 1_200_000
 const BASE_PORT = '25000'
@@ -83,6 +83,8 @@ async function outputOf(script: string, ...args: string[]): Promise<string> {
 
 /** The tests of a unit that fail, by name. */
 async function failuresOf(unit: string): Promise<string[]> {
+  const isCluster = unit.startsWith('unit/cluster/')
+  chooseCli(isCluster)
   if (unit.startsWith('sentinel/')) {
     const text = await outputOf('tests/sentinel/run.tcl', '--single', `/${unit.slice('sentinel/'.length)}`)
     passed += text.match(/: OK\b/g)?.length ?? 0
@@ -91,7 +93,7 @@ async function failuresOf(unit: string): Promise<string[]> {
   const args = ['--single', unit, '--clients', '1', '--baseport', BASE_PORT, '--timeout', '300', '--durable']
   args.push(...DEFAULTS)
   // These start some 500 servers, and send them few requests.
-  if (unit.startsWith('unit/cluster/')) args.push('--config', 'warm-up', 'no')
+  if (isCluster) args.push('--config', 'warm-up', 'no')
   for (const name of skipped) args.push('--skiptest', name)
   const [details] = (await outputOf('tests/test_helper.tcl', ...args)).split('The End')
   passed += details!.match(/^\[ok\]: /gm)?.length ?? 0
