@@ -22,8 +22,6 @@ import { SlotCounts } from './slot-counts.ts'
 import { MIN_BITS, Table } from './table.ts'
 import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'
 
-export const SLOT_CURSOR_BITS = 46
-
 const TWO32 = 4294967296
 /** A segment is aligned to 128 bytes, so these bits of its reference are free for its `bits`. */
 const SIZE_BITS = 15

@@ -6,7 +6,8 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { Values } from '../../values/values.ts'
-import { gatherScan, matchesScan, readCursor, readScanOptions, type ScanOptions } from './scan-options.ts'
+import { cursorText, readCursor } from './scan-cursor.ts'
+import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 
 /** What the scan of a type of collection needs; one collection is open at a time. */
 export interface ScanKind {
@@ -72,6 +73,6 @@ function isShown(ctx: ServerContext, args: Args, kind: ScanKind, { pattern }: Sc
 
 function replyHead({ reply }: ServerContext, cursor: number, words: number): void {
   reply.array(2)
-  reply.bulkText(String(cursor))
+  reply.bulkText(cursorText(cursor))
   reply.array(words)
 }

@@ -1,4 +1,4 @@
-/** What SCAN, SSCAN, HSCAN and ZSCAN share: the cursor, the options, the steps, the pattern. */
+/** What SCAN, SSCAN, HSCAN and ZSCAN share: the options, the steps, the pattern. */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { globAll, matchGlob } from '../../../shared/bytes/glob.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -83,20 +83,4 @@ export function matchesScan(
 ): boolean {
   if (pattern === 0) return true
   return matchGlob(args.buf, args.off[pattern]!, args.len[pattern]!, bytes, off, len, false)
-}
-
-/**
- * The cursor at argument i: the low `bits` of the 64 that C's strtoul parses; -1 after an error reply, when
- * strtoul would reject it. 40 bits cover the cursors of all tables but that of a cluster node.
- */
-export function readCursor(ctx: ServerContext, args: Args, i: number, bits = 40): number {
-  // As in C, the string ends with the first zero byte.
-  const text = args.text(i).replace(/\0.*$/s, '')
-  if (text === '') return 0
-  if (/^[+-]?\d+$/.test(text)) {
-    const value = BigInt(text.replace(/^[+-]/, ''))
-    if (value < 2n ** 64n) return Number(BigInt.asUintN(bits, text.startsWith('-') ? -value : value))
-  }
-  ctx.reply.error(errors.invalidCursor)
-  return -1
 }

@@ -2,9 +2,9 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { SLOT_CURSOR_BITS } from '../../keyspace/slot-table.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import { gatherScan, matchesScan, readCursor, readScanOptions, type ScanOptions } from './scan-options.ts'
+import { cursorText, readCursor } from './scan-cursor.ts'
+import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 
 export const scan = command<ServerContext>({
   name: 'SCAN',
@@ -24,7 +24,7 @@ export const scan = command<ServerContext>({
     const { db, reply } = ctx
     const { records } = db
     const { state } = ctx.server.keyspace
-    const cursor = readCursor(ctx, args, 1, state.bySlot ? SLOT_CURSOR_BITS : undefined)
+    const cursor = readCursor(ctx, args, 1, state.bySlot)
     if (cursor < 0) return
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return
@@ -39,7 +39,7 @@ export const scan = command<ServerContext>({
       return false
     })
     reply.array(2)
-    reply.bulkText(String(next))
+    reply.bulkText(cursorText(next, state.bySlot))
     reply.array(found.length)
     for (const ref of found) {
       records.load(ref)
