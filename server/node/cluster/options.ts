@@ -1,6 +1,7 @@
 /** The directives of the cluster, as its core wants them. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Options } from '../../cluster/core/options.ts'
+import { TICK_MS } from '../../cluster/core/step.ts'
 import { BUS_PORT_OFFSET, isAddress, isHumanName, isIpv4, isIpv6 } from '../../cluster/names.ts'
 
 /** The port on which the bus is to listen; it may be out of range. */
@@ -27,7 +28,8 @@ export function invalidAnnouncement(store: ConfigStore): { name: string; reason:
 
 /** `busPort` is the one that was opened at the start: it does not move with `port`. */
 export function optionsOf(store: ConfigStore, busPort: number): Options {
-  const nodeTimeout = store.number('cluster-node-timeout')
+  // Redis looks for silent nodes only at its ticks, so a shorter timeout works there.
+  const nodeTimeout = Math.max(store.number('cluster-node-timeout'), TICK_MS)
   const validity = store.number('cluster-replica-validity-factor')
   // The first node timeout passes before a failure is even known.
   const dataAgeMax = store.number('repl-ping-replica-period') * 1000 + nodeTimeout * (validity + 1)

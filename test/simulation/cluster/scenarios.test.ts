@@ -91,6 +91,13 @@ test('a cluster of 22 nodes that starts from its files comes through a failover 
   expect(trace.join('\n')).toMatch(/Failover election won.*slots to \w+: success/s)
 })
 
+test('a node timeout below a tick fails no node that answers', () => {
+  const { shards, world } = formed({ nodeTimeoutMs: 1, servers: 3 })
+  world.network.slowestMs = 10
+  world.run(2000)
+  expect(shards.servers.map(logOf).join()).not.toContain('as failing')
+})
+
 test('the replica with the most data wins', () => {
   const { shards, world, key, a, ofA, secondOfA } = formed({ servers: 7 })
   const [ahead, behind] = idOf(ofA) > idOf(secondOfA) ? [ofA, secondOfA] : [secondOfA, ofA]
