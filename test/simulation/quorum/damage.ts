@@ -16,6 +16,8 @@ export class Damage {
   private readonly damaged = new Map<VirtualDisk, number | null>()
   private readonly lastTrouble = new Map<VirtualDisk, number>()
   private readonly used = new Set<VirtualDisk>()
+  /** Disks that got their append only file later than their server last kept up with a primary. */
+  private readonly unproven = new Set<VirtualDisk>()
   /** Where the stream of the last acknowledging primary was at the previous look. */
   private mark: { id: string; offset: number } | null = null
 
@@ -26,7 +28,7 @@ export class Damage {
   watch(server: Machine): void {
     server.onEnd = () => {
       if (!server.isReady) return
-      const hasFile = server.node.persistence.aof.state === 'on'
+      const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
       // A server tries a failed disk again only once a second.
       const lags = this.mayLag(server.disk) || server.node.gates.admission.diskError() !== null
       if (!hasFile || (lags && !this.confirmsOnlySynced())) this.damaged.set(server.disk, null)
@@ -50,6 +52,8 @@ export class Damage {
     for (const server of servers) {
       const { disk } = server
       if (!disk.isSound) this.lastTrouble.set(disk, now)
+      if (server.isReady && server.node.persistence.aof.state === 'off') this.unproven.add(disk)
+      else if (this.unproven.has(disk) && this.keepsUp(server)) this.unproven.delete(disk)
       if (!this.damaged.has(disk)) continue
       const since = this.keepsUp(server) ? (this.damaged.get(disk) ?? now) : null
       if (since !== null && now - since >= SETTLE_MS) this.damaged.delete(disk)
