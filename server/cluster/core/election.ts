@@ -84,7 +84,10 @@ function isHindered(state: ClusterState, cause: Cause): boolean {
   if (state.saving.retryAt !== null) obstacle ??= 'The cluster config file cannot be saved.'
   if (state.myself.primary!.hasSyncSet && !facts.syncSet.governs)
     obstacle ??= 'It has not joined the sync set of its shard.'
-  if (cause === 'failed' && state.hasForeignData) obstacle ??= 'It has not got the data of its shard yet.'
+  // Only an operator may give up the shard's data, and only when its primary is gone.
+  const isLastResort = cause === 'manual' && state.myself.primary!.isFailing
+  if (state.hasForeignData && cause !== 'lost-data' && !isLastResort)
+    obstacle ??= 'It has not got the data of its shard yet.'
   if (cause === 'failed' && facts.dataAge() > state.options.dataAgeMax) {
     obstacle ??=
       'Disconnected from master for longer than allowed. Please check the ' +

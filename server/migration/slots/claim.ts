@@ -4,6 +4,7 @@
  * heard of the claim may outbid it; the keys are then hidden, and the slots claimed again. Any primary of
  * the shard that finds the marker goes on from here.
  */
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import type { Canvass } from '../../cluster/core/canvass.ts'
 import { Job, type MigrationParts } from './job.ts'
 import type { Handover } from './marker.ts'
@@ -11,7 +12,9 @@ import type { Handover } from './marker.ts'
 export class SlotClaim extends Job {
   readonly operation = 'IMPORT'
   /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
-  sourceShard: string | null = null
+  private sourceShard: string | null = null
+  /** The IDs of the nodes that have asked. */
+  private readonly askers = new Set<string>()
   /** Whether clients may have been served. */
   private hasOwned = false
 
@@ -20,6 +23,12 @@ export class SlotClaim extends Job {
     const job = new SlotClaim(parts, name, slots, peerId, parts.cluster.topology.myself.id)
     job.commit()
     return job
+  }
+
+  /** A node of the source's shard has sent COMMIT, so it has the offer's marker. */
+  askedBy(source: ClusterNode): void {
+    this.sourceShard = source.shardId
+    this.askers.add(source.id)
   }
 
   protected commit(): void {
@@ -61,12 +70,13 @@ export class SlotClaim extends Job {
     const { myself } = cluster.topology
     const owner = cluster.claimantOf(slot)
     if (owner === null) return true
-    // Our predecessor, whose last claim had not reached us.
-    if (owner.shardId === myself.shardId) return owner.configEpoch < myself.configEpoch
+    // Our predecessor, whose last claim had not reached us. One that has taken the slots from us is none.
+    if (owner.shardId === myself.shardId) return !this.hasOwned && owner.configEpoch < myself.configEpoch
     if (owner.shardId !== this.sourceShard) return false
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
-    // some.
-    return this.hasOwned || (canvass.hasAnswered(owner) && cluster.mayBeOffering(owner))
+    // some. Its flag alone may stand for another offer.
+    if (this.hasOwned) return true
+    return this.askers.has(owner.id) && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
   }
 
   /** Whether its owner has just shown that it will not ask us to take it. */

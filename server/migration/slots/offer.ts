@@ -3,7 +3,7 @@
  * may take the slots at any time now, so their requests wait until it has answered. Any primary of the shard
  * that finds the marker goes on from here, with the present primary of the target's shard.
  */
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import { Job, type MigrationParts } from './job.ts'
 import type { Handover } from './marker.ts'
 import { type Answered, TargetLink } from './target-link.ts'
@@ -51,10 +51,13 @@ export class SlotOffer extends Job {
     if (!this.isSecure() || this.isOver) return false
     const { cluster } = this.parts
     const { peerShard } = this.handover!
+    const isRefused =
+      this.answer?.text.startsWith('ABORTED') && this.answer.from === (this.addressee() ?? this.answer.from)
     const isShardGone = cluster.hasStarted && !cluster.knowsShard(peerShard)
     if (isShardGone) this.takeBack('The cluster has forgotten the target')
-    else if (this.answer?.text.startsWith('ABORTED'))
-      this.takeBack(`The target has refused:${this.answer.text.slice(7)}`)
+    // A replica that had joined the target's shard was promoted by force, with the data of its former one.
+    else if (peerShard === cluster.topology.myself.shardId) this.takeBack('This node has replaced the target')
+    else if (isRefused) this.takeBack(`The target has refused:${this.answer!.text.slice(7)}`)
     else if (this.hasLeft() && this.isAgreed()) {
       this.isDue ||= !this.wasAgreed
       this.wasAgreed = true
@@ -95,10 +98,23 @@ export class SlotOffer extends Job {
     else this.end('failed', otherwise)
   }
 
-  private inquire(): void {
+  /**
+   * The latest primary of the target's shard. After a failover in the epoch of its claim there may be two;
+   * the one that has kept the slots knows more.
+   */
+  private addressee(): ClusterNode | null {
     const { cluster } = this.parts
     const { peerShard, peerEpoch } = this.handover!
-    const node = cluster.primaryOfShard(peerShard, peerEpoch)
+    const latest = cluster.primaryOfShard(peerShard, peerEpoch)
+    const owner = cluster.claimantOf(this.slots[0]!)
+    const isTied = owner?.shardId === peerShard && owner.configEpoch === latest?.configEpoch
+    return isTied && !owner.has(NodeFlag.pfail | NodeFlag.fail) ? owner : latest
+  }
+
+  private inquire(): void {
+    const { cluster } = this.parts
+    const { peerShard } = this.handover!
+    const node = this.addressee()
     // A node that has just started may not know yet that the slots have moved on from there.
     if (node === null || node.ip === '' || !cluster.hasStarted) return
     if (this.link?.node !== node || this.link.isLost || this.link.ip !== node.ip) {

@@ -186,7 +186,7 @@ export class SlotMigrations {
       else job.end('failed', refusal)
     }
     if (job instanceof SlotClaim && !job.isOver) {
-      job.sourceShard = source.shardId
+      job.askedBy(source)
       wake()
       return 'TAKING'
     }

@@ -87,4 +87,74 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a target leaves the slots to a successor of the source that offers others',
+    'goes on',
+    {
+      cluster: true,
+      seed: 1888,
+      setup: { shards: 3, servers: 6, nodeTimeoutMs: 2000, hasNames: true, directives: ['save ""'] },
+      faults: [
+        { atMs: 0, kind: 'migration', ms: 900, dice: 9668 },
+        { atMs: 3, kind: 'forced failover', ms: 900, dice: 757 },
+        { atMs: 6, kind: 'lost data', ms: 50, dice: 6462 },
+        { atMs: 6, kind: 'forced failover', ms: 50, dice: 977 },
+        { atMs: 1135, kind: 'struck migration', ms: 900, dice: 4506 },
+        { atMs: 1591, kind: 'struck migration', ms: 5, dice: 2190 },
+        { atMs: 1592, kind: 'forced failover', ms: 50, dice: 7322 },
+      ],
+    },
+  ],
+  [
+    'a replaced target does not claim the slots back from its successor',
+    'goes on',
+    {
+      cluster: true,
+      seed: 999,
+      setup: { shards: 4, servers: 6, nodeTimeoutMs: 600, hasNames: false, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 300, dice: 9970 },
+        { atMs: 0, kind: 'struck migration', ms: 50, dice: 2382 },
+        { atMs: 2, kind: 'migration with a failover', ms: 900, dice: 8454 },
+        { atMs: 6, kind: 'migration', ms: 5, dice: 6562 },
+      ],
+    },
+  ],
+  [
+    'a source believes the primary of the target that has kept the slots',
+    'goes on',
+    {
+      cluster: true,
+      seed: 2609,
+      setup: { shards: 3, servers: 5, nodeTimeoutMs: 600, hasNames: false, directives: [] },
+      faults: [
+        { atMs: 1, kind: 'migration with a failover', ms: 900, dice: 9035 },
+        { atMs: 996, kind: 'struck migration', ms: 5, dice: 9755 },
+        { atMs: 1006, kind: 'moved keys', ms: 300, dice: 9550 },
+      ],
+    },
+  ],
+  [
+    'a forced failover waits for the data of the shard that the replica has just joined',
+    'not got the data',
+    {
+      cluster: true,
+      seed: 904,
+      setup: {
+        shards: 4,
+        servers: 6,
+        nodeTimeoutMs: 2000,
+        hasNames: false,
+        directives: ['save 1 1', 'cluster-fast-failover no'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 1800, dice: 3314 },
+        { atMs: 45, kind: 'forced failover', ms: 300, dice: 8454 },
+        { atMs: 51, kind: 'forced failover', ms: 50, dice: 9121 },
+        { atMs: 456, kind: 'forced failover', ms: 1800, dice: 3852 },
+        { atMs: 1955, kind: 'forced failover', ms: 1800, dice: 3503 },
+        { atMs: 1969, kind: 'struck migration', ms: 50, dice: 4485 },
+      ],
+    },
+  ],
 ])
