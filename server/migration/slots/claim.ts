@@ -13,8 +13,8 @@ export class SlotClaim extends Job {
   readonly operation = 'IMPORT'
   /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
   private sourceShard: string | null = null
-  /** The IDs of the nodes that have asked. */
-  private readonly askers = new Set<string>()
+  /** The nodes that have asked, each with the epoch that it had then. */
+  private readonly askers = new Map<string, bigint>()
   /** Whether clients may have been served. */
   private hasOwned = false
 
@@ -28,7 +28,7 @@ export class SlotClaim extends Job {
   /** A node of the source's shard has sent COMMIT, so it has the offer's marker. */
   askedBy(source: ClusterNode): void {
     this.sourceShard = source.shardId
-    this.askers.add(source.id)
+    this.askers.set(source.id, source.configEpoch)
   }
 
   protected commit(): void {
@@ -76,7 +76,8 @@ export class SlotClaim extends Job {
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
     // some. Its flag alone may stand for another offer.
     if (this.hasOwned) return true
-    return this.askers.has(owner.id) && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
+    const hasAsked = this.askers.get(owner.id) === owner.configEpoch
+    return hasAsked && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
   }
 
   /** Whether its owner has just shown that it will not ask us to take it. */

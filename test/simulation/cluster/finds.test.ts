@@ -157,4 +157,37 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a primary that has restarted does not serve a slot that another claims in its epoch',
+    'goes on',
+    {
+      cluster: true,
+      seed: 3433,
+      setup: { shards: 3, servers: 4, nodeTimeoutMs: 1000, hasNames: true, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 1800, dice: 3119 },
+        { atMs: 1, kind: 'struck migration', ms: 1800, dice: 1763 },
+        { atMs: 406, kind: 'new addresses', ms: 50, dice: 839 },
+      ],
+    },
+  ],
+  [
+    'a target leaves the slots to a source that was promoted again without the offer',
+    'election won',
+    {
+      cluster: true,
+      seed: 3569,
+      setup: {
+        shards: 3,
+        servers: 5,
+        nodeTimeoutMs: 600,
+        hasNames: false,
+        directives: ['appendonly yes', 'appendfsync always', 'save ""'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 5, dice: 8052 },
+        { atMs: 329, kind: 'forced failover', ms: 300, dice: 3959 },
+      ],
+    },
+  ],
 ])
