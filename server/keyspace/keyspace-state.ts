@@ -33,6 +33,8 @@ export class KeyspaceState {
   noTouch: boolean
   /** This server follows a primary: expired keys are hidden, but deleted only when the primary says so. */
   isReplica: boolean
+  /** How often it has begun to follow one. */
+  primariesFollowed: number
   /** The commands being applied come from our primary: no key expires while they run. */
   applying: boolean
   loading: boolean
@@ -90,6 +92,7 @@ export class KeyspaceState {
     this.lfuDecayMinutes = 1
     this.noTouch = false
     this.isReplica = false
+    this.primariesFollowed = 0
     this.applying = false
     this.loading = false
     this.paused = false

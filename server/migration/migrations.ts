@@ -4,7 +4,8 @@
  * Redis serves no client until the target has replied. Here only the client of MIGRATE blocks, as in BLPOP.
  * MIGRATE serialises the keys at once; until the move has ended, `MigratingKeys` delays writes to them, as
  * Redis would in effect, so the keys that are deleted here are the ones that arrived there. Keys that expired
- * or were evicted meanwhile need no deletion. A server that has become a replica meanwhile deletes nothing.
+ * or were evicted meanwhile need no deletion. A server that has become a replica meanwhile deletes nothing,
+ * even if it is a primary again: another one may have changed the keys.
  *
  * Further departures: a slow target is not given up as long as bytes move; inside MULTI, where a client
  * cannot block, MIGRATE of an existing key is an error.
@@ -36,8 +37,8 @@ export class Migrations implements MigrationKeeper {
   private readonly kept: Target[]
   /** Number of connections in use. */
   private busy: number
-  /** The role at the start of each migration. */
-  private readonly wasReplica: WeakMap<Migration, boolean>
+  /** `KeyspaceState.primariesFollowed` at the start of each migration. */
+  private readonly followed: WeakMap<Migration, number>
 
   constructor(server: Server, engine: Engine, gates: Gates, world: MigrationWorld) {
     this.server = server
@@ -46,7 +47,7 @@ export class Migrations implements MigrationKeeper {
     this.world = world
     this.kept = []
     this.busy = 0
-    this.wasReplica = new WeakMap()
+    this.followed = new WeakMap()
   }
 
   /** Number of open connections, used and unused (INFO's migrate_cached_sockets). */
@@ -60,7 +61,7 @@ export class Migrations implements MigrationKeeper {
     if (!request.copy) for (const { key } of request.parcels) this.server.migratingKeys.add(key)
     this.gates.refresh()
     const migration = new Migration(request, this)
-    this.wasReplica.set(migration, this.server.keyspace.state.isReplica)
+    this.followed.set(migration, this.server.keyspace.state.primariesFollowed)
     migration.start()
   }
 
@@ -109,7 +110,7 @@ export class Migrations implements MigrationKeeper {
     if (!request.copy) for (const { key } of request.parcels) migratingKeys.drop(key)
     this.gates.refresh()
     const { outcome, copy } = request
-    if (!copy && keyspace.state.isReplica && !this.wasReplica.get(migration)) error ??= errors.readOnly
+    if (!copy && keyspace.state.primariesFollowed !== this.followed.get(migration)) error ??= errors.readOnly
     else if (!copy) this.remove(request.db, arrived)
     const { waiting } = this.engine
     if (error === null) waiting.finish(outcome, '+OK\r\n')

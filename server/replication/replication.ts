@@ -214,6 +214,7 @@ export class Replication {
     // From now on the log is a copy of our primary's stream; local writes do not belong to it.
     replicationLog.mode({ backlog: false, foreign: true })
     server.keyspace.state.isReplica = true
+    server.keyspace.state.primariesFollowed++
     this.link.follow(host, port)
     wiring.gates.refresh()
     this.tellRole()

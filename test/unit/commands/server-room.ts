@@ -207,6 +207,7 @@ export class ServerRoom {
   }
 
   setReplica(isReplica: boolean): void {
+    if (isReplica) this.server.keyspace.state.primariesFollowed++
     this.isReplica = isReplica
     this.server.keyspace.state.isReplica = isReplica
     this.gates.refresh()

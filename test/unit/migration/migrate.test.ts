@@ -235,12 +235,13 @@ test('a copy stays, and may be written to meanwhile', () => {
   expect(scene.say('GET k')).toBe('"vw"')
 })
 
-test('nothing is deleted by who has become a replica meanwhile', () => {
+test.each([true, false])('nothing is deleted by who has become a replica meanwhile; still one: %s', stays => {
   const scene = new Scene()
   scene.say('SET k v')
   const mover = scene.migrating('host 1 k 0 1000')
   scene.line.open()
   scene.room.setReplica(true)
+  if (!stays) scene.room.setReplica(false)
   scene.answer('+OK\r\n+OK\r\n')
   expect(scene.told(mover)).toContain('-READONLY')
   expect(scene.say('GET k')).toBe('"v"')
