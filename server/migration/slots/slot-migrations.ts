@@ -190,9 +190,11 @@ export class SlotMigrations {
       wake()
       return 'TAKING'
     }
-    if (topology.owner(slot) !== topology.myself)
-      return `ABORTED ${job?.message || 'It does not have the keys'}`
-    return leftovers.has(slot) ? 'TAKING' : 'DONE'
+    if (topology.owner(slot) === topology.myself) return leftovers.has(slot) ? 'TAKING' : 'DONE'
+    // The source may not have heard that the slots have moved on, and would take them back.
+    const shardId = cluster.claimantOf(slot)?.shardId ?? source.shardId
+    if (shardId !== source.shardId && shardId !== topology.myself.shardId) return 'DONE'
+    return `ABORTED ${job?.message || 'It does not have the keys'}`
   }
 
   importOf(client: Client): SlotImport | undefined {

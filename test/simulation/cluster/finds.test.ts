@@ -190,4 +190,27 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a source that was deaf does not take back slots that have moved on from the target',
+    'Another node has the slots',
+    {
+      cluster: true,
+      seed: 10371,
+      setup: {
+        shards: 3,
+        servers: 5,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['cluster-secret 0123456789abcdef'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 900, dice: 9145 },
+        { atMs: 0, kind: 'lost data', ms: 50, dice: 9075 },
+        { atMs: 178, kind: 'nothing arrives', ms: 1800, dice: 354 },
+        { atMs: 217, kind: 'forced failover', ms: 1800, dice: 8500 },
+        { atMs: 630, kind: 'migration', ms: 900, dice: 9383 },
+        { atMs: 1192, kind: 'nothing arrives', ms: 5, dice: 3815 },
+      ],
+    },
+  ],
 ])
