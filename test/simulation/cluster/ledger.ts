@@ -5,7 +5,7 @@
  *
  * - the holder's replica is promoted without it, or the holder restarts without it;
  * - it is sent to a primary that has been replaced, or to one that was promoted without the end of its
- *   predecessor's log, in which the slot was given away.
+ *   predecessor's log, in which the slot was given away before the target had heard of the promotion.
  *
  * A migration excuses nothing.
  */
@@ -41,7 +41,8 @@ export class Ledger {
   readonly torn = new Set<number>()
   /** `node slot` for each such promotion, until the node has lost the slot. */
   readonly uninformed = new Set<string>()
-  private readonly replaced = new Set<string>()
+  /** The IDs of the primaries whose replica has been promoted. */
+  readonly replaced = new Set<string>()
   /** False if the run has no accidents. */
   readonly excuses: boolean
 
@@ -71,8 +72,8 @@ export class Ledger {
   }
 
   /** A primary has got a slot in another way than by its promotion. */
-  claimed(server: Machine, slot: number): void {
-    this.passOn(server, write => write.slot === slot, false)
+  claimed(server: Machine, slot: number, isAccident: boolean): void {
+    this.passOn(server, write => write.slot === slot, isAccident)
   }
 
   /** A node is gone for good, or has crashed before its promotion was saved; no other has taken its place. */

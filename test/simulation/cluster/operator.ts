@@ -2,6 +2,7 @@
  * What an operator does: move a slot with MIGRATE as redis-cli would, and repair what a cluster does not by
  * itself.
  */
+import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
 import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { demand } from '../checkers/violation.ts'
@@ -20,6 +21,8 @@ export class Operator {
   /** The slots that it has opened and not seen closed; all that it has ever opened. */
   readonly open = new Set<number>()
   readonly opened = new Set<number>()
+  /** The imports whose claim a target could not save. */
+  readonly unsaved = new Set<{ has(slot: number): boolean }>()
   /** The ID of the node whose disk was replaced, until it is forgotten; null if none was. */
   ghost: string | null = null
   hasReplacedDisk = false
@@ -83,7 +86,7 @@ export class Operator {
     const { shards } = this
     if (!shards.servers.every(({ isReady }) => isReady)) return
     if (this.ghost !== null) return this.replaceGhost(this.ghost, waitedMs)
-    if (waitedMs > PATIENCE_MS) this.cover()
+    if (waitedMs > PATIENCE_MS && !this.introduce()) this.cover()
     if (shards.illness() !== null) return
     for (const slot of shards.keys.map(slotOf)) if (!this.busy.has(slot)) this.close(slot)
   }
@@ -130,8 +133,26 @@ export class Operator {
   }
 
   /**
+   * Without names, nodes cannot find each other if each has only addresses that have passed to nodes that it
+   * knows. Returns whether it has sent a MEET.
+   */
+  private introduce(): boolean {
+    const { shards } = this
+    const isLost = (from: Machine, to: Machine): boolean =>
+      clusterOf(from).node(idOf(to))?.has(NodeFlag.noAddress) === true
+    for (const one of shards.setup.hasNames ? [] : shards.servers) {
+      const other = shards.servers.find(each => isLost(one, each) && isLost(each, one))
+      if (other === undefined) continue
+      shards.command([one, `CLUSTER MEET ${other.host} ${PORT}`])
+      return true
+    }
+    return false
+  }
+
+  /**
    * Slots are left without an owner if a shard is lost as a whole. So is a slot that SETSLOT has just given
-   * to a node whose replica takes over before it has heard so, as in Redis.
+   * to a node whose replica takes over before it has heard so, as in Redis; and one whose target has
+   * restarted without the claim, because its disk was full.
    */
   private cover(): void {
     const { shards } = this
@@ -142,7 +163,9 @@ export class Operator {
     const slots: number[] = []
     for (let slot = 0; slot < SLOT_COUNT; slot++)
       if (!views.some(view => view.isOfOurShard(slot))) slots.push(slot)
-    const odd = slots.find(slot => !this.opened.has(slot))
+    const odd = slots.find(
+      slot => !this.opened.has(slot) && !this.unsaved.values().some(job => job.has(slot)),
+    )
     demand(odd === undefined || this.hasReplacedDisk, 'healing', () => `slot ${odd} has no owner`)
     this.ledger.tear(slots.filter(slot => this.opened.has(slot)))
     const assigned = slots.filter(slot => viewOf(heir).owner(slot) !== null)

@@ -12,8 +12,8 @@ export class Owners {
   private readonly servers: readonly Machine[]
   private readonly ledger: Ledger
   private readonly operator: Operator
-  /** By slot and epoch: the shard that has served it. Within a shard, `Wiretap` checks the elections. */
-  private readonly served = new Map<string, string>()
+  /** By slot and epoch: the nodes that have served it, and their shard, within which `Wiretap` checks. */
+  private readonly served = new Map<string, Set<string>>()
 
   constructor({ keys, servers }: Shards, ledger: Ledger, operator: Operator) {
     this.slots = keys.map(slotOf)
@@ -25,10 +25,11 @@ export class Owners {
   /** A process has loaded its data. */
   watch(server: Machine): void {
     const { ledger } = this
-    const { topology, onStep } = clusterOf(server)
+    const { topology, state, onStep } = clusterOf(server)
     const { myself } = topology
     const own = (): number[] => this.slots.filter(slot => topology.owner(slot) === myself)
-    let [primary, owned] = [myself.primary, own()]
+    const ownerIds = () => new Map(this.slots.map(slot => [slot, topology.owner(slot)?.id]))
+    let [primary, owned, formerOwners] = [myself.primary, own(), ownerIds()]
     if (myself.isPrimary) {
       ledger.restarted(server)
       ledger.tear(this.operator.open)
@@ -52,11 +53,34 @@ export class Owners {
           if (isGiven && !pausedSlots.has(slot)) ledger.uninformed.add(`${myself.id} ${slot}`)
         }
         ledger.tear(this.operator.open)
-      } else for (const slot of owned) if (!before.includes(slot)) ledger.claimed(server, slot)
+      } else {
+        for (const slot of owned)
+          if (!before.includes(slot)) this.claimed(server, slot, formerOwners.get(slot))
+      }
+      formerOwners = ownerIds()
+      if (state.saving.retryAt !== null) this.noteUnsaved(server)
       primary = myself.primary
       for (const slot of before) if (!owned.includes(slot)) ledger.uninformed.delete(`${myself.id} ${slot}`)
       if (topology.isUp) for (const slot of owned) this.serves(server, slot)
     })
+  }
+
+  /** A source that has been replaced may give a slot away before it or the target has heard so. */
+  private claimed(server: Machine, slot: number, from: string | undefined): void {
+    const { ledger } = this
+    const isLate = ledger.excuses && from !== undefined && ledger.replaced.has(from)
+    ledger.claimed(server, slot, isLate)
+    for (const other of isLate ? this.servers : []) {
+      if (other === server || !other.isReady) continue
+      const { topology } = clusterOf(other)
+      if (topology.owner(slot) === topology.myself) ledger.uninformed.add(`${topology.myself.id} ${slot}`)
+    }
+  }
+
+  private noteUnsaved({ node }: Machine): void {
+    for (const job of node.slotMigrations!.jobs) {
+      if (job.operation === 'IMPORT' && job.isCommitted && !job.isOver) this.operator.unsaved.add(job)
+    }
   }
 
   private serves(server: Machine, slot: number): void {
@@ -68,9 +92,9 @@ export class Owners {
       return
     if (settled[slot] === 0 || server.node.server.migratingKeys.pausedSlots.has(slot)) return
     const reign = `slot ${slot} in epoch ${myself.configEpoch}`
-    const [id, shardId] = (this.served.get(reign) ?? '').split(' ')
-    const isOurs = id === '' || id === myself.id || shardId === myself.shardId
-    demand(isOurs, 'one owner', () => `${id} and ${myself.id} serve ${reign}`)
-    if (id === '') this.served.set(reign, `${myself.id} ${myself.shardId}`)
+    const known = this.served.get(reign) ?? new Set([myself.id])
+    const isOurs = known.has(myself.id) || known.has(myself.shardId)
+    demand(isOurs, 'one owner', () => `${[...known][0]} and ${myself.id} serve ${reign}`)
+    this.served.set(reign, known.add(myself.id).add(myself.shardId))
   }
 }

@@ -199,7 +199,7 @@ export class Shards {
   illness(): string | null {
     const { servers } = this
     for (const server of servers) {
-      if (!server.isReady) return `${server.host} is not ready`
+      if (!server.isReady || server.node.server.shuttingDown) return `${server.host} is not ready`
       const { state, topology } = clusterOf(server)
       const { replication } = server.node
       if (!topology.isUp) return `the cluster is down for ${server.host}`
