@@ -61,6 +61,7 @@ function hearReplica(state: ClusterState, sender: Member, header: Header): void 
     if (sender.slotCount > 0) hearUpdate(state, primary, header)
     retarget(state, sender, primary)
   }
+  if (primary === myself && myself.primary === sender) recallPromotion(state, sender, header.configEpoch)
   const isNewReplica = primary === myself && sender.primary !== myself
   makeReplica(state, sender, primary)
   if (isNewReplica) sendHeartbeat(state, sender.outbound, 'pong')
@@ -90,6 +91,19 @@ function recallEpoch(state: ClusterState, epoch: bigint): void {
   state.log.warning(
     `The cluster knows this node with configEpoch ${epoch}, which was not saved. Taking it again.`,
   )
+}
+
+/**
+ * The same for an election that we have won: our former primary follows us in that epoch, and we follow it
+ * again. Nobody else would end that circle.
+ */
+function recallPromotion(state: ClusterState, former: Member, epoch: bigint): void {
+  if (former.slotCount === 0 || epoch <= former.configEpoch || state.facts.syncSet.governs) return
+  state.myself.configEpoch = epoch
+  if (epoch > state.currentEpoch) state.currentEpoch = epoch
+  replacePrimary(state)
+  state.startingAt = state.now
+  state.log.warning(`This node was elected in epoch ${epoch}, which was not saved. It is the primary again.`)
 }
 
 function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots }: Claim): void {

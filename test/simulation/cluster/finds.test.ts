@@ -213,4 +213,33 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a node that restarts without its election does not follow its own replica for ever',
+    'It is the primary again',
+    {
+      cluster: true,
+      seed: 14570,
+      setup: {
+        shards: 2,
+        servers: 5,
+        spares: 2,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['save ""', 'cluster-replica-validity-factor 0', 'cluster-allow-replica-migration no'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 5, dice: 5080 },
+        { atMs: 5, kind: 'lost data', ms: 900, dice: 6016 },
+        { atMs: 35, kind: 'full disk', ms: 50, dice: 8687 },
+        { atMs: 1075, kind: 'lost data', ms: 1800, dice: 5155 },
+        { atMs: 1080, kind: 'full disk', ms: 50, dice: 8439 },
+        { atMs: 1615, kind: 'clock jump', ms: 900, dice: 7957 },
+        { atMs: 1617, kind: 'full disk', ms: 5, dice: 8440 },
+        { atMs: 1618, kind: 'lost data', ms: 300, dice: 8279 },
+        { atMs: 1637, kind: 'lost data', ms: 5, dice: 2723 },
+        { atMs: 1638, kind: 'full disk', ms: 300, dice: 2653 },
+        { atMs: 1668, kind: 'moved keys', ms: 1800, dice: 7775 },
+      ],
+    },
+  ],
 ])
