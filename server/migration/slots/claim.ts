@@ -17,6 +17,8 @@ export class SlotClaim extends Job {
   private readonly askers = new Map<string, bigint>()
   /** Whether clients may have been served. */
   private hasOwned = false
+  /** The slots that others than the source have taken since. Our keys are old, wherever these go next. */
+  private readonly passedOn = new Set<number>()
 
   /** Takes on the marker that an earlier primary has left. */
   static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
@@ -41,9 +43,18 @@ export class SlotClaim extends Job {
     if (!this.isCommitted) return super.review()
     const { topology } = this.parts.cluster
     if (topology.myself.isPrimary) {
-      if (this.checkData() && this.hideForeign().length === 0) this.hasOwned = true
+      if (this.checkData()) this.noteOwners(this.hideForeign())
     } else if (this.slots.every(slot => topology.isOfOurShard(slot))) this.end('success')
     else this.end('failed', 'This node has become a replica')
+  }
+
+  private noteOwners(foreign: readonly number[]): void {
+    this.hasOwned ||= foreign.length === 0
+    if (!this.hasOwned || this.sourceShard === null) return
+    for (const slot of foreign) {
+      const owner = this.parts.cluster.claimantOf(slot)
+      if (owner !== null && owner.shardId !== this.sourceShard) this.passedOn.add(slot)
+    }
   }
 
   step(): boolean {
@@ -69,6 +80,7 @@ export class SlotClaim extends Job {
     const { cluster } = this.parts
     const { myself } = cluster.topology
     const owner = cluster.claimantOf(slot)
+    if (this.passedOn.has(slot)) return false
     if (owner === null) return true
     // Our predecessor, whose last claim had not reached us. One that has taken the slots from us is none.
     if (owner.shardId === myself.shardId) return !this.hasOwned && owner.configEpoch < myself.configEpoch
@@ -83,8 +95,8 @@ export class SlotClaim extends Job {
   /** Whether its owner has just shown that it will not ask us to take it. */
   private isKept(slot: number, canvass: Canvass): boolean {
     const { cluster } = this.parts
-    const owner = cluster.claimantOf(slot)!
-    return canvass.hasAnswered(owner) && !cluster.mayBeOffering(owner)
+    const owner = cluster.claimantOf(slot)
+    return owner !== null && canvass.hasAnswered(owner) && !cluster.mayBeOffering(owner)
   }
 
   protected pass(): void {}

@@ -242,4 +242,21 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a replaced target that was paused does not claim a slot that has returned to its source',
+    'goes on',
+    {
+      cluster: true,
+      seed: 18885,
+      setup: { shards: 3, servers: 6, nodeTimeoutMs: 2000, hasNames: true, directives: ['save 1 1'] },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 900, dice: 382 },
+        { atMs: 5, kind: 'save', ms: 5, dice: 7877 },
+        { atMs: 8, kind: 'migration with a failover', ms: 1800, dice: 9025 },
+        { atMs: 11, kind: 'migration with a failover', ms: 50, dice: 1435 },
+        { atMs: 249, kind: 'migration with a failover', ms: 50, dice: 2830 },
+        { atMs: 1459, kind: 'migration', ms: 5, dice: 7748 },
+      ],
+    },
+  ],
 ])
