@@ -175,9 +175,9 @@ export class SlotExport extends SlotOffer {
     this.enter('waiting-for-replicas')
     const waited: Answered = () => {
       this.heard()
-      if (link.pending === 0) this.enter('replicating')
+      this.enter('replicating')
     }
-    link.ask(waited, 'WAIT', String(replicas.length), String(Math.min(REPLICAS_MS, mostMs)))
+    link.ask(() => this.heard(), 'WAIT', String(replicas.length), String(Math.min(REPLICAS_MS, mostMs)))
     link.ask(waited, 'WAITAOF', '1', '0', String(Math.min(FILE_MS, mostMs)))
     return true
   }
