@@ -428,14 +428,13 @@ test.each(times(Number(process.env.MIGRATION_SEEDS ?? 3), n => n + 1))(
 )
 
 test('a migration ends although more data follows its wait for the replicas', () => {
-  const scene = new Scene(3)
-  const { source, target, world } = scene
+  const scene = new Scene(3, ['appendonly yes', 'appendfsync no'])
+  const { source, target } = scene
   scene.fill()
   scene.begin()
   scene.reach(source, 'waiting-for-replicas')
-  world.network.cut(target.host, source.host)
   scene.fill()
-  world.network.heal()
+  expect(scene.job(source)!.state).toBe('waiting-for-replicas')
   scene.reach(source, 'success')
   expect([scene.keysOf(source), scene.keysOf(target)]).toEqual([0, 300])
 })
