@@ -289,7 +289,7 @@ export class Leader {
       if (ready || mode === 'no') {
         const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
         this.change({ founding: false, mode, members: founders, shard: this.parts.shard?.describe() })
-      }
+      } else if (mode !== set.mode) this.change({ mode })
       return
     }
     if (!this.hasLease || this.parts.shard?.isSettled === false) return

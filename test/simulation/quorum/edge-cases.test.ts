@@ -297,6 +297,16 @@ describe('the sync set', () => {
     expect(it.ask(empty, 'QUORUM ACCEPT-LOSS')).toMatch(/^-ERR this server knows no sync set/)
   })
 
+  test('that cannot be founded in the mode fsync is founded once a weaker mode is set', () => {
+    const it = new Trio('quorum-writes fsync', 2)
+    const [a] = it.servers
+    it.add('quorum-writes no\nappendonly no\n')
+    it.world.run(2000)
+    expect([it.info(a, 'state'), it.ask(a, 'CONFIG SET quorum-writes receipt')]).toEqual(['forming', '+OK'])
+    it.until(a, 'state', 'leader')
+    expect(it.info(a, 'members')).toBe('3')
+  })
+
   test('takes back a removed member that has promised a later epoch to itself', () => {
     const it = new Trio('quorum-writes receipt', 4)
     const [a, , , d] = it.servers
