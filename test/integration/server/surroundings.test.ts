@@ -41,7 +41,9 @@ async function fill(server: ServerProcess): Promise<{ clients: RawClient[]; refu
 
 describe('with few descriptors', () => {
   test('maxclients fits, the next client is told, and saves find theirs', async () => {
-    const server = await startHoldfast({ openFiles: 80, args: ['--appendonly', 'yes', '--save', '3600 1'] })
+    // I/O threads would take descriptors too.
+    const args = ['--appendonly', 'yes', '--save', '3600 1', '--io-threads', '1']
+    const server = await startHoldfast({ openFiles: 80, args })
     await expect
       .poll(() => server.output)
       .toContain('You requested maxclients of 10000 requiring at least 10032 max file descriptors.')
