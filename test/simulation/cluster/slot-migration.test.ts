@@ -7,7 +7,7 @@ import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { Scene, SLOT, times } from './migration-scene.ts'
-import { clusterOf, idOf, slotOf } from './shards.ts'
+import { clusterOf, idOf, PORT, slotOf } from './shards.ts'
 import { Writer } from './writer.ts'
 
 const dataOf = (server: Machine): string => contents(server.node.server.keyspace)
