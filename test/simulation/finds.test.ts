@@ -338,7 +338,7 @@ keepFinds([
   ],
   [
     'a shutdown that waits for the first base ends the delay after failed rewrites',
-    'triggered the limit',
+    'AOF rewrite terminated with error',
     {
       seed: 33218,
       setup: {
