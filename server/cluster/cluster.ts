@@ -87,8 +87,9 @@ export class Cluster {
     return result
   }
 
-  canvass(): Canvass {
-    return this.speak(state => new Canvass(state))
+  canvass(whom: 'primaries' | 'all'): Canvass {
+    const nodes = this.state.peers().filter(node => whom === 'all' || node.isPrimary)
+    return this.speak(state => new Canvass(state, nodes))
   }
 
   /** False while a primary that has restarted waits to hear whether it has been replaced. */
@@ -120,8 +121,8 @@ export class Cluster {
     return handover.mayBeOffering(node)
   }
 
-  isAgreed(slots: readonly number[], asks: boolean): boolean {
-    return this.speak(state => handover.isAgreed(state, slots, asks))
+  isAgreed(slots: readonly number[], poll: Canvass, asks: boolean): boolean {
+    return this.speak(state => handover.isAgreed(state, slots, poll, asks))
   }
 
   primaryOfShard(shardId: string, epoch: bigint): Member | null {

@@ -1,7 +1,7 @@
 /**
- * A PING to every primary, with our claims in it. One that knows of a newer claim sends it before its PONG,
- * and the PONG has its current epoch. So a node that a majority has answered has not been replaced, and
- * the next epoch that it takes is the highest.
+ * A PING to some nodes, with our claims in it. One that knows of a newer claim sends it before its PONG,
+ * and the PONG has its current epoch. So a node that a majority of the primaries has answered has not been
+ * replaced, and the next epoch that it takes is the highest.
  */
 import { sendHeartbeat } from './packets.ts'
 import type { ClusterState, Link, Member } from './state.ts'
@@ -16,10 +16,10 @@ export class Canvass {
   /** The link on which each was asked, and the number of that PING. */
   private readonly asked = new Map<Member, { readonly link: Link | null; readonly ping: number }>()
 
-  constructor(state: ClusterState) {
+  constructor(state: ClusterState, nodes: readonly Member[]) {
     this.state = state
     this.since = state.now
-    for (const node of state.peers().filter(({ isPrimary }) => isPrimary)) {
+    for (const node of nodes) {
       const link = node.outbound
       sendHeartbeat(state, link, 'ping')
       this.asked.set(node, { link, ping: Math.max(1, link?.pings ?? 0) })
@@ -37,7 +37,8 @@ export class Canvass {
 
   /** Whether the answers still say something about the present. */
   get isRecent(): boolean {
-    return this.state.now - this.since < Math.max(RECENT_MIN_MS, this.state.options.nodeTimeout / 2)
+    const { now, resumedAt, options } = this.state
+    return this.since >= resumedAt && now - this.since < Math.max(RECENT_MIN_MS, options.nodeTimeout / 2)
   }
 
   /** False while our own replica stands for election, whatever the others say. */

@@ -3,6 +3,7 @@
  * follows the winner, which is how the nodes of a shard learn of a failover.
  */
 import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
+import { noteCollision } from './collision.ts'
 import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members.ts'
 import { retarget } from './open-slots.ts'
 import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
@@ -24,7 +25,7 @@ export function hearClaim(state: ClusterState, link: Link, sender: Member, heade
   if (header.primary === null) applyClaim(state, sender, header)
   else hearReplica(state, sender, header)
   sender.agreedAt = correct(state, link, header) ? -1 : state.saving.latest
-  if (header.primary === null) resolveCollision(state, sender)
+  if (header.primary === null) noteCollision(state, sender)
 }
 
 function isSame(a: Header, b: Header): boolean {
@@ -133,6 +134,7 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     if (topology.importing.has(slot)) topology.setImporting(slot, claimant === shard ? null : claimant)
   }
   noteUnclaimed(state, slotsIn(known, slots))
+  if (former === myself && shard === myself && lost.length > 0) bequeathOffers(state, claimant)
   if (former?.slotCount === 0 && claimant.slotCount > 0) retarget(state, former, claimant)
   if (topology.version !== version) changed(state)
   if (lost.length === 0) return
@@ -146,6 +148,16 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     if (shard === myself && myself.slotCount === 0) log.notice('This primary has no slots left.')
     state.actions.push({ kind: 'drop', slots: lost })
   }
+}
+
+/**
+ * Our successor has heard that these slots are taken. If we kept them, our next epoch would win them back
+ * from a target that no longer expects it. Their keys go when the migration ends.
+ */
+function bequeathOffers(state: ClusterState, successor: Member): void {
+  const slots = state.handovers.offeredSlots().filter(slot => state.topology.owner(slot) === state.myself)
+  for (const slot of slots) assignSlot(state, slot, successor)
+  noteUnclaimed(state, slots)
 }
 
 /**
@@ -209,22 +221,6 @@ export function correct(state: ClusterState, link: Link, { slots, configEpoch }:
   for (const owner of owners)
     if (owner !== node || owner.claim?.holdfastFlags != null) sendUpdate(state, link, owner)
   return owners.size > 0
-}
-
-/** No two primaries may keep one epoch: that with the smaller ID takes a new one. */
-function resolveCollision(state: ClusterState, other: Member): void {
-  const { myself } = state
-  if (!myself.isPrimary || other.configEpoch !== myself.configEpoch || other.id < myself.id) return
-  if (state.isChallenged() || state.startingAt !== null) {
-    other.agreedAt = -1
-    return
-  }
-  if (!state.facts.syncSet.mayTakeEpoch()) return
-  myself.configEpoch = ++state.currentEpoch
-  claimed(state)
-  state.log.verbose(
-    `WARNING: configEpoch collision with node ${other.title}. configEpoch set to ${myself.configEpoch}`,
-  )
 }
 
 /** Makes our epoch the highest, without a vote. Returns false if it is already, or must not change. */

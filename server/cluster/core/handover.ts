@@ -1,6 +1,7 @@
 /** What the two ends of an atomic slot migration learn from the bus, and tell it. */
 import { type Header, HoldfastFlag, hasSlot } from '../bus/packet.ts'
 import { ID_LENGTH } from '../names.ts'
+import type { Canvass } from './canvass.ts'
 import { assignSlot } from './members.ts'
 import { sendHeartbeat } from './packets.ts'
 import { changed, claimed } from './saving.ts'
@@ -37,9 +38,16 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
 
 /**
  * Whether the slots have working owners, and no node that could claim them thinks otherwise. A failing
- * replica cannot: the voters would correct it. With `asks`, those that think otherwise get a PING.
+ * replica cannot: the voters would correct it. What a node has said counts only if it has answered `poll`,
+ * which is newer than the owners' claims: it may have heard a rival's claim in between. With `asks`, the
+ * others get a PING.
  */
-export function isAgreed(state: ClusterState, slots: readonly number[], asks: boolean): boolean {
+export function isAgreed(
+  state: ClusterState,
+  slots: readonly number[],
+  poll: Canvass,
+  asks: boolean,
+): boolean {
   if (slots.some(slot => claimantOf(state, slot)?.isFailing !== false)) return false
   if (!state.facts.syncSet.isInCharge || state.saving.retryAt !== null) return false
   const differs = (header: Header): boolean => {
@@ -49,6 +57,7 @@ export function isAgreed(state: ClusterState, slots: readonly number[], asks: bo
   const dissenters = state.peers().filter(node => {
     const { claim, isFailing, isVoter } = node
     if (claim === null) return !isFailing
+    if (!isFailing && !poll.hasAnswered(node)) return true
     // The successor of a leader takes the slots of their sync set's record, and asks no voter.
     if (leadsOtherShard(state, node)) return differs(claim) || (mayBeOffering(node) && isUnrecorded(claim))
     return (isVoter || !isFailing) && differs(claim)

@@ -162,6 +162,13 @@ interface Handovers {
   readonly isOffering: boolean
   /** We have the keys of slots on whose owner the nodes do not agree yet. */
   readonly isTaking: boolean
+  offeredSlots(): readonly number[]
+}
+
+/** See `canvass.ts`. */
+interface Poll {
+  readonly isRecent: boolean
+  readonly hasMajority: boolean
 }
 
 export interface Election {
@@ -244,7 +251,11 @@ export class ClusterState {
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0
-  handovers: Handovers = { isOffering: false, isTaking: false }
+  /** When this process last went on after a long time in which it did not run. */
+  resumedAt = NEVER
+  /** A primary that has our epoch, until we may take a new one. */
+  collision: { readonly other: Member; canvass: Poll | null } | null = null
+  handovers: Handovers = { isOffering: false, isTaking: false, offeredSlots: () => [] }
   /** The slots in our last header, and what they were made from. */
   bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null
 

@@ -6,6 +6,7 @@
  */
 import type { Packet } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
+import { resolveCollision } from './collision.ts'
 import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
@@ -39,6 +40,7 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   if (state.myself.isPrimary || state.facts.isLinked()) state.hasForeignData = false
   handle(state, event)
   detectFailures(state)
+  resolveCollision(state)
   advanceManualFailover(state)
   standForElection(state)
   updateHealth(state)
@@ -56,6 +58,7 @@ export function advanceTo(state: ClusterState, now: number): void {
   const stalled = now - state.now
   state.now = now
   if (stalled <= STALL_MS) return
+  state.resumedAt = now
   for (const node of state.members.values()) if (node.pingSent !== null) node.pingSent += stalled
 }
 

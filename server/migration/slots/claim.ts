@@ -82,14 +82,23 @@ export class SlotClaim extends Job {
     const owner = cluster.claimantOf(slot)
     if (this.passedOn.has(slot)) return false
     if (owner === null) return true
-    // Our predecessor, whose last claim had not reached us. One that has taken the slots from us is none.
-    if (owner.shardId === myself.shardId) return !this.hasOwned && owner.configEpoch < myself.configEpoch
+    if (owner.shardId === myself.shardId) return this.isPredecessor(owner)
     if (owner.shardId !== this.sourceShard) return false
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
     // some. Its flag alone may stand for another offer.
     if (this.hasOwned) return true
     const hasAsked = this.askers.get(owner.id) === owner.configEpoch
     return hasAsked && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
+  }
+
+  /**
+   * Whether this primary of our shard is one that we have replaced before its last claim reached us. Its
+   * epoch may be ours or, after their collision, a later one; then it has nothing but that claim.
+   */
+  private isPredecessor(owner: ClusterNode): boolean {
+    const { myself } = this.parts.cluster.topology
+    if (this.hasOwned) return false
+    return owner.configEpoch < myself.configEpoch || (myself.isVoter && owner.slotCount <= this.slots.length)
   }
 
   /** Whether its owner has just shown that it will not ask us to take it. */

@@ -68,6 +68,8 @@ export abstract class Job {
   protected silentMs = 0
   private securing: 'no' | 'begun' | 'done' = 'no'
   private canvassed: Canvass | null = null
+  /** Asks all nodes about these claims on its slots. */
+  private poll: { readonly claims: string; readonly canvass: Canvass } | null = null
   private pingsLeft = EAGER_PINGS
   private tickedAt: number
   private readonly table: SlotTable
@@ -185,7 +187,11 @@ export abstract class Job {
   /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
   protected isAgreed(): boolean {
     const { cluster } = this.parts
-    return cluster.isSaved && cluster.isAgreed(this.slots, this.pingsLeft-- > 0)
+    if (!cluster.isSaved) return false
+    const owners = new Set(this.slots.map(slot => cluster.claimantOf(slot)))
+    const claims = [...owners].map(owner => `${owner?.id} ${owner?.configEpoch}`).join()
+    if (this.poll?.claims !== claims) this.poll = { claims, canvass: cluster.canvass('all') }
+    return cluster.isAgreed(this.slots, this.poll.canvass, this.pingsLeft-- > 0)
   }
 
   /**
@@ -195,7 +201,7 @@ export abstract class Job {
   protected canvass(): Canvass | null {
     const { cluster, shardLog } = this.parts
     if (!shardLog.mayLog()) this.canvassed = null
-    else if (this.canvassed?.isRecent !== true) this.canvassed = cluster.canvass()
+    else if (this.canvassed?.isRecent !== true) this.canvassed = cluster.canvass('primaries')
     return this.canvassed?.hasMajority ? this.canvassed : null
   }
 

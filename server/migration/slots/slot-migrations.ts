@@ -73,7 +73,11 @@ export class SlotMigrations {
   }
 
   get isOffering(): boolean {
-    return !this.isRecovered || this.running.some(job => job instanceof SlotOffer && isHandingOver(job))
+    return !this.isRecovered || this.running.some(isOffer)
+  }
+
+  offeredSlots(): number[] {
+    return this.running.filter(isOffer).flatMap(({ slots }) => slots)
   }
 
   get isTaking(): boolean {
@@ -252,6 +256,10 @@ export class SlotMigrations {
 
 function isHandingOver({ isCommitted, isOver }: Job): boolean {
   return isCommitted && !isOver
+}
+
+function isOffer(job: Job): boolean {
+  return job instanceof SlotOffer && isHandingOver(job)
 }
 
 /** Ends a slice whose clock stands still. */

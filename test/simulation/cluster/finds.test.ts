@@ -259,4 +259,72 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a successor takes an import from its predecessor, which has restarted with the claim but no keys',
+    'goes on',
+    {
+      cluster: true,
+      seed: 21690,
+      setup: { shards: 3, servers: 5, nodeTimeoutMs: 600, hasNames: false, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'migration', ms: 1800, dice: 9663 },
+        { atMs: 127, kind: 'struck migration', ms: 300, dice: 955 },
+        { atMs: 156, kind: 'struck migration', ms: 1800, dice: 3899 },
+      ],
+    },
+  ],
+  [
+    'a replaced primary that wakes up to a collision undoes no failover and no migration',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 23249,
+      setup: {
+        shards: 3,
+        servers: 6,
+        nodeTimeoutMs: 1000,
+        hasNames: true,
+        directives: ['appendonly yes', 'save ""'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 900, dice: 5669 },
+        { atMs: 119, kind: 'struck migration', ms: 1800, dice: 2851 },
+      ],
+    },
+  ],
+  [
+    'a target waits for a replica of the source that has agreed before it was outbid',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 23352,
+      setup: { shards: 3, servers: 6, nodeTimeoutMs: 2000, hasNames: true, directives: ['save ""'] },
+      faults: [
+        { atMs: 0, kind: 'migration with a failover', ms: 1800, dice: 7422 },
+        { atMs: 2, kind: 'migration with a failover', ms: 50, dice: 2976 },
+      ],
+    },
+  ],
+  [
+    'the ledger leaves a write with the source while the claim of the target is unsaved',
+    'goes on',
+    {
+      cluster: true,
+      seed: 21595,
+      setup: {
+        shards: 2,
+        servers: 5,
+        spares: 2,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['appendonly yes', 'appendfsync always'],
+      },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 5, dice: 1650 },
+        { atMs: 468, kind: 'struck migration', ms: 5, dice: 8563 },
+        { atMs: 1411, kind: 'lost data', ms: 300, dice: 2510 },
+        { atMs: 1445, kind: 'lost data', ms: 1800, dice: 7401 },
+      ],
+    },
+  ],
 ])

@@ -14,6 +14,8 @@ export class Owners {
   private readonly operator: Operator
   /** By slot and epoch: the nodes that have served it, and their shard, within which `Wiretap` checks. */
   private readonly served = new Map<string, Set<string>>()
+  /** For each server, the slots whose claim it is still saving, with their former owners. */
+  private readonly unsaved = new Map<Machine, Map<number, string | undefined>>()
 
   constructor({ keys, servers }: Shards, ledger: Ledger, operator: Operator) {
     this.slots = keys.map(slotOf)
@@ -30,6 +32,10 @@ export class Owners {
     const own = (): number[] => this.slots.filter(slot => topology.owner(slot) === myself)
     const ownerIds = () => new Map(this.slots.map(slot => [slot, topology.owner(slot)?.id]))
     let [primary, owned, formerOwners] = [myself.primary, own(), ownerIds()]
+    const unsaved = new Map<number, string | undefined>()
+    for (const slot of this.unsaved.get(server)?.keys() ?? [])
+      if (owned.includes(slot)) ledger.claimed(server, slot, true)
+    this.unsaved.set(server, unsaved)
     if (myself.isPrimary) {
       ledger.restarted(server)
       ledger.tear(this.operator.open)
@@ -54,8 +60,12 @@ export class Owners {
         }
         ledger.tear(this.operator.open)
       } else {
-        for (const slot of owned)
-          if (!before.includes(slot)) this.claimed(server, slot, formerOwners.get(slot))
+        for (const slot of owned) if (!before.includes(slot)) unsaved.set(slot, formerOwners.get(slot))
+      }
+      // Until then a crash takes the claim back, and nobody has heard of it.
+      if (state.saving.claimed <= state.saving.settled) {
+        for (const [slot, from] of unsaved) this.claimed(server, slot, from)
+        unsaved.clear()
       }
       formerOwners = ownerIds()
       if (state.saving.retryAt !== null) this.noteUnsaved(server)
