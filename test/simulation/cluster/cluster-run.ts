@@ -191,6 +191,7 @@ export class ClusterRun {
     if (trouble !== null) return trouble
     for (const server of shards.servers) {
       const { host, node } = server
+      if (clusterOf(server).state.manual !== null) return `a manual failover at ${host} has not ended`
       const job = node.slotMigrations!.jobs.find(({ state, outcome }) => state !== outcome)
       if (job !== undefined) return `a migration at ${host} is ${job.state}`
       const { replicationLog, keyspace, migratingKeys } = node.server

@@ -293,19 +293,6 @@ keepFinds([
     },
   ],
   [
-    'a target waits for a replica of the source that has agreed before it was outbid',
-    'Failover election won',
-    {
-      cluster: true,
-      seed: 23352,
-      setup: { shards: 3, servers: 6, nodeTimeoutMs: 2000, hasNames: true, directives: ['save ""'] },
-      faults: [
-        { atMs: 0, kind: 'migration with a failover', ms: 1800, dice: 7422 },
-        { atMs: 2, kind: 'migration with a failover', ms: 50, dice: 2976 },
-      ],
-    },
-  ],
-  [
     'the ledger leaves a write with the source while the claim of the target is unsaved',
     'goes on',
     {

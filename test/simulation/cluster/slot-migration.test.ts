@@ -214,6 +214,26 @@ describe('what the target has acknowledged stays', () => {
   })
 })
 
+test('a target that was outbid does not count on what a replica of the source has agreed to before', () => {
+  const scene = new Scene(6)
+  const { source, target, servers, world } = scene
+  const replica = servers[3]!
+  scene.begin()
+  scene.reachClaim()
+  world.network.cut(target.host, source.host)
+  clusterOf(source).bus.droppedType = PACKET_TYPES.indexOf('update')
+  world.run(50)
+  expect(clusterOf(replica).topology.isOfOurShard(SLOT)).toBe(false)
+  clusterOf(source).state.currentEpoch += 5n
+  clusterOf(replica).bus.droppedType = -2
+  expect(scene.ask(source, 'CLUSTER BUMPEPOCH')).toContain('BUMPED')
+  world.network.heal()
+  world.run(500)
+  expect([scene.job(target)!.state, scene.owner('b')]).toEqual(['claiming', target])
+  for (const server of [source, replica]) clusterOf(server).bus.droppedType = -1
+  scene.reach(target, 'success')
+})
+
 test('a target claims nothing while its replica stands for election', () => {
   const scene = new Scene(6)
   const { source, target, servers, world } = scene
