@@ -4,24 +4,28 @@
  * sleeps, in its child process and while loading. Here the delays add up to a debt: the work pauses until it
  * is over, and other clients are served.
  */
+
+/** Background work resumes with the server's next tick. So much of that lateness pays for further keys. */
+const CREDIT_MAX_US = 1_000_000
+
 export class KeyDelay {
   private readonly perKeyUs: number
-  /** When the delay is over, monotonic us. */
-  private paidAt: number
+  /** When the delay is over, monotonic us; null before the first key. */
+  private paidAt: number | null
 
   constructor(setting: number) {
     this.perKeyUs = perKeyUs(setting)
-    this.paidAt = 0
+    this.paidAt = null
   }
 
   /** Adds the delay of `keys` keys that were processed until `nowUs`. */
   add(keys: number, nowUs: number): void {
-    this.paidAt = Math.max(this.paidAt, nowUs) + keys * this.perKeyUs
+    this.paidAt = Math.max(this.paidAt ?? nowUs, nowUs - CREDIT_MAX_US) + keys * this.perKeyUs
   }
 
   /** Microseconds still to wait. */
   left(nowUs: number): number {
-    return Math.max(0, this.paidAt - nowUs)
+    return Math.max(0, (this.paidAt ?? nowUs) - nowUs)
   }
 }
 

@@ -83,7 +83,18 @@ export class FullSync {
   private goOn(): void {
     if (this.snapshot === null || !this.replicasHaveRoom()) return
     this.worker?.resume()
-    if (!this.waitsForWorker && this.hasRoom()) this.wiring.world.walk()
+    if (!this.waitsForWorker && !this.waitsForKeyDelay && this.hasRoom()) this.wiring.world.walk()
+  }
+
+  /** Also while it waits for the delay of its last keys, after the snapshot has ended. */
+  get running(): boolean {
+    return this.snapshot !== null
+  }
+
+  /** Each slice leads to `work`, so to ask for one that can do nothing would keep the thread busy. */
+  private get waitsForKeyDelay(): boolean {
+    const { delay } = this.snapshot!
+    return delay !== null && delay.left(this.wiring.server.parts.clock.monotonicUs()) > 0
   }
 
   private get waitsForWorker(): boolean {

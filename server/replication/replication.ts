@@ -296,7 +296,7 @@ export class Replication {
     const now = this.wiring.now()
     this.link.work()
     // A full sync may have been waiting for a delay that is over now.
-    if (this.wiring.server.keyspace.snapshotRunning) this.wiring.wake()
+    if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()
     if (this.failover.running || this.handover.running) this.wiring.wake()
     if (now - this.secondAt < 1000) return
     this.secondAt = now

@@ -1,5 +1,5 @@
 /* Whole nodes in one process, on virtual time, network and disks: they replicate, save, shut down and recover. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import { Life } from '../../simulation/world/life.ts'
@@ -202,6 +202,26 @@ test('a client that wrote before a full sync to a lower offset still gets replie
   world.run(2000)
   expect(a.node.persistence.aof.state).toBe('on')
   expect(client.ask('GET mine')).toBe('$1\r\n1')
+})
+
+test.each([
+  ['a save', 'BGSAVE'],
+  ['a rewrite', 'BGREWRITEAOF'],
+  ['a full sync', 'PSYNC ? -1'],
+])('%s takes the time of rdb-key-save-delay, and the server sleeps meanwhile', (_, request) => {
+  const world = new World(1)
+  const server = world.boot('a', 'rdb-key-save-delay 1000')
+  const client = ready(world, server)
+  for (let i = 0; i < 1000; i++) client.send(`SET key:${i} v`)
+  world.run(100)
+  const rounds = vi.spyOn(Life.prototype, 'soon')
+  onTestFinished(() => rounds.mockRestore())
+  client.send(request)
+  world.run(900)
+  expect(rounds.mock.calls.length).toBeLessThan(200)
+  expect(server.node.server.keyspace.snapshotRunning).toBe(true)
+  world.run(300)
+  expect(server.node.server.keyspace.snapshotRunning).toBe(false)
 })
 
 test('a seed replays exactly', () => {
