@@ -7,7 +7,7 @@ import type { Subject } from './subject.ts'
 
 /** A member of the sync set. Only the leader knows more than the address. */
 interface MemberInfo extends Member {
-  readonly state: 'leader' | 'online' | 'syncing' | 'down' | 'unknown'
+  readonly state: 'leader' | 'online' | 'syncing' | 'down' | 'left' | 'unknown'
   /** The offset that it has confirmed, or -1. */
   readonly offset: number
 }
@@ -19,6 +19,7 @@ function membersOf({ leader, parts, set }: Quorum): MemberInfo[] {
     const offset = leader.confirmedBy(member.id)
     if (member.id === parts.file.state.id) return { ...member, state: 'leader', offset }
     const contact = leader.contact(member.id)
+    if (contact.hasLeft) return { ...member, state: 'left', offset }
     if (!leader.isOnline(contact)) return { ...member, state: 'down', offset }
     const confirms = offset >= 0 && parts.replication.primary.peers.has(contact.peer!)
     return { ...member, state: confirms ? 'online' : 'syncing', offset }

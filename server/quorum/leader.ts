@@ -45,6 +45,8 @@ interface Contact {
   told: number
   /** A new server answers at its address. */
   displaced: boolean
+  /** Another ID answers at its address, even if only to refuse: it has left the set, or lost its state. */
+  hasLeft: boolean
 }
 
 export class Leader {
@@ -100,6 +102,7 @@ export class Leader {
       waiting: false,
       told: -1,
       displaced: false,
+      hasLeft: false,
     }))
   }
 
@@ -158,7 +161,12 @@ export class Leader {
     const { file } = this.parts
     const isMember = this.set.members.some(member => member.id === id)
     const there = this.set.members.find(member => sameAddress(member, link.address))
-    if (there !== undefined && !isMember && accepted) this.contact(there.id).displaced = true
+    if (there !== undefined && !isMember) {
+      const former = this.contact(there.id)
+      former.displaced ||= accepted
+      // It may only have moved, and answer on another link.
+      former.hasLeft ||= former.link === link || !this.isOnline(former)
+    }
     if (!accepted) {
       const isAhead = receipt.setId === set.id && epoch > set.epoch
       if (isAhead && (backs === '' || backs === file.state.id)) this.outdated(epoch)
@@ -171,6 +179,7 @@ export class Leader {
     contact.link = link
     contact.heardAt = this.parts.now()
     contact.displaced = false
+    contact.hasLeft = false
     contact.version = set.version
     contact.waiting = receipt.waiting
     contact.told = commit

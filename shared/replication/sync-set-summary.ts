@@ -12,8 +12,8 @@ export interface ServerInfo {
 interface MemberSummary {
   readonly address: string
   /**
-   * As the leader sees it: `leader`, `online`, `syncing`, `down`. Without a leader: `intact`, `not-intact`,
-   * `loading`, `down`.
+   * As the leader sees it: `leader`, `online`, `syncing`, `down`, `left`. Without a leader: `intact`,
+   * `not-intact`, `loading`, `down`.
    */
   readonly state: string
 }

@@ -3,6 +3,13 @@ import type { SyncSetSummary } from '../../../shared/replication/sync-set-summar
 import { critical, type Problems, warning } from './problem.ts'
 import { answerOf, type Survey } from './survey.ts'
 
+/** Why a member confirms no writes, by its state. */
+const ABSENCES = new Map([
+  ['down', 'does not answer the leader'],
+  ['syncing', 'is catching up'],
+  ['left', 'has left the sync set or lost its state, and the leader has not dropped it yet'],
+])
+
 /** @param accept the command that accepts a loss */
 export function* ofQuorumWrites(
   { servers }: Pick<Survey, 'servers'>,
@@ -41,12 +48,11 @@ export function* ofQuorumWrites(
 
 function* whileServing(servers: Survey['servers'], set: SyncSetSummary): Problems {
   const { members, needed, leader, trouble } = set
-  const missing = members.filter(({ state }) => state === 'down' || state === 'syncing')
+  const missing = members.filter(({ state }) => ABSENCES.has(state))
   const left = `${members.length - missing.length} of ${members.length} confirm writes, and ${needed} must`
   if (trouble !== null) yield warning('sync-set-trouble', leader, `The leader ${leader} says: ${trouble}.`)
   for (const { address, state } of missing) {
-    const what = state === 'down' ? 'does not answer the leader' : 'is catching up'
-    yield warning('member-missing', address, `The member ${address} ${what}; ${left}.`)
+    yield warning('member-missing', address, `The member ${address} ${ABSENCES.get(state)}; ${left}.`)
   }
   for (const server of servers) {
     const info = answerOf(server)

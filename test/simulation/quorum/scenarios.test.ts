@@ -1,5 +1,8 @@
 /* What clients and operators see of quorum writes, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
+import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { ofQuorumWrites } from '../../../cli/tools/status/quorum-problems.ts'
+import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
 import { Trio } from './trio.ts'
 
@@ -255,6 +258,28 @@ describe('the sync set', () => {
     it.ask(c, `REPLICAOF ${other.host} 6379`)
     it.world.run(1000)
     expect([it.ask(c, 'GET a'), it.info(c, 'mode')]).toEqual(['$-1', 'no'])
+  })
+
+  test('status says that a member has left, until it is back as a new one', () => {
+    const it = new Trio()
+    const [a, , c] = it.servers
+    const problems = () => {
+      const info = parseInfo(it.ask(a, 'INFO quorum')!)
+      const servers = [{ address: { host: a.host, port: 6379 }, where: `${a.host}:6379`, answer: info }]
+      const set = summarizeSyncSet([{ address: servers[0].where, info }])
+      return [...ofQuorumWrites({ servers }, set)].map(({ message }) => message)
+    }
+    it.ask(c, 'QUORUM LEAVE')
+    it.ask(c, 'REPLICAOF NO ONE')
+    // Within its last lease, and after it.
+    for (const ms of [400, 3000]) {
+      it.world.run(ms)
+      expect(problems()).toEqual([expect.stringMatching(/10.0.1.3:6379 has left the sync set.*; 2 of 3 /)])
+    }
+    it.ask(c, 'CONFIG SET quorum-writes receipt')
+    it.ask(c, `REPLICAOF ${a.host} 6379`)
+    it.world.run(2000)
+    expect(problems()).toEqual([])
   })
 
   test('needs no rights beyond those of a replica', () => {
