@@ -2,7 +2,7 @@
  * The roles in an appliance that is a cluster. The first run forms it. Later runs only put nodes back that
  * have lost their directories, so what `holdfast cluster` has changed meanwhile stays.
  */
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
@@ -24,6 +24,7 @@ import { Mistake } from '../mistake.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
+import { newNodeMark } from './directory.ts'
 import { askServer, type Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import {
@@ -75,15 +76,20 @@ export class ClusterObserver implements Observer {
   prepare(signal: AbortSignal, acceptsLoss: boolean): Promise<boolean> {
     return this.use(async cluster => {
       await this.untilLoaded(cluster)
-      if (existsSync(this.formedPath)) return this.rejoin(cluster, acceptsLoss)
-      const shards = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
-      await create(
-        cluster,
-        shards.map(nodes => nodes.map(addressOf)),
-      )
-      writeFileSync(this.formedPath, '')
+      if (!existsSync(this.formedPath)) await this.form(cluster)
+      else if (!(await this.rejoin(cluster, acceptsLoss))) return false
+      for (const node of this.nodes) rmSync(newNodeMark(node), { force: true })
       return true
     }, signal)
+  }
+
+  private async form(cluster: LiveCluster): Promise<void> {
+    const shards = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
+    await create(
+      cluster,
+      shards.map(nodes => nodes.map(addressOf)),
+    )
+    writeFileSync(this.formedPath, '')
   }
 
   /** While a node loads it does not say who it is, so a blank one would pass for its former self. */
@@ -112,7 +118,9 @@ export class ClusterObserver implements Observer {
       const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
       throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
     }
-    const joining = this.nodes.flatMap(node => {
+    const emptied = this.nodes.filter(node => existsSync(newNodeMark(node)))
+    // A ghost that these do not explain was reset by hand, and any blank node may be its successor.
+    const joining = (emptied.length < ghosts.length ? this.nodes : emptied).flatMap(node => {
       if (this.shardIn(view, node)?.slots.length) return []
       const sibling = this.nodes.find(
         each => each.shard === node.shard && this.shardIn(view, each)?.slots.length,
@@ -122,7 +130,8 @@ export class ClusterObserver implements Observer {
     const siblingIds = [...new Set(joining.map(({ siblingId }) => siblingId))]
     if (!(await this.untilLed(cluster, siblingIds, ghosts, acceptsLoss))) return false
     for (const { node, siblingId } of joining) {
-      this.tell(`${node.name} has lost its files, and joins its shard as a replica`)
+      const why = emptied.includes(node) ? 'has lost its files' : 'is blank'
+      this.tell(`${node.name} ${why}, and joins its shard as a replica`)
       await addReplica(cluster, addressOf(node), siblingId)
     }
     await removeNodes(

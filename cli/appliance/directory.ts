@@ -171,10 +171,20 @@ function makeDirectory(path: string): void {
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */
 export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): void {
   if (shards > 0) writeFileSync(join(dataDirectory, SHARDS_FILE), `${shards}\n`)
-  for (const { directory, configPath, firstConfig } of nodes) {
+  for (const node of nodes) {
+    const { directory, configPath, firstConfig } = node
     makeDirectory(directory)
     if (!existsSync(configPath)) writeFileSync(configPath, firstConfig)
+    if (shards > 0 && !existsSync(join(directory, 'nodes.conf'))) writeFileSync(newNodeMark(node), '')
   }
+}
+
+/**
+ * A file that says that a node of a cluster has started without its state, and is yet to get its place. Once
+ * it runs, nothing else tells it from a node that was removed.
+ */
+export function newNodeMark({ directory }: Node): string {
+  return join(directory, 'new')
 }
 
 /** The link to a node's topology page, with the token from its configuration. */

@@ -1,0 +1,37 @@
+/* How `holdfast up` tells a node that has lost its files from one that was removed. Both are blank. */
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { ClusterObserver } from '../../../cli/appliance/cluster-observer.ts'
+import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
+import { layout } from '../../../cli/appliance/layout.ts'
+import { USUAL } from '../../../cli/appliance/wording.ts'
+import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { removeNodes } from '../../../cli/cluster/shrink.ts'
+import { readTarget } from '../../../cli/tools/connect/target.ts'
+import { ClusterServer } from '../../support/cluster.ts'
+
+test('a removed node stays a spare when another one has lost its files', async () => {
+  const servers = await Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast')))
+  const [primary, lost, removed] = servers
+  const plan = layout({ ...USUAL, shards: 1 }, primary.process.directory)
+  for (const [at, { process }] of servers.entries()) {
+    const { port, directory, configPath } = process
+    Object.assign(plan.nodes[at], { port, directory, configPath })
+  }
+  const told: string[] = []
+  const observer = new ClusterObserver(plan, what => told.push(what))
+  const prepare = () => observer.prepare(new AbortController().signal, false)
+  await prepare()
+  const cluster = new LiveCluster(readTarget(`127.0.0.1:${primary.port}`, { timeout: 60 }, 'server'))
+  await removeNodes(cluster, [removed.id]).finally(() => cluster.close())
+
+  await lost.process.kill9()
+  rmSync(join(lost.process.directory, 'nodes.conf'))
+  writeFirstConfigs(plan)
+  await lost.process.start()
+  expect(await prepare()).toBe(true)
+  expect(told).toEqual(['node-2 has lost its files, and joins its shard as a replica'])
+  await observer.examine()
+  expect(plan.nodes.map(node => observer.isSpare(node))).toEqual([false, false, true])
+})
