@@ -20,6 +20,7 @@ import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import type { Readiness } from '../info/readiness.ts'
 import { withObjections } from '../io/serving-news.ts'
+import { descriptorOf } from '../io/socket-handle.ts'
 import type { Log } from '../ports/log.ts'
 import { type Access, PAGE_PATH, refusal } from './access.ts'
 import { DEADLINES } from './connections.ts'
@@ -137,8 +138,8 @@ export function createControl(options: ControlOptions): Control {
   // Announced to clients; `connections` enforces it, and the other deadlines.
   server.keepAliveTimeout = DEADLINES.idle
   server.on('clientError', refuseMalformed)
-  server.on('connection', (socket: Socket & { _handle?: { fd?: number } | null }) => {
-    if (connections.admit(socket, room.full(socket._handle?.fd ?? -1))) return
+  server.on('connection', (socket: Socket) => {
+    if (connections.admit(socket, room.full(descriptorOf(socket)))) return
     if (secure) socket.destroy()
     else answerRaw(socket, 503, 'too few descriptors are left')
   })

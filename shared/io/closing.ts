@@ -1,13 +1,11 @@
 /** Closes sockets in an orderly way, in bounded time. Redis waits for ever for a peer that does not read. */
 import type { Socket } from 'node:net'
+import { handleOf } from './socket-handle.ts'
 
 /** A socket is given up when none of its bytes has left for this long, ms. */
 const STALLED_MS = 30_000
 /** How long the last replies to a peer that has closed its side may take, ms. */
 const LEAVING_MS = 1000
-
-/** `writeQueueSize` counts the bytes that libuv still has; below TLS, the `_parent` has them. */
-type Handle = { writeQueueSize?: number; _parent?: Handle }
 
 /** Closes a socket whose peer has closed its side; bytes that the system has not accepted are lost. */
 export function closeAfterPeer(socket: Socket): void {
@@ -32,6 +30,6 @@ export function closeAfterSending(socket: Socket): void {
 
 /** Changes when bytes leave. `writableLength` alone stays the same until a whole write is complete. */
 function progress(socket: Socket): string {
-  const handle = (socket as unknown as { _handle: Handle | null })._handle
+  const handle = handleOf(socket)
   return `${socket.writableLength} ${(handle?._parent ?? handle)?.writeQueueSize}`
 }

@@ -7,19 +7,13 @@ import { userNamesOf } from './certificate-names.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
 import { HoldingConnection } from './holding-connection.ts'
 import { readInto } from './read-into.ts'
+import { descriptorOf } from './socket-handle.ts'
 import { writeCopy } from './write-copy.ts'
 import { writeNow } from './write-now.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
 /** See `unread`: what a turn's replies may add up to before they count, in bytes. */
 export const IN_TRANSIT_BYTES = 32 * 1024
-
-type WithHandle = { _handle: { fd?: number } | null }
-
-/** -1 where the platform hides it. */
-export function descriptorOf(socket: Socket): number {
-  return (socket as unknown as WithHandle)._handle?.fd ?? -1
-}
 
 export class Connection extends HoldingConnection implements Accepted {
   readonly socket: Socket

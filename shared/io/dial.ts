@@ -1,5 +1,5 @@
 /** Opens a connection to another process, with or without TLS. */
-import { isIP, Socket } from 'node:net'
+import { isIP, type OnReadOpts, Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { systemReason } from './config-files.ts'
 
@@ -13,7 +13,7 @@ export interface DialOptions {
   /** The local address to connect from, '' for any. */
   readonly source?: string
   /** Reads into a buffer of the caller, like `onread` of `net.Socket`. */
-  readonly onread?: { buffer: Uint8Array; callback(n: number, buffer: Uint8Array): boolean }
+  readonly onread?: OnReadOpts
 }
 
 /**

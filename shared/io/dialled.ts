@@ -7,6 +7,7 @@ import type { Transport } from '../ports/transport.ts'
 import { formatAddress } from './bind-address.ts'
 import { closeAfterSending } from './closing.ts'
 import { type DialOptions, dial, failureOf } from './dial.ts'
+import { onreadOf } from './read-into.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
 const KEEPALIVE_MS = 60_000
@@ -15,11 +16,8 @@ export class Dialled implements Transport {
   readonly socket: Socket
 
   constructor(to: DialOptions, secure: ConnectionOptions | null, events: DialEvents) {
-    const callback = (n: number, buffer: Uint8Array): boolean => {
-      events.data(buffer, n)
-      return true
-    }
-    const socket = dial({ ...to, onread: { buffer: READ_BUFFER, callback } }, secure, () => {
+    const onread = onreadOf(READ_BUFFER, (bytes, n) => events.data(bytes, n))
+    const socket = dial({ ...to, onread }, secure, () => {
       socket.setNoDelay(true)
       socket.setKeepAlive(true, KEEPALIVE_MS)
       events.opened(

@@ -7,8 +7,8 @@ import type { Socket } from 'node:net'
 import type { ConfigStore } from '../config/store.ts'
 import type { ClientLimit } from '../net/client-limit.ts'
 import type { Log } from '../ports/log.ts'
-import { descriptorOf } from './connection.ts'
 import { type HandshakeTerms, shakeHands } from './handshake.ts'
+import { descriptorOf } from './socket-handle.ts'
 import type { Tls } from './tls.ts'
 
 /** The longest time from the connection to the end of its handshake, unless `timeout` is shorter. */

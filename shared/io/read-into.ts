@@ -4,18 +4,27 @@
  * so both ways here are undocumented; if `HOLDFAST_ONREAD=0` is set or Node has changed, `data` events are
  * used instead.
  */
-import { Socket, type SocketConstructorOpts } from 'node:net'
+import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net'
+import { handleOf, takeHandle } from './socket-handle.ts'
 
 const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 
 /** Gets `bytes[0, n)`, which are valid only during the call. */
 type Reader = (bytes: Uint8Array, n: number) => void
-type WithHandle = { _handle: { useUserBuffer?(buffer: Uint8Array): void } | null | undefined }
+
+/** The option `onread`, for a socket that is yet to be made. */
+export function onreadOf(buffer: Uint8Array, read: Reader): OnReadOpts {
+  const callback = (n: number): boolean => {
+    read(buffer, n)
+    return true
+  }
+  return { buffer, callback }
+}
 
 /** Returns the socket to use from now on; like `accepted`, it is paused. */
 export function readInto(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
   const isPlain = !('encrypted' in accepted)
-  const handle = USE_ONREAD ? (accepted as unknown as WithHandle)._handle : null
+  const handle = USE_ONREAD ? handleOf(accepted) : null
   if (handle && isPlain) return rewrap(accepted, buffer, read)
   accepted.on('data', (chunk: Buffer) => read(chunk, chunk.length))
   if (handle) redirect(accepted, buffer, read)
@@ -24,15 +33,9 @@ export function readInto(accepted: Socket, buffer: Uint8Array, read: Reader): So
 
 /** Moves the handle to a second socket, whose constructor takes `onread`. */
 function rewrap(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
-  const holder = accepted as unknown as WithHandle
-  const handle = holder._handle
-  holder._handle = null
-  const callback = (n: number): boolean => {
-    read(buffer, n)
-    return true
-  }
+  const handle = takeHandle(accepted)
   // Without `pauseOnCreate` it would read at once, and the bytes would be lost.
-  const options = { handle, allowHalfOpen: true, pauseOnCreate: true, onread: { buffer, callback } }
+  const options = { handle, allowHalfOpen: true, pauseOnCreate: true, onread: onreadOf(buffer, read) }
   return new Socket(options as SocketConstructorOpts)
 }
 
@@ -41,7 +44,7 @@ function redirect(socket: Socket, buffer: Uint8Array, read: Reader): void {
   const fields = Object.getOwnPropertySymbols(socket)
   const bufferField = fields.find(field => field.description === 'kBuffer')
   const callbackField = fields.find(field => field.description === 'kBufferCb')
-  const handle = (socket as unknown as WithHandle)._handle!
+  const handle = handleOf(socket)!
   if (!bufferField || !callbackField || !handle.useUserBuffer) return
   const callback = (n: number): boolean => {
     // TLS decrypts all that it has read, also after a pause. Such bytes wait in the stream, in their order.

@@ -1,7 +1,8 @@
 /** The server's listening sockets, with what `primary-port`, `io-threads` and a shutdown need of them. */
-import { descriptorOf } from '../../../shared/io/connection.ts'
+
 import { Handshakes } from '../../../shared/io/handshakes.ts'
 import { ListeningSockets } from '../../../shared/io/listening-sockets.ts'
+import { descriptorOf } from '../../../shared/io/socket-handle.ts'
 import type { Tls } from '../../../shared/io/tls.ts'
 import type { BusPort, Listeners } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'

@@ -6,8 +6,9 @@ import { buffer } from 'node:stream/consumers'
 import { setImmediate as round } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ReplicaSockets } from '../../../server/io/threads/replica-sockets.ts'
-import { Connection, descriptorOf } from '../../../shared/io/connection.ts'
+import { Connection } from '../../../shared/io/connection.ts'
 import { duplicate } from '../../../shared/io/libc.ts'
+import { descriptorOf } from '../../../shared/io/socket-handle.ts'
 import { writeNow } from '../../../shared/io/write-now.ts'
 
 /** Half of it is more than the system's buffers hold. */

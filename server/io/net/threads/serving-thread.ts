@@ -10,7 +10,7 @@ import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import { userNamesOf } from '../../../../shared/io/certificate-names.ts'
 import { loadFfi } from '../../../../shared/io/ffi.ts'
 import { shakeHands } from '../../../../shared/io/handshake.ts'
-import { readInto } from '../../../../shared/io/read-into.ts'
+import { onreadOf, readInto } from '../../../../shared/io/read-into.ts'
 import { Bell } from './bell.ts'
 import {
   type CertificateNames,
@@ -94,11 +94,8 @@ function open(fd: number, more: SocketConstructorOpts): Socket {
 }
 
 function adopt(id: number, fd: number): void {
-  const callback = (n: number): boolean => {
-    received(id, readBuffer, n)
-    return true
-  }
-  sockets[id] = new ServedSocket(id, open(fd, { onread: { buffer: readBuffer, callback } }), fd, report)
+  const onread = onreadOf(readBuffer, (bytes, n) => received(id, bytes, n))
+  sockets[id] = new ServedSocket(id, open(fd, { onread }), fd, report)
 }
 
 function secure(id: number, fd: number): void {

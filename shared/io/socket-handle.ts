@@ -1,0 +1,29 @@
+/** What we use of the undocumented handle below a socket. Any field may be missing in another Node. */
+import type { Socket } from 'node:net'
+
+interface Handle {
+  readonly fd?: number
+  /** The bytes that libuv still has; below TLS, the `_parent` has them. */
+  readonly writeQueueSize?: number
+  readonly _parent?: Handle
+  useUserBuffer?(buffer: Uint8Array): void
+}
+
+type WithHandle = Socket & { _handle?: Handle | null }
+
+/** Null once the socket is closed. */
+export function handleOf(socket: WithHandle): Handle | null {
+  return socket._handle ?? null
+}
+
+/** Takes the handle away from a socket, without closing it, for the constructor of another. */
+export function takeHandle(socket: WithHandle): unknown {
+  const handle = handleOf(socket)
+  socket._handle = null
+  return handle
+}
+
+/** -1 where the platform hides it. */
+export function descriptorOf(socket: Socket): number {
+  return handleOf(socket)?.fd ?? -1
+}
