@@ -45,6 +45,7 @@ export class ClusterConfigFile {
     )
   }
 
+  /** Not an `AtomicFile`, which blocks; nor a `GrowingFile`, whose buffers are too large for each change. */
   private *replace(bytes: Uint8Array): Task<FileError | null> {
     const { files, temporary, path } = this
     yield* call(done => files.remove(temporary, done))
