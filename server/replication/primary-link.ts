@@ -1,6 +1,6 @@
 /**
- * The replica's side: the link to our primary. It connects, agrees with the primary on where to continue,
- * loads a payload if necessary, and then applies the stream. Every failure is logged and retried: at once
+ * The replica's side: the link to our primary. It connects, has `Resync` bring the data to a place in
+ * the primary's history, and then applies the stream from there. Every failure is logged and retried: at once
  * after the loss of a working link, then after a growing delay of at most a second, and slowly when the
  * payload contains data that we cannot store. The log's end is what was applied; the next link continues from
  * there.
@@ -9,16 +9,14 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import type { Lineage } from '../../shared/replication/lineage.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
-import { Handshake, request, shown, type Verdict } from './handshake.ts'
-import { IncomingSync } from './incoming-sync.ts'
-import { LineReader } from './line-reader.ts'
+import { request } from './handshake.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
-import { BULK_TIMEOUT, ENDLESS_LINE, NOT_THE_LEADER, TOO_MUCH_DEFERRED } from './link-failures.ts'
+import { BULK_TIMEOUT, TOO_MUCH_DEFERRED } from './link-failures.ts'
 import { LinkRecord } from './link-record.ts'
 import { guarded } from './our-lineage.ts'
-import { type Payload, readFraming } from './payload.ts'
+import type { Payload } from './payload.ts'
+import { Resync } from './resync.ts'
 import { ANNOUNCED, RETRY, ResyncPace, retryWait } from './retry.ts'
 import { StreamApplier } from './stream-applier.ts'
 import type { LinkEvents, Wiring } from './wiring.ts'
@@ -34,8 +32,6 @@ interface LinkSurroundings {
   /** Whether CLIENT PAUSE forbids that the data changes. */
   paused(): boolean
 }
-
-const LINE_MAX = 1024
 
 export class PrimaryLink {
   phase: LinkPhase
@@ -55,7 +51,7 @@ export class PrimaryLink {
   readonly guard: LineageGuard
   /** The payload of the last full sync could not be loaded. */
   payloadRefused: boolean
-  private readonly resyncs: ResyncPace
+  private readonly resyncPace: ResyncPace
   private readonly wiring: Wiring
   private readonly around: LinkSurroundings
   private transport: Transport | null
@@ -68,9 +64,8 @@ export class PrimaryLink {
   private failures: number
   /** Logged when the next attempt begins; `%` stands for the address. */
   private announcement: string
-  private handshake: Handshake | null
-  private lines: LineReader
-  private sync: IncomingSync | null
+  /** What takes the connection's bytes: first the one, then the other. */
+  private resync: Resync | null
   private applier: StreamApplier | null
   private ackWanted: boolean
 
@@ -86,7 +81,7 @@ export class PrimaryLink {
     this.record = new LinkRecord()
     this.guard = new LineageGuard(guarded(wiring), wiring.server.logger)
     this.payloadRefused = false
-    this.resyncs = new ResyncPace()
+    this.resyncPace = new ResyncPace()
     this.wiring = wiring
     this.around = around
     this.transport = null
@@ -97,9 +92,7 @@ export class PrimaryLink {
     this.retryAt = 0
     this.failures = 0
     this.announcement = ANNOUNCED.first
-    this.handshake = null
-    this.lines = new LineReader(LINE_MAX)
-    this.sync = null
+    this.resync = null
     this.applier = null
     this.ackWanted = false
   }
@@ -110,7 +103,7 @@ export class PrimaryLink {
   }
 
   private get payload(): Payload | null {
-    return this.sync?.payload ?? null
+    return this.resync?.payload ?? null
   }
 
   /** For the current payload: bytes announced (0 when unknown) and received. */
@@ -194,30 +187,23 @@ export class PrimaryLink {
   }
 
   private opened(transport: Transport, addr: string, laddr: string): void {
-    const { server, history } = this.wiring
-    const { store, replicationLog, logger } = server
-    logger.notice('Non blocking connect for SYNC fired the event.')
+    this.wiring.server.logger.notice('Non blocking connect for SYNC fired the event.')
     this.transport = transport
     this.addr = addr
     this.laddr = laddr
     this.phase = 'handshake'
     this.lastIo = this.wiring.now()
-    this.lines = new LineReader(LINE_MAX)
-    const options = {
-      user: store.text('masteruser'),
-      password: store.text('masterauth'),
-      announceIp: store.text('replica-announce-ip'),
-      port: this.wiring.ownPort(),
-      replid: history.known ? history.id : '?',
-      offset: history.known ? replicationLog.end + 1 : -1,
-      failover: this.failover,
-      accepts: !this.failover && this.guard.watches(this.address) ? this.accepts : null,
-    }
-    this.handshake = new Handshake(options, logger)
-    this.send(this.handshake.start())
+    this.resync = new Resync(this.wiring, this, {
+      send: bytes => this.send(bytes),
+      historyChanged: () => this.around.historyChanged(),
+      transfers: () => (this.phase = 'transfer'),
+      continued: () => this.connected(),
+      loaded: streamDb => this.loaded(streamDb),
+      failed: (reason, retryMs) => (reason === null ? this.retry(retryMs) : this.fail(reason, retryMs)),
+      refused: reason => this.refused(reason),
+    })
+    this.resync.start()
   }
-
-  private readonly accepts = (primary: Lineage): boolean => !this.guard.objects(this.address, primary)
 
   private send(bytes: Uint8Array): void {
     this.transport?.send(bytes, 0, bytes.length)
@@ -264,11 +250,10 @@ export class PrimaryLink {
     this.connecting = null
     this.transport?.destroy()
     this.transport = null
-    this.handshake = null
     this.applier = null
-    const { client, sync } = this
-    this.sync = null
-    sync?.abandon()
+    const { client, resync } = this
+    this.resync = null
+    resync?.abandon()
     if (client === null) return
     this.client = null
     this.streamDb = client.db
@@ -297,107 +282,25 @@ export class PrimaryLink {
         this.stream(chunk, at, n)
         return false
       }
-      const { handshake, payload } = this
-      const bulk = Math.min(n - at, handshake?.bulkWanted ?? 0)
-      if (bulk > 0) {
-        this.react(handshake!.bulk(chunk, at, bulk))
-        at += bulk
-      } else at = payload === null ? this.takeLine(chunk, at, n) : this.takePayload(payload, chunk, at, n)
+      at = this.resync!.take(chunk, at, n)
     }
     return this.payload !== null
   }
 
-  /** Takes bytes up to the end of a line; returns the position after them. */
-  private takeLine(chunk: Uint8Array, at: number, n: number): number {
-    const next = this.lines.take(chunk, at, n)
-    const { line, overlong } = this.lines
-    if (overlong !== null) this.fail(`${ENDLESS_LINE} '${shown(overlong)}'`)
-    else if (line !== null && this.phase === 'transfer') this.payloadHeader(line)
-    else if (line !== null) this.react(this.handshake!.line(line))
-    return next
+  private refused(reason: string): void {
+    this.payloadRefused = true
+    this.fail(reason, this.resyncPace.next(this.wiring.now(), RETRY.refused))
   }
 
-  private react(verdict: Verdict): void {
-    if ('replid' in verdict && !this.wiring.consensus.accepts(verdict.replid)) {
-      return this.fail(NOT_THE_LEADER, RETRY.first)
-    }
-    switch (verdict.is) {
-      case 'more':
-        if (verdict.send !== null) this.send(verdict.send)
-        return
-      case 'continue':
-        this.continueStream(verdict.replid)
-        return
-      case 'full':
-        if (this.failover) {
-          this.fail('Failover target answered PSYNC with a full resynchronization')
-          return
-        }
-        if (this.handshake!.described === null && this.guard.objectsToOffer(this.address, verdict)) {
-          this.retry(RETRY.offered)
-          return
-        }
-        this.phase = 'transfer'
-        this.sync = new IncomingSync(this.wiring, verdict, {
-          historyChanged: () => this.around.historyChanged(),
-          emptied: () => this.guard.restored(null, 0),
-        })
-        return
-      case 'held':
-        this.retry(RETRY.guarded)
-        return
-      case 'failed':
-        if (verdict.loading) this.guard.starting()
-        this.fail(verdict.reason, verdict.soon ? RETRY.first : RETRY.max)
-    }
-  }
-
-  // A payload -----------------------------------------------------------------------------------------------
-
-  private payloadHeader(line: string): void {
-    const framing = readFraming(line)
-    if (framing === null) return
-    if ('wrong' in framing) this.fail(framing.wrong, RETRY.max)
-    else this.sync!.open(framing)
-  }
-
-  private takePayload(payload: Payload, chunk: Uint8Array, at: number, n: number): number {
-    const next = payload.take(chunk, at, n)
-    if (payload.wrong !== null) {
-      this.payloadRefused = true
-      this.fail(payload.wrong, this.resyncs.next(this.wiring.now(), RETRY.refused))
-    } else if (payload.complete) this.finish(payload)
-    return next
-  }
-
-  private finish(payload: Payload): void {
+  private loaded(streamDb: number): void {
     const { gates, server } = this.wiring
-    const sync = this.sync!
-    this.sync = null
-    this.streamDb = sync.commit(payload)
+    this.streamDb = streamDb
     this.connected()
     gates.refresh()
     server.onReplaced('a full sync')
   }
 
   // The stream ----------------------------------------------------------------------------------------------
-
-  private continueStream(replid: string): void {
-    const { history, server } = this.wiring
-    const { replicationLog, logger } = server
-    if (!history.known) {
-      this.fail('Master continued a history we did not ask for', RETRY.max)
-      return
-    }
-    logger.notice('Successful partial resynchronization with master.')
-    if (replid !== '' && replid !== history.id) {
-      history.branch(replicationLog.end, replid)
-      logger.notice(`Master replication ID changed to ${replid}`)
-      this.around.historyChanged()
-    }
-    logger.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
-    this.connected()
-  }
 
   private connected(): void {
     const { gates, server } = this.wiring
@@ -413,7 +316,7 @@ export class PrimaryLink {
     client.db = this.streamDb
     client.parser.maxBulk = LOGGED_BULK_MAX
     this.client = client
-    this.handshake = null
+    this.resync = null
     this.connecting = null
     this.phase = 'connected'
     this.record.established(this.wiring.now())
@@ -449,7 +352,7 @@ export class PrimaryLink {
     if (!diverged && !this.waitsForDisk) return false
     const why = diverged ? `could not apply the command '${divergence.command}'` : 'cannot write to its disk'
     if (divergence.panics('primary')) throw new Error(`This replica ${why} (propagation-error-behavior)`)
-    if (diverged) this.retry(this.resyncs.next(this.wiring.now()))
+    if (diverged) this.retry(this.resyncPace.next(this.wiring.now()))
     else
       this.fail(`This replica ${why}, and stops following until it can (replica-ignore-disk-write-errors).`)
     return true

@@ -1,0 +1,169 @@
+/**
+ * What a replica does on a new connection until the stream begins: the handshake, and then a partial
+ * resynchronization, or a full one with its payload.
+ */
+import type { Lineage } from '../../shared/replication/lineage.ts'
+import { Handshake, shown, type Verdict } from './handshake.ts'
+import { IncomingSync } from './incoming-sync.ts'
+import { LineReader } from './line-reader.ts'
+import type { LineageGuard } from './lineage-guard.ts'
+import { ENDLESS_LINE, NOT_THE_LEADER } from './link-failures.ts'
+import { type Payload, readFraming } from './payload.ts'
+import { RETRY } from './retry.ts'
+import type { Wiring } from './wiring.ts'
+
+const LINE_MAX = 1024
+
+/** What a resynchronization reads from the link. */
+interface LinkFacts {
+  readonly address: string
+  readonly failover: boolean
+  readonly guard: LineageGuard
+}
+
+interface ResyncEvents {
+  send(bytes: Uint8Array): void
+  /** Our replicas must reconnect. */
+  historyChanged(): void
+  /** A payload follows. */
+  transfers(): void
+  /** The outcomes, after which it takes no more bytes. The stream follows `continued` and `loaded`. */
+  continued(): void
+  loaded(streamDb: number): void
+  /** The next attempt must wait at least `retryMs`. The lineage guard logs its own reasons: null. */
+  failed(reason: string | null, retryMs: number): void
+  /** We cannot load the payload. */
+  refused(reason: string): void
+}
+
+export class Resync {
+  private readonly wiring: Wiring
+  private readonly link: LinkFacts
+  private readonly events: ResyncEvents
+  private readonly handshake: Handshake
+  private readonly lines = new LineReader(LINE_MAX)
+  private sync: IncomingSync | null = null
+
+  constructor(wiring: Wiring, link: LinkFacts, events: ResyncEvents) {
+    const { server, history } = wiring
+    const { store, replicationLog, logger } = server
+    const { address, failover, guard } = link
+    this.wiring = wiring
+    this.link = link
+    this.events = events
+    const accepts = (primary: Lineage): boolean => !guard.objects(address, primary)
+    const options = {
+      user: store.text('masteruser'),
+      password: store.text('masterauth'),
+      announceIp: store.text('replica-announce-ip'),
+      port: wiring.ownPort(),
+      replid: history.known ? history.id : '?',
+      offset: history.known ? replicationLog.end + 1 : -1,
+      failover,
+      accepts: !failover && guard.watches(address) ? accepts : null,
+    }
+    this.handshake = new Handshake(options, logger)
+  }
+
+  get payload(): Payload | null {
+    return this.sync?.payload ?? null
+  }
+
+  start(): void {
+    this.events.send(this.handshake.start())
+  }
+
+  /** Takes some of `chunk[at, n)`; returns the position after them. */
+  take(chunk: Uint8Array, at: number, n: number): number {
+    const { handshake, payload } = this
+    const bulk = Math.min(n - at, handshake.bulkWanted)
+    if (bulk > 0) {
+      this.react(handshake.bulk(chunk, at, bulk))
+      return at + bulk
+    }
+    return payload === null ? this.takeLine(chunk, at, n) : this.takePayload(payload, chunk, at, n)
+  }
+
+  /** The connection has ended: frees what was built of the new data. */
+  abandon(): void {
+    const { sync } = this
+    this.sync = null
+    sync?.abandon()
+  }
+
+  private takeLine(chunk: Uint8Array, at: number, n: number): number {
+    const next = this.lines.take(chunk, at, n)
+    const { line, overlong } = this.lines
+    if (overlong !== null) this.events.failed(`${ENDLESS_LINE} '${shown(overlong)}'`, 0)
+    else if (line !== null && this.sync !== null) this.payloadHeader(this.sync, line)
+    else if (line !== null) this.react(this.handshake.line(line))
+    return next
+  }
+
+  private react(verdict: Verdict): void {
+    const { events } = this
+    if ('replid' in verdict && !this.wiring.consensus.accepts(verdict.replid)) {
+      return events.failed(NOT_THE_LEADER, RETRY.first)
+    }
+    switch (verdict.is) {
+      case 'more':
+        if (verdict.send !== null) events.send(verdict.send)
+        return
+      case 'continue':
+        return this.continueStream(verdict.replid)
+      case 'full':
+        return this.awaitPayload(verdict)
+      case 'held':
+        return events.failed(null, RETRY.guarded)
+      case 'failed':
+        if (verdict.loading) this.link.guard.starting()
+        events.failed(verdict.reason, verdict.soon ? RETRY.first : RETRY.max)
+    }
+  }
+
+  private continueStream(replid: string): void {
+    const { history, server } = this.wiring
+    const { replicationLog, logger } = server
+    if (!history.known) return this.events.failed('Master continued a history we did not ask for', RETRY.max)
+    logger.notice('Successful partial resynchronization with master.')
+    if (replid !== '' && replid !== history.id) {
+      history.branch(replicationLog.end, replid)
+      logger.notice(`Master replication ID changed to ${replid}`)
+      this.events.historyChanged()
+    }
+    logger.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
+    this.events.continued()
+  }
+
+  private awaitPayload(offer: { replid: string; offset: number }): void {
+    const { events } = this
+    const { address, failover, guard } = this.link
+    if (failover) return events.failed('Failover target answered PSYNC with a full resynchronization', 0)
+    if (this.handshake.described === null && guard.objectsToOffer(address, offer)) {
+      return events.failed(null, RETRY.offered)
+    }
+    events.transfers()
+    this.sync = new IncomingSync(this.wiring, offer, {
+      historyChanged: () => events.historyChanged(),
+      emptied: () => guard.restored(null, 0),
+    })
+  }
+
+  private payloadHeader(sync: IncomingSync, line: string): void {
+    const framing = readFraming(line)
+    if (framing === null) return
+    if ('wrong' in framing) this.events.failed(framing.wrong, RETRY.max)
+    else sync.open(framing)
+  }
+
+  private takePayload(payload: Payload, chunk: Uint8Array, at: number, n: number): number {
+    const next = payload.take(chunk, at, n)
+    if (payload.wrong !== null) this.events.refused(payload.wrong)
+    else if (payload.complete) {
+      const sync = this.sync!
+      this.sync = null
+      this.events.loaded(sync.commit(payload))
+    }
+    return next
+  }
+}
