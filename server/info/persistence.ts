@@ -115,34 +115,35 @@ const AOF: Fields = [
   ),
   field(
     'aof_rewrite_scheduled',
-    ofPersistence(({ aof }) => aof.scheduled),
+    ofPersistence(({ aof }) => aof.rewriter.scheduled),
     gauge('redis_aof_rewrite_scheduled', '1 while a rewrite waits for a snapshot to end.'),
   ),
   field(
     'aof_last_rewrite_time_sec',
-    ofPersistence(({ aof }) => aof.history.lastSeconds),
+    ofPersistence(({ aof }) => aof.rewriter.history.lastSeconds),
     gauge('redis_aof_last_rewrite_duration_sec', 'Duration of the last rewrite, seconds; -1: none.'),
   ),
   field(
     'aof_current_rewrite_time_sec',
-    ofPersistence(({ aof: { rewriting } }, { server }) => {
-      if (rewriting === null) return -1
-      return Math.max(0, Math.floor((server.keyspace.state.now - rewriting.startedAt) / 1000))
+    ofPersistence(({ aof }, { server }) => {
+      const { running } = aof.rewriter
+      if (running === null) return -1
+      return Math.max(0, Math.floor((server.keyspace.state.now - running.startedAt) / 1000))
     }),
     gauge('redis_aof_current_rewrite_duration_sec', 'Duration of the running rewrite so far; -1: none.'),
   ),
   status(
     'aof_last_bgrewrite_status',
-    ofPersistence(({ aof }) => aof.history.lastOk),
+    ofPersistence(({ aof }) => aof.rewriter.history.lastOk),
     gauge('redis_aof_last_bgrewrite_status', '1 when the last rewrite succeeded.'),
   ),
   field(
     'aof_rewrites',
-    ofPersistence(({ aof }) => aof.history.begun),
+    ofPersistence(({ aof }) => aof.rewriter.history.begun),
   ),
   field(
     'aof_rewrites_consecutive_failures',
-    ofPersistence(({ aof }) => aof.history.consecutiveFailures),
+    ofPersistence(({ aof }) => aof.rewriter.history.consecutiveFailures),
   ),
   status(
     'aof_last_write_status',
@@ -173,7 +174,7 @@ const AOF_SIZES: Fields = [
   ),
   field(
     'aof_pending_rewrite',
-    written(aof => aof.scheduled && aof.rewriting === null),
+    written(aof => aof.rewriter.scheduled && aof.rewriter.running === null),
     gauge('redis_aof_pending_rewrite', '1 while a rewrite is to begin.'),
   ),
   field(

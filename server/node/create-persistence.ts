@@ -50,7 +50,7 @@ export function createPersistence(
     appendDisk: disks.appends,
     streamDb: () => (replication.isReplica() ? replication.streamDb() : server.replicationLog.selected),
     origin: () => replication.origin,
-    wake: background.add({ slice: us => aof.slice(us) }),
+    wake: background.add({ slice: us => aof.rewriter.slice(us) }),
     progressed: () => replication.wake(),
     changed,
   })

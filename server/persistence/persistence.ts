@@ -74,7 +74,7 @@ export class Persistence {
     this.expiredKeys = 0
     server.onResetStats.push(() => {
       this.saver.saves = 0
-      aof.history.begun = 0
+      aof.rewriter.history.begun = 0
     })
     this.savedWhenReplaced = -1
     server.onEmptying = why => this.saver.cancel(why)
@@ -96,7 +96,7 @@ export class Persistence {
     const copied = this.parts.copiedBytes()
     const runs = {
       saving: saver.running,
-      rewriting: aof.rewriting !== null,
+      rewriting: aof.rewriter.running !== null,
       // The worker may still have copies when the walk has ended.
       snapshot: keyspace.snapshotRunning || copied > 0,
     }

@@ -11,7 +11,7 @@ export const bgrewriteaof = command<NodeContext>({
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'no_async_loading'],
   run({ inTransaction, reply, node }) {
-    const answer = node.persistence.aof.ask(inTransaction)
+    const answer = node.persistence.aof.rewriter.ask(inTransaction)
     if (answer === 'running') {
       reply.error('ERR Background append only file rewriting already in progress')
     } else if (answer === 'refused') {

@@ -28,7 +28,7 @@ export function finalSave(
     if (abandoned()) return true
     process.reportStatus('Saving the final RDB snapshot')
     if (server.keyspace.snapshotRunning) {
-      aof.abortRewrite()
+      aof.rewriter.abort()
       replication.primary.dropAll()
     }
     return persistence.saveFinally() || !wanted

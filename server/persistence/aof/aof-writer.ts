@@ -17,19 +17,17 @@
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
-import { Annotations } from './annotations.ts'
+import { AofCursor, type FileMark } from './aof-cursor.ts'
 import { type AppendFile, SUPERSEDED } from './append-disk.ts'
 import { divergedLine } from './place-line.ts'
 import type { Segment } from './segment.ts'
+import { WriteFailures } from './write-failures.ts'
 
 /** The most bytes of one write. */
 const PIECE = 256 * 1024
 /** The most bytes of a turn that are written at once; other threads write larger amounts. */
 const AT_ONCE_MAX = 1024 * 1024
-const RETRY_MS = 1000
 const SYNC_MS = 1000
-/** How often the same problem is logged, ms. */
-const COMPLAIN_MS = 30_000
 
 /** A request to make everything before a log offset durable. */
 interface Flush {
@@ -39,58 +37,42 @@ interface Flush {
   readonly done: (error: string | null) => void
 }
 
-/** What is durable of the current file: bytes and annotations; and what had to be written next. */
-interface SyncedPart {
-  readonly size: number
-  readonly taken: number
-  readonly lead: Uint8Array
-}
-
 interface WriterEvents {
   /** Something was written or synced, or failed. */
   progress(): void
   /** Whether syncs must currently be omitted (`no-appendfsync-on-rewrite`). */
   syncsPaused(): boolean
   /** Address of the primary that the log comes from, or null. */
-  origin(): string | null
+  readonly origin: () => string | null
 }
 
 export class AofWriter implements LogReader {
   /** The log must keep everything from this offset on; what is before it stays in the file. */
   offset: number
-  /** Everything before these log offsets is written, and durable. */
-  written: number
+  /** Everything before this log offset is durable. */
   durable: number
-  /** The errors of the last write and the last sync; null after a success. */
-  private writeError: string | null
-  private syncError: string | null
   /** Bytes before `written` may be lost although their sync succeeded. */
   suspect: boolean
   /** Number of syncs that were due while another was under way. */
   delayed: number
-  /** Size of the current file in bytes, and of earlier ones. */
-  size: number
+  /** Size of the earlier files, in bytes. */
   sizeBefore: number
   private readonly server: Server
   private readonly replicationLog: CommandLog
   private readonly events: WriterEvents
   private segment: Segment
   private next: Segment | null
-  private readonly annotations: Annotations
+  private readonly cursor: AofCursor
+  private readonly failures: WriteFailures
   /** The file that ends with the line of a diverged replica. */
   private marked: Segment | null = null
-  /** The end of the log when it was last examined, between two commands. */
-  private seen: number
-  /** Must be written before the log's next byte: a header, an annotation. */
-  private lead: Uint8Array
-  private synced: SyncedPart
+  /** The end of what is durable of the current file. */
+  private synced: FileMark
   private writing: boolean
   private syncing: boolean
   /** After a failed sync, until the file is cut back to what is durable. */
   private rewinding = false
   private syncedAt: number
-  private retryAt: number
-  private complainedAt: number
   /** End of the group that is being written, if each group is synced. */
   private target: number
   private flushing: Flush | null
@@ -99,38 +81,40 @@ export class AofWriter implements LogReader {
   constructor(server: Server, events: WriterEvents, segment: Segment) {
     const { replicationLog } = server
     this.offset = segment.at
-    this.written = segment.at
     this.durable = segment.at
-    this.writeError = null
-    this.syncError = null
     this.suspect = false
     this.delayed = 0
-    this.size = segment.size
     this.sizeBefore = 0
     this.server = server
     this.replicationLog = replicationLog
     this.events = events
     this.segment = segment
     this.next = null
-    this.annotations = new Annotations()
-    this.seen = segment.at
-    this.lead = segment.header
-    this.synced = syncedPart(segment, 0)
+    this.cursor = new AofCursor(server, events.origin, segment)
+    this.failures = new WriteFailures(server)
+    this.synced = this.cursor.firstMark(segment)
     this.writing = false
     this.syncing = false
     this.syncedAt = server.keyspace.state.now
-    this.retryAt = 0
-    this.complainedAt = Number.NEGATIVE_INFINITY
     this.target = segment.at
     this.flushing = null
     this.gone = false
     replicationLog.addReader(this)
-    replicationLog.differences = this.annotations
+  }
+
+  /** Everything before this log offset is written. */
+  get written(): number {
+    return this.cursor.written
+  }
+
+  /** Size of the current file in bytes. */
+  get size(): number {
+    return this.cursor.size
   }
 
   /** Why writes currently fail, or null. */
   get error(): string | null {
-    return this.writeError ?? this.syncError
+    return this.failures.error
   }
 
   /** Number of unwritten bytes. */
@@ -155,7 +139,7 @@ export class AofWriter implements LogReader {
 
   /** A new file's first lines count too: they have the offset of its base. */
   private get isUnsynced(): boolean {
-    return this.durable < this.written || this.synced.size < this.size || this.syncError !== null
+    return this.durable < this.written || this.synced.size < this.size || this.failures.sync !== null
   }
 
   private get always(): boolean {
@@ -171,7 +155,7 @@ export class AofWriter implements LogReader {
   /** Writes everything logged so far and makes it durable; calls `done` then, or after a failure. */
   flush(done: (error: string | null) => void): void {
     this.flushing = { at: this.replicationLog.committed, ends: false, done }
-    this.retryAt = 0
+    this.failures.retryAtOnce()
     this.work()
   }
 
@@ -179,7 +163,7 @@ export class AofWriter implements LogReader {
   finish(done: () => void): void {
     this.flushing?.done(SUPERSEDED)
     this.flushing = { at: this.replicationLog.end, ends: true, done }
-    this.retryAt = 0
+    this.failures.retryAtOnce()
     this.work()
   }
 
@@ -198,7 +182,7 @@ export class AofWriter implements LogReader {
     const { now } = this.server.keyspace.state
     const due = this.server.settings.appendfsync === 'everysec' && this.durable < this.written
     // Only a sync that succeeds ends the error of one that failed, also with `no`.
-    if ((due || (this.syncError !== null && !this.always)) && !this.rewinding) {
+    if ((due || (this.failures.sync !== null && !this.always)) && !this.rewinding) {
       if (now - this.syncedAt >= SYNC_MS || now < this.syncedAt) {
         this.syncedAt = now
         if (this.syncing) this.delayed++
@@ -213,21 +197,19 @@ export class AofWriter implements LogReader {
    * responded.
    */
   work(): void {
-    const { now } = this.server.keyspace.state
-    this.annotate(now)
+    this.cursor.annotate()
     this.markDivergence()
     if (this.writing || this.gone) return
-    if (this.error !== null && now < this.retryAt && this.retryAt - now <= RETRY_MS) return
+    if (this.failures.delays(this.server.keyspace.state.now)) return
     if (this.rewinding) return this.unsynced()
     const trouble = this.error
     this.writeNow()
     if (this.writing || this.error !== trouble) return
     const limit = this.limit()
-    if (this.lead.length > 0 && limit > this.written) this.writeLead()
+    if (this.cursor.hasLead && limit > this.written) this.writeLead(limit)
     else if (this.flushing !== null && this.written >= this.flushing.at) this.settle()
     else if (this.always) this.workInGroups(limit)
-    else if (this.written < limit)
-      this.write(this.replicationLog.read(this.written, limit - this.written), true)
+    else if (this.written < limit) this.write(limit)
     else this.settle()
   }
 
@@ -241,7 +223,7 @@ export class AofWriter implements LogReader {
     this.writeAtOnce()
     if (this.writing || this.syncing || this.gone || this.turning || this.waiting > 0) return false
     const written = this.segment.file.writeWholeNow(line)
-    if (written) this.size += line.length
+    if (written) this.cursor.size += line.length
     return written
   }
 
@@ -252,25 +234,22 @@ export class AofWriter implements LogReader {
   }
 
   private writeAtOnce(): void {
-    this.annotate(this.server.keyspace.state.now)
+    this.cursor.annotate()
     if (this.writing || this.syncing || this.gone || this.error !== null) return
     const { file } = this.segment
     const { clock, observe } = this.server.parts
     const start = this.written
     let left = AT_ONCE_MAX
     for (let limit = this.limit(); this.written < limit && left > 0; limit = this.limit()) {
-      const counts = this.lead.length === 0
-      const bytes = counts
-        ? this.replicationLog.read(this.written, Math.min(limit - this.written, left))
-        : this.lead
+      const bytes = this.cursor.peek(Math.min(limit, this.written + left))
       const before = clock.monotonicUs()
       const result = file.writeNow(bytes)
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
       const written = typeof result === 'number' ? result : 0
       if (written < bytes.length) {
-        return this.cutOff(written, bytes.length, counts, typeof result === 'string' ? result : null)
+        return this.cutOff(written, bytes.length, typeof result === 'string' ? result : null)
       }
-      this.accept(written, counts)
+      this.accept(written)
       left -= written
     }
     if (this.written > start) this.events.progress()
@@ -279,47 +258,19 @@ export class AofWriter implements LogReader {
   /** How far the current file may be written, as a log offset. */
   private limit(): number {
     const end = this.flushing?.ends ? this.flushing.at : this.replicationLog.committed
-    const limit = Math.min(end, this.next?.at ?? end)
-    return limit > this.written ? this.takeAnnotation(limit) : limit
-  }
-
-  /** Notes that everything logged since the last call was logged now. */
-  private annotate(now: number): void {
-    const { annotations, seen } = this
-    const end = this.replicationLog.committed
-    if (end === seen) return
-    if (this.server.settings.aofTimestampEnabled) annotations.add(seen, now)
-    annotations.comesFrom(seen, this.events.origin())
-    if (this.replicationLog.replicated) annotations.replicated(seen)
-    annotations.differBefore(end)
-    this.seen = end
-  }
-
-  /**
-   * If an annotation belongs before the log's next byte, it is written first; otherwise returns the offset of
-   * the next annotation, at most `limit`.
-   */
-  private takeAnnotation(limit: number): number {
-    const { annotations, lead, segment } = this
-    if (annotations.at > this.written) return Math.min(limit, annotations.at)
-    // The annotation precedes a header, unless part of that has already been written.
-    if (lead.length > 0 && lead !== segment.header) return limit
-    const { line, end = this.written } = annotations.take()
-    this.lead = Buffer.concat([line, lead])
-    this.written = end
-    return limit
+    return this.cursor.limit(Math.min(end, this.next?.at ?? end))
   }
 
   /** Nothing is added to a group while it is synced, so that a failed sync is known to affect all of it. */
-  private writeLead(): void {
-    if (!this.always || !this.syncing) this.write(this.lead, false)
+  private writeLead(limit: number): void {
+    if (!this.always || !this.syncing) this.write(limit)
   }
 
   private workInGroups(limit: number): void {
     if (this.syncing) return
     if (this.durable === this.written || this.events.syncsPaused()) this.target = limit
     const upTo = Math.min(this.target, limit)
-    if (this.written < upTo) this.write(this.replicationLog.read(this.written, upTo - this.written), true)
+    if (this.written < upTo) this.write(upTo)
     else if (this.isUnsynced && !this.events.syncsPaused()) this.sync()
     else this.settle()
   }
@@ -342,8 +293,8 @@ export class AofWriter implements LogReader {
       this.writing = false
       if (this.gone) return
       if (error === null) return this.turned(next)
-      const isNew = this.writeError === null
-      this.writeError = error
+      const isNew = this.failures.write === null
+      this.failures.write = error
       this.failed(`Error trying to write the AOF manifest: ${error}`, isNew)
     })
   }
@@ -353,10 +304,9 @@ export class AofWriter implements LogReader {
     this.sizeBefore += this.size
     this.segment = next
     this.next = null
-    this.size = next.size
-    this.lead = next.header
-    this.synced = syncedPart(next, this.annotations.taken)
-    this.recovered(null, this.syncError)
+    this.cursor.enter(next)
+    this.synced = this.cursor.firstMark(next)
+    this.recovered(null, this.failures.sync)
   }
 
   private endFlush(error: string | null): void {
@@ -366,7 +316,9 @@ export class AofWriter implements LogReader {
     flushing?.done(error)
   }
 
-  private write(bytes: Uint8Array, counts: boolean): void {
+  /** Has another thread write the next bytes before that log offset. */
+  private write(limit: number): void {
+    const bytes = this.cursor.peek(limit)
     this.writing = true
     const { clock, observe } = this.server.parts
     const piece = bytes.length > PIECE ? bytes.subarray(0, PIECE) : bytes
@@ -375,18 +327,16 @@ export class AofWriter implements LogReader {
       this.writing = false
       if (this.gone) return
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
-      if (written < piece.length) this.cutOff(written, piece.length, counts, error)
+      if (written < piece.length) this.cutOff(written, piece.length, error)
       else {
-        this.accept(written, counts)
-        this.recovered(null, this.syncError)
+        this.accept(written)
+        this.recovered(null, this.failures.sync)
       }
     })
   }
 
-  private accept(bytes: number, counts: boolean): void {
-    this.size += bytes
-    if (counts) this.written += bytes
-    else this.lead = this.lead.subarray(bytes)
+  private accept(bytes: number): void {
+    this.cursor.advance(bytes)
     this.keepFrom()
   }
 
@@ -394,13 +344,13 @@ export class AofWriter implements LogReader {
   private keepFrom(): void {
     const rewinds = this.always && !this.events.syncsPaused()
     this.offset = Math.max(this.offset, rewinds ? this.durable : this.written)
-    this.annotations.drop(this.offset)
+    this.cursor.forget(this.offset)
   }
 
   /** After a success: what remains wrong. */
   private recovered(writeError: string | null, syncError: string | null): void {
-    this.writeError = writeError
-    this.syncError = syncError
+    this.failures.write = writeError
+    this.failures.sync = syncError
     this.keepFrom()
     this.events.progress()
     this.work()
@@ -408,20 +358,15 @@ export class AofWriter implements LogReader {
 
   /** After a failure: logs it and schedules another attempt. */
   private failed(complaint: string, isNew: boolean): void {
-    const { now } = this.server.keyspace.state
-    if (isNew || now - this.complainedAt >= COMPLAIN_MS) {
-      this.complainedAt = now
-      this.server.logger.warning(complaint)
-    }
-    this.retryAt = now + RETRY_MS
+    this.failures.report(complaint, isNew)
     this.events.progress()
     if (this.flushing !== null) this.endFlush(this.error)
   }
 
   /** After a partial write: cuts off the incomplete part. */
-  private cutOff(written: number, expected: number, counts: boolean, error: string | null): void {
-    const isNew = this.writeError === null
-    this.writeError = error ?? FULL
+  private cutOff(written: number, expected: number, error: string | null): void {
+    const isNew = this.failures.write === null
+    this.failures.write = error ?? FULL
     const complaint =
       error !== null
         ? `Error writing to the AOF file: ${error}`
@@ -439,7 +384,7 @@ export class AofWriter implements LogReader {
       if (refusal !== null) {
         this.server.logger.warning(`Could not remove a short write from the append only file: ${refusal}`)
         // So the part remains, and the rest will follow it.
-        this.accept(written, counts)
+        this.accept(written)
       }
       this.failed(complaint, isNew)
     })
@@ -448,8 +393,8 @@ export class AofWriter implements LogReader {
   private sync(): void {
     this.syncing = true
     const { clock, observe } = this.server.parts
-    const { size, written, lead } = this
-    const { taken } = this.annotations
+    const { written } = this
+    const mark = this.cursor.mark()
     this.syncedAt = this.server.keyspace.state.now
     const before = clock.monotonicUs()
     this.segment.file.sync(error => {
@@ -457,16 +402,16 @@ export class AofWriter implements LogReader {
       if (this.gone) return
       observe.fsync((clock.monotonicUs() - before) / 1e6)
       if (error !== null) {
-        const isNew = this.syncError === null
-        this.syncError = error
+        const isNew = this.failures.sync === null
+        this.failures.sync = error
         this.unsynced()
         this.failed(`Fail to fsync the AOF file: ${error}`, isNew)
         return
       }
       assert(written >= this.durable, 'what is synced stays synced')
       this.durable = written
-      this.synced = { size, taken, lead }
-      this.recovered(this.writeError, null)
+      this.synced = mark
+      this.recovered(this.failures.write, null)
     })
   }
 
@@ -475,7 +420,7 @@ export class AofWriter implements LogReader {
     this.rewinding = !this.writing && this.offset <= this.durable
     this.suspect ||= !this.rewinding
     if (!this.rewinding) return
-    this.written = this.durable
+    this.cursor.written = this.durable
     this.target = this.durable
     this.writing = true
     this.segment.file.truncate(this.synced.size, refusal => {
@@ -483,17 +428,10 @@ export class AofWriter implements LogReader {
       if (this.gone) return
       if (refusal !== null) return this.failed(`Fail to fsync the AOF file: ${refusal}`, false)
       this.rewinding = false
-      this.size = this.synced.size
-      this.annotations.rewind(this.synced.taken)
-      this.lead = this.synced.lead
+      this.cursor.rewind(this.synced)
       if (this.flushing !== null) this.work()
     })
   }
-}
-
-function syncedPart({ size, unsynced, header }: Segment, taken: number): SyncedPart {
-  const lead = unsynced.length === 0 ? header : Buffer.concat([unsynced, header])
-  return { size: size - unsynced.length, taken, lead }
 }
 
 const FULL = 'No space left on device'

@@ -1,23 +1,22 @@
-/** The append only file as a whole: whether it is on, its files, its writer, its rewrites. */
+/** The append only file as a whole: whether it is on, its files, its writer, its rewriter. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { Server } from '../../engine/server.ts'
-import { SLICE_US } from '../../engine/slices.ts'
 import type { LogFile } from '../../log/confirmation.ts'
 import type { Disk } from '../disk.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { AofFiles } from './aof-files.ts'
 import { type AofPosition, positionOf } from './aof-reload.ts'
-import { AofRewrite, type RewriteKind, type RewriteParts } from './aof-rewrite.ts'
+import type { RewriteKind } from './aof-rewrite.ts'
+import { AofRewriter, type AofState, type RewriterParts, type Rewritten } from './aof-rewriter.ts'
 import { AofWriter } from './aof-writer.ts'
 import type { Opened } from './append-disk.ts'
 import { FlushDelay } from './flush-delay.ts'
 import { type Manifest, withIncremental } from './manifest.ts'
 import { placeLine } from './place-line.ts'
-import { RewriteHistory } from './rewrite-history.ts'
 import { continuing, type Segment } from './segment.ts'
 
 /** `disk` writes bases. */
-interface AofParts extends Omit<RewriteParts, 'server' | 'files' | 'mayWalk'> {
+interface AofParts extends RewriterParts {
   /** Writes manifests, which must not wait for a base. */
   readonly manifests: Disk
   /** More data is durable, or none is any more. */
@@ -33,22 +32,16 @@ interface AofSizes {
   readonly last: number
 }
 
-/** `starting`: switched on, but its first base is incomplete; the files on disk contain older data. */
-type AofState = 'off' | 'starting' | 'on'
-
-export class Aof implements LogFile {
+export class Aof implements LogFile, Rewritten {
   state: AofState
-  /** Whether a rewrite must begin as soon as possible. */
-  scheduled: boolean
   readonly flushDelay: FlushDelay
-  readonly history: RewriteHistory
   readonly files: AofFiles
+  readonly rewriter: AofRewriter
   private readonly server: Server
   private readonly parts: AofParts
   private writer: AofWriter | null
   /** Writers that have not finished, although the file was switched off. */
   private readonly retiring: Set<AofWriter>
-  private rewrite: AofRewrite | null
   /** Bytes of parts without a writer, and of all parts after the last rewrite. */
   private settled: number
   private sizeAtRewrite: number
@@ -60,17 +53,15 @@ export class Aof implements LogFile {
 
   constructor(server: Server, parts: AofParts) {
     this.state = 'off'
-    this.scheduled = false
     this.flushDelay = new FlushDelay(server)
-    this.history = new RewriteHistory()
     this.files = new AofFiles(server, parts.manifests, parts.appendDisk, () => {
-      if (this.scheduled) parts.wake()
+      if (this.rewriter.scheduled) parts.wake()
     })
+    this.rewriter = new AofRewriter(server, parts, this)
     this.server = server
     this.parts = parts
     this.writer = null
     this.retiring = new Set()
-    this.rewrite = null
     this.settled = 0
     this.sizeAtRewrite = 0
     this.delayedBefore = 0
@@ -85,10 +76,6 @@ export class Aof implements LogFile {
   }
 
   // Facts ---------------------------------------------------------------------------------------------------
-
-  get rewriting(): AofRewrite | null {
-    return this.rewrite
-  }
 
   /** Whether the file was created when the server started, before any client could change the data. */
   get atStart(): boolean {
@@ -148,12 +135,12 @@ export class Aof implements LogFile {
 
   /** Whether INFO reports a rewrite in progress: files are being created, renamed or removed. */
   get inRewrite(): boolean {
-    return this.rewrite !== null || this.files.busy
+    return this.rewriter.running !== null || this.files.busy
   }
 
   /** Whether the set of files is stable, apart from appends to the last one. */
   get isSettled(): boolean {
-    return !this.inRewrite && !this.writer?.turning && this.retiring.size === 0
+    return this.rewriter.running === null && !this.isNaming
   }
 
   /** The current extent of the files, which must be stable; or why they cannot be loaded. */
@@ -174,7 +161,7 @@ export class Aof implements LogFile {
     if (manifest.base === null && manifest.incremental.length === 0) {
       this.onStarted = done
       this.state = 'starting'
-      this.begin()
+      this.rewriter.begin()
       return
     }
     const refusal = files.number()
@@ -205,7 +192,7 @@ export class Aof implements LogFile {
         logger.warning(`Fail to fsync the AOF file: ${failure}. It is made anew.`)
         file.close()
         this.state = 'starting'
-        this.scheduled = true
+        this.rewriter.scheduled = true
         done(null)
       })
     }
@@ -229,18 +216,18 @@ export class Aof implements LogFile {
 
   private switchOn(): void {
     this.state = 'starting'
-    this.scheduled = true
+    this.rewriter.scheduled = true
     // At once if possible: a client that polls INFO for the end must not find that the rewrite has not begun.
-    this.begin()
+    this.rewriter.begin()
     this.parts.wake()
   }
 
   private stop(): void {
     const { writer } = this
-    this.abortRewrite()
+    this.rewriter.abort()
     this.files.dropPrepared()
     this.state = 'off'
-    this.scheduled = false
+    this.rewriter.scheduled = false
     this.letGoOf(writer)
     // Everything logged so far is still written.
     if (writer === null) this.files.leave()
@@ -270,12 +257,12 @@ export class Aof implements LogFile {
     this.retiring.clear()
     if (this.state === 'off') return
     const { writer } = this
-    this.abortRewrite()
+    this.rewriter.abort()
     this.letGoOf(writer)
     writer?.abandon()
     this.state = 'starting'
-    this.scheduled = true
-    this.history.mayRetry()
+    this.rewriter.scheduled = true
+    this.rewriter.history.mayRetry()
     this.tell()
     this.parts.wake()
   }
@@ -325,136 +312,46 @@ export class Aof implements LogFile {
     this.writer?.work()
   }
 
-  /** Works on a rewrite; true when there is more to do at once, not when it waits for the disk. */
-  slice(budgetUs = SLICE_US): boolean {
-    if (this.scheduled) this.begin()
-    return this.rewrite?.slice(budgetUs) ?? false
-  }
-
   /** Called a few times a second. */
   tick(): void {
-    const { writer } = this
+    const { rewriter, writer } = this
     writer?.tick()
     this.tell()
     this.server.confirmation.tick(this.server.keyspace.state.now)
-    if (this.suspect && this.rewrite === null && writer?.error === null) this.scheduled = true
-    if (!this.scheduled && this.state === 'on' && writer?.file.isRemoved() && this.mayBegin()) {
+    if (this.suspect && rewriter.running === null && writer?.error === null) rewriter.scheduled = true
+    if (!rewriter.scheduled && this.state === 'on' && writer?.file.isRemoved() && rewriter.mayBegin()) {
       this.server.logger.warning(
         `The append only file in ${this.files.directory.path} was removed while it was written to: ` +
           'it is made anew',
       )
-      this.scheduled = true
+      rewriter.scheduled = true
     }
-    if (this.scheduled || this.hasGrown()) this.begin()
-    if (this.rewrite !== null) this.parts.wake()
+    rewriter.tick()
   }
 
-  private hasGrown(): boolean {
-    const { store, logger } = this.server
-    const percentage = store.number('auto-aof-rewrite-percentage')
-    if (this.state !== 'on' || percentage === 0 || !this.mayBegin()) return false
-    if (this.size <= store.number('auto-aof-rewrite-min-size')) return false
-    const base = Math.max(1, this.sizeAtRewrite)
-    const growth = Math.floor((this.size * 100) / base) - 100
-    if (growth < percentage) return false
-    logger.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)
-    return true
+  // For the rewriter ----------------------------------------------------------------------------------------
+
+  /** A rewrite must wait then: only one manifest may be written at a time. */
+  get isNaming(): boolean {
+    return this.files.busy || this.writer?.turning === true || this.retiring.size > 0
   }
 
-  private mayBegin(): boolean {
-    const { keyspace, logger, shuttingDown } = this.server
-    // Only one manifest may be written at a time.
-    const naming = this.files.busy || this.writer?.turning || this.retiring.size > 0
-    if (this.rewrite !== null || naming || !this.mayWalk()) return false
-    const urgency = shuttingDown ? 'shutdown' : this.state === 'starting' ? 'no file' : null
-    return this.history.limit(keyspace.state.now, logger, urgency)
-  }
-
-  /** At start the data is complete, although clients still get LOADING errors. */
-  private mayWalk(): boolean {
-    const { keyspace, loading, shuttingDown } = this.server
-    // A shutdown waits for the first base, so that rewrite may still begin.
-    const ending = shuttingDown && this.state !== 'starting'
-    return !keyspace.snapshotRunning && !ending && (!loading || this.onStarted !== null)
-  }
-
-  // Rewriting -----------------------------------------------------------------------------------------------
-
-  /** BGREWRITEAOF; returns the outcome. */
-  ask(inTransaction: boolean): 'started' | 'scheduled' | 'running' | 'refused' {
-    if (this.rewrite !== null) return 'running'
-    this.history.mayRetry()
-    this.scheduled = true
-    if (inTransaction || this.server.keyspace.snapshotRunning) return 'scheduled'
-    if (!this.begin(true)) return 'refused'
-    return this.scheduled ? 'scheduled' : 'started'
-  }
-
-  /**
-   * Begins a rewrite when possible; false when it is refused at once. `asked`: a client wants to know whether
-   * the incremental file can be created.
-   */
-  private begin(asked = false): boolean {
-    const { server, parts, files } = this
-    if (!this.mayBegin()) return true
-    this.scheduled = false
+  rewriteBegins(): void {
     this.repairing = this.suspect
     if (this.writer !== null) this.writer.suspect = false
-    const kind = this.kind()
-    if (kind === 'alone') files.forget()
-    if (files.directory.left !== null) files.move()
-    const mayWalk = (): boolean => this.mayWalk()
-    if (kind !== 'start') this.history.began()
-    const refusal = asked && kind === 'usual' ? files.prepare() : files.number()
-    if (refusal !== null) {
-      server.logger.warning(refusal)
-      this.ended(kind, server.keyspace.state.now, 0, refusal)
-      return false
-    }
-    this.rewrite = new AofRewrite(
-      { ...parts, files, mayWalk, server },
-      {
-        began: segment => {
-          if (this.writer === null) {
-            // Nothing was logged before, or not for this file: the first write must select its database.
-            if (segment.header.length === 0) server.replicationLog.selected = -1
-            this.startWriter(segment)
-          } else this.writer.switchTo(segment)
-        },
-        ended: (bytes, error) => this.ended(kind, this.rewrite!.startedAt, bytes, error),
-      },
-      files.manifest,
-      kind,
-    )
-    return true
   }
 
-  private kind(): RewriteKind {
-    if (this.state === 'on') return this.files.moves ? 'moved' : 'usual'
-    if (this.state === 'off') return 'alone'
-    return this.onStarted === null ? 'initial' : 'start'
+  continueIn(segment: Segment): void {
+    if (this.writer !== null) return this.writer.switchTo(segment)
+    // Nothing was logged before, or not for this file: the first write must select its database.
+    if (segment.header.length === 0) this.server.replicationLog.selected = -1
+    this.startWriter(segment)
   }
 
-  /** Cancels the running rewrite. */
-  abortRewrite(): void {
-    if (this.rewrite === null) return
-    this.server.logger.notice('Background AOF rewrite cancelled')
-    this.rewrite.stop()
-    this.rewrite = null
-  }
-
-  private ended(kind: RewriteKind, startedAt: number, bytes: number, error: string | null): void {
-    const { logger, keyspace } = this.server
-    const ok = error === null
-    this.rewrite = null
-    if (kind !== 'start') {
-      this.history.ended(startedAt, keyspace.state.now, ok)
-      if (ok) logger.notice('Background AOF rewrite terminated with success')
-      else logger.warning('Background AOF rewrite terminated with error')
-    }
-    if (ok) this.succeeded(bytes)
+  rewriteEnded(kind: RewriteKind, bytes: number, error: string | null): void {
+    if (error === null) this.succeeded(bytes)
     else if (kind === 'initial') this.tryAgain()
-    else if (kind === 'moved') this.scheduled = true
+    else if (kind === 'moved') this.rewriter.scheduled = true
     this.tell()
     this.parts.changed()
     const { onStarted } = this
@@ -478,7 +375,7 @@ export class Aof implements LogFile {
     const { writer } = this
     this.letGoOf(writer)
     writer?.abandon()
-    this.scheduled = true
+    this.rewriter.scheduled = true
   }
 }
 

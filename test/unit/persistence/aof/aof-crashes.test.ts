@@ -45,7 +45,7 @@ describe('crashes', () => {
       () => it.step(),
       () => it.step(),
       () => it.pass(100 * random.below(13)),
-      () => random.below(4) === 0 && it.aof.ask(false),
+      () => random.below(4) === 0 && it.aof.rewriter.ask(false),
     ]
     if (troubles) {
       acts.push(() => {

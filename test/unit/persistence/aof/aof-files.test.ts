@@ -13,9 +13,9 @@ describe('rewriting', () => {
     it.say('SELECT', 3)
     it.say('SET', 'a', 1)
     it.settle()
-    expect(it.aof.ask(false)).toBe('started')
-    expect(it.aof.ask(false)).toBe('running')
-    while (it.aof.rewriting !== null) {
+    expect(it.aof.rewriter.ask(false)).toBe('started')
+    expect(it.aof.rewriter.ask(false)).toBe('running')
+    while (it.aof.rewriter.running !== null) {
       it.say('INCR', 'n')
       it.step()
     }
@@ -44,25 +44,29 @@ describe('rewriting', () => {
     expect(it.aof.size).toBeGreaterThan(2000)
     it.pass(100)
     it.settle()
-    expect([it.aof.history.begun, it.aof.size < 500]).toEqual([1, true])
+    expect([it.aof.rewriter.history.begun, it.aof.size < 500]).toEqual([1, true])
   })
 
   test('it waits while another snapshot is running', () => {
     const it = AofRoom.started()
     const { keyspace } = it.room.server
     keyspace.snapshotRunning = true
-    expect(it.aof.ask(false)).toBe('scheduled')
+    expect(it.aof.rewriter.ask(false)).toBe('scheduled')
     it.pass(500)
-    expect([it.aof.scheduled, it.aof.rewriting]).toEqual([true, null])
+    expect([it.aof.rewriter.scheduled, it.aof.rewriter.running]).toEqual([true, null])
     keyspace.snapshotRunning = false
     it.pass(100)
     it.settle()
-    expect([it.aof.scheduled, it.aof.history.lastOk, it.aof.history.begun]).toEqual([false, true, 1])
+    expect([
+      it.aof.rewriter.scheduled,
+      it.aof.rewriter.history.lastOk,
+      it.aof.rewriter.history.begun,
+    ]).toEqual([false, true, 1])
   })
 
   test('aof-disable-auto-gc keeps the old files, as history', () => {
     const it = AofRoom.started(undefined, { 'aof-disable-auto-gc': 'yes' })
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.settle()
     expect(it.manifest.history.map(({ name }) => name)).toEqual([
       'appendonly.aof.1.incr.aof',
@@ -109,7 +113,7 @@ describe('on and off', () => {
   test('while it is off a rewrite makes a base alone', () => {
     const it = new AofRoom()
     it.say('SET', 'a', 1)
-    expect(it.aof.ask(false)).toBe('started')
+    expect(it.aof.rewriter.ask(false)).toBe('started')
     it.settle()
     expect(it.parts).toEqual(['appendonly.aof.1.base.rdb', 'appendonly.aof.manifest'])
     expect(loaded(it.disk)).toBe(it.digest)
@@ -149,7 +153,7 @@ describe('on and off', () => {
         if (!asked.includes('without') || !name.includes('manifest')) copy.put(name, content)
       const it = new AofRoom(copy)
       it.say('SET', 'new', 1)
-      if (asked === 'bgrewriteaof') it.aof.ask(false)
+      if (asked === 'bgrewriteaof') it.aof.rewriter.ask(false)
       else expect(it.room.server.store.set([['appendonly', 'yes']])).toBe(null)
       it.say('SET', 'new', 2)
       for (let i = 0; !copy.idle && i < 100; i++) {
@@ -208,7 +212,7 @@ describe('on and off', () => {
 
   test('at the end everything is written and safe', () => {
     const it = AofRoom.started(undefined, { appendfsync: 'no' })
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.say('SET', 'a', 1)
     let ended: string | null = 'not yet'
     it.aof.flush(error => {

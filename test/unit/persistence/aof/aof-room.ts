@@ -128,7 +128,7 @@ export class AofRoom {
   /** The disk replies once, or a slice of a rewrite runs. */
   step(): void {
     if (this.slicing) {
-      this.slicing = this.aof.slice()
+      this.slicing = this.aof.rewriter.slice()
       this.room.engine.endTurn()
     }
     this.disk.step()

@@ -235,7 +235,7 @@ describe('a disk that fails', () => {
       it.pass(200)
       it.settle()
       expect([it.aof.writeError, it.heard()]).toEqual([null, fsync === 'always' ? OK : ''])
-      expect(it.aof.history.begun).toBe(fsync === 'always' ? 0 : 1)
+      expect(it.aof.rewriter.history.begun).toBe(fsync === 'always' ? 0 : 1)
       it.disk.crash()
       expect(loaded(it.disk)).toBe(it.digest)
     }
@@ -244,7 +244,7 @@ describe('a disk that fails', () => {
   test("a sync that failed: a new file's first lines are written again", () => {
     const it = AofRoom.started(undefined, { appendfsync: 'always' })
     it.origin = 'primary 6379'
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.settle()
     it.disk.syncError = 'Input/output error'
     it.say('SET', 'a', 1)
@@ -278,9 +278,12 @@ describe('a disk that fails', () => {
     it.settle()
     for (let i = 1; i <= 3; i++) {
       it.disk.room = 10
-      expect(it.aof.ask(false)).toBe('started')
+      expect(it.aof.rewriter.ask(false)).toBe('started')
       it.settle()
-      expect([it.aof.history.lastOk, it.aof.history.consecutiveFailures]).toEqual([false, 1])
+      expect([it.aof.rewriter.history.lastOk, it.aof.rewriter.history.consecutiveFailures]).toEqual([
+        false,
+        1,
+      ])
       it.disk.room = 1_000_000
       it.say('SET', 'b', i)
       it.pass(1100)
@@ -288,7 +291,7 @@ describe('a disk that fails', () => {
       expect(loaded(it.disk)).toBe(it.digest)
     }
     expect(it.manifest.incremental.length).toBe(4)
-    expect(it.aof.ask(false)).toBe('started')
+    expect(it.aof.rewriter.ask(false)).toBe('started')
     it.settle()
     expect(it.parts).toEqual([
       'appendonly.aof.2.base.rdb',
@@ -312,7 +315,7 @@ describe('where the data comes from', () => {
     it.origin = primary
     it.say('SET', 'b', 1)
     expect(onDisk()).toBe(primary)
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.settle()
     expect(onDisk()).toBe(primary)
     it.origin = '::1 6380'
@@ -369,7 +372,7 @@ describe('times', () => {
         () => it.say('SELECT', random.below(3)),
         () => it.step(),
         () => it.pass(100 * random.below(13)),
-        () => random.below(4) === 0 && it.aof.ask(false),
+        () => random.below(4) === 0 && it.aof.rewriter.ask(false),
         () => {
           disk.room = random.below(3) === 0 ? random.below(80) : Number.POSITIVE_INFINITY
           disk.syncError = random.below(4) === 0 ? 'Input/output error' : null
@@ -401,7 +404,7 @@ describe('times', () => {
     expect(text('1.base.aof')).toBe('#TS:1700000000\r\n')
     expect(text('1.incr.aof')).toMatch(/^#TS:1700000000\r\n\*2\r\n\$6\r\nSELECT[^#]*a[^#]*b[^#]*$/s)
     it.pass(1000)
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.settle()
     it.say('SET', 'c', 1)
     it.settle()
@@ -413,7 +416,7 @@ describe('times', () => {
     ])
     it.pass(5000)
     it.say('SET', 'd', 1)
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.settle()
     expect(it.parts).toEqual([
       'appendonly.aof.3.base.rdb',
@@ -427,7 +430,7 @@ describe('times', () => {
 
   test('a rewrite makes the base that was set when it was asked for', () => {
     const it = AofRoom.started(undefined, { 'aof-use-rdb-preamble': 'no' })
-    it.aof.ask(false)
+    it.aof.rewriter.ask(false)
     it.room.server.store.set([['aof-use-rdb-preamble', 'yes']])
     it.settle()
     expect(it.parts[0]).toBe('appendonly.aof.2.base.aof')

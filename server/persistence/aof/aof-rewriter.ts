@@ -1,0 +1,152 @@
+/** Decides when the append only file is rewritten and in which way, and runs one rewrite at a time. */
+import type { Server } from '../../engine/server.ts'
+import { SLICE_US } from '../../engine/slices.ts'
+import type { AofFiles } from './aof-files.ts'
+import { AofRewrite, type RewriteKind, type RewriteParts } from './aof-rewrite.ts'
+import { RewriteHistory } from './rewrite-history.ts'
+import type { Segment } from './segment.ts'
+
+export type RewriterParts = Omit<RewriteParts, 'server' | 'files' | 'mayWalk'>
+
+/** `starting`: switched on, but its first base is incomplete; the files on disk contain older data. */
+export type AofState = 'off' | 'starting' | 'on'
+
+/** The append only file, as far as its rewrites depend on it and change it. */
+export interface Rewritten {
+  readonly state: AofState
+  readonly files: AofFiles
+  readonly atStart: boolean
+  readonly size: number
+  readonly baseSize: number
+  /** Whether a manifest is being written, or about to be. */
+  readonly isNaming: boolean
+  rewriteBegins(): void
+  /** What is logged from now on goes into this file. */
+  continueIn(segment: Segment): void
+  /** With the size of the new base, or the error. Not called for a rewrite that is cancelled. */
+  rewriteEnded(kind: RewriteKind, baseBytes: number, error: string | null): void
+}
+
+export class AofRewriter {
+  /** Whether a rewrite must begin as soon as possible. */
+  scheduled = false
+  running: AofRewrite | null = null
+  readonly history: RewriteHistory = new RewriteHistory()
+  private readonly server: Server
+  private readonly parts: RewriterParts
+  private readonly aof: Rewritten
+
+  constructor(server: Server, parts: RewriterParts, aof: Rewritten) {
+    this.server = server
+    this.parts = parts
+    this.aof = aof
+  }
+
+  /** BGREWRITEAOF; returns the outcome. */
+  ask(inTransaction: boolean): 'started' | 'scheduled' | 'running' | 'refused' {
+    if (this.running !== null) return 'running'
+    this.history.mayRetry()
+    this.scheduled = true
+    if (inTransaction || this.server.keyspace.snapshotRunning) return 'scheduled'
+    if (!this.begin(true)) return 'refused'
+    return this.scheduled ? 'scheduled' : 'started'
+  }
+
+  /** Works on a rewrite; true when there is more to do at once, not when it waits for the disk. */
+  slice(budgetUs = SLICE_US): boolean {
+    if (this.scheduled) this.begin()
+    return this.running?.slice(budgetUs) ?? false
+  }
+
+  /** Called a few times a second. */
+  tick(): void {
+    if (this.scheduled || this.hasGrown()) this.begin()
+    if (this.running !== null) this.parts.wake()
+  }
+
+  private hasGrown(): boolean {
+    const { aof } = this
+    const { store, logger } = this.server
+    const percentage = store.number('auto-aof-rewrite-percentage')
+    if (aof.state !== 'on' || percentage === 0 || !this.mayBegin()) return false
+    if (aof.size <= store.number('auto-aof-rewrite-min-size')) return false
+    const growth = Math.floor((aof.size * 100) / Math.max(1, aof.baseSize)) - 100
+    if (growth < percentage) return false
+    logger.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)
+    return true
+  }
+
+  mayBegin(): boolean {
+    const { keyspace, logger, shuttingDown } = this.server
+    if (this.running !== null || this.aof.isNaming || !this.mayWalk()) return false
+    const urgency = shuttingDown ? 'shutdown' : this.aof.state === 'starting' ? 'no file' : null
+    return this.history.limit(keyspace.state.now, logger, urgency)
+  }
+
+  /** At start the data is complete, although clients still get LOADING errors. */
+  private readonly mayWalk = (): boolean => {
+    const { keyspace, loading, shuttingDown } = this.server
+    // A shutdown waits for the first base, so that rewrite may still begin.
+    const ending = shuttingDown && this.aof.state !== 'starting'
+    return !keyspace.snapshotRunning && !ending && (!loading || this.aof.atStart)
+  }
+
+  /**
+   * Begins a rewrite when possible; false when it is refused at once. `asked`: a client wants to know whether
+   * the incremental file can be created.
+   */
+  begin(asked = false): boolean {
+    const { aof, mayWalk, parts, server } = this
+    const { files } = aof
+    if (!this.mayBegin()) return true
+    this.scheduled = false
+    aof.rewriteBegins()
+    const kind = this.kind()
+    if (kind === 'alone') files.forget()
+    if (files.directory.left !== null) files.move()
+    if (kind !== 'start') this.history.began()
+    const refusal = asked && kind === 'usual' ? files.prepare() : files.number()
+    if (refusal !== null) {
+      server.logger.warning(refusal)
+      this.ended(kind, server.keyspace.state.now, 0, refusal)
+      return false
+    }
+    this.running = new AofRewrite(
+      { ...parts, files, mayWalk, server },
+      {
+        began: segment => aof.continueIn(segment),
+        ended: (bytes, error) => this.ended(kind, this.running!.startedAt, bytes, error),
+      },
+      files.manifest,
+      kind,
+    )
+    return true
+  }
+
+  private kind(): RewriteKind {
+    const { atStart, files, state } = this.aof
+    if (state === 'on') return files.moves ? 'moved' : 'usual'
+    if (state === 'off') return 'alone'
+    return atStart ? 'start' : 'initial'
+  }
+
+  /** Cancels the running rewrite. */
+  abort(): void {
+    if (this.running === null) return
+    this.server.logger.notice('Background AOF rewrite cancelled')
+    this.running.stop()
+    this.running = null
+  }
+
+  private ended(kind: RewriteKind, startedAt: number, bytes: number, error: string | null): void {
+    const { logger, keyspace } = this.server
+    const ok = error === null
+    this.running = null
+    if (kind !== 'start') {
+      this.history.ended(startedAt, keyspace.state.now, ok)
+      if (ok) logger.notice('Background AOF rewrite terminated with success')
+      else logger.warning('Background AOF rewrite terminated with error')
+    }
+    this.aof.rewriteEnded(kind, bytes, error)
+  }
+}
