@@ -34,8 +34,7 @@ async function timed(act: () => Promise<unknown>): Promise<number> {
 
 describe('rdb-key-save-delay', () => {
   test('stretches a background save, and nobody waits', async () => {
-    await ask(server, 'CONFIG', 'SET', 'rdb-key-save-delay', 400)
-    const before = performance.now()
+    await ask(server, 'CONFIG', 'SET', 'rdb-key-save-delay', 1_000_000)
     await ask(server, 'BGSAVE')
     // A save keeps the settings of its start, like a child process.
     await ask(server, 'CONFIG', 'SET', 'rdb-key-save-delay', 0)
@@ -46,6 +45,11 @@ describe('rdb-key-save-delay', () => {
     )
     expect(await info(server, 'rdb_bgsave_in_progress')).toBe('1')
     expect(await ask(server, 'SET', 'meanwhile', 1)).toBe('+OK')
+    await ask(server, 'BGSAVE', 'CANCEL')
+
+    await ask(server, 'CONFIG', 'SET', 'rdb-key-save-delay', 400)
+    const before = performance.now()
+    await ask(server, 'BGSAVE')
     await saved(server)
     expect(performance.now() - before).toBeGreaterThan(KEYS * 0.4)
     expect(await info(server, 'rdb_last_bgsave_status')).toBe('ok')
