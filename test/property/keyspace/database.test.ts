@@ -2,6 +2,7 @@
 // and shrinks.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { expectSame } from '../../support/expect-same.ts'
 import { keyText, World } from './world.ts'
 
 /**
@@ -100,7 +101,7 @@ describe('SCAN', () => {
       for (let i = 0; i < pause; i++) cursor = world.db.table.scan(cursor, emit)
       for (let i = 0; i < 12_000; i++) if (i % 40 !== 0) world.remove(`k${i}`)
       while (cursor !== 0) cursor = world.db.table.scan(cursor, emit)
-      for (let i = 0; i < 12_000; i += 40) expect(seen).toContain(`k${i}`)
+      for (let i = 0; i < 12_000; i += 40) expectSame(seen.has(`k${i}`), true)
     }
   })
 })
@@ -125,7 +126,7 @@ describe('a snapshot', () => {
               const was = then.get(key)
               if (was === undefined) throw new Error(`seen twice or too late: ${key.slice(0, 60)}`)
               then.delete(key)
-              expect(expireAt).toBe(was.expireAt)
+              expectSame(expireAt, was.expireAt)
               const value = valueBytes.subarray(valueAt, valueAt + valueLength)
               if (Buffer.compare(value, was.value) !== 0) throw new Error('a value differs')
               Object.assign(records, kept)

@@ -1,8 +1,8 @@
 // A database and its model, a Map: every operation runs on both, and `verify` compares everything.
-import { expect } from 'vitest'
 import type { Database } from '../../../server/keyspace/database.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { Args } from '../../../shared/resp/args.ts'
+import { expectSame } from '../../support/expect-same.ts'
 
 /** A small generator whose seed determines the whole run. */
 export class Dice {
@@ -111,7 +111,7 @@ export class World {
   read(key: string): void {
     const held = this.live(key)
     const ref = this.db.read(this.of(key), 0)
-    expect(ref !== 0).toBe(held !== undefined)
+    expectSame(ref !== 0, held !== undefined)
     if (held !== undefined) this.same(held)
   }
 
@@ -146,7 +146,7 @@ export class World {
     const { db, keyspace, model } = this
     const { records } = db
     this.settle()
-    expect(db.table.count).toBe(model.size)
+    expectSame(db.table.count, model.size)
     let bytes = db.table.overhead() + db.expires.overhead()
     let expiring = 0
     for (const [key, held] of model) {
@@ -156,10 +156,10 @@ export class World {
       bytes += records.footprint(ref, keyspace.values)
       if (held.expireAt < 0) continue
       expiring++
-      expect(db.expires.at(records.expirySlot(ref))).toBe(ref)
+      expectSame(db.expires.at(records.expirySlot(ref)), ref)
     }
-    expect(db.expires.count).toBe(expiring)
-    expect(keyspace.arena.used).toBe(bytes)
+    expectSame(db.expires.count, expiring)
+    expectSame(keyspace.arena.used, bytes)
   }
 
   /** Empties the database like FLUSHALL; nothing may be left. */
@@ -167,8 +167,8 @@ export class World {
     this.keyspace.flushAll()
     while (this.keyspace.reclaim());
     this.model.clear()
-    expect(this.db.table.count).toBe(0)
-    expect(this.keyspace.arena.used).toBe(0)
+    expectSame(this.db.table.count, 0)
+    expectSame(this.keyspace.arena.used, 0)
   }
 
   /** Makes the database notice every expired key. */
@@ -178,15 +178,15 @@ export class World {
 
   private same(held: Held): void {
     const { records } = this.db
-    expect(records.expireAt).toBe(held.expireAt)
-    expect(records.valueLength).toBe(held.value.length)
+    expectSame(records.expireAt, held.expireAt)
+    expectSame(records.valueLength, held.value.length)
     const value = records.valueBytes.subarray(records.valueAt, records.valueAt + records.valueLength)
     if (Buffer.compare(value, held.value) !== 0) throw new Error('a value differs')
   }
 
   private look(key: string): Held | undefined {
     const held = this.live(key)
-    expect(this.db.write(this.of(key), 0) !== 0).toBe(held !== undefined)
+    expectSame(this.db.write(this.of(key), 0) !== 0, held !== undefined)
     return held
   }
 
@@ -194,8 +194,8 @@ export class World {
   private live(key: string): Held | undefined {
     const held = this.model.get(key)
     if (held === undefined || held.expireAt < 0 || held.expireAt >= this.keyspace.state.now) return held
-    expect(this.db.peek(this.of(key), 0)).toBe(0)
-    expect(this.expired.pop()).toBe(key)
+    expectSame(this.db.peek(this.of(key), 0), 0)
+    expectSame(this.expired.pop(), key)
     this.model.delete(key)
     return undefined
   }

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Arena } from '../../../server/memory/arena.ts'
 import { HASH_KIND, MemberTable, SET_KIND, ZSET_KIND } from '../../../server/values/table/member-table.ts'
+import { expectSame } from '../../support/expect-same.ts'
 import { Dice } from '../keyspace/world.ts'
 
 const EXTRA = 8
@@ -32,7 +33,7 @@ class World {
     const name = key.toString('latin1')
     const { model, table } = this
     const ref = table.find(key, 0, key.length)
-    expect(ref).toBe(model.get(name) ?? 0)
+    expectSame(ref, model.get(name) ?? 0)
     if (this.dice.below(10) < grow) {
       if (ref === 0) model.set(name, table.insert(key, 0, key.length, 0))
     } else if (ref !== 0) {
@@ -51,15 +52,15 @@ class World {
   verify(): void {
     const { arena, model, root, table } = this
     table.open(root)
-    expect(table.count).toBe(model.size)
+    expectSame(table.count, model.size)
     const seen = new Set<number>()
     for (let at = table.walk(0); table.walked !== 0; at = table.walk(at)) {
-      expect(model.get(this.keyOf(table.walked))).toBe(table.walked)
+      expectSame(model.get(this.keyOf(table.walked)), table.walked)
       seen.add(table.walked)
     }
-    expect(seen.size).toBe(model.size)
-    expect(this.walks()).toBe(model.size)
-    expect(table.bytes()).toBe(arena.used)
+    expectSame(seen.size, model.size)
+    expectSame(this.walks(), model.size)
+    expectSame(table.bytes(), arena.used)
     if (model.size > 0) expect(seen).toContain(table.sample(this.dice))
   }
 
@@ -74,7 +75,7 @@ class World {
     const turns = Math.ceil(this.model.size / budget) + 1
     let taken = 0
     while (!this.table.dismantle(this.root, budget, EXTRA)) expect(++taken).toBeLessThanOrEqual(turns)
-    expect(this.arena.used).toBe(0)
+    expectSame(this.arena.used, 0)
   }
 }
 

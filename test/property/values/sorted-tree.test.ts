@@ -15,6 +15,7 @@ import {
 } from '../../../server/values/sorted-set/sorted-nodes.ts'
 import { SortedTree } from '../../../server/values/sorted-set/sorted-tree.ts'
 import { MemberTable, ZSET_KIND } from '../../../server/values/table/member-table.ts'
+import { expectSame } from '../../support/expect-same.ts'
 
 type Item = { score: number; member: string; ref: number }
 
@@ -29,16 +30,19 @@ class Probe extends SortedTree {
   check(): number {
     this.leaves = []
     if (this.node === 0) {
-      expect(this.count).toBe(0)
+      expectSame(this.count, 0)
       return 1
     }
-    expect(this.checkNode(this.node, this.height, true).count).toBe(this.count)
+    expectSame(this.checkNode(this.node, this.height, true).count, this.count)
     this.leaves.forEach((leaf, i) => {
-      expect(this.word(leaf, PREVIOUS)).toBe(this.leaves[i - 1] ?? 0)
-      expect(this.word(leaf, NEXT)).toBe(this.leaves[i + 1] ?? 0)
+      expectSame(this.word(leaf, PREVIOUS), this.leaves[i - 1] ?? 0)
+      expectSame(this.word(leaf, NEXT), this.leaves[i + 1] ?? 0)
     })
     const inner = this.leaves.slice(1, -1)
-    expect(inner.every(leaf => this.word(leaf, 0) >= 24)).toBe(true)
+    expectSame(
+      inner.every(leaf => this.word(leaf, 0) >= 24),
+      true,
+    )
     return this.count / (this.leaves.length * LEAF_MAX)
   }
 
@@ -59,11 +63,11 @@ class Probe extends SortedTree {
     let sum = 0
     for (let i = 0; i < count; i++) {
       const child = this.checkNode(this.word(node, CHILDREN + i), height - 1, false)
-      expect(this.word(node, COUNTS + i)).toBe(child.count)
+      expectSame(this.word(node, COUNTS + i), child.count)
       if (i === 0) first = child.first
       else {
-        expect(this.word(node, SEPARATORS + i)).toBe(child.first)
-        expect(this.separatorScore(node, i)).toBe(scoreOf(this.arena, child.first))
+        expectSame(this.word(node, SEPARATORS + i), child.first)
+        expectSame(this.separatorScore(node, i), scoreOf(this.arena, child.first))
       }
       sum += child.count
     }
@@ -127,7 +131,7 @@ class World {
 
   compare(): void {
     const { tree, items } = this
-    expect(tree.count).toBe(items.length)
+    expectSame(tree.count, items.length)
     tree.open(this.root, 0)
     tree.check()
     if (items.length === 0) return
@@ -141,26 +145,26 @@ class World {
     while (tree.previous()) back.push(tree.ref())
     expect(back.reverse()).toEqual(found)
     tree.goTo(mark)
-    expect(tree.score()).toBe(items.at(-1)!.score)
+    expectSame(tree.score(), items.at(-1)!.score)
   }
 
   /** Ranks, and the ends of ranges that begin at a score. */
   compareRanks(at: number, score: number): void {
     const { tree, items } = this
     const item = items[at]!
-    expect(tree.rankOf(item.score, item.ref)).toBe(at)
+    expectSame(tree.rankOf(item.score, item.ref), at)
     tree.seekRank(at)
-    expect(tree.ref()).toBe(item.ref)
-    expect(tree.seekScore(score, false)).toBe(items.filter(other => other.score < score).length)
-    expect(tree.seekScore(score, true)).toBe(items.filter(other => other.score <= score).length)
+    expectSame(tree.ref(), item.ref)
+    expectSame(tree.seekScore(score, false), items.filter(other => other.score < score).length)
+    expectSame(tree.seekScore(score, true), items.filter(other => other.score <= score).length)
   }
 
   /** Frees everything and checks that nothing is left. */
   end(): void {
     for (const item of this.items) this.table.freeEntry(item.ref)
     while (!this.tree.dismantle(3)) expect(this.root[0]).not.toBe(0)
-    expect(this.arena.used).toBe(this.start)
-    expect(this.tree.grown).toBe(0)
+    expectSame(this.arena.used, this.start)
+    expectSame(this.tree.grown, 0)
   }
 }
 

@@ -17,6 +17,7 @@ import { eachSegment } from '../../../server/memory/arena-map.ts'
 import { rdbForm } from '../../../server/rdb/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { expectSame } from '../../support/expect-same.ts'
 import { borrowsNothing, interrupt } from './interrupt.ts'
 
 /** A bucket of two records, each of two words that must be read together; word 3 is its state. */
@@ -139,7 +140,7 @@ describe('a model of both threads', () => {
         yield
         yield* changes[second]!(memory, out)
       }
-      const runs = explore([worker, main], (_, out) => expect(out.toSorted()).toEqual(['1 1', '2 2']))
+      const runs = explore([worker, main], (_, out) => expectSame(out.toSorted().join(), '1 1,2 2'))
       expect(runs).toBeGreaterThan(100)
     },
   )
