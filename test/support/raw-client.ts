@@ -20,12 +20,18 @@ export interface RawClientOptions {
 
 /** A request as clients send it: an array of bulk strings. Texts are latin1. */
 export function encodeRequest(argv: readonly Arg[]): Buffer {
-  const parts: Uint8Array[] = [Buffer.from(`*${argv.length}\r\n`)]
+  const parts: Uint8Array[] = []
+  let text = `*${argv.length}\r\n`
   for (const arg of argv) {
-    const bytes = arg instanceof Uint8Array ? arg : Buffer.from(String(arg), 'latin1')
-    parts.push(Buffer.from(`$${bytes.length}\r\n`), bytes, Buffer.from('\r\n'))
+    if (arg instanceof Uint8Array) {
+      parts.push(Buffer.from(`${text}$${arg.length}\r\n`, 'latin1'), arg)
+      text = '\r\n'
+    } else {
+      text += `$${String(arg).length}\r\n${arg}\r\n`
+    }
   }
-  return Buffer.concat(parts)
+  const last = Buffer.from(text, 'latin1')
+  return parts.length === 0 ? last : Buffer.concat([...parts, last])
 }
 
 interface Waiter {

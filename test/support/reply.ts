@@ -11,6 +11,9 @@ export type Reply =
   | { kind: 'array' | 'set' | 'push'; items: Reply[] }
   | { kind: 'map' | 'attribute'; items: Reply[] }
 
+const CR = 0x0d
+const LF = 0x0a
+
 const scalars: Record<string, 'simple' | 'error' | 'double' | 'bignum'> = {
   '+': 'simple',
   '-': 'error',
@@ -26,15 +29,21 @@ const aggregates: Record<string, 'array' | 'set' | 'push' | 'map' | 'attribute'>
   '|': 'attribute',
 }
 
+type Aggregate = Extract<Reply, { items: Reply[] }>
+
 /**
  * Reads replies from a buffer. If one is not complete, `at` does not change, and `wanted` is the minimum
- * number of bytes from there that are needed before another attempt makes sense.
+ * number of bytes from there that are needed before another attempt makes sense. That attempt goes on after
+ * the items that were read.
  */
 export class ReplyReader {
   at = 0
   wanted = 1
   private bytes: Buffer = Buffer.alloc(0)
   private length = 0
+  /** The aggregates that have begun, the innermost last, and the bytes from `at` on that they hold. */
+  private readonly open: { reply: Aggregate; size: number }[] = []
+  private taken = 0
 
   /** @returns the next reply of bytes[at, length), or undefined when more bytes are needed */
   read(bytes: Buffer, length: number): Reply | undefined {
@@ -43,25 +52,38 @@ export class ReplyReader {
     this.bytes = bytes
     this.length = length
     this.wanted = 1
-    const reply = this.value()
-    if (reply === undefined) {
-      this.wanted = Math.max(this.wanted - start, length - start + 1)
-      this.at = start
-    } else {
-      this.wanted = 1
+    this.at += this.taken
+    for (let item = this.item(); item !== undefined; item = this.item()) {
+      const reply = item && this.add(item)
+      this.taken = reply === null ? this.at - start : 0
+      if (reply !== null) return reply
     }
-    return reply
+    this.wanted = Math.max(this.wanted - start, length - start + 1)
+    this.at = start
+    return undefined
+  }
+
+  /** Returns the whole reply if this is its last item. */
+  private add(item: Reply): Reply | null {
+    const inner = this.open.at(-1)
+    if (inner === undefined) return item
+    if (inner.reply.items.push(item) < inner.size) return null
+    this.open.pop()
+    return this.add(inner.reply)
   }
 
   private line(): string | undefined {
-    const end = this.bytes.indexOf('\r\n', this.at, 'latin1')
-    if (end < 0 || end + 2 > this.length) return undefined
-    const text = this.bytes.latin1Slice(this.at, end)
-    this.at = end + 2
-    return text
+    const { at, bytes, length } = this
+    for (let end = at; end + 2 <= length; end++) {
+      if (bytes[end] !== CR || bytes[end + 1] !== LF) continue
+      this.at = end + 2
+      return bytes.latin1Slice(at, end)
+    }
+    return undefined
   }
 
-  private value(): Reply | undefined {
+  /** Null if an aggregate has begun, whose items follow. */
+  private item(): Reply | null | undefined {
     const line = this.line()
     if (line === undefined) return undefined
     const mark = line[0] ?? ''
@@ -88,16 +110,12 @@ export class ReplyReader {
     return { kind: blobs[mark]!, text }
   }
 
-  private aggregate(kind: 'array' | 'set' | 'push' | 'map' | 'attribute', count: number): Reply | undefined {
+  private aggregate(kind: Aggregate['kind'], count: number): Reply | null {
     if (count < 0) return { kind: 'null-array' }
-    const items: Reply[] = []
-    const all = kind === 'map' || kind === 'attribute' ? count * 2 : count
-    while (items.length < all) {
-      const item = this.value()
-      if (item === undefined) return undefined
-      items.push(item)
-    }
-    return { kind, items }
+    const reply: Aggregate = { kind, items: [] }
+    if (!(count > 0)) return reply
+    this.open.push({ reply, size: kind === 'map' || kind === 'attribute' ? count * 2 : count })
+    return null
   }
 }
 

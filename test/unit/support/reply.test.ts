@@ -21,6 +21,11 @@ const cases: [string, string, unknown][] = [
   ['!3\r\nERR\r\n', '!ERR', new Error('ERR')],
   ['~1\r\n+a\r\n', '~1\n+a', ['a']],
   ['%1\r\n+a\r\n:1\r\n', '%1\n+a\n:1', new Map([['a', 1]])],
+  [
+    '*3\r\n%1\r\n+a\r\n*0\r\n$1\r\nb\r\n*-1\r\n',
+    '*3\n%1\n+a\n*0\n$b\n*-1',
+    [new Map([['a', []]]), 'b', null],
+  ],
   ['>2\r\n+a\r\n+b\r\n', '>2\n+a\n+b', ['a', 'b']],
 ]
 
