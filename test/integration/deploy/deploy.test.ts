@@ -12,6 +12,7 @@ import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { type Answer, Conversation } from '../../../shared/io/conversation.ts'
 import { freePort } from '../../support/free-port.ts'
+import { dnsEnvironment } from '../../support/kubernetes/dns-environment.ts'
 import { node } from '../../support/programs.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -81,8 +82,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
       command.map(word => word.replace(/^\/app(?=\/)/, join(root, 'dist'))),
       {
         ...Object.fromEntries(env),
-        CLUSTER_HOSTS: join(directory, 'hosts.json'),
-        NODE_OPTIONS: `--import=${join(root, 'test/support/kubernetes/cluster-dns.ts')}`,
+        ...dnsEnvironment(join(directory, 'hosts.json')),
       },
     )
   }

@@ -147,23 +147,24 @@ function validate(object: KubernetesObject): void {
   else expect(object.apiVersion, object.kind).toBe('monitoring.coreos.com/v1')
 }
 
-/** Fields that kubectl does not know, for kinds that it has types for. */
+/** How kubectl reads objects into its own types and prints them, for kinds that it has types for. */
+const reprints = [
+  { kinds: ['StatefulSet', 'Deployment', 'Pod'], change: ['env', 'A=b'] },
+  { kinds: ['Service'], change: ['selector', 'a=b'] },
+]
+
+/** Fields that kubectl does not know. */
 function unknownFields(manifest: Manifest): string[] {
-  const commands: Record<string, string[]> = {
-    StatefulSet: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
-    Deployment: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
-    Pod: ['set', 'env', '--local', '-f', '-', 'A=b', '-o', 'json'],
-    Service: ['set', 'selector', '--local', '-f', '-', 'a=b', '-o', 'json'],
-  }
-  return manifest.flatMap(object => {
-    const command = commands[object.kind]
-    if (command === undefined) return []
-    const { stdout, stderr } = spawnSync(tool('kubectl'), command, {
-      input: JSON.stringify(object),
-      encoding: 'utf8',
-    })
-    if (stdout === '') throw new Error(`${object.kind} ${object.metadata.name}: ${stderr}`)
-    return missing(object, JSON.parse(stdout), `${object.kind} ${object.metadata.name}`)
+  return reprints.flatMap(({ kinds, change }) => {
+    const objects = manifest.filter(({ kind }) => kinds.includes(kind))
+    const command = ['set', ...change, '--local', '-f', '-', '-o', 'json']
+    const input = objects.map(object => JSON.stringify(object)).join('\n')
+    const { stdout, stderr } = spawnSync(tool('kubectl'), command, { input, encoding: 'utf8' })
+    const printed = stdout.match(/^\{$.*?^\}$/gms) ?? []
+    expect(printed, stderr).toHaveLength(objects.length)
+    return objects.flatMap((object, at) =>
+      missing(object, JSON.parse(printed[at]!), `${object.kind} ${object.metadata.name}`),
+    )
   })
 }
 

@@ -17,11 +17,12 @@ import {
   valueArgs,
 } from '../../support/kubernetes/manifest.ts'
 
+const byDefault = render(knownSecrets)
 const of = (values: Values, kind: string, name: string) =>
   find(render({ ...knownSecrets, ...values }, ...monitoring), kind, name)
 
 test('pods run without rights, on a root that cannot be written to', () => {
-  for (const object of render(knownSecrets)) {
+  for (const object of byDefault) {
     const template =
       object.kind === 'Pod' ? object : (object.spec as { template?: KubernetesObject })?.template
     if (template?.spec === undefined) continue
@@ -70,11 +71,11 @@ test('another version of the chart alone restarts no pod', () => {
       .filter(({ kind }) => kind === 'StatefulSet')
       .map(({ spec }) => (spec as { template: object }).template)
   expect(text).toContain('holdfast-9.9.9')
-  expect(templates(parseManifest(text))).toEqual(templates(render(knownSecrets)))
+  expect(templates(parseManifest(text))).toEqual(templates(byDefault))
 })
 
 test('a password is in Secrets only', () => {
-  const others = render(knownSecrets).filter(({ kind }) => kind !== 'Secret')
+  const others = byDefault.filter(({ kind }) => kind !== 'Secret')
   expect(JSON.stringify(others)).not.toContain('of-the-test')
   expect(binding(render({ 'auth.existingSecret': 'mine' }))).toMatchObject({
     passwordSecret: 'mine',
@@ -230,12 +231,12 @@ test('the notes name what there is', () => {
   )
   expect(code).toBe(0)
   const notes = text.slice(text.indexOf('NOTES:'))
-  const names = render(knownSecrets).map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
+  const names = byDefault.map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
   const service = /port-forward.* (service\/\S+) /.exec(notes)?.[1]
   expect(names).toContain(service)
   const secrets = [...notes.matchAll(/get secret --namespace default (\S+) .*\.data\.([^}]+)\}/g)]
   expect(secrets.map(([, , key]) => key)).toEqual(['password', 'control-token'])
   for (const [, secret, key] of secrets) {
-    expect(find(render(knownSecrets), 'Secret', secret!).data).toHaveProperty(key!)
+    expect(find(byDefault, 'Secret', secret!).data).toHaveProperty(key!)
   }
 })

@@ -8,6 +8,7 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { get } from 'node:http'
 import { get as getSecurely } from 'node:https'
 import { join } from 'node:path'
+import { dnsEnvironment } from './dns-environment.ts'
 import type { KubernetesObject } from './manifest.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -254,8 +255,7 @@ export class PodProcess {
       PATH: process.env.PATH ?? '',
       KUBERNETES_SERVICE_HOST: '127.0.0.1',
       KUBERNETES_SERVICE_PORT: String(api.port),
-      NODE_OPTIONS: `--import=${join(import.meta.dirname, 'cluster-dns.ts')}`,
-      CLUSTER_HOSTS: hostsPath,
+      ...dnsEnvironment(hostsPath),
     }
     for (const { name, value, valueFrom } of this.container.env ?? []) {
       const text = valueFrom ? fields[valueFrom.fieldRef.fieldPath] : value
