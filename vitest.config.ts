@@ -5,23 +5,61 @@
  * to see, however long it takes, and each file has ports of its own, so a neighbour does not upset them.
  * `make test` runs the projects that only compute beside the others (.ci/test.ts).
  */
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 
 const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
 const programs = ['test/support/programs.ts', 'test/support/starts.ts']
 /** The projects that start no servers. At their low priority, a test may take many times as long as usual. */
-export const computing = ['unit', 'unit-server', 'property', 'simulation']
+export const computing = ['unit', 'unit-server', 'property', 'simulation', 'chart']
 const lowPriorityTimeout = 20 * minute
 
 /** Loading a whole server takes longer than most of these files, so they share their modules. */
-const ofServer = 'test/unit/{cluster,commands,replication}/**/*.test.ts'
+const sharing = [
+  'cluster',
+  'commands',
+  'engine',
+  'keyspace',
+  'migration',
+  'node',
+  'persistence',
+  'rdb',
+  'replication',
+  'values',
+]
+const ofServer = `test/unit/{${sharing}}/**/*.test.ts`
+
+/** The tests that only render the chart. */
+const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
 /** The tests of sockets, which run a second time with I/O threads. */
 const ofSockets = [
   'test/integration/security/{connections,socket-limits}.test.ts',
   'test/integration/server/{large-replies,live-changes,server-clients}.test.ts',
   'test/differential/protocol.test.ts',
+]
+
+/**
+ * Node itself loads all modules but the files of tests, and keeps what it has compiled for the next process.
+ * Vite would turn each imported name into a getter. Programs that a test starts inherit none of this.
+ */
+const native = /(?<!\.test)\.ts$/
+const cache = JSON.stringify(join(import.meta.dirname, 'node_modules/.cache/node-compile-cache'))
+const useCache = `process.getBuiltinModule('node:module').enableCompileCache(${cache})`
+const loader = [
+  `--import=data:text/javascript,${encodeURIComponent(useCache)}`,
+  `--import=${new URL('shared/io/typescript-modules.ts', import.meta.url)}`,
+]
+
+/**
+ * Tests that compute make thousands of servers with megabytes of buffers each, for which V8 would collect the
+ * whole heap again and again.
+ */
+const collector = [
+  '--external-memory-accounted-in-global-limit',
+  '--initial-old-space-size=512',
+  '--single-threaded-gc',
 ]
 
 interface Options {
@@ -38,13 +76,15 @@ function project(name: string, options: Options) {
   return {
     test: {
       name,
-      setupFiles: options.setupFiles ?? [],
+      setupFiles: ['test/support/equal-bytes.ts', ...(options.setupFiles ?? [])],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
       exclude: options.exclude ?? [],
       isolate: options.isolate ?? true,
       env: options.env ?? {},
       maxWorkers: 2,
+      execArgv: computing.includes(name) ? [...loader, ...collector] : loader,
+      server: { deps: { external: [native] } },
       testTimeout: options.timeout,
       hookTimeout: options.timeout,
       expect: { poll: { timeout: minute / 2 } },
@@ -58,11 +98,16 @@ export default defineConfig({
       project('style', { timeout: minute }),
       project('unit', { timeout: lowPriorityTimeout, exclude: [ofServer] }),
       project('unit-server', { timeout: lowPriorityTimeout, include: [ofServer], isolate: false }),
-      project('property', { timeout: lowPriorityTimeout, setupFiles: ['test/support/property-seed.ts'] }),
+      project('property', {
+        timeout: lowPriorityTimeout,
+        setupFiles: ['test/support/property-seed.ts'],
+        isolate: false,
+      }),
       project('simulation', { timeout: lowPriorityTimeout, isolate: false }),
+      project('chart', { timeout: lowPriorityTimeout, include: [ofChart] }),
       project('differential', { timeout: 2 * minute, globalSetup: programs }),
       project('released', { timeout: 2 * minute, globalSetup: programs }),
-      project('integration', { timeout: 2 * minute, globalSetup: programs }),
+      project('integration', { timeout: 2 * minute, globalSetup: programs, exclude: [ofChart] }),
       project('threaded', {
         timeout: 2 * minute,
         globalSetup: programs,

@@ -5,8 +5,9 @@
  */
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
+import { getCompileCacheDir } from 'node:module'
 import { join } from 'node:path'
-import { setImmediate as round } from 'node:timers/promises'
+import { setImmediate as round, setTimeout as sleep } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { Upkeep } from '../../server/engine/upkeep.ts'
 import type { ImageFile } from '../../server/persistence/image-file.ts'
@@ -20,6 +21,9 @@ const KEYS = 60_000
 const DATA_BYTES = 20 * 1024 * 1024
 
 const POLICIES = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-ttl']
+
+// Each new thread loads the sources, and takes the place of compiled code from this variable.
+process.env.NODE_COMPILE_CACHE ??= getCompileCacheDir() ?? ''
 
 /** All threads that were started. */
 export const threads: Worker[] = []
@@ -149,7 +153,10 @@ export class Storm extends Subject {
   async during({ image }: Save, until = (): boolean => false): Promise<void> {
     // The worker takes a while to start. If everything had changed by then, the two threads would never
     // compete.
-    while (image.found < 100 && !image.done && !until()) await this.pass(image)
+    while (image.found < 100 && !image.done && !until()) {
+      if (image.found === 0) await sleep(1)
+      await this.pass(image)
+    }
     while (!image.done && !until()) {
       this.storm()
       await this.pass(image)

@@ -1,6 +1,6 @@
 // Doubles printed with Grisu2, compared with the output of Redis 7.2's own code (deps/fpconv).
 import { createHash } from 'node:crypto'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { writeGrisu } from '../../../shared/bytes/grisu.ts'
 
 const target = Buffer.alloc(40)
@@ -89,8 +89,9 @@ describe('doubles as fpconv prints them', () => {
     const sizes = Array.from({ length: 2098 }, (_, i) => 2 ** (i - 1074) * (1 + 2 ** -52))
     const upwards = sizes.map(print)
     expect(upwards.map(Number)).toEqual(sizes)
-    vi.resetModules()
-    const fresh = await import('../../../shared/bytes/grisu.ts')
+    // Under another URL, Node loads a module again.
+    const again = `${import.meta.resolve('../../../shared/bytes/grisu.ts')}?again.ts`
+    const fresh = await import(again)
     expect(fresh.writeGrisu).not.toBe(writeGrisu)
     const downwards = sizes.toReversed().map(n => target.latin1Slice(0, fresh.writeGrisu(target, 0, n)))
     expect(downwards.toReversed()).toEqual(upwards)
