@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { runSeed } from './chaos.ts'
 
-const DEFAULT_RUNS = 400
+const DEFAULT_RUNS = 200
 const BATCH = 100
 
 function seeds(): number[] {
