@@ -185,7 +185,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
   const source = topology.importing.get(slot)
   if (node === myself && source !== undefined) {
     takeSlots(state, [slot])
-    state.imported.set(slot, { source, defences: 0 })
+    state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
     return null
   }
   assignSlot(state, slot, node)

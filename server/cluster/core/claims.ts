@@ -4,14 +4,12 @@
  */
 import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
 import { noteCollision } from './collision.ts'
+import { contestsImports, noteConcessions } from './imports.ts'
 import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members.ts'
 import { retarget } from './open-slots.ts'
 import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import { type ClusterState, type Link, type Member, NEVER } from './state.ts'
-
-/** Two nodes that both defend a slot must not go on for ever. */
-const DEFENCES_MAX = 4
 
 type Claim = Pick<Header, 'configEpoch' | 'slots'>
 
@@ -24,6 +22,7 @@ export function hearClaim(state: ClusterState, link: Link, sender: Member, heade
   if (isKnown) return
   if (header.primary === null) applyClaim(state, sender, header)
   else hearReplica(state, sender, header)
+  noteConcessions(state, sender, header.slots)
   sender.agreedAt = correct(state, link, header) ? -1 : state.saving.latest
   if (header.primary === null) noteCollision(state, sender)
 }
@@ -179,22 +178,9 @@ function noteUnclaimed(state: ClusterState, slots: readonly number[]): void {
   }
 }
 
-/**
- * The source of a slot may take a new epoch, for another import or in a failover, before it hears that the
- * slot is ours. In Redis its claim then wins, and the imported keys are deleted. We answer it with a higher
- * epoch.
- */
+/** See `imports.ts`. */
 function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array): void {
-  const isHigher = claimant.configEpoch >= state.myself.configEpoch
-  let isContested = false
-  for (const [slot, move] of state.imported) {
-    if (move.source.shardId !== claimant.shardId) continue
-    // A source that has joined our shard has given up. The claimant is then our successor.
-    const isSettled = claimant.shardId === state.myself.shardId || !hasSlot(slots, slot)
-    if (isSettled || (isHigher && ++move.defences > DEFENCES_MAX)) state.imported.delete(slot)
-    else isContested ||= isHigher
-  }
-  if (!isContested) return
+  if (!contestsImports(state, claimant, slots)) return
   // The source may be taking the next epoch right now, to resolve its collision with our last.
   state.currentEpoch++
   bumpEpoch(state)

@@ -165,6 +165,13 @@ interface Handovers {
   offeredSlots(): readonly number[]
 }
 
+interface Import {
+  readonly source: Member
+  /** The nodes of its shard that have stopped claiming the slot. */
+  readonly conceded: Set<Member>
+  defences: number
+}
+
 /** See `canvass.ts`. */
 interface Poll {
   readonly isRecent: boolean
@@ -220,8 +227,8 @@ export class ClusterState {
   readonly banned = new Map<string, number>()
   /** Slots whose owner no longer claims them: any claim on them wins. */
   readonly unclaimed = new Set<number>()
-  /** Slots that we have imported and whose source may still claim them; see `defendImports`. */
-  readonly imported = new Map<number, { readonly source: Member; defences: number }>()
+  /** Slots that we have imported and whose source may still claim them; see `imports.ts`. */
+  readonly imported = new Map<number, Import>()
   readonly saving = new Saving()
   options: Options
   now: number

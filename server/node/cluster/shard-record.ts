@@ -100,7 +100,7 @@ export function adopt(state: ClusterState, record: ShardRecord): void {
     if (isOurs(slot)) topology.setMigrating(slot, target)
   for (const [slot, source] of importing) if (!isOurs(slot)) topology.setImporting(slot, source)
   for (const [slot, source] of bySlot(state, record.imported))
-    if (isOurs(slot)) state.imported.set(slot, { source, defences: 0 })
+    if (isOurs(slot)) state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
   state.actions.push({ kind: 'drop', slots: slotsOf(record.slots).filter(slot => !isOurs(slot)) })
   state.manual = null
   state.election = null

@@ -314,4 +314,23 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a target of SETSLOT defends its slot against the successor of a source that has conceded',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 103603,
+      setup: {
+        shards: 3,
+        servers: 4,
+        nodeTimeoutMs: 2000,
+        hasNames: false,
+        directives: ['appendonly yes', 'save ""'],
+      },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 900, dice: 9802 },
+        { atMs: 20, kind: 'failover', ms: 1800, dice: 3052 },
+      ],
+    },
+  ],
 ])

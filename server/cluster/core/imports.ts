@@ -1,0 +1,38 @@
+/**
+ * The slots that SETSLOT has just given us. Their source may take a new epoch, for another import or in a
+ * failover, before it hears of that. In Redis its claim then wins, and the imported keys are deleted. We
+ * answer it with a higher epoch, until each node of its shard has conceded.
+ */
+import { hasSlot } from '../bus/packet.ts'
+import type { ClusterState, Member } from './state.ts'
+
+/** Two nodes that both defend a slot must not go on for ever. */
+const DEFENCES_MAX = 4
+
+/** After a header of that node itself: what others say of it may lack a claim that they have rejected. */
+export function noteConcessions(state: ClusterState, node: Member, slots: Uint8Array): void {
+  if (state.imported.size === 0) return
+  const shard = state.peers().filter(({ shardId }) => shardId === node.shardId)
+  for (const [slot, { source, conceded }] of state.imported) {
+    if (source.shardId !== node.shardId || hasSlot(slots, slot)) continue
+    conceded.add(node)
+    if (shard.every(each => conceded.has(each))) state.imported.delete(slot)
+  }
+}
+
+/** Whether we must outbid this claim. */
+export function contestsImports(state: ClusterState, claimant: Member, slots: Uint8Array): boolean {
+  const { myself } = state
+  // A source that has joined our shard has given up. The claimant is then our successor.
+  if (claimant.configEpoch < myself.configEpoch || claimant.shardId === myself.shardId) return false
+  let isContested = false
+  for (const [slot, move] of state.imported) {
+    if (move.source.shardId !== claimant.shardId) continue
+    if (!hasSlot(slots, slot) || move.conceded.has(claimant)) continue
+    // The others may have heard this claim too.
+    move.conceded.clear()
+    if (++move.defences > DEFENCES_MAX) state.imported.delete(slot)
+    else isContested = true
+  }
+  return isContested
+}
