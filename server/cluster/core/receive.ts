@@ -150,7 +150,11 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
     for (const entry of packet.gossip) hearGossip(state, sender, entry)
+    const wasUnsure = !sender.readsExtensions
     hearExtensions(state, sender, header, packet.extensions)
+    // Our first PING had no extensions. A replica must not be promoted before it has its shard's ID.
+    const isNew = wasUnsure && sender.readsExtensions && header.holdfastFlags !== null
+    if (isNew && !link.isInbound) sendHeartbeat(state, link, 'ping')
   } else if (type === 'meet' && header.sender !== state.myself.id) startHandshake(state, place, 0)
   if (type !== 'pong') sendHeartbeat(state, link, 'pong')
 }

@@ -24,6 +24,15 @@ test('MEET is repeated if the other node has given up its handshake', () => {
   expect(clusterOf(a).node(idOf(joiner))).not.toBeNull()
 })
 
+test.each([1, 2, 3])('nodes that have just met agree on the IDs of all shards (seed %i)', seed => {
+  const { shards } = formed({ servers: 7 }, seed)
+  const views = shards.servers.map(server =>
+    shards.servers.map(each => clusterOf(server).node(idOf(each))!.shardId),
+  )
+  expect(new Set(views[0]).size).toBe(3)
+  expect(views).toEqual(views.map(() => views[0]))
+})
+
 test('one FORGET removes a node everywhere', () => {
   const { shards, world, a, ofC } = formed({ nodeTimeoutMs: 1000 })
   shards.demand(a, `CLUSTER FORGET ${idOf(ofC)}`)
