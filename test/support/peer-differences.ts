@@ -133,6 +133,10 @@ const onPurpose: Reasons = {
     'Slot is auto-claimed by target after source relinquishes ownership',
     'Slot migration is ok when the replicas are down',
   ],
+  'an election that is not won within 200 ms is repeated, and that is logged': [
+    'Make sure there is no failover timeout',
+    'Primaries will not time out then they are elected in the same epoch',
+  ],
   'SETSLOT does not wait for replicas': ['CLUSTER SETSLOT with an explicit timeout'],
   'DEBUG RELOAD NOFLUSH replaces the libraries of functions by those of the file': [
     'FUNCTION - test debug reload different options',

@@ -24,6 +24,9 @@ export { failOver } from './manual-failover.ts'
 
 const NOT_PRIMARY = 'ERR Target node is not a master'
 
+/** Our replica has been told all that it will know when it takes over. */
+const HANDING_OVER = 'TRYAGAIN A manual failover of this node is in progress'
+
 function unknown(id: string): string {
   return `ERR Unknown node ${id}`
 }
@@ -153,6 +156,7 @@ export function openSlot(
   const node = state.members.get(id)
   if (node === undefined) return `ERR I don't know about node ${id}`
   if (!node.isPrimary) return NOT_PRIMARY
+  if (state.manual !== null) return HANDING_OVER
   state.imported.delete(slot)
   if (way === 'migrating') topology.setMigrating(slot, node)
   else topology.setImporting(slot, node)
@@ -184,6 +188,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
   if (!hasKeys) topology.setMigrating(slot, null)
   const source = topology.importing.get(slot)
   if (node === myself && source !== undefined) {
+    if (state.manual !== null) return HANDING_OVER
     takeSlots(state, [slot])
     state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
     return null

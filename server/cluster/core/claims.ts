@@ -3,11 +3,11 @@
  * follows the winner, which is how the nodes of a shard learn of a failover.
  */
 import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
-import { noteCollision } from './collision.ts'
-import { contestsImports, noteConcessions } from './imports.ts'
+import { defendImports, noteConcessions } from './imports.ts'
 import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members.ts'
 import { retarget } from './open-slots.ts'
 import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
+import { resolveCollision } from './renewal.ts'
 import { changed, claimed } from './saving.ts'
 import { type ClusterState, type Link, type Member, NEVER } from './state.ts'
 
@@ -24,7 +24,7 @@ export function hearClaim(state: ClusterState, link: Link, sender: Member, heade
   else hearReplica(state, sender, header)
   noteConcessions(state, sender, header.slots)
   sender.agreedAt = correct(state, link, header) ? -1 : state.saving.latest
-  if (header.primary === null) noteCollision(state, sender)
+  if (header.primary === null) resolveCollision(state, sender)
 }
 
 function isSame(a: Header, b: Header): boolean {
@@ -119,9 +119,10 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     if (configEpoch > state.currentEpoch) state.currentEpoch = configEpoch
     changed(state)
   }
-  defendImports(state, claimant, slots)
+  const defended = defendImports(state, claimant, slots)
   const known = bitmapOf(state, claimant)
   for (const slot of slotsIn(slots, known)) {
+    if (defended.has(slot)) continue
     const owner = topology.owner(slot)
     // A successor wins a tie: its primary has taken the same epoch without a vote.
     const least = owner === former && !claimant.hasSyncSet ? configEpoch + 1n : configEpoch
@@ -176,14 +177,6 @@ function noteUnclaimed(state: ClusterState, slots: readonly number[]): void {
     state.bitmap = null
     changed(state)
   }
-}
-
-/** See `imports.ts`. */
-function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array): void {
-  if (!contestsImports(state, claimant, slots)) return
-  // The source may be taking the next epoch right now, to resolve its collision with our last.
-  state.currentEpoch++
-  bumpEpoch(state)
 }
 
 /**

@@ -4,6 +4,7 @@
  * answer it with a higher epoch, until each node of its shard has conceded.
  */
 import { hasSlot } from '../bus/packet.ts'
+import { outbid } from './renewal.ts'
 import type { ClusterState, Member } from './state.ts'
 
 /** Two nodes that both defend a slot must not go on for ever. */
@@ -20,19 +21,20 @@ export function noteConcessions(state: ClusterState, node: Member, slots: Uint8A
   }
 }
 
-/** Whether we must outbid this claim. */
-export function contestsImports(state: ClusterState, claimant: Member, slots: Uint8Array): boolean {
-  const { myself } = state
+/** Returns the slots of this claim that we keep although our epoch may not be the higher one yet. */
+export function defendImports(state: ClusterState, claimant: Member, slots: Uint8Array): Set<number> {
+  const { myself, imported } = state
+  const defended = new Set<number>()
   // A source that has joined our shard has given up. The claimant is then our successor.
-  if (claimant.configEpoch < myself.configEpoch || claimant.shardId === myself.shardId) return false
-  let isContested = false
-  for (const [slot, move] of state.imported) {
+  if (claimant.configEpoch < myself.configEpoch || claimant.shardId === myself.shardId) return defended
+  for (const [slot, move] of imported) {
     if (move.source.shardId !== claimant.shardId) continue
     if (!hasSlot(slots, slot) || move.conceded.has(claimant)) continue
     // The others may have heard this claim too.
     move.conceded.clear()
-    if (++move.defences > DEFENCES_MAX) state.imported.delete(slot)
-    else isContested = true
+    if (state.renewal?.isOutbid || ++move.defences <= DEFENCES_MAX) defended.add(slot)
+    else imported.delete(slot)
   }
-  return isContested
+  if (defended.size > 0) outbid(state)
+  return state.renewal?.isOutbid ? defended : new Set()
 }

@@ -172,10 +172,12 @@ interface Import {
   defences: number
 }
 
-/** See `canvass.ts`. */
-interface Poll {
-  readonly isRecent: boolean
-  readonly hasMajority: boolean
+/** Why we need a new epoch, until we may take it; see `renewal.ts`. */
+export interface Renewal {
+  /** A primary that has our epoch. */
+  rival: Member | null
+  isOutbid: boolean
+  canvass: { readonly isRecent: boolean; readonly hasMajority: boolean } | null
 }
 
 export interface Election {
@@ -260,8 +262,7 @@ export class ClusterState {
   ticks = 0
   /** When this process last went on after a long time in which it did not run. */
   resumedAt = NEVER
-  /** A primary that has our epoch, until we may take a new one. */
-  collision: { readonly other: Member; canvass: Poll | null } | null = null
+  renewal: Renewal | null = null
   handovers: Handovers = { isOffering: false, isTaking: false, offeredSlots: () => [] }
   /** The slots in our last header, and what they were made from. */
   bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null

@@ -6,7 +6,6 @@
  */
 import type { Packet } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { resolveCollision } from './collision.ts'
 import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
@@ -17,6 +16,7 @@ import { removeMember } from './members.ts'
 import type { Options } from './options.ts'
 import { tell } from './packets.ts'
 import { receive } from './receive.ts'
+import { renewEpoch } from './renewal.ts'
 import { migrateIfNeeded } from './replica-migration.ts'
 import { changed, saved, saveIfNeeded } from './saving.ts'
 import type { Action, ClusterState, Link } from './state.ts'
@@ -40,7 +40,7 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   if (state.myself.isPrimary || state.facts.isLinked()) state.hasForeignData = false
   handle(state, event)
   detectFailures(state)
-  resolveCollision(state)
+  renewEpoch(state)
   advanceManualFailover(state)
   standForElection(state)
   updateHealth(state)

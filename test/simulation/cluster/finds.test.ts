@@ -333,4 +333,32 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a primary opens no slot while it hands over to its replica',
+    'TRYAGAIN',
+    {
+      cluster: true,
+      seed: 108480,
+      setup: { shards: 3, servers: 4, nodeTimeoutMs: 600, hasNames: true, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 5, dice: 901 },
+        { atMs: 1, kind: 'migration with a failover', ms: 900, dice: 6541 },
+        { atMs: 2, kind: 'failover', ms: 1800, dice: 5436 },
+      ],
+    },
+  ],
+  [
+    'a primary that is cut off does not defend an import with an epoch that undoes its replacement',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 108812,
+      setup: { shards: 3, servers: 6, nodeTimeoutMs: 600, hasNames: true, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'moved keys', ms: 5, dice: 8022 },
+        { atMs: 17, kind: 'struck migration', ms: 50, dice: 1835 },
+        { atMs: 19, kind: 'struck migration', ms: 1800, dice: 2113 },
+      ],
+    },
+  ],
 ])
