@@ -137,6 +137,11 @@ export class Cluster {
     return this.state.facts.syncSet.governs
   }
 
+  /** False while our packets wait for the save of a claim. */
+  get isAnnounced(): boolean {
+    return this.state.saving.claimed <= this.state.saving.settled
+  }
+
   /** Whether nodes.conf has all changes. */
   get isSaved(): boolean {
     return !this.isUnsaved && this.state.saving.retryAt === null

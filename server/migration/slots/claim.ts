@@ -17,6 +17,8 @@ export class SlotClaim extends Job {
   private readonly askers = new Map<string, bigint>()
   /** Whether clients may have been served. */
   private hasOwned = false
+  /** Requests wait until a claim is saved and sent: after a crash the slots would be the source's. */
+  private isPaused = false
   /** The slots that others than the source have taken since. Our keys are old, wherever these go next. */
   private readonly passedOn = new Set<number>()
 
@@ -58,6 +60,7 @@ export class SlotClaim extends Job {
   }
 
   step(): boolean {
+    if (this.parts.cluster.isAnnounced) this.pause(false)
     if (!this.isCommitted || !this.isSecure() || this.isOver) return false
     const foreign = this.foreign()
     if (foreign.length > 0) {
@@ -65,6 +68,7 @@ export class SlotClaim extends Job {
       if (canvass === null) return false
       const wanted = foreign.filter(slot => this.mayClaim(slot, canvass))
       if (wanted.length > 0) {
+        this.pause(true)
         this.claim(wanted)
         return true
       }
@@ -108,9 +112,17 @@ export class SlotClaim extends Job {
     return owner !== null && canvass.hasAnswered(owner) && !cluster.mayBeOffering(owner)
   }
 
+  private pause(isPaused: boolean): void {
+    if (isPaused === this.isPaused) return
+    this.isPaused = isPaused
+    this.parts.engine.server.migratingKeys.pause(this.slots, isPaused)
+    this.parts.gates.refresh()
+  }
+
   protected pass(): void {}
 
   protected release(): boolean {
+    this.pause(false)
     return true
   }
 }
