@@ -21,6 +21,8 @@ export class SlotClaim extends Job {
   private isPaused = false
   /** The slots that others than the source have taken since. Our keys are old, wherever these go next. */
   private readonly passedOn = new Set<number>()
+  /** The slots that their owner has kept. If one has no owner later, it is on its way to a third node. */
+  private readonly kept = new Set<number>()
 
   /** Takes on the marker that an earlier primary has left. */
   static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
@@ -33,6 +35,7 @@ export class SlotClaim extends Job {
   askedBy(source: ClusterNode): void {
     this.sourceShard = source.shardId
     this.askers.set(source.id, source.configEpoch)
+    this.kept.clear()
   }
 
   protected commit(): void {
@@ -72,7 +75,9 @@ export class SlotClaim extends Job {
         this.claim(wanted)
         return true
       }
-      if (!foreign.every(slot => this.isKept(slot, canvass))) return false
+      const kept = foreign.filter(slot => this.isKept(slot, canvass))
+      for (const slot of kept) this.kept.add(slot)
+      if (kept.length < foreign.length) return false
     }
     if (!this.isAgreed()) return false
     if (foreign.length === 0) this.end('success')
@@ -85,7 +90,7 @@ export class SlotClaim extends Job {
     const { myself } = cluster.topology
     const owner = cluster.claimantOf(slot)
     if (this.passedOn.has(slot)) return false
-    if (owner === null) return true
+    if (owner === null) return !this.kept.has(slot)
     if (owner.shardId === myself.shardId) return this.isPredecessor(owner)
     if (owner.shardId !== this.sourceShard) return false
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have

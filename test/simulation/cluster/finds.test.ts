@@ -361,4 +361,28 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a marker from an old file does not take a slot that is on its way between two other nodes',
+    'goes on',
+    {
+      cluster: true,
+      seed: 27199,
+      setup: {
+        shards: 3,
+        servers: 5,
+        spares: 1,
+        nodeTimeoutMs: 2000,
+        hasNames: false,
+        directives: ['save 1 1'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 1800, dice: 5017 },
+        { atMs: 184, kind: 'empty disk', ms: 900, dice: 2088 },
+        { atMs: 366, kind: 'moved keys', ms: 300, dice: 1704 },
+        { atMs: 622, kind: 'struck migration', ms: 300, dice: 40 },
+        { atMs: 1746, kind: 'moved keys', ms: 900, dice: 9772 },
+        { atMs: 1775, kind: 'moved keys', ms: 50, dice: 9451 },
+      ],
+    },
+  ],
 ])
