@@ -126,7 +126,12 @@ export class Cluster {
   }
 
   primaryOfShard(shardId: string, epoch: bigint): Member | null {
-    return handover.primaryOfShard(this.state, shardId, epoch)
+    const latest = handover.primaryOfShard(this.state, shardId, epoch)
+    return latest && (handover.successorOf(this.state, latest) ?? latest)
+  }
+
+  get hasSuccessor(): boolean {
+    return handover.successorOf(this.state, this.state.myself) !== null
   }
 
   knowsShard(shardId: string): boolean {

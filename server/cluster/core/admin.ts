@@ -15,7 +15,7 @@ import {
   rename,
   startHandshake,
 } from './members.ts'
-import { tell } from './packets.ts'
+import { sendHeartbeat, tell } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
 
@@ -24,8 +24,8 @@ export { failOver } from './manual-failover.ts'
 
 const NOT_PRIMARY = 'ERR Target node is not a master'
 
-/** Our replica has been told all that it will know when it takes over. */
-const HANDING_OVER = 'TRYAGAIN A manual failover of this node is in progress'
+/** Our replica would not know of an open slot, and a new epoch would undo its election. */
+const HANDING_OVER = 'TRYAGAIN A replica is taking over from this node'
 
 function unknown(id: string): string {
   return `ERR Unknown node ${id}`
@@ -58,6 +58,8 @@ export function replicate(state: ClusterState, id: string): string | null {
     return 'ERR To set a master the node must be empty and without assigned slots.'
   }
   follow(state, node)
+  // The answer has the ID of our new shard.
+  if (!node.hasToldShard) sendHeartbeat(state, node.outbound, 'ping')
   return null
 }
 
@@ -156,7 +158,7 @@ export function openSlot(
   const node = state.members.get(id)
   if (node === undefined) return `ERR I don't know about node ${id}`
   if (!node.isPrimary) return NOT_PRIMARY
-  if (state.manual !== null) return HANDING_OVER
+  if (state.isChallenged()) return HANDING_OVER
   state.imported.delete(slot)
   if (way === 'migrating') topology.setMigrating(slot, node)
   else topology.setImporting(slot, node)
@@ -188,7 +190,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
   if (!hasKeys) topology.setMigrating(slot, null)
   const source = topology.importing.get(slot)
   if (node === myself && source !== undefined) {
-    if (state.manual !== null) return HANDING_OVER
+    if (state.isChallenged()) return HANDING_OVER
     takeSlots(state, [slot])
     state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
     return null

@@ -41,6 +41,10 @@ export class Canvass {
     return this.since >= resumedAt && now - this.since < Math.max(RECENT_MIN_MS, options.nodeTimeout / 2)
   }
 
+  get hasAllPrimaries(): boolean {
+    return this.state.peers().every(node => !node.isPrimary || node.isFailing || this.hasAnswered(node))
+  }
+
   /** False while our own replica stands for election, whatever the others say. */
   get hasMajority(): boolean {
     if (this.state.isChallenged()) return false

@@ -24,13 +24,10 @@ export function pingPeers(state: ClusterState): void {
   const due = new Set(idle.filter(node => state.now - node.pongReceived > state.options.pingInterval))
   for (const node of dueForLease(state, idle)) due.add(node)
   const { primary } = state.myself
-  if (
-    primary !== null &&
-    idle.includes(primary) &&
-    !state.facts.isLinked() &&
-    !isPrimaryConfirmed(state, state.now)
-  ) {
-    due.add(primary)
+  if (primary !== null && idle.includes(primary)) {
+    const isUnconfirmed = !state.facts.isLinked() && !isPrimaryConfirmed(state, state.now)
+    const owesShard = !primary.hasToldShard && primary.claim?.holdfastFlags != null
+    if (isUnconfirmed || owesShard) due.add(primary)
   }
   if (state.ticks % 10 === 0 && idle.length > 0) {
     const sample = Array.from({ length: PING_SAMPLE }, () => idle[state.random.below(idle.length)]!)

@@ -37,6 +37,15 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
 }
 
 /**
+ * The primary that has replaced this one, if that has stayed a primary without slots. Their epochs do not
+ * tell: each resolves its collisions.
+ */
+export function successorOf(state: ClusterState, node: Member): Member | null {
+  if (node.isVoter || node.hasSyncSet || state.facts.syncSet.governs) return null
+  return state.voters().find(each => each.shardId === node.shardId && !each.isFailing) ?? null
+}
+
+/**
  * Whether the slots have working owners, and no node that could claim them thinks otherwise. A failing
  * replica cannot: the voters would correct it. What a node has said counts only if it has answered `poll`,
  * which is newer than the owners' claims: it may have heard a rival's claim in between. With `asks`, the

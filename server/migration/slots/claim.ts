@@ -21,8 +21,6 @@ export class SlotClaim extends Job {
   private isPaused = false
   /** The slots that others than the source have taken since. Our keys are old, wherever these go next. */
   private readonly passedOn = new Set<number>()
-  /** The slots that their owner has kept. If one has no owner later, it is on its way to a third node. */
-  private readonly kept = new Set<number>()
 
   /** Takes on the marker that an earlier primary has left. */
   static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
@@ -35,7 +33,6 @@ export class SlotClaim extends Job {
   askedBy(source: ClusterNode): void {
     this.sourceShard = source.shardId
     this.askers.set(source.id, source.configEpoch)
-    this.kept.clear()
   }
 
   protected commit(): void {
@@ -63,21 +60,23 @@ export class SlotClaim extends Job {
   }
 
   step(): boolean {
-    if (this.parts.cluster.isAnnounced) this.pause(false)
+    const { cluster } = this.parts
+    if (cluster.isAnnounced) this.pause(false)
     if (!this.isCommitted || !this.isSecure() || this.isOver) return false
     const foreign = this.foreign()
     if (foreign.length > 0) {
       const canvass = this.canvass()
       if (canvass === null) return false
-      const wanted = foreign.filter(slot => this.mayClaim(slot, canvass))
+      // A slot also lacks an owner on its way between two other nodes, until we hear the second.
+      const isOrphaned =
+        foreign.some(slot => cluster.claimantOf(slot) === null) && this.poll().hasAllPrimaries
+      const wanted = foreign.filter(slot => this.mayClaim(slot, canvass, isOrphaned))
       if (wanted.length > 0) {
         this.pause(true)
         this.claim(wanted)
         return true
       }
-      const kept = foreign.filter(slot => this.isKept(slot, canvass))
-      for (const slot of kept) this.kept.add(slot)
-      if (kept.length < foreign.length) return false
+      if (!foreign.every(slot => this.isKept(slot, canvass))) return false
     }
     if (!this.isAgreed()) return false
     if (foreign.length === 0) this.end('success')
@@ -85,12 +84,12 @@ export class SlotClaim extends Job {
     return false
   }
 
-  private mayClaim(slot: number, canvass: Canvass): boolean {
+  private mayClaim(slot: number, canvass: Canvass, isOrphaned: boolean): boolean {
     const { cluster } = this.parts
     const { myself } = cluster.topology
     const owner = cluster.claimantOf(slot)
     if (this.passedOn.has(slot)) return false
-    if (owner === null) return !this.kept.has(slot)
+    if (owner === null) return isOrphaned
     if (owner.shardId === myself.shardId) return this.isPredecessor(owner)
     if (owner.shardId !== this.sourceShard) return false
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have

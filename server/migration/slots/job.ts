@@ -68,8 +68,7 @@ export abstract class Job {
   protected silentMs = 0
   private securing: 'no' | 'begun' | 'done' = 'no'
   private canvassed: Canvass | null = null
-  /** Asks all nodes about these claims on its slots. */
-  private poll: { readonly claims: string; readonly canvass: Canvass } | null = null
+  private polled: { readonly claims: string; readonly canvass: Canvass } | null = null
   private pingsLeft = EAGER_PINGS
   private tickedAt: number
   private readonly table: SlotTable
@@ -187,11 +186,16 @@ export abstract class Job {
   /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
   protected isAgreed(): boolean {
     const { cluster } = this.parts
-    if (!cluster.isSaved) return false
-    const owners = new Set(this.slots.map(slot => cluster.claimantOf(slot)))
-    const claims = [...owners].map(owner => `${owner?.id} ${owner?.configEpoch}`).join()
-    if (this.poll?.claims !== claims) this.poll = { claims, canvass: cluster.canvass('all') }
-    return cluster.isAgreed(this.slots, this.poll.canvass, this.pingsLeft-- > 0)
+    return cluster.isSaved && cluster.isAgreed(this.slots, this.poll(), this.pingsLeft-- > 0)
+  }
+
+  /** Asks all nodes, and again whenever the claims on its slots have changed. */
+  protected poll(): Canvass {
+    const { cluster } = this.parts
+    const byOwner = Map.groupBy(this.slots, slot => cluster.claimantOf(slot))
+    const claims = [...byOwner].map(([owner, { length }]) => [owner?.id, owner?.configEpoch, length]).join()
+    if (this.polled?.claims !== claims) this.polled = { claims, canvass: cluster.canvass('all') }
+    return this.polled.canvass
   }
 
   /**

@@ -180,7 +180,7 @@ export class SlotMigrations {
     const { cluster, leftovers, wake } = this.parts
     const { topology } = cluster
     const source = cluster.node(request.sourceId)
-    if (source === null || !this.isReadyFor(request)) return NOT_READY
+    if (source === null || !this.isReadyFor(request) || cluster.hasSuccessor) return NOT_READY
     const job = this.jobs.findLast(each => each.operation === 'IMPORT' && each.name === request.name)
     if (job instanceof SlotImport && job.isOpen) {
       // Another connection is that of a successor, or of a restarted source: it may have served the slots

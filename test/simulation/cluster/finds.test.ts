@@ -385,4 +385,65 @@ keepFinds([
       ],
     },
   ],
+  [
+    'SETSLOT takes no epoch at a primary whose replica has asked for votes',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 37828,
+      setup: {
+        shards: 3,
+        servers: 5,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['appendonly yes', 'save ""'],
+      },
+      faults: [
+        { atMs: 0, kind: 'migration', ms: 300, dice: 2243 },
+        { atMs: 361, kind: 'save', ms: 900, dice: 5248 },
+        { atMs: 907, kind: 'moved keys', ms: 300, dice: 1191 },
+        { atMs: 929, kind: 'migration with a failover', ms: 5, dice: 5539 },
+        { atMs: 929, kind: 'moved keys', ms: 900, dice: 1459 },
+        { atMs: 940, kind: 'save', ms: 900, dice: 1582 },
+        { atMs: 945, kind: 'struck migration', ms: 50, dice: 8943 },
+      ],
+    },
+  ],
+  [
+    'a replaced target without slots does not answer for its shard',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 38247,
+      setup: {
+        shards: 3,
+        servers: 7,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['appendonly yes', 'save ""'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 50, dice: 1505 },
+        { atMs: 14, kind: 'migration', ms: 50, dice: 7357 },
+        { atMs: 51, kind: 'moved keys', ms: 900, dice: 5920 },
+        { atMs: 54, kind: 'struck migration', ms: 50, dice: 1806 },
+      ],
+    },
+  ],
+  [
+    'a new replica has the ID of its shard when it is elected',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 33491,
+      setup: {
+        shards: 3,
+        servers: 6,
+        nodeTimeoutMs: 1000,
+        hasNames: true,
+        directives: ['appendonly yes', 'appendfsync always', 'save ""', 'cluster-secret 0123456789abcdef'],
+      },
+      faults: [{ atMs: 0, kind: 'struck migration', ms: 1800, dice: 1717 }],
+    },
+  ],
 ])

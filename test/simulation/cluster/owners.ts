@@ -7,6 +7,11 @@ import type { Ledger } from './ledger.ts'
 import type { Operator } from './operator.ts'
 import { clusterOf, type Shards, slotOf } from './shards.ts'
 
+function isSaved(server: Machine): boolean {
+  const { isAnnounced, state } = clusterOf(server)
+  return isAnnounced && state.saving.retryAt === null
+}
+
 export class Owners {
   private readonly slots: readonly number[]
   private readonly servers: readonly Machine[]
@@ -14,8 +19,8 @@ export class Owners {
   private readonly operator: Operator
   /** By slot and epoch: the nodes that have served it, and their shard, within which `Wiretap` checks. */
   private readonly served = new Map<string, Set<string>>()
-  /** For each server, the slots whose claim it is still saving, with their former owners. */
-  private readonly unsaved = new Map<Machine, Map<number, string | undefined>>()
+  /** By node ID, the slots whose claim it is still saving, with their former owners. */
+  private readonly unsaved = new Map<string, Map<number, string | undefined>>()
 
   constructor({ keys, servers }: Shards, ledger: Ledger, operator: Operator) {
     this.slots = keys.map(slotOf)
@@ -32,10 +37,13 @@ export class Owners {
     const own = (): number[] => this.slots.filter(slot => topology.owner(slot) === myself)
     const ownerIds = () => new Map(this.slots.map(slot => [slot, topology.owner(slot)?.id]))
     let [primary, owned, formerOwners] = [myself.primary, own(), ownerIds()]
+    const inherit = (id: string): void => {
+      for (const slot of this.unsaved.get(id)?.keys() ?? [])
+        if (owned.includes(slot)) ledger.claimed(server, slot, true)
+    }
     const unsaved = new Map<number, string | undefined>()
-    for (const slot of this.unsaved.get(server)?.keys() ?? [])
-      if (owned.includes(slot)) ledger.claimed(server, slot, true)
-    this.unsaved.set(server, unsaved)
+    inherit(myself.id)
+    this.unsaved.set(myself.id, unsaved)
     if (myself.isPrimary) {
       ledger.restarted(server)
       ledger.tear(this.operator.open)
@@ -44,6 +52,7 @@ export class Owners {
       const before = owned
       owned = own()
       if (primary !== null && myself.isPrimary) {
+        inherit(primary.id)
         ledger.promoted(server, primary.id)
         const { pausedSlots } = server.node.server.migratingKeys
         for (const slot of ledger.excuses ? owned : []) {
@@ -62,8 +71,8 @@ export class Owners {
       } else {
         for (const slot of owned) if (!before.includes(slot)) unsaved.set(slot, formerOwners.get(slot))
       }
-      // Until then a crash takes the claim back, and nobody has heard of it.
-      if (state.saving.claimed <= state.saving.settled) {
+      // Until then a crash takes the claim back, and the source keeps its keys.
+      if (isSaved(server)) {
         for (const [slot, from] of unsaved) this.claimed(server, slot, from)
         unsaved.clear()
       }
@@ -94,11 +103,14 @@ export class Owners {
   }
 
   private serves(server: Machine, slot: number): void {
-    const { topology, state } = clusterOf(server)
+    const { topology } = clusterOf(server)
     const { settled, myself } = topology
     // A restart takes back an epoch that is not saved, and SETSLOT takes one without asking anybody.
-    const isSaved = state.saving.claimed <= state.saving.settled && state.saving.retryAt === null
-    if (!isSaved || this.operator.opened.has(slot) || this.ledger.uninformed.has(`${myself.id} ${slot}`))
+    if (
+      !isSaved(server) ||
+      this.operator.opened.has(slot) ||
+      this.ledger.uninformed.has(`${myself.id} ${slot}`)
+    )
       return
     if (settled[slot] === 0 || server.node.server.migratingKeys.pausedSlots.has(slot)) return
     const reign = `slot ${slot} in epoch ${myself.configEpoch}`
