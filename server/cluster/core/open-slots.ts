@@ -27,7 +27,9 @@ export function hearOpenSlots(state: ClusterState, told: readonly OpenSlot[]): v
       told.filter(each => each.isImporting === isImporting).map(each => [each.slot, each.node]),
     )
     for (const slot of new Set([...known.keys(), ...wanted.keys()])) {
-      const node = members.get(wanted.get(slot) ?? '') ?? null
+      const named = members.get(wanted.get(slot) ?? '') ?? null
+      // We may have heard of a failover at the target before our primary.
+      const node = isImporting ? named : (named?.primary ?? named)
       if (node === (known.get(slot) ?? null)) continue
       if (isImporting) topology.setImporting(slot, node)
       else topology.setMigrating(slot, node)

@@ -7,7 +7,8 @@
  * - it is sent to a primary that has been replaced, or to one that was promoted without the end of its
  *   predecessor's log, in which the slot was given away before the target had heard of the promotion.
  *
- * A migration excuses nothing.
+ * Until a handover has ended, its source counts as a holder when it restarts without its offer. Otherwise a
+ * migration excuses nothing.
  */
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { demand } from '../checkers/violation.ts'
@@ -74,6 +75,12 @@ export class Ledger {
   /** A primary has got a slot in another way than by its promotion. */
   claimed(server: Machine, slot: number, isAccident: boolean): void {
     this.passOn(server, write => write.slot === slot, isAccident)
+  }
+
+  /** A source has restarted without its offer of a slot. It may win the slot back, with what it has. */
+  forgot(source: Machine, slot: number): void {
+    for (const write of this.writes.filter(each => each.slot === slot))
+      write.isExcused ||= !idsIn(source, write.key).includes(write.id)
   }
 
   /** A node is gone for good, or has crashed before its promotion was saved; no other has taken its place. */

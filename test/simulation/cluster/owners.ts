@@ -46,6 +46,7 @@ export class Owners {
     this.unsaved.set(myself.id, unsaved)
     if (myself.isPrimary) {
       ledger.restarted(server)
+      for (const slot of this.forgotten(server, myself.id, owned, 'running')) ledger.forgot(server, slot)
       ledger.tear(this.operator.open)
     } else ledger.abandoned(myself.id)
     onStep.push(() => {
@@ -54,19 +55,8 @@ export class Owners {
       if (primary !== null && myself.isPrimary) {
         inherit(primary.id)
         ledger.promoted(server, primary.id)
-        const { pausedSlots } = server.node.server.migratingKeys
-        for (const slot of ledger.excuses ? owned : []) {
-          const isGiven = this.servers.some(({ node }) =>
-            node.slotMigrations!.jobs.some(
-              job =>
-                job.operation === 'IMPORT' &&
-                job.isCommitted &&
-                job.sourceId === primary!.id &&
-                job.has(slot),
-            ),
-          )
-          if (isGiven && !pausedSlots.has(slot)) ledger.uninformed.add(`${myself.id} ${slot}`)
-        }
+        for (const slot of this.forgotten(server, primary.id, owned))
+          ledger.uninformed.add(`${myself.id} ${slot}`)
         ledger.tear(this.operator.open)
       } else {
         for (const slot of owned) if (!before.includes(slot)) unsaved.set(slot, formerOwners.get(slot))
@@ -82,6 +72,18 @@ export class Owners {
       for (const slot of before) if (!owned.includes(slot)) ledger.uninformed.delete(`${myself.id} ${slot}`)
       if (topology.isUp) for (const slot of owned) this.serves(server, slot)
     })
+  }
+
+  /** Those of its slots that a target has taken from that source, and whose offer this server lacks. */
+  private forgotten(server: Machine, sourceId: string, owned: number[], only?: 'running'): number[] {
+    const { pausedSlots } = server.node.server.migratingKeys
+    const imports = this.servers
+      .flatMap(({ node }) => node?.slotMigrations?.jobs ?? [])
+      .filter(job => job.operation === 'IMPORT' && job.isCommitted && job.sourceId === sourceId)
+      .filter(job => only === undefined || !job.isOver)
+    return owned.filter(
+      slot => this.ledger.excuses && !pausedSlots.has(slot) && imports.some(job => job.has(slot)),
+    )
   }
 
   /** A source that has been replaced may give a slot away before it or the target has heard so. */
