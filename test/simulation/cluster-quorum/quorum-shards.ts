@@ -48,7 +48,8 @@ export class QuorumShards extends Shards {
     for (const server of this.servers) {
       const { state, topology } = clusterOf(server)
       const leader = this.leaderOf(this.shardOf(server))
-      const gone = state.peers().find(({ id }) => !ids.includes(id))
+      // As the runbook says, not while it has slots: that would close those that are migrating to it.
+      const gone = state.peers().find(({ id, isVoter }) => !ids.includes(id) && !isVoter)
       if (gone !== undefined && leader !== undefined) this.command([server, `CLUSTER FORGET ${gone.id}`])
       const isNew = !server.node.quorum.governs && topology.myself.primary?.id !== (leader && idOf(leader))
       if (leader === undefined || !isNew) continue
