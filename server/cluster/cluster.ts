@@ -121,8 +121,8 @@ export class Cluster {
     return handover.mayBeOffering(node)
   }
 
-  isAgreed(slots: readonly number[], poll: Canvass, asks: boolean): boolean {
-    return this.speak(state => handover.isAgreed(state, slots, poll, asks))
+  isAgreed(move: handover.Move, poll: Canvass, asks: boolean): boolean {
+    return this.speak(state => handover.isAgreed(state, move, poll, asks))
   }
 
   primaryOfShard(shardId: string, epoch: bigint): Member | null {

@@ -195,7 +195,8 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
     state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
     return null
   }
-  assignSlot(state, slot, node)
+  // A repeated command must not end the defence of an import.
+  if (!wasOurs || node !== myself) assignSlot(state, slot, node)
   if (node === myself) claimed(state)
   else changed(state)
   state.hasNews ||= wasOurs

@@ -7,6 +7,11 @@ import { sendHeartbeat } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
 
+export interface Move {
+  readonly slots: readonly number[]
+  readonly sourceId: string
+}
+
 /** The owner of a slot, unless it has stopped claiming it. */
 export function claimantOf({ topology, unclaimed }: ClusterState, slot: number): Member | null {
   return unclaimed.has(slot) ? null : topology.owner(slot)
@@ -53,7 +58,7 @@ export function successorOf(state: ClusterState, node: Member): Member | null {
  */
 export function isAgreed(
   state: ClusterState,
-  slots: readonly number[],
+  { slots, sourceId }: Move,
   poll: Canvass,
   asks: boolean,
 ): boolean {
@@ -69,7 +74,10 @@ export function isAgreed(
     if (!isFailing && !poll.hasAnswered(node)) return true
     // The successor of a leader takes the slots of their sync set's record, and asks no voter.
     if (leadsOtherShard(state, node)) return differs(claim) || (mayBeOffering(node) && isUnrecorded(claim))
-    return (isVoter || !isFailing) && differs(claim)
+    // A source that has no slots left may have imported others, under an epoch that we have not heard.
+    const isSource =
+      node.id === sourceId && node.isPrimary && !node.hasSyncSet && successorOf(state, node) === null
+    return (isVoter || isSource || !isFailing) && differs(claim)
   })
   if (asks)
     for (const node of dissenters) if (node.pingSent === null) sendHeartbeat(state, node.outbound, 'ping')

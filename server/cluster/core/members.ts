@@ -48,7 +48,9 @@ export function removeMember(state: ClusterState, node: Member): void {
   const { topology } = state
   releaseSlots(state, node)
   for (const [slot, other] of topology.migrating) if (other === node) topology.setMigrating(slot, null)
-  for (const [slot, other] of topology.importing) if (other === node) topology.setImporting(slot, null)
+  // The keys that have arrived stay reachable for the source's successor, which we may not have heard yet.
+  const heir = node.replicas.find(replica => replica !== state.myself) ?? null
+  for (const [slot, other] of topology.importing) if (other === node) topology.setImporting(slot, heir)
   for (const other of state.members.values()) other.reports.delete(node)
   for (const replica of node.replicas) replica.primary = null
   leavePrimary(node)

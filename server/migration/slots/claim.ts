@@ -9,12 +9,21 @@ import type { Canvass } from '../../cluster/core/canvass.ts'
 import { Job, type MigrationParts } from './job.ts'
 import type { Handover } from './marker.ts'
 
+/** A source that has the offer's marker repeats COMMIT several times in this time. */
+const ASKING_MS = 400
+
+interface Ask {
+  readonly epoch: bigint
+  readonly clientId: number
+  readonly at: number
+}
+
 export class SlotClaim extends Job {
   readonly operation = 'IMPORT'
   /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
   private sourceShard: string | null = null
-  /** The nodes that have asked, each with the epoch that it had then. */
-  private readonly askers = new Map<string, bigint>()
+  /** The last COMMIT of each node that has sent one. */
+  private readonly asks = new Map<string, Ask>()
   /** Whether clients may have been served. */
   private hasOwned = false
   /** Requests wait until a claim is saved and sent: after a crash the slots would be the source's. */
@@ -30,9 +39,10 @@ export class SlotClaim extends Job {
   }
 
   /** A node of the source's shard has sent COMMIT, so it has the offer's marker. */
-  askedBy(source: ClusterNode): void {
+  askedBy(source: ClusterNode, clientId: number): void {
+    const at = this.parts.engine.server.keyspace.state.steadyNow
     this.sourceShard = source.shardId
-    this.askers.set(source.id, source.configEpoch)
+    this.asks.set(source.id, { epoch: source.configEpoch, clientId, at })
   }
 
   protected commit(): void {
@@ -95,8 +105,15 @@ export class SlotClaim extends Job {
     // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
     // some. Its flag alone may stand for another offer.
     if (this.hasOwned) return true
-    const hasAsked = this.askers.get(owner.id) === owner.configEpoch
-    return hasAsked && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
+    return this.isAsking(owner) && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
+  }
+
+  /** An earlier COMMIT does not count: the node may have restarted since, without the marker. */
+  private isAsking(node: ClusterNode): boolean {
+    const { clients, keyspace } = this.parts.engine.server
+    const ask = this.asks.get(node.id)
+    if (ask?.epoch !== node.configEpoch) return false
+    return clients.byId.has(ask.clientId) && keyspace.state.steadyNow - ask.at < ASKING_MS
   }
 
   /**

@@ -186,7 +186,7 @@ export abstract class Job {
   /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
   protected isAgreed(): boolean {
     const { cluster } = this.parts
-    return cluster.isSaved && cluster.isAgreed(this.slots, this.poll(), this.pingsLeft-- > 0)
+    return cluster.isSaved && cluster.isAgreed(this, this.poll(), this.pingsLeft-- > 0)
   }
 
   /** Asks all nodes, and again whenever the claims on its slots have changed. */

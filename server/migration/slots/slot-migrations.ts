@@ -190,7 +190,7 @@ export class SlotMigrations {
       else job.end('failed', refusal)
     }
     if (job instanceof SlotClaim && !job.isOver) {
-      job.askedBy(source)
+      job.askedBy(source, request.client.id)
       wake()
       return 'TAKING'
     }

@@ -52,8 +52,10 @@ export class QuorumShards extends Shards {
       const gone = state.peers().find(({ id, isVoter }) => !ids.includes(id) && !isVoter)
       if (gone !== undefined && leader !== undefined) this.command([server, `CLUSTER FORGET ${gone.id}`])
       const isNew = !server.node.quorum.governs && topology.myself.primary?.id !== (leader && idOf(leader))
-      if (leader === undefined || !isNew) continue
-      const isMet = state.members.has(idOf(leader))
+      if (leader === undefined) continue
+      // The node that it has met may have been lost before it told the others.
+      const isMet = state.members.has(idOf(leader)) && clusterOf(leader).node(idOf(server)) !== null
+      if (isMet && !isNew) continue
       this.command([
         server,
         isMet ? `CLUSTER REPLICATE ${idOf(leader)}` : `CLUSTER MEET ${leader.host} ${PORT}`,
