@@ -89,7 +89,7 @@ function leadsOtherShard(state: ClusterState, node: Member): boolean {
   return primaryOfShard(state, node.shardId, 0n) === node
 }
 
-function isUnrecorded({ holdfastFlags }: Header): boolean {
+export function isUnrecorded({ holdfastFlags }: Header): boolean {
   return ((holdfastFlags ?? 0) & HoldfastFlag.unrecorded) !== 0
 }
 

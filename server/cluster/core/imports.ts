@@ -3,7 +3,8 @@
  * failover, before it hears of that. In Redis its claim then wins, and the imported keys are deleted. We
  * answer it with a higher epoch, until each node of its shard has conceded.
  */
-import { hasSlot } from '../bus/packet.ts'
+import { type Header, hasSlot } from '../bus/packet.ts'
+import { isUnrecorded } from './handover.ts'
 import { outbid } from './renewal.ts'
 import type { ClusterState, Member } from './state.ts'
 
@@ -11,13 +12,15 @@ import type { ClusterState, Member } from './state.ts'
 const DEFENCES_MAX = 4
 
 /** After a header of that node itself: what others say of it may lack a claim that they have rejected. */
-export function noteConcessions(state: ClusterState, node: Member, slots: Uint8Array): void {
+export function noteConcessions(state: ClusterState, node: Member, header: Header): void {
   if (state.imported.size === 0) return
+  // The next leader of a sync set claims what their record has, whatever it has said as a replica.
+  if (node.hasSyncSet && (header.primary !== null || isUnrecorded(header))) return
   const shard = state.peers().filter(({ shardId }) => shardId === node.shardId)
   for (const [slot, { source, conceded }] of state.imported) {
-    if (source.shardId !== node.shardId || hasSlot(slots, slot)) continue
+    if (source.shardId !== node.shardId || hasSlot(header.slots, slot)) continue
     conceded.add(node)
-    if (shard.every(each => conceded.has(each))) state.imported.delete(slot)
+    if (node.hasSyncSet || shard.every(each => conceded.has(each))) state.imported.delete(slot)
   }
 }
 

@@ -99,7 +99,7 @@ export function adopt(state: ClusterState, record: ShardRecord): void {
   for (const [slot, target] of bySlot(state, record.migrating))
     if (isOurs(slot)) topology.setMigrating(slot, target)
   for (const [slot, source] of importing) if (!isOurs(slot)) topology.setImporting(slot, source)
-  for (const [slot, source] of bySlot(state, record.imported))
+  for (const [slot, source] of [...bySlot(state, record.imported), ...importing])
     if (isOurs(slot)) state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
   state.actions.push({ kind: 'drop', slots: slotsOf(record.slots).filter(slot => !isOurs(slot)) })
   state.manual = null
