@@ -24,8 +24,7 @@ export async function moveByKeys(
   if (database !== undefined) {
     throw new Mistake(`${source.where} has keys in database ${database}; only those of database 0 can move.`)
   }
-  const setSlot = (node: NodeView, ...words: string[]) =>
-    cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, ...words)
+  const setSlot = (node: NodeView, ...words: string[]) => insist(cluster, node, slot, words)
   await setSlot(target, 'IMPORTING', source.id)
   await setSlot(source, 'MIGRATING', target.id)
   const refusal = await sendKeys(cluster, await cluster.session(source.address), target, slot)
@@ -44,6 +43,16 @@ export async function moveByKeys(
   await attempt(setSlot(source, 'NODE', target.id))
   const others = shards.map(({ primary }) => primary).filter(node => node !== source && node !== target)
   await Promise.all(others.filter(heardFrom).map(node => attempt(setSlot(node, 'NODE', target.id))))
+}
+
+/** A primary whose replica is taking over says TRYAGAIN, until that has succeeded or is given up. */
+function insist(cluster: LiveCluster, node: NodeView, slot: number, words: string[]): Promise<void> {
+  return cluster.until(async () => {
+    const failure = await attempt(cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, ...words))
+    if (!(failure instanceof Mistake)) return null
+    if (!failure.message.includes('TRYAGAIN')) throw failure
+    return { lacks: failure.message }
+  })
 }
 
 /** Returns the error of MIGRATE, or null when the slot is empty. */

@@ -19,7 +19,7 @@ export function hearClaim(state: ClusterState, link: Link, sender: Member, heade
   // Most heartbeats repeat the last, and a look at all their slots would be most of the bus's work.
   const isKnown = sender.agreedAt === state.saving.latest && isSame(sender.claim!, header)
   sender.claim = header
-  noteConcessions(state, sender, header)
+  if (!isKnown || sender.hasSyncSet) noteConcessions(state, sender, header)
   if (isKnown) return
   if (header.primary === null) applyClaim(state, sender, header)
   else hearReplica(state, sender, header)

@@ -260,7 +260,7 @@ export class ClusterState {
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0
-  /** When this process last went on after a long time in which it did not run. */
+  /** When this process last went on after a stop in which the others may have suspected it. */
   resumedAt = NEVER
   renewal: Renewal | null = null
   handovers: Handovers = { isOffering: false, isTaking: false, offeredSlots: () => [] }

@@ -58,7 +58,7 @@ export function advanceTo(state: ClusterState, now: number): void {
   const stalled = now - state.now
   state.now = now
   if (stalled <= STALL_MS) return
-  state.resumedAt = now
+  if (stalled > state.options.nodeTimeout / 2) state.resumedAt = now
   for (const node of state.members.values()) if (node.pingSent !== null) node.pingSent += stalled
 }
 

@@ -10,6 +10,7 @@ import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { clusterProblems } from '../../../cli/cluster/problems.ts'
 import { membersOf, type Shard } from '../../../cli/cluster/view.ts'
 import { readTarget } from '../../../cli/tools/connect/target.ts'
+import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
 import { freePort } from '../../support/free-port.ts'
@@ -226,7 +227,16 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
   await target.demand('CONFIG', 'SET', 'maxmemory', 1000)
   expect(await refusal(...weighted, '-q')).toMatch(/but its maxmemory is 1000 B\. The slots stay/)
   await target.demand('CONFIG', 'SET', 'maxmemory', 0)
-  expect(await cluster(...weighted)).toContain('Finishing the move of slot 3300')
+  // The target's replica hears no votes. For two seconds after its request, the target refuses SETSLOT.
+  const replica = servers[5]!
+  await replica.demand('DEBUG', 'DROP-CLUSTER-PACKET-FILTER', PACKET_TYPES.indexOf('auth-ack'))
+  await replica.demand('CONFIG', 'SET', 'cluster-manual-failover-timeout', 100)
+  await replica.demand('CLUSTER', 'FAILOVER', 'FORCE')
+  const told = await cluster(...weighted)
+  expect(told).toContain('Finishing the move of slot 3300')
+  expect(told).not.toContain('TRYAGAIN')
+  await replica.demand('DEBUG', 'DROP-CLUSTER-PACKET-FILTER', -1)
+  await replica.demand('CONFIG', 'SET', 'cluster-manual-failover-timeout', 5000)
   expect(await target.ask('MGET', `{${key}}1`, `{${key}}2`)).toEqual(['1', '2'])
   expect(await status()).toMatchObject({ problems: [], shards: expect.arrayContaining(['2,5: 8192']) })
   expect(await cluster(...weighted, '--dry-run')).toBe('No slot has to move.\n')

@@ -63,7 +63,7 @@ export class Owners {
       }
       // Until then a crash takes the claim back, and the source keeps its keys.
       if (isSaved(server)) {
-        for (const [slot, from] of unsaved) this.claimed(server, slot, from)
+        for (const [slot, from] of unsaved) if (owned.includes(slot)) this.claimed(server, slot, from)
         unsaved.clear()
       }
       formerOwners = ownerIds()
