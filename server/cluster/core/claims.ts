@@ -120,12 +120,14 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     changed(state)
   }
   const defended = defendImports(state, claimant, slots)
+  // A successor wins a tie: its primary has taken the same epoch without a vote. In the epoch that we have won
+  // there is no other successor, only late news of our predecessor.
+  const winsTie = !claimant.hasSyncSet && configEpoch !== state.wonEpoch
   const known = bitmapOf(state, claimant)
   for (const slot of slotsIn(slots, known)) {
     if (defended.has(slot)) continue
     const owner = topology.owner(slot)
-    // A successor wins a tie: its primary has taken the same epoch without a vote.
-    const least = owner === former && !claimant.hasSyncSet ? configEpoch + 1n : configEpoch
+    const least = owner === former && winsTie ? configEpoch + 1n : configEpoch
     if (owner !== null && owner !== claimant && owner.configEpoch >= least && !unclaimed.has(slot)) continue
     assignSlot(state, slot, claimant)
     if (owner === claimant) continue

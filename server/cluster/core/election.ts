@@ -58,7 +58,7 @@ export function standForElection(state: ClusterState): void {
     if (facts.syncSet.governs) return nominate(state)
     state.log.notice("Failover election won: I'm the new master.")
     state.log.notice(`configEpoch set to ${round.epoch} after successful failover`)
-    myself.configEpoch = round.epoch
+    myself.configEpoch = state.wonEpoch = round.epoch
     state.isOrphaned = false
     replacePrimary(state)
   }

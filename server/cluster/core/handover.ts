@@ -47,7 +47,7 @@ export function primaryOfShard(state: ClusterState, shardId: string, epoch: bigi
  */
 export function successorOf(state: ClusterState, node: Member): Member | null {
   if (node.isVoter || node.hasSyncSet || state.facts.syncSet.governs) return null
-  return state.voters().find(each => each.shardId === node.shardId && !each.isFailing) ?? null
+  return state.voters().find(each => each.shardId === node.shardId) ?? null
 }
 
 /**
@@ -102,7 +102,7 @@ export function claimSlots(state: ClusterState, slots: readonly number[]): void 
   }
   myself.configEpoch = ++state.currentEpoch
   claimed(state)
-  state.log.notice(`Claiming ${slots.length} slots with configEpoch ${myself.configEpoch}`)
+  state.log.notice(`Claiming ${slots.length || 'its'} slots with configEpoch ${myself.configEpoch}`)
 }
 
 /**

@@ -237,6 +237,8 @@ export class ClusterState {
   actions: Action[] = []
   currentEpoch = 0n
   lastVoteEpoch = 0n
+  /** That of the last election which this process has won. */
+  wonEpoch = -1n
   election: Election | null = null
   manual: ManualFailover | null = null
   /** See `HoldfastFlag.orphaned`. */

@@ -80,7 +80,9 @@ export class SlotClaim extends Job {
       // A slot also lacks an owner on its way between two other nodes, until we hear the second.
       const isOrphaned =
         foreign.some(slot => cluster.claimantOf(slot) === null) && this.poll().hasAllPrimaries
-      const wanted = foreign.filter(slot => this.mayClaim(slot, canvass, isOrphaned))
+      const wanted = cluster.hasSuccessor
+        ? []
+        : foreign.filter(slot => this.mayClaim(slot, canvass, isOrphaned))
       if (wanted.length > 0) {
         this.pause(true)
         this.claim(wanted)

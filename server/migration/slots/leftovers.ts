@@ -32,8 +32,8 @@ export class Leftovers {
   /** Whether a running job has this slot. */
   private readonly isMoving: (slot: number) => boolean
   private readonly queue: Leftover[] = []
-  /** The slots of markers that were found while some of their slots had no owner that claims them. */
-  private readonly undecided = new Set<number>()
+  /** Markers that were found while some of their slots had no owner that claims them; with those hidden. */
+  private readonly undecided = new Map<number, readonly number[]>()
 
   constructor(parts: Parts, isMoving: (slot: number) => boolean) {
     this.parts = parts
@@ -57,7 +57,7 @@ export class Leftovers {
 
   /** A replica's keys are its primary's business. */
   forget(): void {
-    this.undecided.clear()
+    for (const first of [...this.undecided.keys()]) this.decide(first)
     for (const { slots, done } of this.queue.splice(0)) {
       for (const slot of slots) this.engine.server.keyspace.slots.setHidden(slot, false)
       done()
@@ -94,7 +94,7 @@ export class Leftovers {
 
   /** Called several times a second. */
   tick(): void {
-    if (this.topology.isUp) for (const slot of [...this.undecided]) this.inspect(slot)
+    if (this.topology.isUp) for (const slot of [...this.undecided.keys()]) this.inspect(slot)
     if (this.queue.length > 0) this.parts.wake()
   }
 
@@ -122,15 +122,26 @@ export class Leftovers {
     table.setHidden(slots.pop()!, false)
   }
 
+  private decide(first: number): void {
+    const table = this.engine.server.keyspace.slots
+    for (const slot of this.undecided.get(first) ?? []) if (!this.isMoving(slot)) table.setHidden(slot, false)
+    this.undecided.delete(first)
+  }
+
   /** Takes on the marker in a slot, if it has one that belongs to no job. */
   inspect(first: number): void {
     const { keyspace, logger } = this.engine.server
     const slots = this.isMoving(first) || this.has(first) ? undefined : readMarker(keyspace, first)?.slots
-    this.undecided.delete(first)
+    this.decide(first)
     if (slots === undefined) return
     // Ours may be the only copy, until the operator gives the slots an owner.
     if (slots.some(slot => this.parts.cluster.claimantOf(slot) === null)) {
-      this.undecided.add(first)
+      // Those that are on their way between two other nodes must not pass for keys that MIGRATE has brought.
+      const hidden = slots.filter(
+        slot => this.topology.owner(slot) !== null && this.isForeign(slot) && !this.isMoving(slot),
+      )
+      for (const slot of hidden) keyspace.slots.setHidden(slot, true)
+      this.undecided.set(first, hidden)
       return
     }
     logger.notice(`Cleaning up after an interrupted migration of ${slots.length} slots.`)

@@ -20,6 +20,7 @@ export class SlotOffer extends Job {
   /** Whether to ask again. */
   private isDue = true
   private wasAgreed = false
+  private hasReclaimed = false
 
   /** Takes on the marker that an earlier primary has left. */
   static resume(parts: MigrationParts, slots: readonly number[], handover: Handover): SlotOffer {
@@ -83,8 +84,11 @@ export class SlotOffer extends Job {
     })
     // A target with a sync set forgets no claim: slots that we have lost to it have moved on from there.
     const mayClaim = !cluster.hasSyncSet || !cluster.knowsShard(this.handover!.peerShard)
-    if (wanted.length > 0 && mayClaim) {
+    // A target that was replaced may return with a claim that nobody has heard. Our epoch must beat it.
+    const isDoubtful = !this.hasReclaimed && (this.answer?.from.id ?? this.targetId) !== this.targetId
+    if ((wanted.length > 0 || isDoubtful) && mayClaim) {
       if (this.canvass() === null) return
+      this.hasReclaimed = true
       this.claim(wanted)
     }
     if (this.foreign().length === 0) this.end('failed', why)

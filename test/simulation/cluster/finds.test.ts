@@ -446,4 +446,37 @@ keepFinds([
       faults: [{ atMs: 0, kind: 'struck migration', ms: 1800, dice: 1717 }],
     },
   ],
+  [
+    'a replaced target that returns with its claim does not take what the source has served since',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 99200,
+      setup: { shards: 3, servers: 7, nodeTimeoutMs: 600, hasNames: false, directives: [] },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 1800, dice: 3145 },
+        { atMs: 8, kind: 'reset', ms: 900, dice: 5057 },
+      ],
+    },
+  ],
+  [
+    'an elected replica does not follow its predecessor, which has taken the same epoch',
+    'Failover election won',
+    {
+      cluster: true,
+      seed: 94834,
+      setup: {
+        shards: 3,
+        servers: 6,
+        nodeTimeoutMs: 2000,
+        hasNames: true,
+        directives: ['save 1 1', 'cluster-secret 0123456789abcdef'],
+      },
+      faults: [
+        { atMs: 0, kind: 'struck migration', ms: 300, dice: 4160 },
+        { atMs: 18, kind: 'empty disk', ms: 1800, dice: 7406 },
+        { atMs: 462, kind: 'struck migration', ms: 50, dice: 5144 },
+      ],
+    },
+  ],
 ])
