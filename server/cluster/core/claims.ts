@@ -120,8 +120,8 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
     changed(state)
   }
   const defended = defendImports(state, claimant, slots)
-  // A successor wins a tie: its primary has taken the same epoch without a vote. In the epoch that we have won
-  // there is no other successor, only late news of our predecessor.
+  // A successor wins a tie: its primary has taken the same epoch without a vote. In the epoch that we have
+  // won there is no other successor, only late news of our predecessor.
   const winsTie = !claimant.hasSyncSet && configEpoch !== state.wonEpoch
   const known = bitmapOf(state, claimant)
   for (const slot of slotsIn(slots, known)) {
