@@ -7,7 +7,7 @@ import { defendImports, noteConcessions } from './imports.ts'
 import { assignSlot, follow, makePrimary, makeReplica, slotsOf } from './members.ts'
 import { retarget } from './open-slots.ts'
 import { bitmapOf, sendHeartbeat, sendUpdate } from './packets.ts'
-import { resolveCollision } from './renewal.ts'
+import { isRemnant, resolveCollision } from './renewal.ts'
 import { changed, claimed } from './saving.ts'
 import { type ClusterState, type Link, type Member, NEVER } from './state.ts'
 
@@ -123,11 +123,14 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   // A successor wins a tie: its primary has taken the same epoch without a vote. In the epoch that we have
   // won there is no other successor, only late news of our predecessor.
   const winsTie = !claimant.hasSyncSet && configEpoch !== state.wonEpoch
+  // What a replaced primary is left with, its successor may have seen the shard lose.
+  const yieldsTie = configEpoch === myself.configEpoch && !wasOfOurShard && isRemnant(state)
   const known = bitmapOf(state, claimant)
   for (const slot of slotsIn(slots, known)) {
     if (defended.has(slot)) continue
     const owner = topology.owner(slot)
-    const least = owner === former && winsTie ? configEpoch + 1n : configEpoch
+    const losesTie = (owner === former && winsTie) || (owner === myself && yieldsTie)
+    const least = losesTie ? configEpoch + 1n : configEpoch
     if (owner !== null && owner !== claimant && owner.configEpoch >= least && !unclaimed.has(slot)) continue
     assignSlot(state, slot, claimant)
     if (owner === claimant) continue
@@ -187,10 +190,14 @@ function noteUnclaimed(state: ClusterState, slots: readonly number[]): void {
 export function correct(state: ClusterState, link: Link, { slots, configEpoch }: Header): boolean {
   const owners = new Set<Member>()
   const { node } = link
-  // A leader of a sync set takes its epoch without a vote, and its dead predecessor may have the same.
-  const least = node?.hasSyncSet && node.isPrimary ? configEpoch : configEpoch + 1n
+  // A leader of a sync set takes its epoch without a vote, and its dead predecessor may have the same. So
+  // may a primary that was cut off just after a claim, and its successor.
+  const hearsOfTie = (owner: Member): boolean =>
+    node?.isPrimary === true &&
+    owner !== node &&
+    (node.hasSyncSet || (owner.shardId === node.shardId && node.claim?.holdfastFlags != null))
   for (const { owner, first, last } of state.topology.ranges()) {
-    if (owner.configEpoch < least || (owner === node && owner.configEpoch === configEpoch)) continue
+    if (owner.configEpoch < configEpoch || (owner.configEpoch === configEpoch && !hearsOfTie(owner))) continue
     for (let slot = first; slot <= last; slot++) {
       if (slots[slot >> 3] === 0) slot |= 7
       else if (hasSlot(slots, slot) && !state.unclaimed.has(slot)) {

@@ -13,6 +13,14 @@ function collides({ myself }: ClusterState, other: Member): boolean {
   return other.isPrimary && other.configEpoch === myself.configEpoch && other.id > myself.id
 }
 
+/** Whether we have been replaced, and are left with slots that our successor does not claim. */
+export function isRemnant(state: ClusterState): boolean {
+  const { myself } = state
+  const isSuccessor = (node: Member): boolean =>
+    node !== myself && node.shardId === myself.shardId && node.configEpoch >= myself.configEpoch
+  return myself.isVoter && !state.facts.syncSet.governs && state.voters().some(isSuccessor)
+}
+
 function renewalOf(state: ClusterState): Renewal {
   return (state.renewal ??= { rival: null, isOutbid: false, canvass: null })
 }
@@ -55,7 +63,8 @@ function isSafe(state: ClusterState, renewal: Renewal): boolean {
   if (!facts.syncSet.mayTakeEpoch()) return false
   if (facts.syncSet.governs && renewal.isOutbid) return true
   if (state.isChallenged() || state.startingAt !== null) return false
-  if (facts.syncSet.governs || !myself.isVoter || myself.replicas.length === 0) return true
+  if (facts.syncSet.governs || !myself.isVoter) return true
+  if (myself.replicas.length === 0 && !isRemnant(state)) return true
   if (renewal.canvass?.isRecent !== true) {
     const others = state.voters().filter(node => node !== myself)
     renewal.canvass = new Canvass(state, others)

@@ -157,12 +157,17 @@ export class Operator {
   private cover(): void {
     const { shards } = this
     const primaries = shards.servers.filter(server => viewOf(server).myself.isPrimary)
-    const heir = primaries.find(server => viewOf(server).myself.slotCount > 0) ?? primaries[0]
-    if (heir === undefined) return
     const views = primaries.map(viewOf)
     const slots: number[] = []
     for (let slot = 0; slot < SLOT_COUNT; slot++)
       if (!views.some(view => view.isOfOurShard(slot))) slots.push(slot)
+    const wanted = shards.keys.map(slotOf).filter(slot => slots.includes(slot))
+    // As `redis-cli --cluster fix`, which looks for the keys first.
+    const heir =
+      primaries.find(({ node }) => wanted.some(slot => node.server.keyspace.keysInSlot(slot) > 0)) ??
+      primaries.find(server => viewOf(server).myself.slotCount > 0) ??
+      primaries[0]
+    if (heir === undefined) return
     const odd = slots.find(
       slot => !this.opened.has(slot) && !this.unsaved.values().some(job => job.has(slot)),
     )
