@@ -137,6 +137,9 @@ const onPurpose: Reasons = {
     'Make sure there is no failover timeout',
     'Primaries will not time out then they are elected in the same epoch',
   ],
+  'after the first takeover has restored a majority, the other replicas are elected at once': [
+    'Use takeover to bring slaves back',
+  ],
   'SETSLOT does not wait for replicas': ['CLUSTER SETSLOT with an explicit timeout'],
   'DEBUG RELOAD NOFLUSH replaces the libraries of functions by those of the file': [
     'FUNCTION - test debug reload different options',
