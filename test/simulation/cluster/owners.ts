@@ -19,8 +19,8 @@ export class Owners {
   private readonly operator: Operator
   /** By slot and epoch: the nodes that have served it, and their shard, within which `Wiretap` checks. */
   private readonly served = new Map<string, Set<string>>()
-  /** By node ID, the slots whose claim it is still saving, with their former owners. */
-  private readonly unsaved = new Map<string, Map<number, string | undefined>>()
+  /** By node ID, the slots whose claim it is still saving, and whether it `isLate`. */
+  private readonly unsaved = new Map<string, Map<number, boolean>>()
 
   constructor({ keys, servers }: Shards, ledger: Ledger, operator: Operator) {
     this.slots = keys.map(slotOf)
@@ -41,7 +41,7 @@ export class Owners {
       for (const slot of this.unsaved.get(id)?.keys() ?? [])
         if (owned.includes(slot)) ledger.claimed(server, slot, true)
     }
-    const unsaved = new Map<number, string | undefined>()
+    const unsaved = new Map<number, boolean>()
     inherit(myself.id)
     this.unsaved.set(myself.id, unsaved)
     if (myself.isPrimary) {
@@ -59,11 +59,12 @@ export class Owners {
           ledger.uninformed.add(`${myself.id} ${slot}`)
         ledger.tear(this.operator.open)
       } else {
-        for (const slot of owned) if (!before.includes(slot)) unsaved.set(slot, formerOwners.get(slot))
+        for (const slot of owned)
+          if (!before.includes(slot)) unsaved.set(slot, this.isLate(server, slot, formerOwners.get(slot)))
       }
       // Until then a crash takes the claim back, and the source keeps its keys.
       if (isSaved(server)) {
-        for (const [slot, from] of unsaved) if (owned.includes(slot)) this.claimed(server, slot, from)
+        for (const [slot, isLate] of unsaved) if (owned.includes(slot)) ledger.claimed(server, slot, isLate)
         unsaved.clear()
       }
       formerOwners = ownerIds()
@@ -87,15 +88,15 @@ export class Owners {
   }
 
   /** A source that has been replaced may give a slot away before it or the target has heard so. */
-  private claimed(server: Machine, slot: number, from: string | undefined): void {
+  private isLate(server: Machine, slot: number, from: string | undefined): boolean {
     const { ledger } = this
     const isLate = ledger.excuses && from !== undefined && ledger.replaced.has(from)
-    ledger.claimed(server, slot, isLate)
     for (const other of isLate ? this.servers : []) {
       if (other === server || !other.isReady) continue
       const { topology } = clusterOf(other)
       if (topology.owner(slot) === topology.myself) ledger.uninformed.add(`${topology.myself.id} ${slot}`)
     }
+    return isLate
   }
 
   private noteUnsaved({ node }: Machine): void {
