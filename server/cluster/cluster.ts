@@ -134,8 +134,8 @@ export class Cluster {
     return handover.successorOf(this.state, this.state.myself) !== null
   }
 
-  knowsShard(shardId: string): boolean {
-    return handover.knowsShard(this.state, shardId)
+  knowsShard(shardId: string, epoch: bigint): boolean {
+    return handover.knowsShard(this.state, shardId, epoch)
   }
 
   get hasSyncSet(): boolean {

@@ -22,13 +22,22 @@ export function mayBeOffering({ claim }: Member): boolean {
   return ((claim?.holdfastFlags ?? 0) & HoldfastFlag.offering) !== 0
 }
 
-/** False only if every working node of ours has said that it belongs to another. */
-export function knowsShard(state: ClusterState, shardId: string): boolean {
+/**
+ * False only if every working node of ours has said that it belongs to another, or is a primary without slots
+ * that was replaced before that epoch.
+ */
+export function knowsShard(state: ClusterState, shardId: string, epoch: bigint): boolean {
+  const isBygone = (node: Member): boolean =>
+    node.claim?.primary === null &&
+    !node.isVoter &&
+    !node.isFailing &&
+    !node.hasSyncSet &&
+    node.configEpoch < epoch
   const isUnsure = (node: Member): boolean =>
     (!node.hasToldShard && !node.isFailing && node.claim?.holdfastFlags !== null) ||
     // A leader is elected without the bus, and may not have heard every node say which is its shard.
     (state.facts.syncSet.governs && node.claim === null)
-  return state.peers().some(node => node.shardId === shardId || isUnsure(node))
+  return state.peers().some(node => (node.shardId === shardId && !isBygone(node)) || isUnsure(node))
 }
 
 /** The latest primary of a shard, if it has had at least that epoch. */

@@ -51,10 +51,10 @@ export class SlotOffer extends Job {
   step(): boolean {
     if (!this.isSecure() || this.isOver) return false
     const { cluster } = this.parts
-    const { peerShard } = this.handover!
+    const { peerShard, peerEpoch } = this.handover!
     const isRefused =
       this.answer?.text.startsWith('ABORTED') && this.answer.from === (this.addressee() ?? this.answer.from)
-    const isShardGone = cluster.hasStarted && !cluster.knowsShard(peerShard)
+    const isShardGone = cluster.hasStarted && !cluster.knowsShard(peerShard, peerEpoch)
     if (isShardGone) this.takeBack('The cluster has forgotten the target')
     // A replica that had joined the target's shard was promoted by force, with the data of its former one.
     else if (peerShard === cluster.topology.myself.shardId) this.takeBack('This node has replaced the target')
@@ -78,12 +78,13 @@ export class SlotOffer extends Job {
   /** The target's shard does not have the keys, whatever a former primary of it has claimed. */
   private takeBack(why: string): void {
     const { cluster } = this.parts
+    const { peerShard, peerEpoch } = this.handover!
     const wanted = this.foreign().filter(slot => {
       const owner = cluster.claimantOf(slot)
-      return owner === null || (owner.shardId === this.handover!.peerShard && owner !== this.answer?.from)
+      return owner === null || (owner.shardId === peerShard && owner !== this.answer?.from)
     })
     // A target with a sync set forgets no claim: slots that we have lost to it have moved on from there.
-    const mayClaim = !cluster.hasSyncSet || !cluster.knowsShard(this.handover!.peerShard)
+    const mayClaim = !cluster.hasSyncSet || !cluster.knowsShard(peerShard, peerEpoch)
     // A target that was replaced may return with a claim that nobody has heard. Our epoch must beat it.
     const isDoubtful = !this.hasReclaimed && (this.answer?.from.id ?? this.targetId) !== this.targetId
     if ((wanted.length > 0 || isDoubtful) && mayClaim) {
