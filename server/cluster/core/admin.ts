@@ -1,7 +1,9 @@
 /** The changes that an operator makes with CLUSTER. Those that can be refused return an error, or null. */
+
 import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
 import { bumpEpoch, isImporting } from './claims.ts'
+import { noteImport } from './imports.ts'
 import { dial } from './links.ts'
 import {
   assignSlot,
@@ -192,7 +194,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
   if (node === myself && source !== undefined) {
     if (state.isChallenged()) return HANDING_OVER
     takeSlots(state, [slot])
-    state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
+    noteImport(state, slot, source)
     return null
   }
   // A repeated command must not end the defence of an import.

@@ -11,6 +11,10 @@ import type { ClusterState, Member } from './state.ts'
 /** Two nodes that both defend a slot must not go on for ever. */
 const DEFENCES_MAX = 4
 
+export function noteImport(state: ClusterState, slot: number, source: Member): void {
+  state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
+}
+
 /** After a header of that node itself: what others say of it may lack a claim that they have rejected. */
 export function noteConcessions(state: ClusterState, node: Member, header: Header): void {
   if (state.imported.size === 0) return

@@ -2,7 +2,9 @@
  * Between the bus and the record that a sync set keeps of its shard. A replica's view of the bus may be old,
  * so a new leader claims the slots of the record, and no others.
  */
+
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { noteImport } from '../../cluster/core/imports.ts'
 import { assignSlot, closeOpenSlots, makePrimary, releaseSlots } from '../../cluster/core/members.ts'
 import { changed, claimed } from '../../cluster/core/saving.ts'
 import type { ClusterState, Member } from '../../cluster/core/state.ts'
@@ -100,7 +102,7 @@ export function adopt(state: ClusterState, record: ShardRecord): void {
     if (isOurs(slot)) topology.setMigrating(slot, target)
   for (const [slot, source] of importing) if (!isOurs(slot)) topology.setImporting(slot, source)
   for (const [slot, source] of [...bySlot(state, record.imported), ...importing])
-    if (isOurs(slot)) state.imported.set(slot, { source, conceded: new Set(), defences: 0 })
+    if (isOurs(slot)) noteImport(state, slot, source)
   state.actions.push({ kind: 'drop', slots: slotsOf(record.slots).filter(slot => !isOurs(slot)) })
   state.manual = null
   state.election = null
