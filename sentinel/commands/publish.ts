@@ -11,10 +11,8 @@ export const publish = command<SentinelContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: 3,
-  summary: 'Post a message to a channel',
-  complexity:
-    'O(N+M) where N is the number of clients subscribed to the receiving channel and M is the total ' +
-    'number of subscribed patterns (by any client).',
+  summary: 'Takes a hello from another sentinel. Any other channel is refused.',
+  complexity: 'O(N) for N known sentinels.',
   syntax: 'channel message',
   flags: ['pubsub', 'loading', 'stale', 'fast', 'sentinel', 'may_replicate'],
   run(ctx, args) {

@@ -8,8 +8,8 @@ export const role = command<SentinelContext>({
   group: 'server',
   since: '2.8.12',
   arity: 1,
-  summary: 'Return the role of the instance in the context of replication',
-  complexity: 'O(1)',
+  summary: 'Answers `sentinel`, with the names of the primaries that it watches.',
+  complexity: 'O(N) for N primaries.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'sentinel'],
   categories: ['@admin', '@dangerous'],
   run(ctx) {

@@ -12,15 +12,13 @@ export const shutdown = command<SentinelContext>({
   group: 'server',
   since: '1.0.0',
   arity: -1,
-  summary: 'Synchronously save the dataset to disk and then shut down the server',
-  complexity:
-    'O(N) when saving, where N is the total number of keys in all databases when saving data, ' +
-    'otherwise O(1)',
+  summary: "Ends this sentinel's process. Its state is on disk already.",
+  complexity: 'O(1)',
   syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
   history: [
-    ['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.'],
-    ['9.0.0', 'Added `SAFE` and `FAILOVER`.'],
+    ['7.0.0', 'New options: `NOW`, `FORCE`, `ABORT`.'],
+    ['9.0.0', 'New options: `SAFE`, `FAILOVER`.'],
   ],
   run({ reply, sentinel }, args) {
     const options = readOptions(args)

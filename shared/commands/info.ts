@@ -12,13 +12,13 @@ export function infoCommand<Context extends CommandContext, Subject>(
     group: 'server',
     since: '1.0.0',
     arity: -1,
-    summary: 'Get information and statistics about the server',
-    complexity: 'O(1)',
+    summary: 'Reports the state and the counters of this process, in sections of text.',
+    complexity: 'O(N) for N connections, databases and known commands.',
     syntax: '[section...]',
     flags: ['loading', 'stale', 'sentinel'],
     categories: ['@dangerous'],
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-    history: [['7.0.0', 'Added support for taking multiple section arguments.']],
+    history: [['7.0.0', 'Takes several sections.']],
     run(ctx, args) {
       ctx.reply.verbatim('txt', infoText(sections, look(ctx), args))
     },

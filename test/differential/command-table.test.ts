@@ -1,8 +1,8 @@
 /*
  * COMMAND LIST, COMMAND INFO, COMMAND DOCS and every HELP, compared with a real redis-server: each of its
- * commands exists here with the same description. 7.2 added a `display_text` to
- * arguments and renamed groups of arguments; this is ignored, and so are arguments and history entries of
- * versions later than the real server's.
+ * commands exists here with the same facts. The prose is our own (own-words.test.ts), so only its places are
+ * compared. 7.2 added a `display_text` to arguments and renamed groups of arguments; this is ignored, and so
+ * are arguments and history entries of versions later than the real server's.
  */
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
@@ -27,20 +27,24 @@ function isLater(item: unknown): boolean {
   return /^(7\.[1-9]|[89])\./.test(String(since))
 }
 
-/** Maps and lists without the parts that 7.0 does not have. */
+/** What is compared of a field, where that is not its whole value. */
+const FACTS = {
+  // In 7.2, the names of arguments have hyphens only.
+  name: (name: string) => name.replace(/[^a-z0-9]/g, '-'),
+  summary: Boolean,
+  complexity: Boolean,
+  notes: Boolean,
+  history: (entries: string[][]) => entries.filter(entry => !isLater(entry)).map(([version]) => version),
+  replaced_by: (text: string) => text.match(/(?<=^`)[A-Z ]*[A-Z]/)![0],
+}
+
+/** The facts in maps and lists, without the parts that 7.0 does not have. */
 function known(value: unknown): unknown {
   if (Array.isArray(value)) return value.filter(item => !isLater(item)).map(known)
   if (!(value instanceof Map)) return value
   const isBlock = value.get('type') === 'block'
   const entries = [...value].filter(([name]) => name !== 'display_text' && !(isBlock && name === 'name'))
-  return Object.fromEntries(
-    entries.map(([name, item]) => [String(name), name === 'name' ? spelt(item) : known(item)]),
-  )
-}
-
-/** In 7.2, the names of arguments have hyphens only. */
-function spelt(name: unknown): string {
-  return String(name).replace(/[^a-z0-9]/g, '-')
+  return Object.fromEntries(entries.map(([name, item]) => [String(name), (FACTS[name] ?? known)(item)]))
 }
 
 /**
@@ -49,7 +53,9 @@ function spelt(name: unknown): string {
  */
 async function told(client: RawClient, name: string): Promise<{ info: unknown[]; docs: object }> {
   const [info] = plain(await client.send('COMMAND', 'INFO', name)) as [unknown[]]
-  const sets = info.slice(0, 9).map((part, i) => (i < 8 && Array.isArray(part) ? [...part].sort() : part))
+  const sets = info
+    .slice(0, 9)
+    .map((part, i) => (i < 8 && Array.isArray(part) ? part.toSorted() : known(part)))
   const docs = known(plain(await client.send('COMMAND', 'DOCS', name))) as Record<string, object>
   const { subcommands, ...own } = docs[name] as Record<string, unknown>
   // Entries that only later versions have are ignored.

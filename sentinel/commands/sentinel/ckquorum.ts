@@ -8,7 +8,7 @@ export const sentinelCkquorum = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'Check for a Sentinel quorum',
+  summary: 'Tells whether enough sentinels are in reach to replace a primary.',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

@@ -8,11 +8,11 @@ export const sentinelConfig = command<SentinelContext>({
   group: 'sentinel',
   since: '6.2.0',
   arity: -4,
-  summary: 'Configure Sentinel',
-  complexity: 'O(N) when N is the number of configuration parameters provided',
+  summary: 'Shows or changes the settings that apply to this sentinel as a whole.',
+  complexity: 'O(N) for N settings.',
   syntax: 'action=(set-param-value=SET (parameter value)...|GET parameter...)',
   flags: ['admin', 'only_sentinel'],
-  history: [['7.2.0', 'Added the ability to set and get multiple parameters in one call.']],
+  history: [['7.2.0', 'Takes several settings.']],
   run(ctx, args) {
     if (args.is(2, 'GET')) ctx.answer(configGet(ctx.sentinel.state, textsFrom(args, 3)))
     else if (args.is(2, 'SET') && args.argc >= 5) ctx.ask('config-set', args, 3)

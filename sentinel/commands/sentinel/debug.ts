@@ -8,8 +8,8 @@ export const sentinelDebug = command<SentinelContext>({
   group: 'sentinel',
   since: '7.0.0',
   arity: -2,
-  summary: 'List or update the current configurable parameters',
-  complexity: 'O(N) where N is the number of configurable parameters',
+  summary: "Shows this sentinel's periods and timeouts in milliseconds, or changes them. For tests.",
+  complexity: 'O(N) for N settings.',
   syntax: 'parameter-value=(parameter value)...',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

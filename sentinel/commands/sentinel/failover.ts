@@ -12,7 +12,7 @@ export const sentinelFailover = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: -3,
-  summary: 'Force a failover',
+  summary: 'Replaces a primary with one of its replicas, even though it is not down.',
   syntax: 'master-name [COORDINATED]@9.0.0 [target=TO (host port:integer)]',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

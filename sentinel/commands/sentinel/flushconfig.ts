@@ -7,8 +7,8 @@ export const sentinelFlushconfig = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 2,
-  summary: 'Rewrite configuration file',
-  complexity: 'O(1)',
+  summary: 'Saves what this sentinel knows to its file.',
+  complexity: 'O(N) for N known servers and sentinels.',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {
     ctx.ask('flushconfig', args, 2)

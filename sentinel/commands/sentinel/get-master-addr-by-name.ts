@@ -8,7 +8,7 @@ export const sentinelGetMasterAddrByName = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'Get port and address of a master',
+  summary: 'Tells the host and port to which clients should send their writes.',
   complexity: 'O(1)',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],

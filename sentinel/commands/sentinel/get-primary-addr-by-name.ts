@@ -8,7 +8,7 @@ export const sentinelGetPrimaryAddrByName = command<SentinelContext>({
   group: 'sentinel',
   since: '8.0.0',
   arity: 3,
-  summary: 'Get port and address of a master',
+  summary: 'Another name for SENTINEL GET-MASTER-ADDR-BY-NAME.',
   complexity: 'O(1)',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],

@@ -9,7 +9,7 @@ export const sentinelHelp = command<SentinelContext>({
   group: 'sentinel',
   since: '6.2.0',
   arity: 2,
-  summary: 'Show helpful text about the different subcommands',
+  summary: 'Lists the subcommands with their arguments.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'only_sentinel'],
   run({ reply }) {

@@ -8,8 +8,8 @@ export const sentinelInfoCache = command<SentinelContext>({
   group: 'sentinel',
   since: '3.2.0',
   arity: -3,
-  summary: 'Get cached INFO from the instances in the deployment',
-  complexity: 'O(N) where N is the number of instances',
+  summary: "Gives each server's latest INFO and its age, for the named primaries or for all.",
+  complexity: 'O(N) for N servers.',
   syntax: 'nodename...',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

@@ -7,8 +7,8 @@ export const sentinelIsMasterDownByAddr = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 6,
-  summary: 'Check if a master is down',
-  complexity: 'O(1)',
+  summary: 'Sent by another sentinel: asks whether a primary seems down, and for a vote.',
+  complexity: 'O(N) for N primaries.',
   syntax: 'ip port:integer current-epoch:integer runid',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

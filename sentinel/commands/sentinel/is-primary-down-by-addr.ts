@@ -7,8 +7,8 @@ export const sentinelIsPrimaryDownByAddr = command<SentinelContext>({
   group: 'sentinel',
   since: '8.0.0',
   arity: 6,
-  summary: 'Check if a master is down',
-  complexity: 'O(1)',
+  summary: 'Another name for SENTINEL IS-MASTER-DOWN-BY-ADDR.',
+  complexity: 'O(N) for N primaries.',
   syntax: 'ip port:integer current-epoch:integer runid',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

@@ -8,7 +8,7 @@ export const sentinelMaster = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'Shows the state of a master',
+  summary: 'Describes one primary as this sentinel sees it.',
   complexity: 'O(1)',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],

@@ -8,8 +8,8 @@ export const sentinelMasters = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 2,
-  summary: 'List the monitored masters',
-  complexity: 'O(N) where N is the number of masters',
+  summary: 'Describes every primary that this sentinel watches.',
+  complexity: 'O(N) for N primaries.',
   flags: ['admin', 'only_sentinel'],
   run(ctx) {
     ctx.answer(masters(ctx.sentinel.state, ctx.sentinel.now()))

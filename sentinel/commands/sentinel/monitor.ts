@@ -10,7 +10,7 @@ export const sentinelMonitor = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 6,
-  summary: 'Start monitoring',
+  summary: 'Begins to watch a primary under a name. `quorum` sentinels must agree that it is down.',
   complexity: 'O(1)',
   syntax: 'name ip port:integer quorum:integer',
   flags: ['admin', 'only_sentinel'],

@@ -7,7 +7,7 @@ export const sentinelMyid = command<SentinelContext>({
   group: 'sentinel',
   since: '6.2.0',
   arity: 2,
-  summary: 'Get the Sentinel instance ID',
+  summary: 'Tells the ID by which other sentinels know this one.',
   complexity: 'O(1)',
   flags: ['admin', 'only_sentinel'],
   run(ctx) {

@@ -10,7 +10,7 @@ export const sentinelPendingScripts = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 2,
-  summary: 'Get information about pending scripts',
+  summary: 'Lists the notification and reconfiguration scripts that run or wait.',
   flags: ['admin', 'only_sentinel'],
   run({ reply, sentinel }) {
     const jobs = pendingScripts(sentinel.state, sentinel.now()) as readonly (readonly Answer[])[]

@@ -8,8 +8,8 @@ export const sentinelPrimaries = command<SentinelContext>({
   group: 'sentinel',
   since: '8.0.0',
   arity: 2,
-  summary: 'List the monitored masters',
-  complexity: 'O(N) where N is the number of masters',
+  summary: 'Another name for SENTINEL MASTERS.',
+  complexity: 'O(N) for N primaries.',
   flags: ['admin', 'only_sentinel'],
   run(ctx) {
     ctx.answer(masters(ctx.sentinel.state, ctx.sentinel.now()))

@@ -8,7 +8,7 @@ export const sentinelPrimary = command<SentinelContext>({
   group: 'sentinel',
   since: '8.0.0',
   arity: 3,
-  summary: 'Shows the state of a master',
+  summary: 'Another name for SENTINEL MASTER.',
   complexity: 'O(1)',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],

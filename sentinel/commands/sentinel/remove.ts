@@ -7,8 +7,8 @@ export const sentinelRemove = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'Stop monitoring',
-  complexity: 'O(1)',
+  summary: 'Makes this sentinel forget a primary and watch it no more.',
+  complexity: 'O(N) for its N replicas and sentinels.',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

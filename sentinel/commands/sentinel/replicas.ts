@@ -8,8 +8,8 @@ export const sentinelReplicas = command<SentinelContext>({
   group: 'sentinel',
   since: '5.0.0',
   arity: 3,
-  summary: 'List the monitored replicas',
-  complexity: 'O(N) where N is the number of replicas',
+  summary: 'Describes each known replica of a primary.',
+  complexity: 'O(N) for N replicas.',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

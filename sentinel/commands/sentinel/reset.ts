@@ -7,8 +7,8 @@ export const sentinelReset = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'Reset masters by name pattern',
-  complexity: 'O(N) where N is the number of monitored masters',
+  summary: 'Forgets the replicas, sentinels and failover of each primary whose name fits a pattern.',
+  complexity: 'O(N) for N known servers and sentinels.',
   syntax: 'pattern',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

@@ -32,8 +32,8 @@ export const sentinel = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: -2,
-  summary: 'A container for Sentinel commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows and controls what this sentinel watches.',
+  complexity: 'That of the subcommand.',
   flags: ['admin', 'only_sentinel'],
   subcommands: [
     sentinelCkquorum,

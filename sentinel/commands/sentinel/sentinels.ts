@@ -8,8 +8,8 @@ export const sentinelSentinels = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: 3,
-  summary: 'List the Sentinel instances',
-  complexity: 'O(N) where N is the number of Sentinels',
+  summary: 'Describes the other sentinels that watch a primary.',
+  complexity: 'O(N) for N sentinels.',
   syntax: 'master-name',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

@@ -7,8 +7,8 @@ export const sentinelSet = command<SentinelContext>({
   group: 'sentinel',
   since: '2.8.4',
   arity: -5,
-  summary: 'Change the configuration of a monitored master',
-  complexity: 'O(1)',
+  summary: 'Changes how this sentinel watches one primary, such as its quorum or timeouts.',
+  complexity: 'O(N) for N settings.',
   syntax: 'master-name option-value=(option value)...',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

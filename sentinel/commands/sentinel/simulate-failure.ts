@@ -7,7 +7,7 @@ export const sentinelSimulateFailure = command<SentinelContext>({
   group: 'sentinel',
   since: '3.2.0',
   arity: -3,
-  summary: 'Simulate failover scenarios',
+  summary: 'Makes this sentinel crash at a chosen step of its next failover. For tests.',
   syntax: 'mode=[CRASH-AFTER-ELECTION|CRASH-AFTER-PROMOTION|HELP]...',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {

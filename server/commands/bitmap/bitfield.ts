@@ -9,8 +9,8 @@ export const bitfield = command<ServerContext>({
   group: 'bitmap',
   since: '3.2.0',
   arity: -2,
-  summary: 'Perform arbitrary bitfield integer operations on strings',
-  complexity: 'O(1) for each subcommand specified',
+  summary: 'Reads, writes and adds to integers of any width at any bit of a string.',
+  complexity: 'O(N) for N operations, plus the bytes by which the string grows.',
   syntax:
     'key operation=[encoding_offset=GET (encoding offset:integer)|' +
     'write=([wrap_sat_fail=OVERFLOW (WRAP|SAT|FAIL)] write_operation=(' +
@@ -22,7 +22,7 @@ export const bitfield = command<ServerContext>({
       flags: ['RW', 'access', 'update', 'variable_flags'],
       begin: { index: 1 },
       find: { last: 0, step: 1, limit: 0 },
-      notes: 'This command allows both access and modification of the key',
+      notes: 'The key is only read if all operations are GET.',
     },
   ],
   getKeys(args, found) {

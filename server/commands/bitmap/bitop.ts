@@ -16,8 +16,8 @@ export const bitop = command<ServerContext>({
   group: 'bitmap',
   since: '2.6.0',
   arity: -4,
-  summary: 'Perform bitwise operations between strings',
-  complexity: 'O(N)',
+  summary: 'Combines strings bit by bit, and stores the outcome under a key.',
+  complexity: 'O(K*N) for K strings of up to N bytes.',
   syntax: 'operation=(AND|OR|XOR|NOT|DIFF@8.2.0|DIFF1@8.2.0|ANDOR@8.2.0|ONE@8.2.0) destkey:key#0 key#1...',
   flags: ['write', 'denyoom'],
   keys: [

@@ -11,11 +11,11 @@ export const bitpos = command<ServerContext>({
   group: 'bitmap',
   since: '2.8.7',
   arity: -3,
-  summary: 'Find first bit set or clear in a string',
-  complexity: 'O(N)',
+  summary: 'Tells where the first 1 or the first 0 is, in a whole string or a range of it.',
+  complexity: 'O(N) for N bytes searched.',
   syntax: 'key bit:integer index=[start:integer end_index=[end:integer index_unit=[BYTE|BIT]@7.0.0]]',
   flags: ['readonly'],
-  history: [['7.0.0', 'Added the `BYTE|BIT` option.']],
+  history: [['7.0.0', 'The range can be given in bits.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     const { reply } = ctx

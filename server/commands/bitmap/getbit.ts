@@ -8,7 +8,7 @@ export const getbit = command<ServerContext>({
   group: 'bitmap',
   since: '2.2.0',
   arity: 3,
-  summary: 'Returns the bit value at offset in the string value stored at key',
+  summary: 'Reads one bit of a string; 0 beyond its end.',
   complexity: 'O(1)',
   syntax: 'key offset:integer',
   flags: ['readonly', 'fast'],

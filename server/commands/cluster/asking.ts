@@ -8,7 +8,7 @@ export const asking = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 1,
-  summary: 'Sent by cluster clients after an -ASK redirect',
+  summary: 'Lets the next request use a slot that this node is still importing.',
   complexity: 'O(1)',
   flags: ['fast'],
   categories: ['@connection'],

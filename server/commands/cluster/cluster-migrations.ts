@@ -20,7 +20,7 @@ const migrateslots = subcommand({
   since: '9.0.0',
   arity: -4,
   summary: 'Moves ranges of slots, with their keys, from this node to others.',
-  complexity: 'O(N) where N is the number of slots; the keys move in the background',
+  complexity: 'O(N) for N slots; the keys move in the background.',
   syntax: 'migration=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...',
   flags: CHANGES,
   run({ node, reply }, args, cluster) {
@@ -69,7 +69,7 @@ const getslotmigrations = subcommand({
   since: '9.0.0',
   arity: 2,
   summary: 'Lists the running and the recent slot migrations of this node.',
-  complexity: 'O(N) where N is the number of migrations',
+  complexity: 'O(N) for N migrations.',
   flags: CHANGES,
   run({ node, reply }) {
     const { jobs } = node.slotMigrations!
@@ -103,8 +103,8 @@ const cancelslotmigrations = subcommand({
   name: 'CANCELSLOTMIGRATIONS',
   since: '9.0.0',
   arity: 2,
-  summary: 'Cancels the migrations of slots from this node.',
-  complexity: 'O(N) where N is the number of migrations',
+  summary: 'Calls off the migrations of slots away from this node.',
+  complexity: 'O(N) for N migrations.',
   flags: CHANGES,
   run({ node, reply }) {
     if (node.slotMigrations!.cancel('CLUSTER CANCELSLOTMIGRATIONS')) reply.ok()
@@ -116,8 +116,8 @@ const syncslots = subcommand({
   name: 'SYNCSLOTS',
   since: '9.0.0',
   arity: -3,
-  summary: 'An internal command with which a node sends slots to another.',
-  complexity: 'Depends on the commands that it carries',
+  summary: 'Carries a slot migration from one node to another. Not for clients.',
+  complexity: 'That of the commands it carries.',
   flags: [...CHANGES, 'may_replicate'],
   run(ctx, args) {
     // A Valkey primary tells its replicas of its imports. Their keys come as ordinary commands.

@@ -9,7 +9,7 @@ export const countkeysinslot = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 3,
-  summary: 'Return the number of local keys in the specified hash slot',
+  summary: 'Counts the keys that this node holds in a slot.',
   complexity: 'O(1)',
   syntax: 'slot:integer',
   flags: ['stale'],

@@ -8,8 +8,8 @@ export const keyslot = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 3,
-  summary: 'Returns the hash slot of the specified key',
-  complexity: 'O(N) where N is the number of bytes in the key',
+  summary: 'Computes which slot a key name falls into.',
+  complexity: 'O(N) for a name of N bytes.',
   syntax: 'key:string',
   flags: ['stale'],
   run(ctx, args) {

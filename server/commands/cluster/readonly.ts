@@ -7,7 +7,7 @@ export const readonly = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 1,
-  summary: 'Enables read queries for a connection to a cluster replica node',
+  summary: 'Lets this connection read from a replica instead of being redirected.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
   categories: ['@connection'],

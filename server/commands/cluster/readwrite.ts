@@ -7,7 +7,7 @@ export const readwrite = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 1,
-  summary: 'Disables read queries for a connection to a cluster replica node',
+  summary: "Undoes READONLY: a replica redirects this connection's reads again.",
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
   categories: ['@connection'],

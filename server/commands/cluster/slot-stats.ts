@@ -16,8 +16,8 @@ export const slotStats = command<NodeContext>({
   group: 'cluster',
   since: '8.0.0',
   arity: -4,
-  summary: 'Returns the number of keys, the time and the traffic of slots.',
-  complexity: 'O(N) where N is the number of slots; O(N*log(N)) with ORDERBY',
+  summary: 'Reports keys, processor time and traffic for each slot of this shard.',
+  complexity: 'O(N) for N slots; O(N*log(N)) with ORDERBY.',
   syntax:
     'filter=(SLOTSRANGE (start-slot:integer end-slot:integer)|' +
     'ORDERBY (metric [LIMIT limit:integer] order=[ASC|DESC]))',

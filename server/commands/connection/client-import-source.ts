@@ -12,7 +12,7 @@ export const clientImportSource = command<ServerContext>({
   group: 'connection',
   since: '8.1.0',
   arity: 3,
-  summary: 'Lets this connection see expired keys while the server is in import mode.',
+  summary: 'Lets this connection see expired keys under `import-mode`.',
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['noscript', 'loading', 'stale'],

@@ -8,7 +8,7 @@ export const select = command<ServerContext>({
   group: 'connection',
   since: '1.0.0',
   arity: 2,
-  summary: 'Change the selected database for the current connection',
+  summary: 'Switches this connection to the database with a given number.',
   complexity: 'O(1)',
   syntax: 'index:integer',
   flags: ['loading', 'stale', 'fast'],

@@ -12,11 +12,11 @@ export const geoadd = command<ServerContext>({
   group: 'geo',
   since: '3.2.0',
   arity: -5,
-  summary: 'Add one or more geospatial items in the geospatial index represented using a sorted set',
-  complexity: 'O(log(N)) for each item added, where N is the number of elements in the sorted set.',
+  summary: 'Puts named positions into a sorted set, encoded as scores.',
+  complexity: 'O(M*log(N)) for M positions and a set of N.',
   syntax: 'key condition=[NX|XX]@6.2.0 [change=CH@6.2.0] (longitude:double latitude:double member)...',
   flags: ['write', 'denyoom'],
-  history: [['6.2.0', 'Added the `CH`, `NX` and `XX` options.']],
+  history: [['6.2.0', 'New options: `CH`, `NX`, `XX`.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const { reply } = ctx

@@ -8,21 +8,17 @@ export const georadius = command<ServerContext>({
   group: 'geo',
   since: '3.2.0',
   arity: -6,
-  summary:
-    'Query a sorted set representing a geospatial index to fetch members matching a given maximum ' +
-    'distance from a point',
-  complexity:
-    'O(N+log(M)) where N is the number of elements inside the bounding box of the circular area delimited ' +
-    'by center and radius and M is the number of items inside the index.',
+  summary: 'Finds the members within a radius of a position, and can store them.',
+  complexity: 'O(log(N)+M) for M of N members near the area; sorting adds O(M*log(M)).',
   syntax:
     'key longitude:double latitude:double radius:double unit=(M|KM|FT|MI) [WITHCOORD] [WITHDIST] ' +
     '[WITHHASH] count=[COUNT count:integer [ANY@6.2.0]] order=[ASC|DESC] [STORE key#1] [STOREDIST ' +
     'key#2]',
   flags: ['write', 'denyoom', 'movablekeys'],
-  deprecated: { since: '6.2.0', replacedBy: '`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument' },
+  deprecated: { since: '6.2.0', replacedBy: '`GEOSEARCH ... FROMLONLAT ... BYRADIUS`, or `GEOSEARCHSTORE`' },
   history: [
-    ['6.2.0', 'Added the `ANY` option for `COUNT`.'],
-    ['7.0.0', 'Added support for uppercase unit names.'],
+    ['6.2.0', '`ANY` stops at the first `COUNT` matches.'],
+    ['7.0.0', 'Units may be in capitals.'],
   ],
   keys: storeKeys(6),
   getKeys: (args, found) => findStoreKeys(args, 6, found),

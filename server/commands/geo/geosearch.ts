@@ -7,19 +7,15 @@ export const geosearch = command<ServerContext>({
   group: 'geo',
   since: '6.2.0',
   arity: -7,
-  summary:
-    'Query a sorted set representing a geospatial index to fetch members inside an area of a box or ' +
-    'a circle.',
-  complexity:
-    'O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the shape ' +
-    'provided as the filter and M is the number of items inside the shape',
+  summary: 'Finds the members that lie in a circle, a box or a polygon.',
+  complexity: 'O(log(N)+M) for M of N members near the area; sorting adds O(M*log(M)).',
   syntax:
     'key from=(FROMMEMBER member|longitude_latitude=FROMLONLAT (longitude:double latitude:double)) ' +
     'by=(circle=(BYRADIUS radius:double unit=(M|KM|FT|MI))|box=(BYBOX width:double height:double ' +
     'unit=(M|KM|FT|MI))|polygon=(BYPOLYGON num-vertices:integer (longitude:double latitude:double)...)' +
     '@9.0.0) order=[ASC|DESC] count=[COUNT count:integer [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
   flags: ['readonly'],
-  history: [['7.0.0', 'Added support for uppercase unit names.']],
+  history: [['7.0.0', 'Units may be in capitals.']],
   keys: oneKey('RO', 'access'),
   run: (ctx, args) => runSearch(ctx, args, { from: 'options', source: 1, store: 'never' }),
 })

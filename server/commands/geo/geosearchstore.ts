@@ -7,12 +7,8 @@ export const geosearchstore = command<ServerContext>({
   group: 'geo',
   since: '6.2.0',
   arity: -8,
-  summary:
-    'Query a sorted set representing a geospatial index to fetch members inside an area of a box or ' +
-    'a circle, and store the result in another key.',
-  complexity:
-    'O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the shape ' +
-    'provided as the filter and M is the number of items inside the shape',
+  summary: 'Stores what GEOSEARCH finds as a sorted set, scored by position or by distance.',
+  complexity: 'O(log(N)+M) for M of N members near the area; sorting adds O(M*log(M)).',
   syntax:
     'destination:key source:key#1 from=(FROMMEMBER member|longitude_latitude=FROMLONLAT ' +
     '(longitude:double latitude:double)) by=(circle=(BYRADIUS radius:double ' +
@@ -20,7 +16,7 @@ export const geosearchstore = command<ServerContext>({
     'num-vertices:integer (longitude:double latitude:double)...)@9.0.0) order=[ASC|DESC] ' +
     'count=[COUNT count:integer [ANY]] [STOREDIST]',
   flags: ['write', 'denyoom'],
-  history: [['7.0.0', 'Added support for uppercase unit names.']],
+  history: [['7.0.0', 'Units may be in capitals.']],
   keys: [
     { flags: ['OW', 'update'], begin: { index: 1 }, find: { last: 0, step: 1, limit: 0 } },
     { flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } },

@@ -10,11 +10,11 @@ export const hdel = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: -3,
-  summary: 'Delete one or more hash fields',
-  complexity: 'O(N) where N is the number of fields to be removed.',
+  summary: 'Removes fields from a hash, and counts those that existed.',
+  complexity: 'O(N) for N fields given.',
   syntax: 'key field...',
   flags: ['write', 'fast'],
-  history: [['2.4.0', 'Accepts multiple `field` arguments.']],
+  history: [['2.4.0', 'Takes several fields.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
     if (!openToWrite(ctx, args)) return

@@ -8,7 +8,7 @@ export const hexists = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: 3,
-  summary: 'Determine if a hash field exists',
+  summary: 'Tells whether a hash has a field.',
   complexity: 'O(1)',
   syntax: 'key field',
   flags: ['readonly', 'fast'],

@@ -7,8 +7,8 @@ export const hexpireat = command<ServerContext>({
   group: 'hash',
   since: '7.4.0',
   arity: -6,
-  summary: 'Set expiry for hash field using an absolute Unix timestamp (seconds)',
-  complexity: 'O(N) where N is the number of specified fields',
+  summary: 'Makes fields of a hash expire at a time given in Unix seconds.',
+  complexity: 'O(M*log(N)) for M fields given and N that have an expiry.',
   syntax:
     'key unix-time-seconds:unix-time condition=[NX|XX|GT|LT] fields=FIELDS (numfields:integer field...)',
   flags: ['write', 'fast'],

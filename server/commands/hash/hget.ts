@@ -8,7 +8,7 @@ export const hget = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: 3,
-  summary: 'Get the value of a hash field',
+  summary: 'Reads one field of a hash; null if it is missing.',
   complexity: 'O(1)',
   syntax: 'key field',
   flags: ['readonly', 'fast'],

@@ -17,8 +17,8 @@ export const hgetex = command<ServerContext>({
   group: 'hash',
   since: '8.0.0',
   arity: -5,
-  summary: 'Get the value of one or more fields of a given hash key, and optionally set their expiration.',
-  complexity: 'O(N) where N is the number of specified fields',
+  summary: 'Reads fields of a hash, and can set or clear their expiry in the same step.',
+  complexity: 'O(M*log(N)) for M fields given and N that have an expiry.',
   syntax:
     'key expiration=[EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT ' +
     'unix-time-milliseconds:unix-time|PERSIST] fields=FIELDS (numfields:integer field...)',
@@ -28,7 +28,7 @@ export const hgetex = command<ServerContext>({
       flags: ['RW', 'access', 'update'],
       begin: { index: 1 },
       find: { last: 0, step: 1, limit: 0 },
-      notes: 'RW and UPDATE because it changes the TTL',
+      notes: 'A write, since the expiry of fields may change.',
     },
   ],
   run(ctx, args) {

@@ -8,7 +8,7 @@ export const hincrby = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: 4,
-  summary: 'Increment the integer value of a hash field by the given number',
+  summary: 'Adds an amount to the integer in a field. A missing field counts as 0.',
   complexity: 'O(1)',
   syntax: 'key field increment:integer',
   flags: ['write', 'denyoom', 'fast'],

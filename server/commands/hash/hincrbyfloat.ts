@@ -22,7 +22,7 @@ export const hincrbyfloat = command<ServerContext>({
   group: 'hash',
   since: '2.6.0',
   arity: 4,
-  summary: 'Increment the float value of a hash field by the given amount',
+  summary: 'Adds a decimal amount to the number in a field. A missing field counts as 0.',
   complexity: 'O(1)',
   syntax: 'key field increment:double',
   flags: ['write', 'denyoom', 'fast'],

@@ -8,7 +8,7 @@ export const hlen = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: 2,
-  summary: 'Get the number of fields in a hash',
+  summary: 'Counts the fields of a hash.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

@@ -7,11 +7,11 @@ export const hmset = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: -4,
-  summary: 'Set multiple hash fields to multiple values',
-  complexity: 'O(N) where N is the number of fields being set.',
+  summary: 'HSET that answers OK instead of a count.',
+  complexity: 'O(N) for N fields given.',
   syntax: 'key (field value)...',
   flags: ['write', 'denyoom', 'fast'],
-  deprecated: { since: '4.0.0', replacedBy: '`HSET` with multiple field-value pairs' },
+  deprecated: { since: '4.0.0', replacedBy: '`HSET`' },
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     if (setFields(ctx, args, 'hmset') >= 0) ctx.reply.ok()

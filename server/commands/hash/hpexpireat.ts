@@ -7,8 +7,8 @@ export const hpexpireat = command<ServerContext>({
   group: 'hash',
   since: '7.4.0',
   arity: -6,
-  summary: 'Set expiry for hash field using an absolute Unix timestamp (milliseconds)',
-  complexity: 'O(N) where N is the number of specified fields',
+  summary: 'Makes fields of a hash expire at a time given in Unix milliseconds.',
+  complexity: 'O(M*log(N)) for M fields given and N that have an expiry.',
   syntax:
     'key unix-time-milliseconds:unix-time condition=[NX|XX|GT|LT] fields=FIELDS (numfields:integer field...)',
   flags: ['write', 'fast'],

@@ -10,10 +10,8 @@ export const hscan = command<ServerContext>({
   group: 'hash',
   since: '2.8.0',
   arity: -3,
-  summary: 'Incrementally iterate hash fields and associated values',
-  complexity:
-    'O(1) for every call. O(N) for a complete iteration, including enough command calls for the ' +
-    'cursor to return back to 0. N is the number of elements inside the collection..',
+  summary: 'Lists some fields of a hash and a cursor to go on from, like SCAN.',
+  complexity: 'O(N) for a COUNT of N; a small hash comes whole.',
   syntax: 'key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES@7.4.0]',
   flags: ['readonly'],
   tips: ['nondeterministic_output'],

@@ -7,13 +7,11 @@ export const hset = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: -4,
-  summary: 'Set the string value of a hash field',
-  complexity:
-    'O(1) for each field/value pair added, so O(N) to add N field/value pairs when the command is called ' +
-    'with multiple field/value pairs.',
+  summary: 'Stores values in fields of a hash, and counts the fields that are new.',
+  complexity: 'O(N) for N fields given.',
   syntax: 'key (field value)...',
   flags: ['write', 'denyoom', 'fast'],
-  history: [['4.0.0', 'Accepts multiple `field` and `value` arguments.']],
+  history: [['4.0.0', 'Takes several fields.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const created = setFields(ctx, args, 'hset')

@@ -33,8 +33,8 @@ export const hsetex = command<ServerContext>({
   group: 'hash',
   since: '8.0.0',
   arity: -6,
-  summary: 'Set the value of one or more fields of a given hash key, and optionally set their expiration.',
-  complexity: 'O(N) where N is the number of fields being set.',
+  summary: 'Stores values in fields of a hash, with one condition and one expiry for all.',
+  complexity: 'O(M*log(N)) for M fields given and N that have an expiry.',
   syntax:
     'key key-condition=[NX|XX]@9.0.0 condition=[FNX|FXX] expiration=[EX seconds:integer|' +
     'PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|' +

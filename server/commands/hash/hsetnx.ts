@@ -10,7 +10,7 @@ export const hsetnx = command<ServerContext>({
   group: 'hash',
   since: '2.0.0',
   arity: 4,
-  summary: 'Set the value of a hash field, only if the field does not exist',
+  summary: 'Stores a value in a field, unless the hash has that field.',
   complexity: 'O(1)',
   syntax: 'key field value',
   flags: ['write', 'denyoom', 'fast'],

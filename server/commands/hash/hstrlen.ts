@@ -8,7 +8,7 @@ export const hstrlen = command<ServerContext>({
   group: 'hash',
   since: '3.2.0',
   arity: 3,
-  summary: 'Get the length of the value of a hash field',
+  summary: "Counts the bytes of a field's value.",
   complexity: 'O(1)',
   syntax: 'key field',
   flags: ['readonly', 'fast'],

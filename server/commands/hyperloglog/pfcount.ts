@@ -14,10 +14,8 @@ export const pfcount = command<ServerContext>({
   group: 'hyperloglog',
   since: '2.8.9',
   arity: -2,
-  summary: 'Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s).',
-  complexity:
-    'O(1) with a very small average constant time when called with a single key. O(N) with N being the ' +
-    'number of keys, and much bigger constant times, when called with multiple keys.',
+  summary: 'Estimates how many different elements some HyperLogLogs have seen together.',
+  complexity: "O(N) for N keys, at 16,384 registers each; one key's count is cached.",
   syntax: 'key...',
   flags: ['readonly', 'may_replicate'],
   keys: [
@@ -25,7 +23,7 @@ export const pfcount = command<ServerContext>({
       flags: ['RW', 'access'],
       begin: { index: 1 },
       find: { last: -1, step: 1, limit: 0 },
-      notes: 'RW because it may change the internal representation of the key, and propagate to replicas',
+      notes: 'A write, since the count of a single key is cached in its value.',
     },
   ],
   run(ctx, args) {

@@ -16,8 +16,8 @@ export const pfmerge = command<ServerContext>({
   group: 'hyperloglog',
   since: '2.8.9',
   arity: -2,
-  summary: 'Merge N different HyperLogLogs into a single one.',
-  complexity: 'O(N) to merge N HyperLogLogs, but with high constant times.',
+  summary: 'Folds HyperLogLogs into the one at the destination.',
+  complexity: 'O(N) for N keys, at 16,384 registers each.',
   syntax: 'destkey:key sourcekey:key#1...',
   flags: ['write', 'denyoom'],
   keys: [

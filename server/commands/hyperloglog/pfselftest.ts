@@ -20,8 +20,8 @@ export const pfselftest = command<ServerContext>({
   group: 'hyperloglog',
   since: '2.8.9',
   arity: 1,
-  summary: 'An internal command for testing HyperLogLog values',
-  complexity: 'N/A',
+  summary: 'Checks the registers and the accuracy of HyperLogLogs on made-up data. For tests.',
+  complexity: 'O(1)',
   flags: ['admin'],
   system: true,
   run(ctx) {

@@ -14,9 +14,8 @@ export const copy = command<ServerContext>({
   group: 'generic',
   since: '6.2.0',
   arity: -3,
-  summary: 'Copy a key',
-  complexity:
-    'O(N) worst case for collections, where N is the number of nested items. O(1) for string values.',
+  summary: 'Duplicates a value and its expiry under another key, optionally in another database.',
+  complexity: 'O(N) for a value of N bytes.',
   syntax: 'source:key destination:key#1 [DB destination-db:integer] [REPLACE]',
   flags: ['write', 'denyoom'],
   categories: ['@keyspace'],

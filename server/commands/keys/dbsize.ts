@@ -6,7 +6,7 @@ export const dbsize = command<ServerContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Return the number of keys in the selected database',
+  summary: 'Counts the keys of this database.',
   complexity: 'O(1)',
   flags: ['readonly', 'fast'],
   categories: ['@keyspace'],

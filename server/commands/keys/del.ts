@@ -7,12 +7,8 @@ export const del = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: -2,
-  summary: 'Delete a key',
-  complexity:
-    'O(N) where N is the number of keys that will be removed. When a key to remove holds a value ' +
-    'other than a string, the individual complexity for this key is O(M) where M is the number of ' +
-    'elements in the list, set, sorted set or hash. Removing a single key that holds a string value ' +
-    'is O(1).',
+  summary: 'Removes keys of any type, and counts those that existed.',
+  complexity: 'O(N) for N keys; large values are freed in the background.',
   syntax: 'key...',
   flags: ['write'],
   categories: ['@keyspace'],

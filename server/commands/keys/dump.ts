@@ -8,11 +8,8 @@ export const dump = command<ServerContext>({
   group: 'generic',
   since: '2.6.0',
   arity: 2,
-  summary: 'Return a serialized version of the value stored at the specified key.',
-  complexity:
-    'O(1) to access the key and additional O(N*M) to serialize it, where N is the number of Redis ' +
-    'objects composing the value and M their average size. For small string values the time ' +
-    'complexity is thus O(1)+O(1*M) where M is small, so simply O(1).',
+  summary: "Packs a key's value into a payload for RESTORE.",
+  complexity: 'O(N) for a value of N bytes.',
   syntax: 'key',
   flags: ['readonly'],
   categories: ['@keyspace'],

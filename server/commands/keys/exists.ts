@@ -7,13 +7,13 @@ export const exists = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: -2,
-  summary: 'Determine if a key exists',
-  complexity: 'O(N) where N is the number of keys to check.',
+  summary: 'Counts how many of the given keys are present.',
+  complexity: 'O(N) for N keys.',
   syntax: 'key...',
   flags: ['readonly', 'fast'],
   categories: ['@keyspace'],
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
-  history: [['3.0.3', 'Accepts multiple `key` arguments.']],
+  history: [['3.0.3', 'Takes several keys.']],
   keys: manyKeys(1, 1, 'RO'),
   run(ctx, args) {
     prefetchKeys(ctx.db.table, args, 1, 1)

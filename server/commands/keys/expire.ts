@@ -7,12 +7,12 @@ export const expire = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: -3,
-  summary: "Set a key's time to live in seconds",
+  summary: 'Makes a key expire after some seconds.',
   complexity: 'O(1)',
   syntax: 'key seconds:integer condition=[NX|XX|GT|LT]@7.0.0',
   flags: ['write', 'fast'],
   categories: ['@keyspace'],
-  history: [['7.0.0', 'Added options: `NX`, `XX`, `GT` and `LT`.']],
+  history: [['7.0.0', 'New conditions: `NX`, `XX`, `GT`, `LT`.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireByCommand(ctx, args, true, true)

@@ -7,12 +7,12 @@ export const expireat = command<ServerContext>({
   group: 'generic',
   since: '1.2.0',
   arity: -3,
-  summary: 'Set the expiration for a key as a UNIX timestamp',
+  summary: 'Makes a key expire at a time given in Unix seconds.',
   complexity: 'O(1)',
   syntax: 'key unix-time-seconds:unix-time condition=[NX|XX|GT|LT]@7.0.0',
   flags: ['write', 'fast'],
   categories: ['@keyspace'],
-  history: [['7.0.0', 'Added options: `NX`, `XX`, `GT` and `LT`.']],
+  history: [['7.0.0', 'New conditions: `NX`, `XX`, `GT`, `LT`.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireByCommand(ctx, args, true, false)

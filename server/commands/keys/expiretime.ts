@@ -7,7 +7,7 @@ export const expiretime = command<ServerContext>({
   group: 'generic',
   since: '7.0.0',
   arity: 2,
-  summary: 'Get the expiration Unix timestamp for a key',
+  summary: 'Tells when a key expires, in Unix seconds: -1 if never, -2 if it is missing.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

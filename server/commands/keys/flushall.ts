@@ -7,15 +7,15 @@ export const flushall = command<ServerContext>({
   group: 'server',
   since: '1.0.0',
   arity: -1,
-  summary: 'Remove all keys from all databases',
-  complexity: 'O(N) where N is the total number of keys in all databases',
+  summary: 'Empties every database at once.',
+  complexity: 'O(N) for N keys, which are freed in the background with either option.',
   syntax: 'async=[ASYNC@4.0.0|SYNC@6.2.0]',
   flags: ['write'],
   categories: ['@keyspace', '@dangerous'],
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   history: [
-    ['4.0.0', 'Added the `ASYNC` flushing mode modifier.'],
-    ['6.2.0', 'Added the `SYNC` flushing mode modifier.'],
+    ['4.0.0', 'New option: `ASYNC`.'],
+    ['6.2.0', 'New option: `SYNC`.'],
   ],
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return

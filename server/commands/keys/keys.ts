@@ -10,10 +10,8 @@ export const keys = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: 2,
-  summary: 'Find all keys matching the given pattern',
-  complexity:
-    'O(N) with N being the number of keys in the database, under the assumption that the key names ' +
-    'in the database and the given pattern have limited length.',
+  summary: 'Lists every key whose name fits a glob pattern, in one go. See also SCAN.',
+  complexity: 'O(N) for a database of N keys.',
   syntax: 'pattern',
   flags: ['readonly'],
   categories: ['@keyspace', '@dangerous'],

@@ -20,11 +20,8 @@ export const migrate = command<NodeContext>({
   group: 'generic',
   since: '2.6.0',
   arity: -6,
-  summary: 'Atomically transfer a key from a Redis instance to another one.',
-  complexity:
-    'This command actually executes a DUMP+DEL in the source instance, and a RESTORE in the target ' +
-    'instance. See the pages of these commands for time complexity. Also an O(N) data transfer between ' +
-    'the two instances is performed.',
+  summary: 'Sends keys to another server, and removes them here once it has them.',
+  complexity: 'O(N) for N bytes of values.',
   syntax:
     'host port:integer key_or_empty_string=(key|empty_string="") destination-db:integer timeout:integer ' +
     '[COPY@3.0.0] [REPLACE@3.0.0] ' +
@@ -34,10 +31,10 @@ export const migrate = command<NodeContext>({
   categories: ['@keyspace', '@dangerous'],
   tips: ['nondeterministic_output'],
   history: [
-    ['3.0.0', 'Added the `COPY` and `REPLACE` options.'],
-    ['3.0.6', 'Added the `KEYS` option.'],
-    ['4.0.7', 'Added the `AUTH` option.'],
-    ['6.0.0', 'Added the `AUTH2` option.'],
+    ['3.0.0', 'New options: `COPY`, `REPLACE`.'],
+    ['3.0.6', '`KEYS` sends several keys at once.'],
+    ['4.0.7', '`AUTH` logs in to the target with a password.'],
+    ['6.0.0', '`AUTH2` logs in to the target as a user.'],
   ],
   keys: [
     {

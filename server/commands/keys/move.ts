@@ -8,7 +8,7 @@ export const move = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: 3,
-  summary: 'Move a key to another database',
+  summary: 'Transfers a key to a database that does not have that name yet.',
   complexity: 'O(1)',
   syntax: 'key db:integer',
   flags: ['write', 'fast'],

@@ -8,7 +8,7 @@ export const objectEncoding = command<ServerContext>({
   group: 'generic',
   since: '2.2.3',
   arity: 3,
-  summary: 'Inspect the internal encoding of a Redis object',
+  summary: 'Names the form in which a value is stored, such as `listpack` or `hashtable`.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly'],

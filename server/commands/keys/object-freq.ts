@@ -8,7 +8,7 @@ export const objectFreq = command<ServerContext>({
   group: 'generic',
   since: '4.0.0',
   arity: 3,
-  summary: 'Get the logarithmic access frequency counter of a Redis object',
+  summary: 'Tells how often a key is used, on a logarithmic scale. Only under an LFU policy.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly'],

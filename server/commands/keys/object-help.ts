@@ -7,7 +7,7 @@ export const objectHelp = command<ServerContext>({
   group: 'generic',
   since: '6.2.0',
   arity: 2,
-  summary: 'Show helpful text about the different subcommands',
+  summary: 'Lists the subcommands with their arguments.',
   complexity: 'O(1)',
   flags: ['loading', 'stale'],
   categories: ['@keyspace'],

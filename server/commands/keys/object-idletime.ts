@@ -8,7 +8,7 @@ export const objectIdletime = command<ServerContext>({
   group: 'generic',
   since: '2.2.3',
   arity: 3,
-  summary: 'Get the time since a Redis object was last accessed',
+  summary: 'Tells for how many seconds a key has gone unused. Not under an LFU policy.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly'],

@@ -8,7 +8,7 @@ export const objectRefcount = command<ServerContext>({
   group: 'generic',
   since: '2.2.3',
   arity: 3,
-  summary: 'Get the number of references to the value of the key',
+  summary: 'Answers 1, or 2147483647 for a small integer that Redis would share among keys.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly'],

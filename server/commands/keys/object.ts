@@ -11,8 +11,8 @@ export const object = command<ServerContext>({
   group: 'generic',
   since: '2.2.3',
   arity: -2,
-  summary: 'A container for object introspection commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows how a key is stored and how much it is used.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [objectEncoding, objectIdletime, objectHelp, objectFreq, objectRefcount],
 })

@@ -6,7 +6,7 @@ export const persist = command<ServerContext>({
   group: 'generic',
   since: '2.2.0',
   arity: 2,
-  summary: 'Remove the expiration from a key',
+  summary: 'Keeps a key from expiring.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['write', 'fast'],

@@ -7,12 +7,12 @@ export const pexpireat = command<ServerContext>({
   group: 'generic',
   since: '2.6.0',
   arity: -3,
-  summary: 'Set the expiration for a key as a UNIX timestamp specified in milliseconds',
+  summary: 'Makes a key expire at a time given in Unix milliseconds.',
   complexity: 'O(1)',
   syntax: 'key unix-time-milliseconds:unix-time condition=[NX|XX|GT|LT]@7.0.0',
   flags: ['write', 'fast'],
   categories: ['@keyspace'],
-  history: [['7.0.0', 'Added options: `NX`, `XX`, `GT` and `LT`.']],
+  history: [['7.0.0', 'New conditions: `NX`, `XX`, `GT`, `LT`.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     expireByCommand(ctx, args, false, false)

@@ -7,13 +7,13 @@ export const pttl = command<ServerContext>({
   group: 'generic',
   since: '2.6.0',
   arity: 2,
-  summary: 'Get the time to live for a key in milliseconds',
+  summary: 'Tells how many milliseconds a key has left: -1 without expiry, -2 if it is missing.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],
   categories: ['@keyspace'],
   tips: ['nondeterministic_output'],
-  history: [['2.8.0', 'Added the -2 reply.']],
+  history: [['2.8.0', 'A missing key gives -2 instead of -1.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     replyTime(ctx, args, false, true)

@@ -7,7 +7,7 @@ export const rename = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: 3,
-  summary: 'Rename a key',
+  summary: 'Gives a key another name, replacing whatever had that name.',
   complexity: 'O(1)',
   syntax: 'key newkey:key#1',
   flags: ['write'],

@@ -8,7 +8,7 @@ export const restoreAsking = command<NodeContext>({
   name: 'RESTORE-ASKING',
   group: 'server',
   since: '3.0.0',
-  summary: 'An internal command for migrating keys in a cluster',
+  summary: 'The RESTORE that MIGRATE sends to a node that is importing the slot. Not for clients.',
   flags: ['write', 'denyoom', 'asking'],
   system: true,
 })

@@ -27,22 +27,17 @@ export const restore = command<NodeContext>({
   group: 'generic',
   since: '2.6.0',
   arity: -4,
-  summary: 'Create a key using the provided serialized value, previously obtained using DUMP.',
-  complexity:
-    'O(1) to create the new key and additional O(N*M) to reconstruct the serialized value, where N ' +
-    'is the number of Redis objects composing the value and M their average size. For small string ' +
-    'values the time complexity is thus O(1)+O(1*M) where M is small, so simply O(1). However for ' +
-    'sorted set values the complexity is O(N*M*log(N)) because inserting values into sorted sets is ' +
-    'O(log(N)).',
+  summary: 'Unpacks a payload of DUMP into a key.',
+  complexity: 'O(N) for N bytes of payload; O(N*log(N)) for a sorted set.',
   syntax:
     'key ttl:integer serialized-value [REPLACE@3.0.0] [ABSTTL@5.0.0] [IDLETIME ' +
     'seconds:integer@5.0.0] [FREQ frequency:integer@5.0.0]',
   flags: ['write', 'denyoom'],
   categories: ['@keyspace', '@dangerous'],
   history: [
-    ['3.0.0', 'Added the `REPLACE` modifier.'],
-    ['5.0.0', 'Added the `ABSTTL` modifier.'],
-    ['5.0.0', 'Added the `IDLETIME` and `FREQ` options.'],
+    ['3.0.0', 'New option: `REPLACE`.'],
+    ['5.0.0', 'New option: `ABSTTL`.'],
+    ['5.0.0', 'New options: `IDLETIME`, `FREQ`.'],
   ],
   keys: oneKey('OW', 'update'),
   run(ctx, args) {

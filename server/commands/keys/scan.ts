@@ -11,15 +11,13 @@ export const scan = command<ServerContext>({
   group: 'generic',
   since: '2.8.0',
   arity: -2,
-  summary: 'Incrementally iterate the keys space',
-  complexity:
-    'O(1) for every call. O(N) for a complete iteration, including enough command calls for the ' +
-    'cursor to return back to 0. N is the number of elements inside the collection.',
+  summary: 'Lists some keys and a cursor to go on from. A full round misses no key that stayed.',
+  complexity: 'O(N) for a COUNT of N.',
   syntax: 'cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type@6.0.0]',
   flags: ['readonly'],
   categories: ['@keyspace'],
   tips: ['nondeterministic_output', 'request_policy:special', 'response_policy:special'],
-  history: [['6.0.0', 'Added the `TYPE` subcommand.']],
+  history: [['6.0.0', 'New filter: `TYPE`.']],
   run(ctx, args) {
     const { db, reply } = ctx
     const { records } = db

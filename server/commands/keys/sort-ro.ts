@@ -8,7 +8,7 @@ export const sortRo = command<ServerContext>({
   group: 'generic',
   since: '7.0.0',
   arity: -2,
-  summary: 'Sort the elements in a list, set or sorted set. Read-only variant of SORT.',
+  summary: 'SORT without STORE, so that replicas can run it.',
   complexity: SORT_COMPLEXITY,
   syntax: SORT_SYNTAX,
   flags: ['readonly', 'movablekeys'],

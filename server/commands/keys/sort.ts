@@ -11,15 +11,11 @@ export const sortKeySpecs: KeySpec[] = [
     flags: ['RO', 'access'],
     begin: 'unknown',
     find: 'unknown',
-    notes:
-      "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the " +
-      'content of the key we sort',
+    notes: 'BY and GET read keys whose names are made from the elements.',
   },
 ]
 
-export const SORT_COMPLEXITY =
-  'O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number of ' +
-  'returned elements. When the elements are not sorted, complexity is O(N).'
+export const SORT_COMPLEXITY = 'O(N*log(N)) for N elements, even with LIMIT; O(N) if BY turns sorting off.'
 
 export const SORT_SYNTAX =
   'key [BY pattern#1] [offset_count=LIMIT (offset:integer count:integer)] [GET pattern#1]... ' +
@@ -30,7 +26,7 @@ export const sort = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: -2,
-  summary: 'Sort the elements in a list, set or sorted set',
+  summary: "Orders a collection's elements, by themselves or by other keys; can store the result.",
   complexity: SORT_COMPLEXITY,
   syntax: `${SORT_SYNTAX} [STORE destination:key#2]`,
   flags: ['write', 'denyoom', 'movablekeys'],
@@ -41,9 +37,7 @@ export const sort = command<ServerContext>({
       flags: ['OW', 'update'],
       begin: 'unknown',
       find: 'unknown',
-      notes:
-        "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in " +
-        'the argument array',
+      notes: 'The destination follows STORE, which has no fixed place among the options.',
     },
   ],
   getKeys(args, found) {

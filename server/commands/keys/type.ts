@@ -7,7 +7,7 @@ export const typeCommand = command<ServerContext>({
   group: 'generic',
   since: '1.0.0',
   arity: 2,
-  summary: 'Determine the type stored at key',
+  summary: "Names the type of a key's value; `none` for a missing key.",
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

@@ -7,11 +7,8 @@ export const unlink = command<ServerContext>({
   group: 'generic',
   since: '4.0.0',
   arity: -2,
-  summary: 'Delete a key asynchronously in another thread. Otherwise it is just as DEL, but non blocking.',
-  complexity:
-    'O(1) for each key removed regardless of its size. Then the command does O(N) work in a ' +
-    'different thread in order to reclaim memory, where N is the number of allocations the deleted ' +
-    'objects where composed of.',
+  summary: 'Does the same as DEL, which never waits for a large value to be freed.',
+  complexity: 'O(N) for N keys; large values are freed in the background.',
   syntax: 'key...',
   flags: ['write', 'fast'],
   categories: ['@keyspace'],

@@ -9,8 +9,7 @@ export const blmove = command<ServerContext>({
   group: 'list',
   since: '6.2.0',
   arity: 6,
-  summary:
-    'Pop an element from a list, push it to another list and return it; or block until one is ' + 'available',
+  summary: 'LMOVE that waits while the source is empty.',
   complexity: 'O(1)',
   syntax: 'source:key destination:key#1 wherefrom=(LEFT|RIGHT) whereto=(LEFT|RIGHT) timeout:double',
   flags: ['write', 'denyoom', 'blocking'],

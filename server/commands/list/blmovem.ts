@@ -8,10 +8,8 @@ export const blmovem = command<ServerContext>({
   group: 'list',
   since: '8.10.0',
   arity: -6,
-  summary:
-    'Moves up to (or exactly) a number of elements from one list to another and returns them. Blocks until ' +
-    'the elements are available otherwise. Deletes the source list if it becomes empty.',
-  complexity: 'O(N) where N is the number of elements moved.',
+  summary: 'LMOVEM that waits until the source has enough elements.',
+  complexity: 'O(N) for N elements moved.',
   syntax:
     'source:key destination:key#1 wherefrom=(LEFT|RIGHT) whereto=(LEFT|RIGHT) timeout:double ' +
     'how-many=[selector=(COUNT count:integer|EXACTLY exactly:integer) ordering=(OBO|BULK)]',

@@ -8,13 +8,12 @@ export const brpoplpush = command<ServerContext>({
   group: 'list',
   since: '2.2.0',
   arity: 4,
-  summary:
-    'Pop an element from a list, push it to another list and return it; or block until one is ' + 'available',
+  summary: 'RPOPLPUSH that waits while the source is empty.',
   complexity: 'O(1)',
   syntax: 'source:key destination:key#1 timeout:double',
   flags: ['write', 'denyoom', 'blocking'],
-  history: [['6.0.0', '`timeout` is interpreted as a double instead of an integer.']],
-  deprecated: { since: '6.2.0', replacedBy: '`BLMOVE` with the `RIGHT` and `LEFT` arguments' },
+  history: [['6.0.0', 'The timeout may have a fraction.']],
+  deprecated: { since: '6.2.0', replacedBy: '`BLMOVE ... RIGHT LEFT`' },
   keys: sourceAndTarget,
   run(ctx, args) {
     if (moveOrWait(ctx, args, false, true, 3)) ctx.logAs('RPOPLPUSH')?.args(args, 1, 3)

@@ -8,10 +8,8 @@ export const lindex = command<ServerContext>({
   group: 'list',
   since: '1.0.0',
   arity: 3,
-  summary: 'Get an element from a list by its index',
-  complexity:
-    'O(N) where N is the number of elements to traverse to get to the element at index. This makes ' +
-    'asking for the first or the last element of the list O(1).',
+  summary: 'Reads the list element at a position; negative ones count from the tail.',
+  complexity: 'O(N) for a position N elements from the nearer end.',
   syntax: 'key index:integer',
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),

@@ -8,11 +8,8 @@ export const linsert = command<ServerContext>({
   group: 'list',
   since: '2.2.0',
   arity: 5,
-  summary: 'Insert an element before or after another element in a list',
-  complexity:
-    'O(N) where N is the number of elements to traverse before seeing the value pivot. This means ' +
-    'that inserting somewhere on the left end on the list (head) can be considered O(1) and ' +
-    'inserting somewhere on the right end (tail) is O(N).',
+  summary: 'Puts an element next to the first one that equals the pivot.',
+  complexity: 'O(N) for N elements before the pivot.',
   syntax: 'key where=(BEFORE|AFTER) pivot element',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'insert'),

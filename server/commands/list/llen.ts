@@ -7,7 +7,7 @@ export const llen = command<ServerContext>({
   group: 'list',
   since: '1.0.0',
   arity: 2,
-  summary: 'Get the length of a list',
+  summary: 'Counts the elements of a list.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

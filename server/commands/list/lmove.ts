@@ -9,7 +9,7 @@ export const lmove = command<ServerContext>({
   group: 'list',
   since: '6.2.0',
   arity: 5,
-  summary: 'Pop an element from a list, push it to another list and return it',
+  summary: 'Takes an element from an end of one list and puts it at an end of another.',
   complexity: 'O(1)',
   syntax: 'source:key destination:key#1 wherefrom=(LEFT|RIGHT) whereto=(LEFT|RIGHT)',
   flags: ['write', 'denyoom'],

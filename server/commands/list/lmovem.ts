@@ -8,10 +8,8 @@ export const lmovem = command<ServerContext>({
   group: 'list',
   since: '8.10.0',
   arity: -5,
-  summary:
-    'Moves up to (or exactly) a number of elements from one list to another and returns them. Deletes the ' +
-    'source list if it becomes empty.',
-  complexity: 'O(N) where N is the number of elements moved.',
+  summary: 'Takes several elements from an end of one list and puts them at an end of another.',
+  complexity: 'O(N) for N elements moved.',
   syntax:
     'source:key destination:key#1 wherefrom=(LEFT|RIGHT) whereto=(LEFT|RIGHT) how-many=[selector=(COUNT ' +
     'count:integer|EXACTLY exactly:integer) ordering=(OBO|BULK)]',

@@ -10,11 +10,8 @@ export const lpos = command<ServerContext>({
   group: 'list',
   since: '6.0.6',
   arity: -3,
-  summary: 'Return the index of matching elements on a list',
-  complexity:
-    'O(N) where N is the number of elements in the list, for the average case. When searching for ' +
-    'elements near the head or the tail of the list, or when the MAXLEN option is provided, the ' +
-    'command may run in constant time.',
+  summary: 'Tells at which positions a list holds a value.',
+  complexity: 'O(N) for N elements compared, which MAXLEN limits.',
   syntax: 'key element [RANK rank:integer] [COUNT num-matches:integer] [MAXLEN len:integer]',
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),

@@ -9,10 +9,8 @@ export const lrange = command<ServerContext>({
   group: 'list',
   since: '1.0.0',
   arity: 4,
-  summary: 'Get a range of elements from a list',
-  complexity:
-    'O(S+N) where S is the distance of start offset from HEAD for small lists, from nearest end ' +
-    '(HEAD or TAIL) for large lists; and N is the number of elements in the specified range.',
+  summary: 'Reads the list elements from one position to another, both included.',
+  complexity: 'O(D+N) for N elements that begin D from the nearer end.',
   syntax: 'key start:integer stop:integer',
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),

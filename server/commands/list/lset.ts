@@ -9,10 +9,8 @@ export const lset = command<ServerContext>({
   group: 'list',
   since: '1.0.0',
   arity: 4,
-  summary: 'Set the value of an element in a list by its index',
-  complexity:
-    'O(N) where N is the length of the list. Setting either the first or the last element of the ' +
-    'list is O(1).',
+  summary: 'Replaces the list element at a position.',
+  complexity: 'O(N) for a position N elements from the nearer end.',
   syntax: 'key index:integer element',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'update'),

@@ -8,11 +8,11 @@ export const rpoplpush = command<ServerContext>({
   group: 'list',
   since: '1.2.0',
   arity: 3,
-  summary: 'Remove the last element in a list, prepend it to another list and return it',
+  summary: 'Takes the tail of one list and makes it the head of another.',
   complexity: 'O(1)',
   syntax: 'source:key destination:key#1',
   flags: ['write', 'denyoom'],
-  deprecated: { since: '6.2.0', replacedBy: '`LMOVE` with the `RIGHT` and `LEFT` arguments' },
+  deprecated: { since: '6.2.0', replacedBy: '`LMOVE ... RIGHT LEFT`' },
   keys: sourceAndTarget,
   run(ctx, args) {
     moveElement(ctx, args, false, true)

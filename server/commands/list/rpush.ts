@@ -7,13 +7,11 @@ export const rpush = command<ServerContext>({
   group: 'list',
   since: '1.0.0',
   arity: -3,
-  summary: 'Append one or multiple elements to a list',
-  complexity:
-    'O(1) for each element added, so O(N) to add N elements when the command is called with multiple' +
-    ' arguments.',
+  summary: 'Puts elements at the tail of a list, one after the other.',
+  complexity: 'O(N) for N elements given.',
   syntax: 'key element...',
   flags: ['write', 'denyoom', 'fast'],
-  history: [['2.4.0', 'Accepts multiple `element` arguments.']],
+  history: [['2.4.0', 'Takes several elements.']],
   keys: oneKey('RW', 'insert'),
   run: (ctx, args) => pushElements(ctx, args, false, false),
 })

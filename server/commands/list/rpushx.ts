@@ -7,13 +7,11 @@ export const rpushx = command<ServerContext>({
   group: 'list',
   since: '2.2.0',
   arity: -3,
-  summary: 'Append an element to a list, only if the list exists',
-  complexity:
-    'O(1) for each element added, so O(N) to add N elements when the command is called with multiple' +
-    ' arguments.',
+  summary: 'RPUSH that does nothing if the list is missing.',
+  complexity: 'O(N) for N elements given.',
   syntax: 'key element...',
   flags: ['write', 'denyoom', 'fast'],
-  history: [['4.0.0', 'Accepts multiple `element` arguments.']],
+  history: [['4.0.0', 'Takes several elements.']],
   keys: oneKey('RW', 'insert'),
   run: (ctx, args) => pushElements(ctx, args, false, true),
 })

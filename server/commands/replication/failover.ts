@@ -13,8 +13,8 @@ export const failover = command<NodeContext>({
   group: 'server',
   since: '6.2.0',
   arity: -1,
-  summary: 'Start a coordinated failover between this server and one of its replicas.',
-  complexity: 'O(1)',
+  summary: 'Pauses writes until a replica has caught up, then swaps roles with it.',
+  complexity: 'O(N) for N replicas.',
   syntax: '[target=TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]',
   flags: ['admin', 'noscript', 'stale'],
   run(ctx, args) {

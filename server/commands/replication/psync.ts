@@ -16,7 +16,7 @@ export const psync = command<NodeContext>({
   group: 'server',
   since: '2.8.0',
   arity: -3,
-  summary: 'Internal command used for replication',
+  summary: 'Sent by a replica: asks for the command log from an offset, or else for a full copy.',
   syntax: 'replicationid offset:integer',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   run(ctx, args) {
@@ -44,7 +44,7 @@ export const sync = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Internal command used for replication',
+  summary: 'Asks for a snapshot, followed by the command log. The forerunner of PSYNC.',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   run(ctx) {
     const { replication } = ctx.node

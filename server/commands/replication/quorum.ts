@@ -45,7 +45,7 @@ const leave = command<NodeContext>({
   group: 'server',
   since: '7.2.4',
   arity: 2,
-  summary: 'Makes this server forget its sync set, so that it can serve elsewhere.',
+  summary: 'Makes this replica forget its sync set, so that it can serve elsewhere.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run({ node: { quorum, replication }, reply }) {
@@ -64,7 +64,7 @@ const help = command<NodeContext>({
   group: 'server',
   since: '7.2.4',
   arity: 2,
-  summary: 'Show helpful text about the different subcommands',
+  summary: 'Lists the subcommands with their arguments.',
   complexity: 'O(1)',
   flags: ['loading', 'stale'],
   run({ reply }) {
@@ -82,8 +82,8 @@ export const quorum = command<NodeContext>({
   group: 'server',
   since: '7.2.4',
   arity: -2,
-  summary: 'A container for commands about the sync set of quorum writes.',
-  complexity: 'Depends on subcommand.',
+  summary: 'Holds the decisions about a sync set that only an operator may take.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [acceptLoss, help, leave],
 })

@@ -21,7 +21,7 @@ export const replconf = command<NodeContext>({
   group: 'server',
   since: '3.0.0',
   arity: -1,
-  summary: 'An internal command for configuring the replication stream',
+  summary: 'Carries what servers tell each other about replication. Not for clients.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'loading', 'stale', 'allow_busy'],
   system: true,

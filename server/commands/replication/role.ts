@@ -19,8 +19,8 @@ export const role = command<NodeContext>({
   group: 'server',
   since: '2.8.12',
   arity: 1,
-  summary: 'Return the role of the instance in the context of replication',
-  complexity: 'O(1)',
+  summary: 'Tells whether this server is a primary or a replica, with its partners and offsets.',
+  complexity: 'O(N) for N replicas.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'sentinel'],
   categories: ['@admin', '@dangerous'],
   run(ctx) {

@@ -12,10 +12,8 @@ export const wait = command<NodeContext>({
   group: 'generic',
   since: '3.0.0',
   arity: 3,
-  summary:
-    'Wait for the synchronous replication of all the write commands sent in the context of the ' +
-    'current connection',
-  complexity: 'O(1)',
+  summary: 'Waits until enough replicas have the writes so far, and tells how many do.',
+  complexity: 'O(N) for N replicas.',
   syntax: 'numreplicas:integer timeout:integer',
   flags: [],
   categories: ['@connection'],
@@ -43,10 +41,8 @@ export const waitaof = command<NodeContext>({
   group: 'generic',
   since: '7.2.0',
   arity: 4,
-  summary:
-    'Blocks until all of the preceding write commands sent by the connection are written to the ' +
-    'append-only file of the master and/or replicas.',
-  complexity: 'O(1)',
+  summary: 'Waits until the writes so far are synced to disk here, on enough replicas, or both.',
+  complexity: 'O(N) for N replicas.',
   syntax: 'numlocal:integer numreplicas:integer timeout:integer',
   flags: [],
   categories: ['@connection'],

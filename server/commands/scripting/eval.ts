@@ -6,20 +6,20 @@ import { countKeys } from '../../scripting/scripting.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const NOT_KNOWN = 'NOSCRIPT No matching script. Please use EVAL.'
-const NOTES = 'We cannot tell how the keys will be used so we assume the worst,'
 
 /** Makes one of these commands: its name, whether the script may write, and the documentation. */
 function evaluation(name: string, since: string, readOnly: boolean, bySha: boolean): Command<NodeContext> {
   const [spec] = readOnly ? countedKeys(2, 'RO', 'access') : countedKeys(2, 'RW', 'access', 'update')
-  const notes = readOnly ? `${NOTES} RO and ACCESS` : `${NOTES} RW and UPDATE`
+  const notes = `The script may ${readOnly ? 'read' : 'read and change'} any of these keys.`
+  const script = bySha ? 'the cached Lua script with a SHA-1 digest' : 'Lua source code'
   const own: CommandFlag[] = readOnly ? ['readonly'] : ['may_replicate']
   return command<NodeContext>({
     name,
     group: 'scripting',
     since,
     arity: -3,
-    summary: `Execute a ${readOnly ? 'read-only ' : ''}Lua script server side`,
-    complexity: 'Depends on the script that is executed.',
+    summary: `Runs ${script} as one step${readOnly ? ', refusing its writes' : ''}.`,
+    complexity: 'That of the script.',
     syntax: `${bySha ? 'sha1' : 'script'} numkeys:integer [key...] [arg...]`,
     flags: [...own, 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
     keys: [bySha ? spec! : { ...spec!, notes }],

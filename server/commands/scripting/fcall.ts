@@ -3,19 +3,17 @@ import { type Command, type CommandFlag, command, countedKeys } from '../../../s
 import { countKeys } from '../../scripting/scripting.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const NOTES = 'We cannot tell how the keys will be used so we assume the worst,'
-
 function calling(name: string, readOnly: boolean): Command<NodeContext> {
   const [spec] = readOnly ? countedKeys(2, 'RO', 'access') : countedKeys(2, 'RW', 'access', 'update')
-  const notes = readOnly ? `${NOTES} RO and ACCESS` : `${NOTES} RW and UPDATE`
+  const notes = `The function may ${readOnly ? 'read' : 'read and change'} any of these keys.`
   const own: CommandFlag[] = readOnly ? ['readonly'] : ['may_replicate']
   return command<NodeContext>({
     name,
     group: 'scripting',
     since: '7.0.0',
     arity: -3,
-    summary: `Invoke a ${readOnly ? 'read-only ' : ''}function`,
-    complexity: 'Depends on the function that is executed.',
+    summary: `Runs a library's ${readOnly ? '`no-writes` ' : ''}function as one step.`,
+    complexity: 'That of the function.',
     syntax: 'function numkeys:integer [key...] [arg...]',
     flags: [...own, 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
     keys: [{ ...spec!, notes }],

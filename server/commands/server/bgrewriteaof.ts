@@ -7,8 +7,8 @@ export const bgrewriteaof = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Asynchronously rewrite the append-only file',
-  complexity: 'O(1)',
+  summary: 'Starts replacing the append only file with a compact one, while requests go on.',
+  complexity: 'O(1) to start; O(N) in the background for N bytes of data.',
   flags: ['admin', 'noscript', 'no_async_loading'],
   run({ inTransaction, reply, node }) {
     const answer = node.persistence.aof.rewriter.ask(inTransaction)

@@ -10,13 +10,13 @@ export const bgsave = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: -1,
-  summary: 'Asynchronously save the dataset to disk',
-  complexity: 'O(1)',
+  summary: 'Starts writing a snapshot to the RDB file, while requests go on.',
+  complexity: 'O(1) to start; O(N) in the background for N bytes of data.',
   syntax: 'operation=[SCHEDULE@3.2.2|CANCEL@8.1.0]',
   flags: ['admin', 'noscript', 'no_async_loading'],
   history: [
-    ['3.2.2', 'Added the `SCHEDULE` option.'],
-    ['8.1.0', 'Added the `CANCEL` option.'],
+    ['3.2.2', 'With `SCHEDULE` it waits its turn behind another snapshot.'],
+    ['8.1.0', '`CANCEL` calls off a running or scheduled save.'],
   ],
   run({ inTransaction, reply, server, node }, args) {
     const { saver } = node.persistence

@@ -7,7 +7,7 @@ export const lastsave = command<ServerContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Get the UNIX time stamp of the last successful save to disk',
+  summary: 'Tells when a snapshot was last saved, in Unix seconds.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
   categories: ['@admin', '@dangerous'],

@@ -9,7 +9,7 @@ export const lolwut = command<ServerContext>({
   group: 'server',
   since: '5.0.0',
   arity: -1,
-  summary: 'Display some computer art and the Redis version',
+  summary: 'Prints the version that this server reports to clients.',
   syntax: '[VERSION version:integer]',
   flags: ['readonly', 'fast'],
   run({ reply }, args) {

@@ -9,7 +9,7 @@ export const monitor = command<ServerContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Listen for all requests received by the server in real time',
+  summary: 'Shows this connection every request that others send, except administrative ones.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   run({ client, engine, inTransaction, reply }) {
     if (inTransaction) {

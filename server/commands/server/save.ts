@@ -8,8 +8,8 @@ export const save = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: 1,
-  summary: 'Synchronously save the dataset to disk',
-  complexity: 'O(N) where N is the total number of keys in all databases',
+  summary: 'Writes a snapshot to the RDB file. All clients wait until it is done.',
+  complexity: 'O(N) for N bytes of data.',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   run({ reply, node }) {
     const { persistence } = node

@@ -10,15 +10,13 @@ export const shutdown = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: -1,
-  summary: 'Synchronously save the dataset to disk and then shut down the server',
-  complexity:
-    'O(N) when saving, where N is the total number of keys in all databases when saving data, ' +
-    'otherwise O(1)',
+  summary: 'Ends the process in good order: lets replicas catch up, and saves if so configured.',
+  complexity: 'O(N) for N bytes of data to save.',
   syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
   history: [
-    ['7.0.0', 'Added the `NOW`, `FORCE` and `ABORT` modifiers.'],
-    ['9.0.0', 'Added `SAFE` and `FAILOVER`.'],
+    ['7.0.0', 'New options: `NOW`, `FORCE`, `ABORT`.'],
+    ['9.0.0', 'New options: `SAFE`, `FAILOVER`.'],
   ],
   run(ctx, args) {
     const { reply, node } = ctx

@@ -8,7 +8,7 @@ export const time = command<ServerContext>({
   group: 'server',
   since: '2.6.0',
   arity: 1,
-  summary: 'Return the current server time',
+  summary: "Reads the server's clock, as Unix seconds and microseconds.",
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
   tips: ['nondeterministic_output'],

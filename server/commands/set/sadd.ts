@@ -8,13 +8,11 @@ export const sadd = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: -3,
-  summary: 'Add one or more members to a set',
-  complexity:
-    'O(1) for each element added, so O(N) to add N elements when the command is called with multiple ' +
-    'arguments.',
+  summary: 'Puts members into a set, and counts those that are new.',
+  complexity: 'O(N) for N members given.',
   syntax: 'key member...',
   flags: ['write', 'denyoom', 'fast'],
-  history: [['2.4.0', 'Accepts multiple `member` arguments.']],
+  history: [['2.4.0', 'Takes several members.']],
   keys: oneKey('RW', 'insert'),
   run(ctx, args) {
     const ref = ctx.write(args, 1, type.set)

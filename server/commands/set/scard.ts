@@ -7,7 +7,7 @@ export const scard = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: 2,
-  summary: 'Get the number of members in a set',
+  summary: 'Counts the members of a set.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

@@ -7,7 +7,7 @@ export const sismember = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: 3,
-  summary: 'Determine if a given value is a member of a set',
+  summary: 'Tells whether a set has a member.',
   complexity: 'O(1)',
   syntax: 'key member',
   flags: ['readonly', 'fast'],

@@ -11,7 +11,7 @@ export const smove = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: 4,
-  summary: 'Move a member from one set to another',
+  summary: 'Takes a member out of one set and puts it into another, in one step.',
   complexity: 'O(1)',
   syntax: 'source:key destination:key#1 member',
   flags: ['write', 'fast'],

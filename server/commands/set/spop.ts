@@ -25,12 +25,12 @@ export const spop = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: -2,
-  summary: 'Remove and return one or multiple random members from a set',
-  complexity: 'Without the count argument O(1), otherwise O(N) where N is the value of the passed count.',
+  summary: 'Takes members out of a set by chance.',
+  complexity: 'O(N) for N members taken.',
   syntax: 'key [count:integer@3.2.0]',
   flags: ['write', 'fast'],
   tips: ['nondeterministic_output'],
-  history: [['3.2.0', 'Added the `count` argument.']],
+  history: [['3.2.0', 'Takes a count.']],
   keys: oneKey('RW', 'access', 'delete'),
   run(ctx, args) {
     const { db, reply } = ctx

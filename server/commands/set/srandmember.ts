@@ -20,13 +20,12 @@ export const srandmember = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: -2,
-  summary: 'Get one or multiple random members from a set',
-  complexity:
-    'Without the count argument O(1), otherwise O(N) where N is the absolute value of the passed count.',
+  summary: 'Picks members of a set by chance. A negative count allows repeats.',
+  complexity: 'O(N) for N members picked.',
   syntax: 'key [count:integer@2.6.0]',
   flags: ['readonly'],
   tips: ['nondeterministic_output'],
-  history: [['2.6.0', 'Added the optional `count` argument.']],
+  history: [['2.6.0', 'Takes a count.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     if (args.argc > 3) return ctx.reply.error(errors.syntax)

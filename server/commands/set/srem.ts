@@ -7,11 +7,11 @@ export const srem = command<ServerContext>({
   group: 'set',
   since: '1.0.0',
   arity: -3,
-  summary: 'Remove one or more members from a set',
-  complexity: 'O(N) where N is the number of members to be removed.',
+  summary: 'Takes the named members out of a set, and counts those that it had.',
+  complexity: 'O(N) for N members given.',
   syntax: 'key member...',
   flags: ['write', 'fast'],
-  history: [['2.4.0', 'Accepts multiple `member` arguments.']],
+  history: [['2.4.0', 'Takes several members.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
     const ref = ctx.write(args, 1, type.set)

@@ -10,10 +10,8 @@ export const sscan = command<ServerContext>({
   group: 'set',
   since: '2.8.0',
   arity: -3,
-  summary: 'Incrementally iterate Set elements',
-  complexity:
-    'O(1) for every call. O(N) for a complete iteration, including enough command calls for the cursor to ' +
-    'return back to 0. N is the number of elements inside the collection..',
+  summary: 'Lists some members of a set and a cursor to go on from, like SCAN.',
+  complexity: 'O(N) for a COUNT of N; a small set comes whole.',
   syntax: 'key cursor:integer [MATCH pattern] [COUNT count:integer]',
   flags: ['readonly'],
   tips: ['nondeterministic_output'],

@@ -7,10 +7,8 @@ export const bzmpop = command<ServerContext>({
   group: 'sorted-set',
   since: '7.0.0',
   arity: -5,
-  summary: 'Remove and return members with scores in a sorted set or block until one is available',
-  complexity:
-    'O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in ' +
-    'the sorted set, and M being the number of elements popped.',
+  summary: 'ZMPOP that waits while all the sorted sets are empty.',
+  complexity: 'O(K+M*log(N)) for K keys, to take M of N members.',
   syntax: 'timeout:double numkeys:integer key... where=(MIN|MAX) [COUNT count:integer]',
   flags: ['write', 'blocking', 'movablekeys'],
   keys: countedKeys(2, 'RW', 'access', 'delete'),

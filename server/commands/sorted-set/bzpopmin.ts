@@ -7,13 +7,11 @@ export const bzpopmin = command<ServerContext>({
   group: 'sorted-set',
   since: '5.0.0',
   arity: -3,
-  summary:
-    'Remove and return the member with the lowest score from one or more sorted sets, or block ' +
-    'until one is available',
-  complexity: 'O(log(N)) with N being the number of elements in the sorted set.',
+  summary: 'Takes the bottom member of the first sorted set that has one, waiting while all are empty.',
+  complexity: 'O(K+log(N)) for K keys and a set of N members.',
   syntax: 'key... timeout:double',
   flags: ['write', 'blocking', 'fast'],
-  history: [['6.0.0', '`timeout` is interpreted as a double instead of an integer.']],
+  history: [['6.0.0', 'The timeout may have a fraction.']],
   keys: [{ flags: ['RW', 'access', 'delete'], begin: { index: 1 }, find: { last: -2, step: 1, limit: 0 } }],
   run(ctx, args) {
     popWaiting(ctx, args, false)

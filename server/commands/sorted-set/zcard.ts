@@ -7,7 +7,7 @@ export const zcard = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: 2,
-  summary: 'Get the number of members in a sorted set',
+  summary: 'Counts the members of a sorted set.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

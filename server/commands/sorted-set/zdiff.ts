@@ -7,10 +7,8 @@ export const zdiff = command<ServerContext>({
   group: 'sorted-set',
   since: '6.2.0',
   arity: -3,
-  summary: 'Subtract multiple sorted sets',
-  complexity:
-    'O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is ' +
-    'the size of the first set, and K is the size of the result set.',
+  summary: 'Lists the members of the first sorted set that none of the others has.',
+  complexity: 'O(K*N+M*log(M)) for K sets, the first with N members, and a result of M.',
   syntax: 'numkeys:integer key... [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),

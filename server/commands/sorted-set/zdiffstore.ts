@@ -7,10 +7,8 @@ export const zdiffstore = command<ServerContext>({
   group: 'sorted-set',
   since: '6.2.0',
   arity: -4,
-  summary: 'Subtract multiple sorted sets and store the resulting sorted set in a new key',
-  complexity:
-    'O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is ' +
-    'the size of the first set, and K is the size of the result set.',
+  summary: 'Stores what ZDIFF would list as a sorted set, and tells its size.',
+  complexity: 'O(K*N+M*log(M)) for K sets, the first with N members, and a result of M.',
   syntax: 'destination:key numkeys:integer key#1...',
   flags: ['write', 'denyoom', 'movablekeys'],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],

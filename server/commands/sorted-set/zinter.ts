@@ -7,15 +7,13 @@ export const zinter = command<ServerContext>({
   group: 'sorted-set',
   since: '6.2.0',
   arity: -3,
-  summary: 'Intersect multiple sorted sets',
-  complexity:
-    'O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number ' +
-    'of input sorted sets and M being the number of elements in the resulting sorted set.',
+  summary: 'Lists the members that all the sorted sets have in common, combining their scores.',
+  complexity: 'O(K*N+M*log(M)) for K sets, the smallest with N members, and a result of M.',
   syntax:
     'numkeys:integer key... [WEIGHTS weight:integer...] ' +
     '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)] [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
-  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
+  history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
     combineCommand(ctx, args, INTER)

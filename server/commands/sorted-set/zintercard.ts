@@ -7,10 +7,8 @@ export const zintercard = command<ServerContext>({
   group: 'sorted-set',
   since: '7.0.0',
   arity: -3,
-  summary: 'Intersect multiple sorted sets and return the cardinality of the result',
-  complexity:
-    'O(N*K) worst case with N being the smallest input sorted set, K being the number of input ' +
-    'sorted sets.',
+  summary: 'Counts what ZINTER would list, up to an optional limit.',
+  complexity: 'O(K*N) for K sets, the smallest with N members.',
   syntax: 'numkeys:integer key... [LIMIT limit:integer]',
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),

@@ -7,15 +7,13 @@ export const zinterstore = command<ServerContext>({
   group: 'sorted-set',
   since: '2.0.0',
   arity: -4,
-  summary: 'Intersect multiple sorted sets and store the resulting sorted set in a new key',
-  complexity:
-    'O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number ' +
-    'of input sorted sets and M being the number of elements in the resulting sorted set.',
+  summary: 'Stores what ZINTER would list as a sorted set, and tells its size.',
+  complexity: 'O(K*N+M*log(M)) for K sets, the smallest with N members, and a result of M.',
   syntax:
     'destination:key numkeys:integer key#1... [WEIGHTS weight:integer...] ' +
     '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)]',
   flags: ['write', 'denyoom', 'movablekeys'],
-  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
+  history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],
   run(ctx, args) {
     storeCommand(ctx, args, INTER, 'zinterstore')

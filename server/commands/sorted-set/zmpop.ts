@@ -7,10 +7,8 @@ export const zmpop = command<ServerContext>({
   group: 'sorted-set',
   since: '7.0.0',
   arity: -4,
-  summary: 'Remove and return members with scores in a sorted set',
-  complexity:
-    'O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in ' +
-    'the sorted set, and M being the number of elements popped.',
+  summary: 'Takes members from the bottom or the top of the first sorted set that has any.',
+  complexity: 'O(K+M*log(N)) for K keys, to take M of N members.',
   syntax: 'numkeys:integer key... where=(MIN|MAX) [COUNT count:integer]',
   flags: ['write', 'movablekeys'],
   keys: countedKeys(1, 'RW', 'access', 'delete'),

@@ -7,10 +7,8 @@ export const zpopmin = command<ServerContext>({
   group: 'sorted-set',
   since: '5.0.0',
   arity: -2,
-  summary: 'Remove and return members with the lowest scores in a sorted set',
-  complexity:
-    'O(log(N)*M) with N being the number of elements in the sorted set, and M being the number of ' +
-    'elements popped.',
+  summary: 'Takes one or more members off the bottom of a sorted set, where scores are lowest.',
+  complexity: 'O(M*log(N)) to take M of N members.',
   syntax: 'key [count:integer]',
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'access', 'delete'),

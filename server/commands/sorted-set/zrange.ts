@@ -7,15 +7,13 @@ export const zrange = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: -4,
-  summary: 'Return a range of members in a sorted set',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'returned.',
+  summary: 'Lists the members between two ranks, scores or names, in either direction.',
+  complexity: 'O(log(N)+M) to list M of N members.',
   syntax:
     'key start stop sortby=[BYSCORE|BYLEX]@6.2.0 [REV@6.2.0] [offset_count=LIMIT (offset:integer ' +
     'count:integer)@6.2.0] [WITHSCORES]',
   flags: ['readonly'],
-  history: [['6.2.0', 'Added the `REV`, `BYSCORE`, `BYLEX` and `LIMIT` options.']],
+  history: [['6.2.0', 'New options: `BYSCORE`, `BYLEX`, `REV`, `LIMIT`.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     rangeCommand(ctx, args, AUTO, AUTO)

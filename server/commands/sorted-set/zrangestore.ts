@@ -11,10 +11,8 @@ export const zrangestore = command<ServerContext>({
   group: 'sorted-set',
   since: '6.2.0',
   arity: -5,
-  summary: 'Store a range of members from sorted set into another key',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'stored into the destination key.',
+  summary: 'Stores what ZRANGE would list as a sorted set, and tells its size.',
+  complexity: 'O(log(N)+M*log(M)) to store M of N members.',
   syntax:
     'dst:key src:key#1 min max sortby=[BYSCORE|BYLEX] [REV] [offset_count=LIMIT (offset:integer ' +
     'count:integer)]',

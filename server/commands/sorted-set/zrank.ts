@@ -7,11 +7,11 @@ export const zrank = command<ServerContext>({
   group: 'sorted-set',
   since: '2.0.0',
   arity: -3,
-  summary: 'Determine the index of a member in a sorted set',
-  complexity: 'O(log(N))',
+  summary: "Tells a member's rank, counting from 0 at the lowest score.",
+  complexity: 'O(log(N)) for a set of N members.',
   syntax: 'key member [WITHSCORE@7.2.0]',
   flags: ['readonly', 'fast'],
-  history: [['7.2.0', 'Added the optional `WITHSCORE` argument.']],
+  history: [['7.2.0', 'New option: `WITHSCORE`.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     rankCommand(ctx, args, false)

@@ -7,13 +7,11 @@ export const zrem = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: -3,
-  summary: 'Remove one or more members from a sorted set',
-  complexity:
-    'O(M*log(N)) with N being the number of elements in the sorted set and M the number of elements ' +
-    'to be removed.',
+  summary: 'Takes the named members out of a sorted set, and counts those that it had.',
+  complexity: 'O(M*log(N)) for M members given and a set of N.',
   syntax: 'key member...',
   flags: ['write', 'fast'],
-  history: [['2.4.0', 'Accepts multiple elements.']],
+  history: [['2.4.0', 'Takes several members.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
     const { reply, db } = ctx

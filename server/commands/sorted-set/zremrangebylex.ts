@@ -7,10 +7,8 @@ export const zremrangebylex = command<ServerContext>({
   group: 'sorted-set',
   since: '2.8.9',
   arity: 4,
-  summary: 'Remove all members in a sorted set between the given lexicographical range',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'removed by the operation.',
+  summary: 'Drops the members between two bounds in byte order. Scores must be equal.',
+  complexity: 'O(log(N)+M) to drop M of N members.',
   syntax: 'key min max',
   flags: ['write'],
   keys: oneKey('RW', 'delete'),

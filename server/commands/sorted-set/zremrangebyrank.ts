@@ -7,10 +7,8 @@ export const zremrangebyrank = command<ServerContext>({
   group: 'sorted-set',
   since: '2.0.0',
   arity: 4,
-  summary: 'Remove all members in a sorted set within the given indexes',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'removed by the operation.',
+  summary: 'Drops the members from one rank to another, both included.',
+  complexity: 'O(log(N)+M) to drop M of N members.',
   syntax: 'key start:integer stop:integer',
   flags: ['write'],
   keys: oneKey('RW', 'delete'),

@@ -7,10 +7,8 @@ export const zremrangebyscore = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: 4,
-  summary: 'Remove all members in a sorted set within the given scores',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'removed by the operation.',
+  summary: 'Drops the members whose scores lie between two bounds.',
+  complexity: 'O(log(N)+M) to drop M of N members.',
   syntax: 'key min:double max:double',
   flags: ['write'],
   keys: oneKey('RW', 'delete'),

@@ -7,16 +7,11 @@ export const zrevrange = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: -4,
-  summary: 'Return a range of members in a sorted set, by index, with scores ordered from high to low',
-  complexity:
-    'O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements ' +
-    'returned.',
+  summary: 'Lists the members between two ranks, counting from the highest score.',
+  complexity: 'O(log(N)+M) to list M of N members.',
   syntax: 'key start:integer stop:integer [WITHSCORES]',
   flags: ['readonly'],
-  deprecated: {
-    since: '6.2.0',
-    replacedBy: '`ZRANGE` with the `REV` argument',
-  },
+  deprecated: { since: '6.2.0', replacedBy: '`ZRANGE ... REV`' },
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     rangeCommand(ctx, args, RANK, REVERSE)

@@ -7,7 +7,7 @@ export const zscore = command<ServerContext>({
   group: 'sorted-set',
   since: '1.2.0',
   arity: 3,
-  summary: 'Get the score associated with the given member in a sorted set',
+  summary: "Reads one member's score; null if it is missing.",
   complexity: 'O(1)',
   syntax: 'key member',
   flags: ['readonly', 'fast'],

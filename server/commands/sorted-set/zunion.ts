@@ -7,15 +7,13 @@ export const zunion = command<ServerContext>({
   group: 'sorted-set',
   since: '6.2.0',
   arity: -3,
-  summary: 'Add multiple sorted sets',
-  complexity:
-    'O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M being the ' +
-    'number of elements in the resulting sorted set.',
+  summary: 'Lists the members that are in any of the sorted sets, combining their scores.',
+  complexity: 'O(N*log(M)) for N members in all the sets and a result of M.',
   syntax:
     'numkeys:integer key... [WEIGHTS weight:integer...] ' +
     '[AGGREGATE (SUM|MIN|MAX|COUNT@8.8.0)] [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
-  history: [['8.8.0', 'Added `AGGREGATE COUNT`.']],
+  history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
     combineCommand(ctx, args, UNION)

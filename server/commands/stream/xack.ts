@@ -8,11 +8,8 @@ export const xack = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -4,
-  summary:
-    'Marks a pending message as correctly processed, effectively removing it from the pending entries list ' +
-    'of the consumer group. Return value of the command is the number of messages successfully ' +
-    'acknowledged, that is, the IDs we were actually able to resolve in the PEL.',
-  complexity: 'O(1) for each message ID processed.',
+  summary: 'Marks entries as done for a group, so that they are pending no more.',
+  complexity: 'O(M*log(N)) for M IDs and N pending entries.',
   syntax: 'key group id...',
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),

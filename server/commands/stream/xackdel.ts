@@ -9,8 +9,8 @@ export const xackdel = command<ServerContext>({
   group: 'stream',
   since: '8.2.0',
   arity: -6,
-  summary: 'Acknowledges and deletes one or multiple messages for a stream consumer group.',
-  complexity: 'O(1) for each message ID processed.',
+  summary: 'Marks entries as done for a group, and deletes them from the stream.',
+  complexity: 'O(M*log(N)) for M IDs and N entries; DELREF and ACKED also visit every group.',
   syntax: 'key group condition=[KEEPREF|DELREF|ACKED] ids=IDS (numids:integer id...)',
   flags: ['write', 'fast'],
   keys: [

@@ -21,8 +21,8 @@ export const xadd = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -5,
-  summary: 'Appends a new entry to a stream',
-  complexity: 'O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.',
+  summary: "Adds an entry at the end of a stream, and can trim the stream's beginning.",
+  complexity: 'O(1), plus what XTRIM costs if it trims.',
   syntax:
     'key [NOMKSTREAM@6.2.0] condition=[KEEPREF|DELREF|ACKED]@8.2.0 ' +
     'idmp=[IDMPAUTO pid|idmp=IDMP (pid iid)]@8.6.0 trim=[strategy=(MAXLEN|MINID@6.2.0) ' +
@@ -31,15 +31,15 @@ export const xadd = command<ServerContext>({
   flags: ['write', 'denyoom', 'fast'],
   tips: ['nondeterministic_output'],
   history: [
-    ['6.2.0', 'Added the `NOMKSTREAM` option, `MINID` trimming strategy and the `LIMIT` option.'],
-    ['7.0.0', 'Added support for the `<ms>-*` explicit ID form.'],
+    ['6.2.0', 'New options: `NOMKSTREAM`, `MINID`, `LIMIT`.'],
+    ['7.0.0', 'An ID of `<ms>-*` leaves the sequence number to the server.'],
   ],
   keys: [
     {
       flags: ['RW', 'update'],
       begin: { index: 1 },
       find: { last: 0, step: 1, limit: 0 },
-      notes: 'UPDATE instead of INSERT because of the optional trimming feature',
+      notes: 'An update, since trimming may drop entries.',
     },
   ],
   run(ctx, args) {

@@ -22,19 +22,12 @@ export const xautoclaim = command<ServerContext>({
   group: 'stream',
   since: '6.2.0',
   arity: -6,
-  summary:
-    'Changes (or acquires) ownership of messages in a consumer group, as if the messages were delivered to ' +
-    'the specified consumer.',
-  complexity: 'O(1) if COUNT is small.',
+  summary: "Scans a group's pending entries, and gives those idle for long enough to a consumer.",
+  complexity: 'O(M*log(N)) for a COUNT of M and N entries.',
   syntax: 'key group consumer min-idle-time start [COUNT count:integer] [JUSTID]',
   flags: ['write', 'fast'],
   tips: ['nondeterministic_output'],
-  history: [
-    [
-      '7.0.0',
-      'Added an element to the reply array, containing deleted entries the command cleared from the PEL',
-    ],
-  ],
+  history: [['7.0.0', 'A third part of the reply lists pending IDs whose entries are gone.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
     const { reply } = ctx

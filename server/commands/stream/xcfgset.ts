@@ -28,7 +28,7 @@ export const xcfgset = command<ServerContext>({
   group: 'stream',
   since: '8.6.0',
   arity: -2,
-  summary: 'Sets how long a stream remembers the IDs of idempotent producers, and how many of each',
+  summary: 'Sets how long a stream remembers the IDs of idempotent producers, and how many of each.',
   complexity: 'O(1)',
   syntax: 'key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]',
   flags: ['write', 'fast'],

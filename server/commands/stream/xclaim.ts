@@ -16,10 +16,8 @@ export const xclaim = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -6,
-  summary:
-    'Changes (or acquires) ownership of a message in a consumer group, as if the message was delivered to ' +
-    'the specified consumer.',
-  complexity: 'O(log N) with N being the number of messages in the PEL of the consumer group.',
+  summary: 'Gives the named pending entries to a consumer, if they have been idle for long enough.',
+  complexity: 'O(M*log(N)) for M IDs and N entries.',
   syntax:
     'key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:unix-time] ' +
     '[RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID id]',

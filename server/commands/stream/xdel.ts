@@ -8,10 +8,8 @@ export const xdel = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -3,
-  summary:
-    'Removes the specified entries from the stream. Returns the number of items actually deleted, that may ' +
-    'be different from the number of IDs passed in case certain IDs do not exist.',
-  complexity: 'O(1) for each single item to delete in the stream, regardless of the stream size.',
+  summary: 'Deletes stream entries by ID, and counts those that existed.',
+  complexity: 'O(M*log(N)) for M IDs and N entries.',
   syntax: 'key id...',
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'delete'),

@@ -9,8 +9,8 @@ export const xdelex = command<ServerContext>({
   group: 'stream',
   since: '8.2.0',
   arity: -5,
-  summary: 'Deletes one or multiple entries from the stream.',
-  complexity: 'O(1) for each single item to delete in the stream, regardless of the stream size.',
+  summary: 'Deletes stream entries by ID, with a choice of what to do where groups still need them.',
+  complexity: 'O(M*log(N)) for M IDs and N entries; DELREF and ACKED also visit every group.',
   syntax: 'key condition=[KEEPREF|DELREF|ACKED] ids=IDS (numids:integer id...)',
   flags: ['write', 'fast'],
   keys: [

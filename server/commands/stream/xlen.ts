@@ -7,7 +7,7 @@ export const xlen = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: 2,
-  summary: 'Return the number of entries in a stream',
+  summary: 'Counts the entries of a stream.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

@@ -41,8 +41,8 @@ export const xnack = command<ServerContext>({
   group: 'stream',
   since: '8.8.0',
   arity: -7,
-  summary: 'Releases pending entries without acknowledging them, so that any consumer can claim them at once',
-  complexity: 'O(log N) for each ID, with N being the number of pending entries of the group.',
+  summary: 'Releases pending entries unacknowledged, so that any consumer can claim them at once.',
+  complexity: 'O(M*log(N)) for M IDs and N pending entries.',
   syntax:
     'key group mode=(SILENT|FAIL|FATAL) ids=IDS (numids:integer id...) [RETRYCOUNT count:integer] [FORCE]',
   flags: ['write', 'fast'],

@@ -20,18 +20,12 @@ export const xpending = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -3,
-  summary:
-    'Return information and entries from a stream consumer group pending entries list, that are messages ' +
-    'fetched but never acknowledged.',
-  complexity:
-    'O(N) with N being the number of elements returned, so asking for a small fixed number of entries per ' +
-    'call is O(1). O(M), where M is the total number of entries scanned when used with the IDLE filter. ' +
-    'When the command returns just the summary and the list of consumers is small, it runs in O(1) time; ' +
-    'otherwise, an additional O(N) time for iterating every consumer.',
+  summary: 'Sums up or lists the entries that a group has read and not acknowledged.',
+  complexity: 'O(C) to sum up C consumers; O(log(N)+M) to look through M of N pending entries.',
   syntax: 'key group filters=[[IDLE min-idle-time:integer@6.2.0] start end count:integer [consumer]]',
   flags: ['readonly'],
   tips: ['nondeterministic_output'],
-  history: [['6.2.0', 'Added the `IDLE` option and exclusive range intervals.']],
+  history: [['6.2.0', 'New filter: `IDLE`. A `(` before an ID leaves that ID out.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     const { reply } = ctx

@@ -19,13 +19,8 @@ export const xread = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -4,
-  summary:
-    'Return never seen elements in multiple streams, with IDs greater than the ones reported by the caller ' +
-    'for each stream. Can block.',
-  complexity:
-    'For each stream mentioned: O(N) with N being the number of elements being returned, it means that ' +
-    'XREAD-ing with a fixed COUNT is O(1). Note that when the BLOCK option is used, XADD will pay O(M) ' +
-    'time in order to serve the M clients blocked on the stream getting new data.',
+  summary: 'Reads the entries after an ID in each of some streams, and can wait for new ones.',
+  complexity: 'O(log(N)+M) per stream, to read M of N entries.',
   syntax: '[COUNT count:integer] [BLOCK milliseconds:integer] streams=STREAMS (key... id...)',
   flags: ['readonly', 'blocking', 'movablekeys'],
   keys: [

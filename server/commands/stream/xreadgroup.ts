@@ -23,14 +23,8 @@ export const xreadgroup = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -7,
-  summary:
-    'Return new entries from a stream using a consumer group, or access the history of the pending entries ' +
-    'for a given consumer. Can block.',
-  complexity:
-    'For each stream mentioned: O(M) with M being the number of elements returned. If M is constant (e.g. ' +
-    'always asking for the first 10 elements with COUNT), you can consider it O(1). On the other side when ' +
-    'XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients blocked on the stream ' +
-    'getting new data.',
+  summary: 'Hands a consumer entries that are new to its group, or its pending ones. Can wait.',
+  complexity: 'O(M*log(N)) per stream, to deliver M of N entries.',
   syntax:
     'group-block=GROUP (group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] ' +
     '[CLAIM min-idle-time:integer@8.4.0] [NOACK] streams=STREAMS (key... id...)',

@@ -14,11 +14,11 @@ export const xsetid = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -3,
-  summary: 'An internal command for replicating stream values',
+  summary: "Overwrites a stream's last ID and its counters, as when rebuilding it.",
   complexity: 'O(1)',
   syntax: 'key last-id [ENTRIESADDED entries-added:integer@7.0.0] [MAXDELETEDID max-deleted-entry-id@7.0.0]',
   flags: ['write', 'denyoom', 'fast'],
-  history: [['7.0.0', 'Added the `entries_added` and `max_deleted_entry_id` arguments.']],
+  history: [['7.0.0', 'New options: `ENTRIESADDED`, `MAXDELETEDID`.']],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const { reply } = ctx

@@ -10,17 +10,14 @@ export const xtrim = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -4,
-  summary: "Trims the stream to (approximately if '~' is passed) a certain size",
-  complexity:
-    'O(N), with N being the number of evicted entries. Constant times are very small however, since ' +
-    'entries are organized in macro nodes containing multiple entries that can be released with a single ' +
-    'deallocation.',
+  summary: "Drops a stream's oldest entries, down to a length or up to an ID.",
+  complexity: 'O(N) for N entries dropped; DELREF and ACKED visit every group for each.',
   syntax:
     'key trim=(strategy=(MAXLEN|MINID@6.2.0) operator=[equal="="|approximately="~"] threshold ' +
     '[LIMIT count:integer@6.2.0]) condition=[KEEPREF|DELREF|ACKED]@8.2.0',
   flags: ['write'],
   tips: ['nondeterministic_output'],
-  history: [['6.2.0', 'Added the `MINID` trimming strategy and the `LIMIT` option.']],
+  history: [['6.2.0', 'New options: `MINID`, `LIMIT`.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
     const { reply } = ctx

@@ -8,11 +8,8 @@ export const append = command<ServerContext>({
   group: 'string',
   since: '2.0.0',
   arity: 3,
-  summary: 'Append a value to a key',
-  complexity:
-    'O(1). The amortized time complexity is O(1) assuming the appended value is small and the ' +
-    'already present value is of any size, since the dynamic string library used by Redis will ' +
-    'double the free space available on every reallocation.',
+  summary: 'Adds bytes at the end of a string, and tells its new length.',
+  complexity: 'O(N) for N bytes added, plus a copy when the string outgrows its block.',
   syntax: 'key value',
   flags: ['write', 'denyoom', 'fast'],
   keys: oneKey('RW', 'insert'),

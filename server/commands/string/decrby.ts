@@ -8,7 +8,7 @@ export const decrby = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 3,
-  summary: 'Decrement the integer value of a key by the given number',
+  summary: 'Subtracts an amount from the integer in a key. A missing key counts as 0.',
   complexity: 'O(1)',
   syntax: 'key decrement:integer',
   flags: ['write', 'denyoom', 'fast'],

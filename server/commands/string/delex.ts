@@ -19,8 +19,8 @@ export const delex = command<ServerContext>({
   group: 'string',
   since: '8.4.0',
   arity: -2,
-  summary: 'Conditionally removes the specified key based on value or digest comparison.',
-  complexity: 'O(1) for IFEQ/IFNE, O(N) for IFDEQ/IFDNE where N is the length of the string value.',
+  summary: 'Removes a key; with a condition, only if its string or digest passes that.',
+  complexity: 'O(1); with a condition O(N) for a string of N bytes.',
   syntax: 'key condition=[IFEQ ifeq-value|IFNE ifne-value|IFDEQ ifdeq-digest|IFDNE ifdne-digest]',
   flags: ['write', 'fast'],
   keys: [

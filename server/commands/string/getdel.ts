@@ -8,7 +8,7 @@ export const getdel = command<ServerContext>({
   group: 'string',
   since: '6.2.0',
   arity: 2,
-  summary: 'Get the value of a key and delete the key',
+  summary: 'Reads a string and removes its key.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['write', 'fast'],

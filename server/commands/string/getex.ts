@@ -10,7 +10,7 @@ export const getex = command<ServerContext>({
   group: 'string',
   since: '6.2.0',
   arity: -2,
-  summary: 'Get the value of a key and optionally set its expiration',
+  summary: 'Reads a string, and can set or clear its expiry in the same step.',
   complexity: 'O(1)',
   syntax:
     'key expiration=[EX seconds:integer|PX milliseconds:integer|EXAT ' +
@@ -21,7 +21,7 @@ export const getex = command<ServerContext>({
       flags: ['RW', 'access', 'update'],
       begin: { index: 1 },
       find: { last: 0, step: 1, limit: 0 },
-      notes: 'RW and UPDATE because it changes the TTL',
+      notes: 'A write, since the expiry may change.',
     },
   ],
   run(ctx, args) {

@@ -7,11 +7,11 @@ export const getset = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 3,
-  summary: 'Set the string value of a key and return its old value',
+  summary: 'Stores a string, and answers with the one that it replaces.',
   complexity: 'O(1)',
   syntax: 'key value',
   flags: ['write', 'denyoom', 'fast'],
-  deprecated: { since: '6.2.0', replacedBy: '`SET` with the `!GET` argument' },
+  deprecated: { since: '6.2.0', replacedBy: '`SET ... GET`' },
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
     if (replyOld(ctx, args) === -1) return

@@ -7,7 +7,7 @@ export const incr = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 2,
-  summary: 'Increment the integer value of a key by one',
+  summary: 'Adds 1 to the integer in a key. A missing key counts as 0.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['write', 'denyoom', 'fast'],

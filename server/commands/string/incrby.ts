@@ -8,7 +8,7 @@ export const incrby = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 3,
-  summary: 'Increment the integer value of a key by the given amount',
+  summary: 'Adds an amount to the integer in a key. A missing key counts as 0.',
   complexity: 'O(1)',
   syntax: 'key increment:integer',
   flags: ['write', 'denyoom', 'fast'],

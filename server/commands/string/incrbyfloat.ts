@@ -20,7 +20,7 @@ export const incrbyfloat = command<ServerContext>({
   group: 'string',
   since: '2.6.0',
   arity: 3,
-  summary: 'Increment the float value of a key by the given amount',
+  summary: 'Adds a decimal amount to the number in a key. A missing key counts as 0.',
   complexity: 'O(1)',
   syntax: 'key increment:double',
   flags: ['write', 'denyoom', 'fast'],

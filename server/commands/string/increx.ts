@@ -20,9 +20,7 @@ export const increx = command<ServerContext>({
   group: 'string',
   since: '8.8.0',
   arity: -2,
-  summary:
-    'Increments the numeric value of a key by a number and sets its expiration time. Uses 0 as initial ' +
-    "value if the key doesn't exist.",
+  summary: 'Adds to the number in a key, within optional bounds, and can set its expiry.',
   complexity: 'O(1)',
   syntax:
     'key condition=[NX|XX]@9.2.0 increment=[BYFLOAT float:double|BYINT integer:integer] ' +

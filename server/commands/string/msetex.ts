@@ -19,10 +19,8 @@ export const msetex = command<ServerContext>({
   group: 'string',
   since: '8.4.0',
   arity: -4,
-  summary:
-    'Atomically sets multiple string keys with a shared expiration in a single operation. Supports ' +
-    'flexible argument parsing where condition and expiration flags can appear in any order.',
-  complexity: 'O(N) where N is the number of keys to set.',
+  summary: 'Stores several strings in one step, with one condition and one expiry for all.',
+  complexity: 'O(N) for N keys.',
   syntax:
     'numkeys:integer data=(key value)... condition=[NX|XX] expiration=[EX seconds:integer|PX ' +
     'milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL]',

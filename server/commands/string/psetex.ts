@@ -7,7 +7,7 @@ export const psetex = command<ServerContext>({
   group: 'string',
   since: '2.6.0',
   arity: 4,
-  summary: 'Set the value and expiration in milliseconds of a key',
+  summary: 'Stores a string that expires after some milliseconds.',
   complexity: 'O(1)',
   syntax: 'key milliseconds:integer value',
   flags: ['write', 'denyoom'],

@@ -17,7 +17,7 @@ export const set = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: -3,
-  summary: 'Set the string value of a key',
+  summary: 'Stores a string under a key, optionally with a condition and an expiry.',
   complexity: 'O(1)',
   syntax:
     'key value condition=[NX|XX|IFEQ ifeq-value@8.4.0|IFNE ifne-value@8.4.0|IFDEQ ifdeq-digest@8.4.0|' +
@@ -26,18 +26,18 @@ export const set = command<ServerContext>({
     'unix-time-milliseconds:unix-time@6.2.0|KEEPTTL@6.0.0]',
   flags: ['write', 'denyoom'],
   history: [
-    ['2.6.12', 'Added the `EX`, `PX`, `NX` and `XX` options.'],
-    ['6.0.0', 'Added the `KEEPTTL` option.'],
-    ['6.2.0', 'Added the `GET`, `EXAT` and `PXAT` option.'],
-    ['7.0.0', 'Allowed the `NX` and `GET` options to be used together.'],
-    ['8.4.0', 'Added the `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE` options.'],
+    ['2.6.12', 'New options: `EX`, `PX`, `NX`, `XX`.'],
+    ['6.0.0', 'New option: `KEEPTTL`.'],
+    ['6.2.0', 'New options: `GET`, `EXAT`, `PXAT`.'],
+    ['7.0.0', '`GET` can be combined with `NX`.'],
+    ['8.4.0', 'New conditions: `IFEQ`, `IFNE`, `IFDEQ`, `IFDNE`.'],
   ],
   keys: [
     {
       flags: ['RW', 'access', 'update', 'variable_flags'],
       begin: { index: 1 },
       find: { last: 0, step: 1, limit: 0 },
-      notes: 'RW and ACCESS due to the optional `GET` argument',
+      notes: 'The old value is read only with `GET` or a comparison.',
     },
   ],
   getKeys(args, found) {

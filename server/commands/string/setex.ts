@@ -7,7 +7,7 @@ export const setex = command<ServerContext>({
   group: 'string',
   since: '2.0.0',
   arity: 4,
-  summary: 'Set the value and expiration of a key',
+  summary: 'Stores a string that expires after some seconds.',
   complexity: 'O(1)',
   syntax: 'key seconds:integer value',
   flags: ['write', 'denyoom'],

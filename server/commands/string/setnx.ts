@@ -6,7 +6,7 @@ export const setnx = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 3,
-  summary: 'Set the value of a key, only if the key does not exist',
+  summary: 'Stores a string, unless the key is taken.',
   complexity: 'O(1)',
   syntax: 'key value',
   flags: ['write', 'denyoom', 'fast'],

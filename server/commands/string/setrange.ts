@@ -11,11 +11,8 @@ export const setrange = command<ServerContext>({
   group: 'string',
   since: '2.2.0',
   arity: 4,
-  summary: 'Overwrite part of a string at key starting at the specified offset',
-  complexity:
-    'O(1), not counting the time taken to copy the new string in place. Usually, this string is very ' +
-    'small so the amortized complexity is O(1). Otherwise, complexity is O(M) with M being the ' +
-    'length of the value argument.',
+  summary: 'Writes bytes into a string at a position, filling any gap with zeros.',
+  complexity: 'O(N) for N bytes written or filled, plus a copy when the string outgrows its block.',
   syntax: 'key offset:integer value',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'update'),

@@ -7,7 +7,7 @@ export const strlen = command<ServerContext>({
   group: 'string',
   since: '2.2.0',
   arity: 2,
-  summary: 'Get the length of the value stored in a key',
+  summary: 'Counts the bytes of a string.',
   complexity: 'O(1)',
   syntax: 'key',
   flags: ['readonly', 'fast'],

@@ -7,11 +7,8 @@ export const substr = command<ServerContext>({
   group: 'string',
   since: '1.0.0',
   arity: 4,
-  summary: 'Get a substring of the string stored at a key',
-  complexity:
-    'O(N) where N is the length of the returned string. The complexity is ultimately determined by ' +
-    'the returned length, but because creating a substring from an existing string is very cheap, it ' +
-    'can be considered O(1) for small strings.',
+  summary: 'The old name of GETRANGE.',
+  complexity: 'O(N) for N bytes read.',
   syntax: 'key start:integer end:integer',
   flags: ['readonly'],
   deprecated: { since: '2.0.0', replacedBy: '`GETRANGE`' },

@@ -10,8 +10,8 @@ export const discard = command<ServerContext>({
   group: 'transactions',
   since: '2.0.0',
   arity: 1,
-  summary: 'Discard all commands issued after MULTI',
-  complexity: 'O(N), when N is the number of queued commands',
+  summary: 'Drops the requests queued since MULTI, and stops watching keys.',
+  complexity: 'O(N) for N watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
   run({ client, reply, server }) {
     if (!client.has(clientState.multi)) {

@@ -11,8 +11,8 @@ export const exec = command<ServerContext>({
   group: 'transactions',
   since: '1.2.0',
   arity: 1,
-  summary: 'Execute all commands issued after MULTI',
-  complexity: 'Depends on commands in the transaction',
+  summary: 'Runs the requests queued since MULTI as one step, unless a watched key has changed.',
+  complexity: 'The sum over the queued requests.',
   flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
   run(ctx) {
     const { client, reply, server } = ctx

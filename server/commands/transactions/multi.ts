@@ -9,7 +9,7 @@ export const multi = command<ServerContext>({
   group: 'transactions',
   since: '1.2.0',
   arity: 1,
-  summary: 'Mark the start of a transaction block',
+  summary: 'Begins a transaction: further requests are queued until EXEC.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
   run({ client, reply }) {

@@ -9,8 +9,8 @@ export const unwatch = command<ServerContext>({
   group: 'transactions',
   since: '2.2.0',
   arity: 1,
-  summary: 'Forget about all watched keys',
-  complexity: 'O(1)',
+  summary: 'Undoes every WATCH of this connection.',
+  complexity: 'O(N) for N watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
   run({ client, reply, server }) {
     server.watches.drop(client)

@@ -9,11 +9,11 @@ export const auth = command<CommandContext>({
   group: 'connection',
   since: '1.0.0',
   arity: -2,
-  summary: 'Authenticate to the server',
-  complexity: 'O(N) where N is the number of passwords defined for the user',
+  summary: 'Logs in as a user; with only a password, as `default`.',
+  complexity: 'O(N) for a user with N passwords.',
   syntax: '[username@6.0.0] password',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy', 'sentinel'],
-  history: [['6.0.0', 'Added ACL style (username and password).']],
+  history: [['6.0.0', 'A user name may precede the password.']],
   run(ctx, args) {
     const { reply, host } = ctx
     if (args.argc > 3) {

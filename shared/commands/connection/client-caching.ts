@@ -9,7 +9,7 @@ export const clientCaching = command<CommandContext>({
   group: 'connection',
   since: '6.0.0',
   arity: 3,
-  summary: 'Instruct the server about tracking or not keys in the next request',
+  summary: "Under tracking with OPTIN or OPTOUT, says whether the next request's keys count.",
   complexity: 'O(1)',
   syntax: 'mode=(YES|NO)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

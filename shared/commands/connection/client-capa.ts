@@ -8,8 +8,8 @@ export const clientCapa = command<CommandContext>({
   group: 'connection',
   since: '8.0.0',
   arity: -3,
-  summary: 'The client claims its capability',
-  complexity: 'O(1)',
+  summary: 'Announces what this client can handle.',
+  complexity: 'O(N) for N words.',
   syntax: 'capability...',
   flags: ['noscript', 'loading', 'stale', 'fast'],
   run({ client, reply }, args) {

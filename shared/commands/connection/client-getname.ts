@@ -7,7 +7,7 @@ export const clientGetname = command<CommandContext>({
   group: 'connection',
   since: '2.6.9',
   arity: 2,
-  summary: 'Get the current connection name',
+  summary: 'Tells what this connection was named, or null.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ client, reply }) {

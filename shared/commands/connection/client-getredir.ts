@@ -10,7 +10,7 @@ export const clientGetredir = command<CommandContext>({
   group: 'connection',
   since: '6.0.0',
   arity: 2,
-  summary: 'Get tracking notifications redirection client ID if any',
+  summary: "Tells which connection gets this one's invalidations: 0 itself, -1 without tracking.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ client, reply }) {

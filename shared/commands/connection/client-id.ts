@@ -7,7 +7,7 @@ export const clientId = command<CommandContext>({
   group: 'connection',
   since: '5.0.0',
   arity: 2,
-  summary: 'Returns the client ID for the current connection',
+  summary: "Tells this connection's number, which the process never gives out again.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ client, reply }) {

@@ -9,7 +9,7 @@ export const clientInfo = command<CommandContext>({
   group: 'connection',
   since: '6.2.0',
   arity: 2,
-  summary: 'Returns information about the current client connection.',
+  summary: "Gives this connection's line of CLIENT LIST.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   tips: ['nondeterministic_output'],

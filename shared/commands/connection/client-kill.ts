@@ -12,8 +12,8 @@ export const clientKill = command<CommandContext>({
   group: 'connection',
   since: '2.4.0',
   arity: -3,
-  summary: 'Kill the connection of a client',
-  complexity: 'O(N) where N is the number of client connections',
+  summary: 'Closes the connection from an address, or all that pass every filter.',
+  complexity: 'O(N) for N connections.',
   syntax:
     "filter=(ip-port'ip:port'@-2.8.12|new-format=([ID client-id:integer@2.8.12]|" +
     '[normal-master-slave-pubsub=TYPE (NORMAL|MASTER@3.2.0|SLAVE|REPLICA@5.0.0|PUBSUB)@2.8.12]|' +
@@ -21,14 +21,14 @@ export const clientKill = command<CommandContext>({
     `[MAXAGE maxage:integer@7.4.0]|${LATER_FILTERS.join('|')})...)`,
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   history: [
-    ['2.8.12', 'Added new filter format.'],
-    ['2.8.12', '`ID` option.'],
-    ['3.2.0', 'Added `master` type in for `TYPE` option.'],
-    ['5.0.0', 'Replaced `slave` `TYPE` with `replica`. `slave` still supported for backward compatibility.'],
-    ['6.2.0', '`LADDR` option.'],
-    ['7.4.0', '`MAXAGE` option.'],
-    ['8.1.0', '`ID` option accepts multiple IDs.'],
-    ['9.0.0', 'Added filters NAME, IDLE, FLAGS, LIB-NAME, LIB-VER, DB, CAPA, and IP, and the NOT- filters.'],
+    ['2.8.12', 'Filters can take the place of the address.'],
+    ['2.8.12', 'New filter: `ID`.'],
+    ['3.2.0', '`TYPE` can be `master`.'],
+    ['5.0.0', '`TYPE` can be `replica`, which means the same as `slave`.'],
+    ['6.2.0', 'New filter: `LADDR`.'],
+    ['7.4.0', 'New filter: `MAXAGE`.'],
+    ['8.1.0', '`ID` takes a list.'],
+    ['9.0.0', 'New filters: `NAME`, `IDLE`, `FLAGS`, `LIB-NAME`, `LIB-VER`, `DB`, `CAPA`, `IP`, `NOT-...`.'],
   ],
   run(ctx, args) {
     const { reply, clients } = ctx

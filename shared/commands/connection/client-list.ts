@@ -11,8 +11,8 @@ export const clientList = command<CommandContext>({
   group: 'connection',
   since: '2.4.0',
   arity: -2,
-  summary: 'Get the list of client connections',
-  complexity: 'O(N) where N is the number of client connections',
+  summary: 'Describes each connection in a line, or only those that pass every filter.',
+  complexity: 'O(N) for N connections.',
   syntax:
     '[normal-master-replica-pubsub=TYPE (NORMAL|MASTER|REPLICA|PUBSUB)@5.0.0] ' +
     '[ID (client-id:integer...)@6.2.0] ' +
@@ -20,15 +20,15 @@ export const clientList = command<CommandContext>({
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   tips: ['nondeterministic_output'],
   history: [
-    ['2.8.12', 'Added unique client `id` field.'],
-    ['5.0.0', 'Added optional `TYPE` filter.'],
-    ['6.0.0', 'Added `user` field.'],
-    ['6.2.0', 'Added `argv-mem`, `tot-mem`, `laddr` and `redir` fields and the optional `ID` filter.'],
-    ['7.0.0', 'Added `resp`, `multi-mem`, `rbs` and `rbp` fields.'],
-    ['7.0.3', 'Added `ssub` field.'],
-    ['7.2.0', 'Added `lib-name` and `lib-ver` fields.'],
-    ['8.1.0', 'Added filters USER, ADDR, LADDR, SKIPME, and MAXAGE.'],
-    ['9.0.0', 'Added filters NAME, IDLE, FLAGS, LIB-NAME, LIB-VER, DB, CAPA, and IP, and the NOT- filters.'],
+    ['2.8.12', 'Lines have `id`.'],
+    ['5.0.0', 'New filter: `TYPE`.'],
+    ['6.0.0', 'Lines have `user`.'],
+    ['6.2.0', 'Lines have `argv-mem`, `tot-mem`, `laddr` and `redir`. New filter: `ID`.'],
+    ['7.0.0', 'Lines have `resp`, `multi-mem`, `rbs` and `rbp`.'],
+    ['7.0.3', 'Lines have `ssub`.'],
+    ['7.2.0', 'Lines have `lib-name` and `lib-ver`.'],
+    ['8.1.0', 'New filters: `USER`, `ADDR`, `LADDR`, `SKIPME`, `MAXAGE`.'],
+    ['9.0.0', 'New filters: `NAME`, `IDLE`, `FLAGS`, `LIB-NAME`, `LIB-VER`, `DB`, `CAPA`, `IP`, `NOT-...`.'],
   ],
   run(ctx, args) {
     const filter = ClientFilter.read(ctx, args, 2, false)

@@ -9,7 +9,7 @@ export const clientNoEvict = command<CommandContext>({
   group: 'connection',
   since: '7.0.0',
   arity: 3,
-  summary: 'Set client eviction mode for the current connection',
+  summary: 'Exempts this connection from being closed for `maxmemory-clients`.',
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],

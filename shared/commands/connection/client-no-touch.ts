@@ -9,7 +9,7 @@ export const clientNoTouch = command<CommandContext>({
   group: 'connection',
   since: '7.2.0',
   arity: 3,
-  summary: 'Controls whether commands sent by the client affect the LRU/LFU of accessed keys.',
+  summary: "Keeps this connection's requests from counting as uses of keys, for eviction.",
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['noscript', 'loading', 'stale'],

@@ -9,11 +9,11 @@ export const clientPause = command<CommandContext>({
   group: 'connection',
   since: '2.9.50',
   arity: -3,
-  summary: 'Stop processing commands from clients for some time',
+  summary: 'Holds back all requests, or only writes, for some milliseconds.',
   complexity: 'O(1)',
   syntax: 'timeout:integer mode=[WRITE|ALL]@6.2.0',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
-  history: [['6.2.0', '`CLIENT PAUSE WRITE` mode added along with the `mode` option.']],
+  history: [['6.2.0', 'A pause can be limited to writes.']],
   run(ctx, args) {
     const { reply, host, now } = ctx
     if (args.argc > 4) {

@@ -9,7 +9,7 @@ export const clientReply = command<CommandContext>({
   group: 'connection',
   since: '3.2.0',
   arity: 3,
-  summary: 'Instruct the server whether to reply to commands',
+  summary: "Turns this connection's replies off or on, or drops only the next one.",
   complexity: 'O(1)',
   syntax: 'on-off-skip=(ON|OFF|SKIP)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

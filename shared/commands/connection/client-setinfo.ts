@@ -11,7 +11,7 @@ export const clientSetinfo = command<CommandContext>({
   group: 'connection',
   since: '7.2.0',
   arity: 4,
-  summary: 'Sets information specific to the client or connection.',
+  summary: 'Records the name or version of the client library, for CLIENT LIST.',
   complexity: 'O(1)',
   syntax: 'attr=(LIB-NAME libname|LIB-VER libver)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

@@ -8,7 +8,7 @@ export const clientSetname = command<CommandContext>({
   group: 'connection',
   since: '2.6.9',
   arity: 3,
-  summary: 'Set the current connection name',
+  summary: 'Names this connection, for CLIENT LIST. An empty name removes it.',
   complexity: 'O(1)',
   syntax: 'connection-name',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

@@ -10,8 +10,8 @@ export const clientTracking = command<CommandContext>({
   group: 'connection',
   since: '6.0.0',
   arity: -3,
-  summary: 'Enable or disable server assisted client side caching support',
-  complexity: 'O(1). Some options may introduce additional complexity.',
+  summary: 'Has this connection told when keys change that it may have cached.',
+  complexity: 'O(N^2) for N prefixes, which are checked for overlaps.',
   syntax:
     'status=(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] ' + '[NOLOOP]',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

@@ -8,8 +8,8 @@ export const clientTrackinginfo = command<CommandContext>({
   group: 'connection',
   since: '6.2.0',
   arity: 2,
-  summary: 'Return information about server assisted client side caching for the current connection',
-  complexity: 'O(1)',
+  summary: 'Shows how CLIENT TRACKING is set for this connection.',
+  complexity: 'O(N*log(N)) for N prefixes.',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ client, reply }) {
     const { tracking } = client

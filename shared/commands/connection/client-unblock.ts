@@ -10,8 +10,8 @@ export const clientUnblock = command<CommandContext>({
   group: 'connection',
   since: '5.0.0',
   arity: -3,
-  summary: 'Unblock a client blocked in a blocking command from a different connection',
-  complexity: 'O(log N) where N is the number of client connections',
+  summary: "Ends another connection's wait, as a timeout would or with an error.",
+  complexity: 'O(N) for N keys that it waits for.',
   syntax: 'client-id:integer timeout-error=[TIMEOUT|ERROR]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run({ clients, reply, host }, args) {

@@ -7,8 +7,8 @@ export const clientUnpause = command<CommandContext>({
   group: 'connection',
   since: '6.2.0',
   arity: 2,
-  summary: 'Resume processing of clients that were paused',
-  complexity: 'O(N) Where N is the number of paused clients',
+  summary: 'Ends a CLIENT PAUSE early.',
+  complexity: 'O(N) for N connections held back.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run({ reply, host }) {
     host.unpause()

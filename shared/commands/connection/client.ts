@@ -26,8 +26,8 @@ export const client = command<CommandContext>({
   group: 'connection',
   since: '2.4.0',
   arity: -2,
-  summary: 'A container for client connection commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows and controls connections.',
+  complexity: 'That of the subcommand.',
   flags: ['sentinel'],
   subcommands: [
     clientCaching,

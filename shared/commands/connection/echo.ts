@@ -7,7 +7,7 @@ export const echo = command<CommandContext>({
   group: 'connection',
   since: '1.0.0',
   arity: 2,
-  summary: 'Echo the given string',
+  summary: 'Answers with its argument.',
   complexity: 'O(1)',
   syntax: 'message',
   flags: ['loading', 'stale', 'fast'],

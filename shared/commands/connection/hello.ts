@@ -17,17 +17,11 @@ export const hello = command<CommandContext>({
   group: 'connection',
   since: '6.0.0',
   arity: -1,
-  summary: 'Handshake with Redis',
+  summary: 'Chooses RESP2 or RESP3, can log in and name the connection, and describes the server.',
   complexity: 'O(1)',
   syntax: 'arguments=[protover:integer [username-password=AUTH (username password)] [SETNAME clientname]]',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy', 'sentinel'],
-  history: [
-    [
-      '6.2.0',
-      '`protover` made optional; when called without arguments the command reports the current ' +
-        "connection's context.",
-    ],
-  ],
+  history: [['6.2.0', 'The protocol version is optional.']],
   run(ctx, args) {
     const { client, reply } = ctx
     let protocol = client.resp3 ? 3 : 2

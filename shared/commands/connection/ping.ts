@@ -9,7 +9,7 @@ export const ping = command<CommandContext>({
   group: 'connection',
   since: '1.0.0',
   arity: -1,
-  summary: 'Ping the server',
+  summary: 'Answers PONG, or with the message if there is one.',
   complexity: 'O(1)',
   syntax: '[message]',
   flags: ['fast', 'sentinel'],

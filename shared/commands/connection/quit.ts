@@ -7,7 +7,7 @@ export const quit = command<CommandContext>({
   group: 'connection',
   since: '1.0.0',
   arity: -1,
-  summary: 'Close the connection',
+  summary: 'Answers OK, then hangs up.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
   run({ client, reply, host }) {

@@ -9,8 +9,8 @@ export const reset = command<CommandContext>({
   group: 'connection',
   since: '6.2.0',
   arity: 1,
-  summary: 'Reset the connection',
-  complexity: 'O(1)',
+  summary: 'Makes this connection like a new one: no login, name, transaction or subscription.',
+  complexity: 'O(N) for N subscriptions and watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
   run(ctx) {
     const { client, reply, host } = ctx

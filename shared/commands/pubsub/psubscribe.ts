@@ -8,8 +8,8 @@ export const psubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -2,
-  summary: 'Listen for messages published to channels matching the given patterns',
-  complexity: 'O(N) where N is the number of patterns the client is already subscribed to.',
+  summary: 'Subscribes this connection to every channel whose name fits a glob pattern.',
+  complexity: 'O(N) for N patterns given.',
   syntax: 'pattern=(pattern)...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   run(ctx, args) {

@@ -13,10 +13,8 @@ export const publish = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: 3,
-  summary: 'Post a message to a channel',
-  complexity:
-    'O(N+M) where N is the number of clients subscribed to the receiving channel and M is the total ' +
-    'number of subscribed patterns (by any client).',
+  summary: "Sends a message to a channel's subscribers, and counts those on this server.",
+  complexity: 'O(R+P) for R receivers and P patterns that anybody subscribes to.',
   syntax: 'channel message',
   flags: ['pubsub', 'loading', 'stale', 'fast', 'sentinel', 'may_replicate'],
   run(ctx, args) {

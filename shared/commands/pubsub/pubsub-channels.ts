@@ -9,10 +9,8 @@ export const pubsubChannels = command<CommandContext>({
   group: 'pubsub',
   since: '2.8.0',
   arity: -2,
-  summary: 'List active channels',
-  complexity:
-    'O(N) where N is the number of active channels, and assuming constant time pattern matching ' +
-    '(relatively short channels and patterns)',
+  summary: 'Lists the channels that have a subscriber, optionally filtered by a glob pattern.',
+  complexity: 'O(N) for N channels with subscribers.',
   syntax: '[pattern]',
   flags: ['pubsub', 'loading', 'stale'],
   run(ctx, args) {

@@ -7,7 +7,7 @@ export const pubsubNumpat = command<CommandContext>({
   group: 'pubsub',
   since: '2.8.0',
   arity: 2,
-  summary: 'Get the count of unique patterns pattern subscriptions',
+  summary: 'Counts the different patterns that have a subscriber.',
   complexity: 'O(1)',
   flags: ['pubsub', 'loading', 'stale'],
   run({ reply, pubsub }) {

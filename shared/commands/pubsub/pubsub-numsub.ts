@@ -7,8 +7,8 @@ export const pubsubNumsub = command<CommandContext>({
   group: 'pubsub',
   since: '2.8.0',
   arity: -2,
-  summary: 'Get the count of subscribers for channels',
-  complexity: 'O(N) for the NUMSUB subcommand, where N is the number of requested channels',
+  summary: "Counts each channel's subscribers, leaving out those by pattern.",
+  complexity: 'O(N) for N channels given.',
   syntax: '[channel...]',
   flags: ['pubsub', 'loading', 'stale'],
   run({ reply, pubsub }, args) {

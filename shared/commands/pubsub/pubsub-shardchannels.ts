@@ -9,10 +9,8 @@ export const pubsubShardchannels = command<CommandContext>({
   group: 'pubsub',
   since: '7.0.0',
   arity: -2,
-  summary: 'List active shard channels',
-  complexity:
-    'O(N) where N is the number of active shard channels, and assuming constant time pattern ' +
-    'matching (relatively short shard channels).',
+  summary: 'Lists the shard channels that have a subscriber, optionally filtered by a glob pattern.',
+  complexity: 'O(N) for N shard channels with subscribers.',
   syntax: '[pattern]',
   flags: ['pubsub', 'loading', 'stale'],
   run(ctx, args) {

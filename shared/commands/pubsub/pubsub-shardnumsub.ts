@@ -7,8 +7,8 @@ export const pubsubShardnumsub = command<CommandContext>({
   group: 'pubsub',
   since: '7.0.0',
   arity: -2,
-  summary: 'Get the count of subscribers for shard channels',
-  complexity: 'O(N) for the SHARDNUMSUB subcommand, where N is the number of requested shard channels',
+  summary: "Counts each shard channel's subscribers.",
+  complexity: 'O(N) for N shard channels given.',
   syntax: '[shardchannel...]',
   flags: ['pubsub', 'loading', 'stale'],
   run({ reply, pubsub }, args) {

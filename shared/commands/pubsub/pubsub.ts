@@ -13,8 +13,8 @@ export const pubsub = command<CommandContext>({
   group: 'pubsub',
   since: '2.8.0',
   arity: -2,
-  summary: 'A container for Pub/Sub commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows what clients subscribe to.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [
     pubsubChannels,

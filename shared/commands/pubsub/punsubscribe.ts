@@ -8,10 +8,8 @@ export const punsubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -1,
-  summary: 'Stop listening for messages posted to channels matching the given patterns',
-  complexity:
-    'O(N+M) where N is the number of patterns the client is already subscribed and M is the number ' +
-    'of total patterns subscribed in the system (by any client).',
+  summary: 'Ends the subscriptions to the given patterns, or to all patterns.',
+  complexity: 'O(N) for N subscriptions ended.',
   syntax: '[pattern...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   run(ctx, args) {

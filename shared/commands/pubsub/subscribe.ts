@@ -11,8 +11,8 @@ export const subscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -2,
-  summary: 'Listen for messages published to the given channels',
-  complexity: 'O(N) where N is the number of channels to subscribe to.',
+  summary: 'Has the messages of channels sent to this connection.',
+  complexity: 'O(N) for N channels given.',
   syntax: 'channel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   run(ctx, args) {

@@ -11,8 +11,8 @@ export const unsubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -1,
-  summary: 'Stop listening for messages posted to the given channels',
-  complexity: 'O(N) where N is the number of clients already subscribed to a channel.',
+  summary: 'Ends the subscriptions to the given channels, or to all channels.',
+  complexity: 'O(N) for N subscriptions ended.',
   syntax: '[channel...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   run(ctx, args) {

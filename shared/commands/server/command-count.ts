@@ -7,7 +7,7 @@ export const commandCount = command<CommandContext>({
   group: 'server',
   since: '2.8.13',
   arity: 2,
-  summary: 'Get total number of Redis commands',
+  summary: 'Counts the known commands, not including subcommands.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],

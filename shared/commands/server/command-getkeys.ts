@@ -8,8 +8,8 @@ export const commandGetkeys = command<CommandContext>({
   group: 'server',
   since: '2.8.13',
   arity: -3,
-  summary: 'Extract keys given a full Redis command',
-  complexity: 'O(N) where N is the number of arguments to the command',
+  summary: 'Takes a whole request and picks out its keys.',
+  complexity: 'O(N) for a request of N words.',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],
   run(ctx, args) {

@@ -10,8 +10,8 @@ export const commandGetkeysandflags = command<CommandContext>({
   group: 'server',
   since: '7.0.0',
   arity: -3,
-  summary: 'Extract keys and access flags given a full Redis command',
-  complexity: 'O(N) where N is the number of arguments to the command',
+  summary: 'Takes a whole request and picks out its keys, each with how it is used.',
+  complexity: 'O(N) for a request of N words.',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],
   run(ctx, args) {

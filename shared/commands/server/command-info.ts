@@ -9,13 +9,13 @@ export const commandInfo = command<CommandContext>({
   group: 'server',
   since: '2.8.13',
   arity: -2,
-  summary: 'Get array of specific Redis command details, or all when no argument is given.',
-  complexity: 'O(N) where N is the number of commands to look up',
+  summary: 'Describes the named commands, or all: arity, flags, keys and categories.',
+  complexity: 'O(N) for N commands described.',
   syntax: '[command-name...]',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],
   tips: ['nondeterministic_output_order'],
-  history: [['7.0.0', 'Allowed to be called with no argument to get info on all commands.']],
+  history: [['7.0.0', 'The names are optional.']],
   run({ commands, reply }, args) {
     if (args.argc === 2) {
       replyAll(reply, commands)

@@ -44,8 +44,8 @@ describe('COMMAND', () => {
   it('documents a command with its arguments', () => {
     client.resp3 = true
     expect(say('COMMAND DOCS nope client|no-touch')).toBe(
-      '%1 $15 client|no-touch %5 $7 summary $81 Controls whether commands sent by the client affect the ' +
-        'LRU/LFU of accessed keys. $5 since $5 7.2.0 $5 group $10 connection $10 complexity $4 O(1) ' +
+      "%1 $15 client|no-touch %5 $7 summary $77 Keeps this connection's requests from counting as uses " +
+        'of keys, for eviction. $5 since $5 7.2.0 $5 group $10 connection $10 complexity $4 O(1) ' +
         '$9 arguments *1 %3 $4 name $7 enabled $4 type $5 oneof $9 arguments *2 ' +
         '%4 $4 name $2 on $4 type $10 pure-token $12 display_text $2 on $5 token $2 ON ' +
         '%4 $4 name $3 off $4 type $10 pure-token $12 display_text $3 off $5 token $3 OFF',

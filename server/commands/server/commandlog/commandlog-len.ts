@@ -7,7 +7,7 @@ export const commandlogLen = command<ServerContext>({
   group: 'server',
   since: '8.1.0',
   arity: 3,
-  summary: 'Returns the number of entries in the specified type of command log.',
+  summary: 'Counts the entries of one log.',
   complexity: 'O(1)',
   syntax: LOG_TYPES,
   flags: ['admin', 'loading', 'stale'],

@@ -15,8 +15,8 @@ export const commandlog = command<ServerContext>({
   group: 'server',
   since: '8.1.0',
   arity: -2,
-  summary: 'A container for command log commands.',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows recent requests that were slow, were large, or had a large reply.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
 })

@@ -8,11 +8,11 @@ export const configGet = command<ServerContext>({
   group: 'server',
   since: '2.0.0',
   arity: -3,
-  summary: 'Get the values of configuration parameters',
-  complexity: 'O(N) when N is the number of configuration parameters provided',
+  summary: 'Lists the directives whose names fit any of the glob patterns, with their values.',
+  complexity: 'O(P*N) for P patterns and N directives.',
   syntax: 'parameter=(parameter)...',
   flags: ['admin', 'noscript', 'loading', 'stale'],
-  history: [['7.0.0', 'Added the ability to pass multiple pattern parameters in one call']],
+  history: [['7.0.0', 'Takes several patterns.']],
   run({ reply, server }, args) {
     const patterns: string[] = []
     for (let i = 2; i < args.argc; i++) patterns.push(args.text(i))

@@ -8,8 +8,8 @@ export const configResetstat = command<ServerContext>({
   group: 'server',
   since: '2.0.0',
   arity: 2,
-  summary: 'Reset the stats returned by INFO',
-  complexity: 'O(1)',
+  summary: 'Sets the counters of INFO back to zero.',
+  complexity: 'O(N) for N known commands.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ commands, reply, server }) {

@@ -9,8 +9,8 @@ export const configRewrite = command<NodeContext>({
   group: 'server',
   since: '2.8.0',
   arity: 2,
-  summary: 'Rewrite the configuration file with the in memory configuration',
-  complexity: 'O(1)',
+  summary: 'Brings the configuration file in line with the directives in force.',
+  complexity: 'O(N) for N lines and directives.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx) {

@@ -10,12 +10,12 @@ export const configSet = command<ServerContext>({
   group: 'server',
   since: '2.0.0',
   arity: -4,
-  summary: 'Set configuration parameters to the given values',
-  complexity: 'O(N) when N is the number of configuration parameters provided',
+  summary: 'Changes directives, all of them or none.',
+  complexity: 'O(N) for N directives, plus whatever a change sets off.',
   syntax: 'parameter-value=(parameter value)...',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-  history: [['7.0.0', 'Added the ability to set multiple parameters in one call.']],
+  history: [['7.0.0', 'Takes several directives.']],
   run({ client, reply, server }, args) {
     if (args.argc % 2 !== 0) {
       reply.error(errors.syntax)

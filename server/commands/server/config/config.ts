@@ -12,8 +12,8 @@ export const config = command<NodeContext>({
   group: 'server',
   since: '2.0.0',
   arity: -2,
-  summary: 'A container for server configuration commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows and changes directives while the server runs.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [configRewrite, configResetstat, configGet, configHelp, configSet],
 })

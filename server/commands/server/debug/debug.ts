@@ -63,8 +63,8 @@ export const debug = command<NodeContext>({
   group: 'server',
   since: '1.0.0',
   arity: -2,
-  summary: 'A container for debugging commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Inspects and disturbs the server, for tests. Needs `enable-debug-command`.',
+  complexity: 'That of the subcommand.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'protected'],
   system: true,
   run(ctx, args) {

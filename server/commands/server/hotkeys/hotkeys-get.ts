@@ -11,8 +11,8 @@ export const hotkeysGet = command<ServerContext>({
   group: 'server',
   since: '8.6.0',
   arity: 2,
-  summary: 'Returns lists of top K hotkeys depending on metrics chosen in HOTKEYS START command.',
-  complexity: 'O(K) where K is the number of hotkeys returned.',
+  summary: 'Reports the costliest keys of the running or the last measurement.',
+  complexity: 'O(N*log(N)) for N keys being counted.',
   flags: ['admin', 'noscript'],
   run({ server, now, reply }) {
     const session = server.hotKeys.current(now)

@@ -6,7 +6,7 @@ export const hotkeysReset = command<ServerContext>({
   group: 'server',
   since: '8.6.0',
   arity: 2,
-  summary: 'Release the resources used for hotkey tracking.',
+  summary: 'Discards the results of a measurement that has ended.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript'],
   run({ server, now, reply }) {

@@ -13,7 +13,7 @@ export const hotkeysStart = command<ServerContext>({
   group: 'server',
   since: '8.6.0',
   arity: -2,
-  summary: 'Starts hotkeys tracking.',
+  summary: 'Begins to measure what each key costs.',
   complexity: 'O(1)',
   syntax:
     'metrics=METRICS (count:integer [CPU] [NET]) [COUNT k:integer] [DURATION seconds:integer] ' +

@@ -7,7 +7,7 @@ export const hotkeysStop = command<ServerContext>({
   group: 'server',
   since: '8.6.0',
   arity: 2,
-  summary: 'Stops hotkeys tracking.',
+  summary: 'Ends the measurement and keeps its results.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript'],
   run({ server, now, reply }) {

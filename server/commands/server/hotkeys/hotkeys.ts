@@ -15,8 +15,8 @@ export const hotkeys = command<ServerContext>({
   group: 'server',
   since: '8.6.0',
   arity: -2,
-  summary: 'A container for hotkeys tracking commands.',
-  complexity: 'Depends on subcommand.',
+  summary: 'Finds the keys that cost the most processor time or traffic.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [hotkeysGet, hotkeysHelp, hotkeysReset, hotkeysStart, hotkeysStop],
 })

@@ -9,7 +9,7 @@ export const latencyDoctor = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: 2,
-  summary: 'Return a human readable latency analysis report.',
+  summary: 'Sums up the recorded delays in words.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],

@@ -8,7 +8,7 @@ export const latencyGraph = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: 3,
-  summary: 'Return a latency graph for the event.',
+  summary: 'Draws the delays of one kind of event as a bar chart in text.',
   complexity: 'O(1)',
   syntax: 'event',
   flags: ['admin', 'noscript', 'loading', 'stale'],

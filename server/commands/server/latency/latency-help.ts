@@ -8,7 +8,7 @@ export const latencyHelp = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: 2,
-  summary: 'Show helpful text about the different subcommands.',
+  summary: 'Lists the subcommands with their arguments.',
   complexity: 'O(1)',
   flags: ['loading', 'stale'],
   run({ reply }) {

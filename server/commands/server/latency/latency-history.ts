@@ -7,7 +7,7 @@ export const latencyHistory = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: 3,
-  summary: 'Return timestamp-latency samples for the event.',
+  summary: 'Lists the recorded delays of one kind of event, each with its time.',
   complexity: 'O(1)',
   syntax: 'event',
   flags: ['admin', 'noscript', 'loading', 'stale'],

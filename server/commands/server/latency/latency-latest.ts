@@ -7,7 +7,7 @@ export const latencyLatest = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: 2,
-  summary: 'Return the latest latency samples for all events.',
+  summary: 'Lists each kind of event with its newest and its worst delay.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],

@@ -7,7 +7,7 @@ export const latencyReset = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: -2,
-  summary: 'Reset latency data for one or more events.',
+  summary: 'Forgets the delays of the given kinds of event, or of all.',
   complexity: 'O(1)',
   syntax: '[event...]',
   flags: ['admin', 'noscript', 'loading', 'stale'],

@@ -14,8 +14,8 @@ export const latency = command<ServerContext>({
   group: 'server',
   since: '2.8.13',
   arity: -2,
-  summary: 'A container for latency diagnostics commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows when the server was slow, and at what.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [
     latencyHelp,

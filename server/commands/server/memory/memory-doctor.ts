@@ -8,8 +8,8 @@ export const memoryDoctor = command<NodeContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'Outputs memory problems report',
-  complexity: 'O(1)',
+  summary: 'Says in words whether memory is fragmented or far below its peak.',
+  complexity: 'O(N) for N connections and databases.',
   flags: [],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, server, node }) {

@@ -7,8 +7,8 @@ export const memoryMallocStats = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'Show allocator internal stats',
-  complexity: 'Depends on how much memory is allocated, could be slow',
+  summary: 'Tells how many bytes the arena uses, and how many it holds from the system.',
+  complexity: 'O(1)',
   flags: [],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, server }) {

@@ -13,8 +13,8 @@ export const memoryPurge = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'Ask the allocator to release memory',
-  complexity: 'Depends on how much memory is allocated, could be slow',
+  summary: 'Compacts the arena and hands its free pages back to the system.',
+  complexity: 'O(N) for N blocks; all but a bounded part runs in the background.',
   flags: [],
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   run({ reply, server }) {

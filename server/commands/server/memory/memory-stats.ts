@@ -9,8 +9,8 @@ export const memoryStats = command<NodeContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'Show memory usage details',
-  complexity: 'O(1)',
+  summary: 'Breaks down the memory in use, as a map.',
+  complexity: 'O(N) for N connections and databases.',
   flags: [],
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, server, node }) {

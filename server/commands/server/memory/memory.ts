@@ -13,8 +13,8 @@ export const memory = command<NodeContext>({
   group: 'server',
   since: '4.0.0',
   arity: -2,
-  summary: 'A container for memory diagnostics commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows what memory is used for, and gives back what is free.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [memoryMallocStats, memoryDoctor, memoryHelp, memoryPurge, memoryUsage, memoryStats],
 })

@@ -6,8 +6,8 @@ export const moduleList = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'List all modules loaded by the server',
-  complexity: 'O(N) where N is the number of loaded modules.',
+  summary: 'Answers with an empty list, since no module can be loaded.',
+  complexity: 'O(1)',
   flags: ['admin', 'noscript'],
   tips: ['nondeterministic_output_order'],
   run({ reply }) {

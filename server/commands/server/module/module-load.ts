@@ -7,7 +7,7 @@ export const moduleLoad = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: -3,
-  summary: 'Load a module',
+  summary: 'Always fails: Holdfast runs no modules.',
   complexity: 'O(1)',
   syntax: 'path [arg...]',
   flags: ['admin', 'noscript', 'no_async_loading', 'protected'],

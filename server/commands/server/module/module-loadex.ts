@@ -7,7 +7,7 @@ export const moduleLoadex = command<ServerContext>({
   group: 'server',
   since: '7.0.0',
   arity: -3,
-  summary: 'Load a module with extended parameters',
+  summary: 'Always fails, like MODULE LOAD.',
   complexity: 'O(1)',
   syntax: 'path [configs=CONFIG (name value)]... [args=ARGS (arg)...]',
   flags: ['admin', 'noscript', 'no_async_loading', 'protected'],

@@ -6,7 +6,7 @@ export const moduleUnload = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: 3,
-  summary: 'Unload a module',
+  summary: 'Always fails: no module is ever loaded.',
   complexity: 'O(1)',
   syntax: 'name',
   flags: ['admin', 'noscript', 'no_async_loading', 'protected'],

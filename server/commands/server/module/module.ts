@@ -12,8 +12,8 @@ export const module = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: -2,
-  summary: 'A container for module commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Exists for clients that ask about modules; Holdfast runs none.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [moduleHelp, moduleList, moduleLoad, moduleLoadex, moduleUnload],
 })

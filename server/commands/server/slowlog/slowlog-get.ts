@@ -9,12 +9,12 @@ export const slowlogGet = command<ServerContext>({
   group: 'server',
   since: '2.2.12',
   arity: -2,
-  summary: "Get the slow log's entries",
-  complexity: 'O(N) where N is the number of entries returned',
+  summary: 'Lists the newest slow requests: 10 by default, all for -1.',
+  complexity: 'O(N) for N entries listed.',
   syntax: '[count:integer]',
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
-  history: [['4.0.0', 'Added client IP address, port and name to the reply.']],
+  history: [['4.0.0', "Entries tell the client's address and name."]],
   run({ reply, server }, args) {
     if (args.argc > 3) {
       reply.error(subcommandSyntax(args, 'SLOWLOG'))

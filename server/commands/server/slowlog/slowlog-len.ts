@@ -7,7 +7,7 @@ export const slowlogLen = command<ServerContext>({
   group: 'server',
   since: '2.2.12',
   arity: 2,
-  summary: "Get the slow log's length",
+  summary: 'Counts the slow requests on record.',
   complexity: 'O(1)',
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],

@@ -7,8 +7,8 @@ export const slowlogReset = command<ServerContext>({
   group: 'server',
   since: '2.2.12',
   arity: 2,
-  summary: 'Clear all entries from the slow log',
-  complexity: 'O(N) where N is the number of entries in the slowlog',
+  summary: 'Forgets the slow requests recorded so far.',
+  complexity: 'O(1)',
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, server }) {

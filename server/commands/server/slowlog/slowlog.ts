@@ -11,8 +11,8 @@ export const slowlog = command<ServerContext>({
   group: 'server',
   since: '2.2.12',
   arity: -2,
-  summary: 'A container for slow log commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Shows recent requests that took longer than `slowlog-log-slower-than`.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [slowlogReset, slowlogLen, slowlogGet, slowlogHelp],
 })

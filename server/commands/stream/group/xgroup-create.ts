@@ -18,11 +18,11 @@ export const xgroupCreate = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -5,
-  summary: 'Create a consumer group.',
-  complexity: 'O(1)',
+  summary: "Adds a group that reads on from an ID; `$` is the stream's end.",
+  complexity: 'O(log(N)) for N groups.',
   syntax: 'key groupname id=(id|new-id="$") [MKSTREAM] [ENTRIESREAD entries-read:integer]',
   flags: ['write', 'denyoom'],
-  history: [['7.0.0', 'Added the `entries_read` named argument.']],
+  history: [['7.0.0', 'New option: `ENTRIESREAD`.']],
   keys: [{ flags: ['RW', 'insert'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {
     const { reply, db } = ctx

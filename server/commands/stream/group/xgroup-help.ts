@@ -8,7 +8,7 @@ export const xgroupHelp = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: 2,
-  summary: 'Show helpful text about the different subcommands',
+  summary: 'Lists the subcommands with their arguments.',
   complexity: 'O(1)',
   flags: ['loading', 'stale'],
   run({ reply }) {

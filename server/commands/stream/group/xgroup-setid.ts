@@ -14,11 +14,11 @@ export const xgroupSetId = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -5,
-  summary: 'Set a consumer group to an arbitrary last delivered ID value.',
-  complexity: 'O(1)',
+  summary: "Moves the place from which a group reads on; `$` is the stream's end.",
+  complexity: 'O(log(N)) for N groups.',
   syntax: 'key groupname id=(id|new-id="$") [ENTRIESREAD entries-read:integer]',
   flags: ['write'],
-  history: [['7.0.0', 'Added the optional `entries_read` argument.']],
+  history: [['7.0.0', 'New option: `ENTRIESREAD`.']],
   keys: [{ flags: ['RW', 'update'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {
     const options = readOptions(ctx, args, false)

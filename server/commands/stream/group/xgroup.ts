@@ -13,8 +13,8 @@ export const xgroup = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -2,
-  summary: 'A container for consumer groups commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Manages the groups that read a stream, and their consumers.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [
     xgroupCreate,

@@ -12,12 +12,14 @@ export const xinfoConsumers = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: 4,
-  summary: 'List the consumers in a consumer group',
-  complexity: 'O(1)',
+  summary: 'Describes each consumer of a group: how much it has pending, and its idle times.',
+  complexity: 'O(N) for N consumers.',
   syntax: 'key groupname',
   flags: ['readonly'],
   tips: ['nondeterministic_output'],
-  history: [['7.2.0', 'Added the `inactive` field, and changed the meaning of `idle`.']],
+  history: [
+    ['7.2.0', '`idle` counts from the last attempt to read, the new `inactive` from the last success.'],
+  ],
   keys: [{ flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {
     const { reply, now } = ctx

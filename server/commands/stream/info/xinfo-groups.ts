@@ -15,11 +15,11 @@ export const xinfoGroups = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: 3,
-  summary: 'List the consumer groups of a stream',
-  complexity: 'O(1)',
+  summary: 'Describes each group of a stream: its place, its lag, and how much it has pending.',
+  complexity: 'O(N) for N groups.',
   syntax: 'key',
   flags: ['readonly'],
-  history: [['7.0.0', 'Added the `entries-read` and `lag` fields']],
+  history: [['7.0.0', 'Groups have `entries-read` and `lag`.']],
   keys: [{ flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {
     const { reply } = ctx

@@ -28,18 +28,18 @@ export const xinfoStream = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -3,
-  summary: 'Get information about a stream',
-  complexity: 'O(1)',
+  summary: 'Describes a stream: length, IDs, first and last entry.',
+  complexity: "O(N) for up to 10,000 of the stream's nodes; FULL adds whatever it lists.",
   syntax: 'key [full=FULL ([COUNT count:integer])]',
   flags: ['readonly'],
   history: [
-    ['6.0.0', 'Added the `FULL` modifier.'],
+    ['6.0.0', 'New option: `FULL`.'],
     [
       '7.0.0',
-      'Added the `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`, `entries-read` and ' +
-        '`lag` fields',
+      'The stream has `entries-added`, `recorded-first-entry-id` and `max-deleted-entry-id`. ' +
+        'Groups have `entries-read` and `lag`.',
     ],
-    ['7.2.0', 'Added the `active-time` field, and changed the meaning of `seen-time`.'],
+    ['7.2.0', '`seen-time` is the last attempt to read, the new `active-time` the last success.'],
   ],
   keys: [{ flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {

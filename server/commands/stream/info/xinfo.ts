@@ -11,8 +11,8 @@ export const xinfo = command<ServerContext>({
   group: 'stream',
   since: '5.0.0',
   arity: -2,
-  summary: 'A container for stream introspection commands',
-  complexity: 'Depends on subcommand.',
+  summary: 'Describes a stream, its groups and their consumers.',
+  complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [xinfoConsumers, xinfoStream, xinfoGroups, xinfoHelp],
 })

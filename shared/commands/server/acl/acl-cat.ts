@@ -11,8 +11,8 @@ export const aclCat = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -2,
-  summary: 'List the ACL categories or the commands inside a category',
-  complexity: 'O(1) since the categories and commands are a fixed set.',
+  summary: 'Lists the command categories, or with a name the commands that fall under it.',
+  complexity: 'O(1), or with a category O(N) for N known commands.',
   syntax: '[categoryname]',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ commands, reply }, args) {

@@ -13,8 +13,8 @@ export const aclDryrun = command<CommandContext>({
   group: 'server',
   since: '7.0.0',
   arity: -4,
-  summary: 'Returns whether the user can execute the given command without executing the command.',
-  complexity: 'O(1).',
+  summary: 'Tells whether a user would be allowed a request. Nothing is run.',
+  complexity: 'O(K*R) for K keys in the request and R rules of the user.',
   syntax: 'username command [arg...]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run({ client, commands, reply, host }, args) {

@@ -12,7 +12,7 @@ export const aclGenpass = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -2,
-  summary: 'Generate a pseudorandom secure password to use for ACL users',
+  summary: 'Makes a random password in hexadecimal, of 256 bits by default.',
   complexity: 'O(1)',
   syntax: '[bits:integer]',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],

@@ -9,17 +9,13 @@ export const aclGetuser = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 3,
-  summary: 'Get the rules for a specific ACL user',
-  complexity: 'O(N). Where N is the number of password, command and pattern rules that the user has.',
+  summary: 'Describes one user: flags, password hashes, permissions and selectors.',
+  complexity: 'O(N) for a user with N rules.',
   syntax: 'username',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   history: [
-    ['6.2.0', 'Added Pub/Sub channel patterns.'],
-    [
-      '7.0.0',
-      'Added selectors and changed the format of key and channel patterns from a list to their rule ' +
-        'representation.',
-    ],
+    ['6.2.0', 'The reply has `channels`.'],
+    ['7.0.0', 'The reply has `selectors`; `keys` and `channels` are written as rules.'],
   ],
   run({ reply, host }, args) {
     const user = host.users.get(args.text(2))

@@ -7,8 +7,8 @@ export const aclList = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 2,
-  summary: 'List the current ACL rules in ACL config file format',
-  complexity: 'O(N). Where N is the number of configured users.',
+  summary: 'Describes every user, each as a line of an ACL file.',
+  complexity: 'O(N) for N rules of all users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run({ reply, host }) {
     const users = host.users.all()

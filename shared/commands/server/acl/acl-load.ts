@@ -9,8 +9,8 @@ export const aclLoad = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 2,
-  summary: 'Reload the ACLs from the configured ACL file',
-  complexity: 'O(N). Where N is the number of configured users.',
+  summary: 'Replaces all users with those in `aclfile`, unless that has an error.',
+  complexity: 'O(N+C) for N rules in the file and C connections.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run(ctx) {
     const { reply, host } = ctx

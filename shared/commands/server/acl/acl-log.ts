@@ -13,11 +13,11 @@ export const aclLog = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -2,
-  summary: 'List latest events denied because of ACLs in place',
-  complexity: 'O(N) with N being the number of entries shown.',
+  summary: 'Lists the latest refused requests and logins (10 by default), or forgets them.',
+  complexity: 'O(N) for N entries.',
   syntax: 'operation=[count:integer|RESET]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
-  history: [['7.2.0', 'Added entry ID, timestamp created, and timestamp last updated.']],
+  history: [['7.2.0', 'Each entry has an ID and the times of its first and last occurrence.']],
   run({ reply, host, now }, args) {
     const { log } = host.users
     if (args.argc > 3) return reply.error(subcommandSyntax(args, 'ACL'))

@@ -8,8 +8,8 @@ export const aclSave = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 2,
-  summary: 'Save the current ACL rules in the configured ACL file',
-  complexity: 'O(N). Where N is the number of configured users.',
+  summary: 'Writes all users to `aclfile`.',
+  complexity: 'O(N) for N rules of all users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, host }) {

@@ -10,14 +10,14 @@ export const aclSetuser = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -3,
-  summary: 'Modify or create the rules for a specific ACL user',
-  complexity: 'O(N). Where N is the number of rules provided.',
+  summary: 'Applies rules to a user, all of them or none. A new name creates the user.',
+  complexity: 'O(R+U+C) for R rules, U users and C connections.',
   syntax: 'username [rule]...',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [
-    ['6.2.0', 'Added Pub/Sub channel patterns.'],
-    ['7.0.0', 'Added selectors and key based permissions.'],
+    ['6.2.0', 'Rules can name channels.'],
+    ['7.0.0', 'Rules can form selectors, and can open keys for reading or writing only.'],
   ],
   run(ctx, args) {
     const { reply, host } = ctx

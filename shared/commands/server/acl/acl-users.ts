@@ -7,8 +7,8 @@ export const aclUsers = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 2,
-  summary: 'List the username of all the configured ACL rules',
-  complexity: 'O(N). Where N is the number of configured users.',
+  summary: 'Lists the names of the users.',
+  complexity: 'O(N) for N users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   run({ reply, host }) {
     const users = host.users.all()

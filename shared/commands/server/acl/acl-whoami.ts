@@ -7,7 +7,7 @@ export const aclWhoami = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: 2,
-  summary: 'Return the name of the user associated to the current connection',
+  summary: 'Tells which user this connection acts as.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run({ client, reply }) {

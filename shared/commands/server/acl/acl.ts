@@ -20,8 +20,8 @@ export const acl = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -2,
-  summary: 'A container for Access List Control commands ',
-  complexity: 'Depends on subcommand.',
+  summary: 'Manages users and what they may do.',
+  complexity: 'That of the subcommand.',
   flags: ['sentinel'],
   subcommands: [
     aclCat,
