@@ -4,9 +4,11 @@ import { isSentinel } from '../../shared/client/peers.ts'
 import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import { mayChangeRole } from '../replication/rights.ts'
 import type { Parts } from './parts.ts'
 
 export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
+const OTHER_USER = "logs in neither as this server's masteruser nor as a user who may run REPLICAOF"
 
 /** Whether a sentinel could promote it without an election. Tools that read the stream announce no port. */
 export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean {
@@ -16,7 +18,7 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
 /** What is wrong with one of the sentinels that watch this server, or null. */
 export function foreignSentinel({ server }: Parts): string | null {
   for (const client of server.clients.byId.values()) {
-    if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY)
+    if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY && mayChangeRole(server, client))
       return `the sentinel at ${client.addr} ${FOREIGN}`
   }
   return null
@@ -27,6 +29,7 @@ export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null 
   const { replication, server } = parts
   const peers = [...replication.primary.peers]
   const foreign = peers.find(isForeign)
+  if (foreign?.mayBeMember) return `the replica ${foreign.name} ${OTHER_USER}`
   if (foreign !== undefined) return `the replica ${foreign.name} ${FOREIGN}`
   const inCluster = parts.shard?.obstacle() ?? null
   if (inCluster !== null) return inCluster

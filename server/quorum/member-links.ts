@@ -104,8 +104,8 @@ export class MemberLink {
     const ok = line.startsWith('+')
     this.failure = ok ? null : shown(line)
     answered(ok ? line.slice(1) : null)
-    // The password may be changed on either side.
-    if (line.startsWith('-NOAUTH')) this.close(shown(line))
+    // The user or the password may be changed on either side.
+    if (/^-NO(AUTH|PERM)/.test(line)) this.close(shown(line))
   }
 }
 

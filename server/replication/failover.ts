@@ -114,8 +114,8 @@ export class Failover {
     if (confirmation.commit.waiting > 0) return undefined
     const { target } = this
     return [...this.primary.peers].find(peer => {
-      if (peer.state !== 'online' || peer.ackOffset < end || !this.wiring.consensus.maySucceed(peer))
-        return false
+      if (peer.state !== 'online' || peer.isReader || peer.ackOffset < end) return false
+      if (!this.wiring.consensus.maySucceed(peer)) return false
       return target === null || (peer.ip === target.host && peer.port === target.port)
     })
   }

@@ -9,6 +9,7 @@ import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { warnOfReplica } from './replica-dialect.ts'
 import { ReplicaPeer } from './replica-peer.ts'
+import { maySpeakAsReplica } from './rights.ts'
 import type { Wiring } from './wiring.ts'
 
 const NEWLINE = latin1Bytes('\n')
@@ -134,7 +135,8 @@ export class Primary {
       this.requestAcks()
     }
     this.peers.add(peer)
-    this.wiring.server.confirmation.replicas.add(peer)
+    peer.isReader = !maySpeakAsReplica(this.wiring.server, client)
+    if (!peer.isReader) this.wiring.server.confirmation.replicas.add(peer)
   }
 
   // Acknowledging -------------------------------------------------------------------------------------------
@@ -157,7 +159,9 @@ export class Primary {
     const now = this.wiring.now()
     const lag = this.wiring.server.settings.minReplicasMaxLagSeconds
     let good = 0
-    for (const peer of this.peers) if (peer.state === 'online' && peer.lagSeconds(now) <= lag) good++
+    for (const peer of this.peers) {
+      if (peer.state === 'online' && !peer.isReader && peer.lagSeconds(now) <= lag) good++
+    }
     return good
   }
 

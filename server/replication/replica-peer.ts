@@ -42,8 +42,10 @@ export class ReplicaPeer implements LogReader {
   isHoldfast: boolean
   isRedis8: boolean
   majorVersion: number
-  /** It can be a member of a sync set. */
-  knowsQuorum: boolean
+  /** Null unless it has announced `capa quorum`: whether its user may speak as a member (`rights.ts`). */
+  mayBeMember: (() => boolean) | null
+  /** Its user may only read, as for a backup: it neither counts as a copy nor takes over. */
+  isReader: boolean
   /** The features whose lack has been logged. */
   readonly warnedOf: Set<string>
   /** It wants only the payload (redis-cli --rdb). */
@@ -87,7 +89,8 @@ export class ReplicaPeer implements LogReader {
     this.isHoldfast = false
     this.isRedis8 = false
     this.majorVersion = 0
-    this.knowsQuorum = false
+    this.mayBeMember = null
+    this.isReader = false
     this.warnedOf = new Set()
     this.rdbOnly = false
     this.noData = false
@@ -113,6 +116,11 @@ export class ReplicaPeer implements LogReader {
     const peer = new ReplicaPeer(client)
     client.replication = peer
     return peer
+  }
+
+  /** It can be a member of a sync set. */
+  get knowsQuorum(): boolean {
+    return this.mayBeMember?.() ?? false
   }
 
   get ip(): string {

@@ -9,6 +9,7 @@ import { errors } from '../../../shared/resp/errors.ts'
 import { isForeign } from '../../quorum/founding.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
+import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 export const psync = command<NodeContext>({
@@ -59,6 +60,10 @@ export const sync = command<NodeContext>({
 function takeOver(replication: Replication, ctx: NodeContext, args: Args): boolean {
   const { client, reply, server } = ctx
   if (!args.is(3, 'FAILOVER')) return true
+  if (!maySpeakAsMember(server, client)) {
+    reply.error(`NOPERM ${notMember(server, client, 'PSYNC FAILOVER')}`)
+    return false
+  }
   server.logger.warning(`Failover request received for replid ${args.text(1)}.`)
   if (!replication.isReplica()) {
     reply.error("ERR PSYNC FAILOVER can't be sent to a master.")
@@ -89,6 +94,11 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
 /** Whether this server has a stream to send; false after an error reply. */
 function ready(replication: Replication, ctx: NodeContext): boolean {
   const { quorum } = ctx.node
+  const { announcedIp, port } = ReplicaPeer.of(ctx.client)
+  if (quorum.enforced && (port !== 0 || announcedIp !== '') && !maySpeakAsMember(ctx.server, ctx.client)) {
+    ctx.reply.error(`NOPERM ${notMember(ctx.server, ctx.client, 'replication in a sync set')}`)
+    return false
+  }
   if (quorum.enforced && isForeign(ReplicaPeer.of(ctx.client))) {
     ctx.reply.error('ERR quorum writes are on, and this replica could not keep their promise (quorum-writes)')
     return false

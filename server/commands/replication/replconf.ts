@@ -11,6 +11,7 @@ import { messageMax, readRequest } from '../../quorum/messages.ts'
 import type { Level } from '../../quorum/state-file.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
+import { maySpeakAsMember, maySpeakAsReplica, notMember, warnOnce } from '../../replication/rights.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 /** Redis's limit for the length of a host name. */
@@ -53,6 +54,11 @@ export const replconf = command<NodeContext>({
 
 /** `QUORUM request`: see server/quorum/messages.ts. */
 function answerMember({ client, node, reply, server }: NodeContext, args: Args): void {
+  if (!maySpeakAsMember(server, client)) {
+    // ERR tells a replica that its primary takes writes without a quorum, so that it goes on serving reads.
+    const code = node.quorum.enforced || node.replication.isReplica() ? 'NOPERM' : 'ERR'
+    return reply.error(`${code} ${notMember(server, client, 'REPLCONF QUORUM')}`)
+  }
   if (server.busy !== null) return reply.error(server.busy)
   const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
   if (request === null) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
@@ -69,29 +75,37 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   replication.primary.acknowledge(peer, offset, (peer.hasFile && args.integer(i + 3)) || 0)
   const { leader } = ctx.node.quorum
   const at = args.argc - 6
-  if (leader === null || at < i + 2 || !args.is(at, 'QUORUM')) return
+  if (leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return
   const [confirmed, level] = [args.integer(at + 3), args.integer(at + 4) as Level]
   if (args.integer(at + 2) !== leader.tenure.epoch || !(confirmed >= 0)) return
   leader.confirmed(args.text(at + 1, 40), peer, confirmed, level, args.is(at + 5, '1'))
 }
 
+/** Whether we take an address from this connection. PSYNC has judged a replica by the one that it had. */
+function mayAnnounceAddress({ client, server }: NodeContext, { state }: ReplicaPeer): boolean {
+  if (state === 'none' ? maySpeakAsReplica(server, client) : maySpeakAsMember(server, client)) return true
+  warnOnce(server, client, 'an address in REPLCONF has no effect unless PSYNC may follow it')
+  return false
+}
+
 /** Applies one announcement; returns an error text, or null. */
 function announce(ctx: NodeContext, args: Args, i: number): string | null {
-  const peer = ReplicaPeer.of(ctx.client)
+  const { client, server } = ctx
+  const peer = ReplicaPeer.of(client)
   if (args.is(i, 'LISTENING-PORT')) {
     const port = args.integer(i + 1)
     if (Number.isNaN(port) || port < 0 || port > 65535) return errors.notInteger
-    peer.port = port
+    if (mayAnnounceAddress(ctx, peer)) peer.port = port
   } else if (args.is(i, 'IP-ADDRESS')) {
     const length = args.len[i + 1]!
     if (length >= HOST_MAX)
       return `ERR REPLCONF ip-address provided by replica instance is too long: ${length} bytes`
-    peer.announcedIp = args.text(i + 1)
+    if (mayAnnounceAddress(ctx, peer)) peer.announcedIp = args.text(i + 1)
   } else if (args.is(i, 'CAPA')) {
     if (args.is(i + 1, 'EOF')) peer.eof = true
     else if (args.is(i + 1, 'PSYNC2')) peer.psync2 = true
     else if (args.is(i + 1, 'HOLDFAST')) peer.isHoldfast = true
-    else if (args.is(i + 1, 'QUORUM')) peer.knowsQuorum = true
+    else if (args.is(i + 1, 'QUORUM')) peer.mayBeMember = () => maySpeakAsMember(server, client)
     else if (args.is(i + 1, 'RDB-CHANNEL-REPL')) peer.isRedis8 = true
   } else if (args.is(i, 'RDB-NO-COMPRESS') || args.is(i, 'RDB-NO-CHECKSUM')) {
     // Hints that would save the primary work: the replica reads the payload either way.

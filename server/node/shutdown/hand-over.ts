@@ -73,7 +73,7 @@ export function handOver(
 }
 
 function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
-  return [...primary.peers].filter(peer => peer.state === 'online')
+  return [...primary.peers].filter(peer => peer.state === 'online' && !peer.isReader)
 }
 
 /** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
