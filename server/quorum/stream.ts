@@ -1,5 +1,6 @@
 /** What the sync set means for replication: whose stream this server takes, and how much it confirms. */
 
+import type { Client } from '../../shared/client/client.ts'
 import type { Consensus } from '../replication/consensus.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Follower } from './follower.ts'
@@ -16,6 +17,8 @@ export class QuorumStream implements Consensus {
   asynchronous = false
   /** The offset in the last REPLCONF ACK. */
   private acknowledged = -1
+  /** The last connection that was found to lead to the leader under another name. */
+  private direct: Client | null = null
   private readonly parts: Parts
   private readonly follower: Follower
   private readonly leadership: Leadership
@@ -34,10 +37,32 @@ export class QuorumStream implements Consensus {
   tick(): void {
     const { parts } = this
     const { set } = parts.file.state
-    if (governs(set) ? this.follower.backs !== '' && this.mayConnect() : this.asynchronous) return
+    if (governs(set) && this.follower.backs !== '' && this.mayConnect()) return this.leaveChain()
+    if (!governs(set) && this.asynchronous) return
     this.join(parts.replication.link)
     // Our address may have changed, or the leader may have removed us.
     if (governs(set)) for (const member of set.members) if (!isSelf(parts, member)) this.join(member)
+  }
+
+  /**
+   * The leader's stream also arrives through its replicas, such as the primary that it has replaced, but our
+   * confirmations do not go back that way. Only the server at the link's address can say which it is.
+   */
+  private leaveChain(): void {
+    const { follower, parts } = this
+    const { file, replication } = parts
+    const { tenure } = follower
+    const { client } = replication.link
+    if (tenure === null || !replication.linkUp() || client === this.direct) return
+    if (sameAddress(replication.link, tenure.leader)) return
+    const link = parts.links.to(replication.link)
+    if (!link.idle) return
+    link.ask({ kind: 'join', from: self(parts), set: file.state.set }, text => {
+      const report = text === null ? null : readReport(text)
+      if (report === null || follower.tenure !== tenure || replication.link.client !== client) return
+      if (report.leading) this.direct = client
+      else replication.follow(tenure.leader.host, tenure.leader.port)
+    })
   }
 
   /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */

@@ -207,7 +207,7 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
 }
 
 function followLastSlot(state: ClusterState, owner: Member): void {
-  if (!state.options.allowsReplicaMigration || state.facts.syncSet.governs || isImporting(state)) {
+  if (!state.options.allowsReplicaMigration || state.facts.syncSet.keepsShard || isImporting(state)) {
     return state.log.notice('This primary has no slots left.')
   }
   state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)

@@ -145,7 +145,8 @@ function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots 
   if (lost.length === 0) return
   state.hasNews ||= shard === myself
   const isFailover = wasOfOurShard || lost.length === slotsIn(slots).length
-  const mustStay = state.facts.syncSet.governs || (!wasOfOurShard && isImporting(state))
+  const { governs, keepsShard } = state.facts.syncSet
+  const mustStay = governs || (!wasOfOurShard && (keepsShard || isImporting(state)))
   if (shard.slotCount === 0 && !mustStay && (isFailover || state.options.allowsReplicaMigration)) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${claimant.title}`)
     follow(state, claimant)

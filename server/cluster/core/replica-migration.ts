@@ -20,7 +20,7 @@ export function migrateIfNeeded(state: ClusterState): void {
     if (node.orphanedAt !== null && now - node.orphanedAt > ORPHANED_MS) orphan ??= node
   }
   if (orphan === null || !options.allowsReplicaMigration || !state.topology.isUp) return
-  if (state.facts.syncSet.governs) return
+  if (state.facts.syncSet.keepsShard) return
   const stocks = state
     .peers()
     .filter(node => node.isPrimary && !node.has(NodeFlag.fail))

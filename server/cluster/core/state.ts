@@ -124,6 +124,8 @@ export type Action =
 export interface SyncSetFacts {
   /** Whether we are a member of a sync set. Then our role and our shard are not the core's to change. */
   readonly governs: boolean
+  /** Whether we are a member, or wait to become one. Then only an operator moves us to another shard. */
+  readonly keepsShard: boolean
   /** Whether every later leader will know our slots as they are; true without a sync set. */
   readonly isInCharge: boolean
   /** A new epoch covers all our slots, so a member that may have been replaced must not take one. */

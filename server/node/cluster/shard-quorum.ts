@@ -81,6 +81,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.quorum.governs
   }
 
+  get keepsShard(): boolean {
+    return this.quorum.state !== 'off'
+  }
+
   mayTakeEpoch(): boolean {
     return !this.governs || (this.isInOffice && this.office!.hasLease)
   }
@@ -115,7 +119,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   /** After each step of the core. The reply to a command that has changed the slots waits for the record. */
   stepped(): void {
-    if (!this.governs) return
+    if (!this.governs) {
+      if (this.unfollowed !== null) this.wake()
+      return
+    }
     const { ctx, server } = this.engine
     if (this.isInOffice && !ctx.inTransaction && !ctx.inScript && server.busy === null) this.keepRecord()
     if (this.isDue) this.wake()
@@ -173,9 +180,24 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return follower.tenure === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
   }
 
+  /**
+   * For a node that is yet to join: the primary that has replaced ours, or us. Claims do not lead there if
+   * the last slot that we knew has gone to another shard.
+   */
+  private get successor(): Member | undefined {
+    const { myself } = this.state
+    const ours = myself.primary ?? myself
+    if (!this.keepsShard || ours.slotCount > 0) return undefined
+    const isLater = (node: Member): boolean => ours === myself || node.configEpoch > ours.configEpoch
+    return this.state
+      .peers()
+      .filter(node => node.isPrimary && node.hasSyncSet && !node.isFailing)
+      .find(node => node.shardId === myself.shardId && isLater(node))
+  }
+
   /** The leader, if it has taken office and the bus does not have us as its replica. */
   private get unfollowed(): Member | null {
-    const node = this.leaderNode
+    const node = this.governs ? this.leaderNode : this.successor
     const { myself } = this.state
     return node?.isPrimary && node !== myself && node !== myself.primary ? node : null
   }
@@ -206,7 +228,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     }
     if (this.isNominated && this.governs) quorum.leadership.stand(true)
     this.isNominated = false
-    if (!this.governs) return this.release(Number.POSITIVE_INFINITY)
+    if (!this.governs) {
+      this.follow()
+      return this.release(Number.POSITIVE_INFINITY)
+    }
     this.introduceNodes()
     if (quorum.leader !== null) this.lead(quorum.leader)
     else this.follow()

@@ -111,7 +111,7 @@ export const SHARD_FAULTS = {
       ({ isReady, node }) => isReady && node.quorum.parts.durability.intact,
     )
     if (!isWhole) return 'nobody'
-    shards.empty(server)
+    shards.empty(server, dice.chance(0.5))
     shards.bootIn(server, ms)
     return server.host
   },

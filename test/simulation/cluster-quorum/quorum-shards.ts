@@ -7,6 +7,8 @@ import type { Machine } from '../world/machine.ts'
 export class QuorumShards extends Shards {
   /** The shard to which each disk belongs; disks may change their machines. */
   private readonly homes = new Map<VirtualDisk, number>()
+  /** Those that were emptied but for their nodes.conf need no operator. */
+  private readonly unaided = new Set<VirtualDisk>()
 
   constructor(seed: number, setup: ClusterSetup) {
     super(seed, setup)
@@ -30,15 +32,19 @@ export class QuorumShards extends Shards {
     )
   }
 
-  /** Kills the server, and gives it a disk with nothing but its configuration. */
-  empty(server: Machine): void {
+  /** Kills the server, and gives it a disk with nothing but its configuration, and perhaps its nodes.conf. */
+  empty(server: Machine, keepsNodes = false): void {
     const shard = this.shardOf(server)
+    const nodes = keepsNodes ? server.disk.text('nodes.conf') : null
     const { nodeTimeoutMs, directives } = this.setup
     server.kill()
     server.replaceDisk(
       ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives].join('\n'),
     )
     this.homes.set(server.disk, shard)
+    if (nodes === null) return
+    server.disk.install('/nodes.conf', nodes)
+    this.unaided.add(server.disk)
   }
 
   /** Sends the next commands that emptied nodes need. */
@@ -55,7 +61,7 @@ export class QuorumShards extends Shards {
       if (leader === undefined) continue
       // The node that it has met may have been lost before it told the others.
       const isMet = state.members.has(idOf(leader)) && clusterOf(leader).node(idOf(server)) !== null
-      if (isMet && !isNew) continue
+      if (isMet && (!isNew || this.unaided.has(server.disk))) continue
       this.command([
         server,
         isMet ? `CLUSTER REPLICATE ${idOf(leader)}` : `CLUSTER MEET ${leader.host} ${PORT}`,

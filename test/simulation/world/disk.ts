@@ -80,6 +80,12 @@ export class VirtualDisk {
     this.wallMs = wallMs
   }
 
+  /** Of a file in the root; null if there is none. */
+  text(name: string): string | null {
+    const entry = this.root.names.get(name)
+    return entry instanceof Inode ? entry.content.toString('latin1') : null
+  }
+
   /** Puts a durable file into the root, or into a new directory below it. */
   install(path: string, text: string): void {
     const { dir, base } = posix.parse(path)

@@ -1,0 +1,48 @@
+/* A node that has lost its data and kept its nodes.conf finds its place without an operator. */
+import { expect, test } from 'vitest'
+import { clusterOf, idOf } from '../cluster/shards.ts'
+import { KEY, ONE, Scene, SLOT } from './scene.ts'
+
+test('a replica that has synced through the former primary turns to the leader, and counts', () => {
+  const it = new Scene(2)
+  const [a, b, c] = it.a
+  it.demand(a, `SET ${KEY} 1`)
+  it.empty(c, true)
+  c.boot()
+  // The bus hears of the new primary only when its nodes.conf is saved.
+  b.disk.slowestMs = 400
+  it.world.runUntil(() => c.isReady)
+  it.elect(b, '')
+  b.disk.slowestMs = 2
+  it.heal()
+  b.kill()
+  expect(it.ask(it.successorOf(b), `GET ${KEY}`)).toBe(ONE)
+})
+
+test('a primary stays in its shard when the last slot that it knows has gone to another', () => {
+  const it = new Scene(2)
+  const [emptied] = it.a
+  it.empty(emptied, true)
+  const leader = it.successorOf(emptied)
+  it.migrate(leader, it.b[0])
+  it.until(() => it.owner(KEY) === it.b[0] && it.job(leader)!.isOver)
+  it.cut([emptied], it.b)
+  emptied.boot()
+  it.world.run(500)
+  it.heal()
+  expect(clusterOf(emptied).topology.myself.primary?.id).toBe(idOf(leader))
+  expect(clusterOf(emptied).topology.owner(SLOT)?.id).toBe(idOf(it.b[0]))
+})
+
+test('a replica does not follow the slots that its shard has given away', () => {
+  const it = new Scene(2)
+  const [a, , c] = it.a
+  it.empty(c, true)
+  it.migrate(a, it.b[0], `0 ${it.firstSlot(1) - 1}`)
+  it.until(() => it.job(a)!.isOver)
+  it.cut([c], it.a)
+  c.boot()
+  it.world.run(500)
+  it.heal()
+  expect(clusterOf(c).topology.myself.primary?.id).toBe(idOf(a))
+})
