@@ -4,6 +4,7 @@ import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { addAppliance } from './appliance/index.ts'
 import { addCluster } from './cluster/index.ts'
+import { spelled } from './hints.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
 import { addTools } from './tools/index.ts'
@@ -17,7 +18,7 @@ export async function run(args: readonly string[]): Promise<void> {
   } catch (error) {
     const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)
     // Commander has already printed its own.
-    if (!(failure instanceof CommanderError)) console.error(failure.message)
+    if (!(failure instanceof CommanderError)) console.error(spelled(failure.message))
     process.exitCode = failure.exitCode
   }
 }

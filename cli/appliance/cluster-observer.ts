@@ -22,7 +22,6 @@ import {
 } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
-import { readTarget } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { newNodeMark } from './directory.ts'
 import { askServer, type Probe } from './health.ts'
@@ -34,6 +33,7 @@ import {
   type Observer,
   POLL_MS,
   type Tell,
+  targetOf,
   WAIT_SECONDS,
 } from './observer.ts'
 
@@ -49,23 +49,23 @@ export class ClusterObserver implements Observer {
   private readonly nodes: Node[]
   private readonly formedPath: string
   private readonly tell: Tell
+  private readonly probes: readonly Probe[]
   private readonly primaries = new Set<Node>()
   /** Those that have been seen as replicas since they last were primaries. */
   private readonly replicas = new Set<Node>()
   /** By shard. */
   private readonly diedAtMs = new Map<Node['shard'], number>()
 
-  constructor({ nodes, dataDirectory }: Layout, tell: Tell) {
+  constructor({ nodes, dataDirectory }: Layout, tell: Tell, probes: readonly Probe[] = []) {
+    this.probes = probes
     this.nodes = nodes
     this.formedPath = join(dataDirectory, 'formed')
     this.tell = tell
   }
 
   private async use<T>(work: (cluster: LiveCluster) => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const target = readTarget(this.nodes.map(({ port }) => `${host}:${port}`).join(), {}, 'server')
-    // A password in the environment is meant for other servers.
-    const logins = { url: undefined, server: undefined, sentinel: undefined }
-    const cluster = new LiveCluster({ ...target, logins, timeoutMs: target.patienceMs }, signal && { signal })
+    const target = targetOf(this.nodes, this.probes)
+    const cluster = new LiveCluster({ ...target, timeoutMs: target.patienceMs }, signal && { signal })
     try {
       return await work(cluster)
     } finally {

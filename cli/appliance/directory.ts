@@ -9,22 +9,25 @@ import {
   constants,
   existsSync,
   mkdirSync,
+  openSync,
+  readdirSync,
   readFileSync,
   readlinkSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { readEdited, systemReason } from '../../shared/io/config-files.ts'
+import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'
 import { busSetting, host, type Layout, layout, mostShards, type Node } from './layout.ts'
 import { commandFor, setting, USUAL, type Words } from './wording.ts'
 
 /** The title of the supervisor's process. */
-export const supervisorTitle = 'holdfast up'
+const supervisorTitle = 'holdfast up'
 /** The supervisors of releases without `holdfast up` are known by their file. */
 const supervisorMarks = [supervisorTitle, 'appliance/main.ts']
 
@@ -82,29 +85,10 @@ export function keptMode(dataDirectory: string): string | undefined {
   return modes.find(mode => mode !== 'no') ?? modes[0]
 }
 
-/** The ports of the appliance that runs in the default directory here: its sentinels', or its cluster's. */
-function localPorts(kind: Node['kind']): number[] {
-  try {
-    const { nodes, shards, dataDirectory } = keptLayout(resolve(USUAL.data))
-    if (shards > 0 !== (kind === 'server') || !nodes.some(nodePid)) return []
-    const first = keptPorts(dataDirectory)[kind === 'server' ? 'port' : 'sentinelPort']
-    return first ? nodes.filter(node => node.kind === kind).map((_, at) => first + at) : []
-  } catch (error) {
-    // A directory of that name may be anybody's.
-    if ((error as NodeJS.ErrnoException).errno === undefined && !(error instanceof Mistake)) throw error
-    return []
-  }
-}
-
-/** The default ports, unless an appliance with others runs in the default directory here. */
-export function localSentinelPorts(): number[] {
-  const [first = USUAL.sentinelPort] = localPorts('sentinel')
-  return [first, first + 1, first + 2]
-}
-
-/** Empty unless a cluster runs in the default directory here. */
-export function localClusterNodes(): { host: string; port: number }[] {
-  return localPorts('server').map(port => ({ host, port }))
+/** Whether `holdfast up` has run in this directory, even if the files of its nodes cannot be read. */
+export function holdsAppliance(dataDirectory: string): boolean {
+  const shards = existsSync(join(dataDirectory, SHARDS_FILE)) ? mostShards : 0
+  return layout({ ...USUAL, shards }, dataDirectory).nodes.some(node => existsSync(node.directory))
 }
 
 /** @returns an error text when the directory belongs to another kind of appliance or to other ports */
@@ -201,8 +185,18 @@ export function removePid(path: string): void {
   rmSync(path, { force: true })
 }
 
+/** The supervisor keeps its pid file open, which tells it from those of other directories. */
+export function becomeSupervisor({ pidPath }: Layout): void {
+  process.title = supervisorTitle
+  writePid(pidPath, process.pid)
+  openSync(pidPath, 'r')
+}
+
+/** The file may be a copy, or so old that the supervisor of another directory has its number. */
 export function supervisorPid({ pidPath }: Layout): number | undefined {
-  return runningPid(pidPath, supervisorMarks)
+  const pid = runningPid(pidPath, supervisorMarks)
+  const held = pid === undefined ? undefined : openFiles(pid).find(path => path.includes(basename(pidPath)))
+  return held === undefined || held === realPath(pidPath) ? pid : undefined
 }
 
 export function nodePid({ pidPath, configPath, directory }: Node): number | undefined {
@@ -226,7 +220,7 @@ function runningPid(path: string, marks: readonly string[], directory?: string):
   const line = commandLine(pid)
   const ours =
     marks.some(mark => line.includes(mark)) ||
-    (directory !== undefined && workingDirectory(pid) === directory)
+    (directory !== undefined && processLink(pid, 'cwd') === (realPath(directory) ?? directory))
   return ours ? pid : undefined
 }
 
@@ -240,10 +234,19 @@ function commandLine(pid: number): string {
 }
 
 /** Known on Linux only. */
-function workingDirectory(pid: number): string | undefined {
+function processLink(pid: number, name: string): string | undefined {
   try {
-    return readlinkSync(`/proc/${pid}/cwd`)
+    return readlinkSync(`/proc/${pid}/${name}`)
   } catch {
     return undefined
+  }
+}
+
+/** Known on Linux only. */
+function openFiles(pid: number): string[] {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).flatMap(fd => processLink(pid, `fd/${fd}`) ?? [])
+  } catch {
+    return []
   }
 }

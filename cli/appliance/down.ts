@@ -1,8 +1,16 @@
 /* `holdfast down`: stops the supervisor, or else the nodes that it has left behind. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
-import { keptLayout, nodePid, orphans, removePid, resolveDirectory, supervisorPid } from './directory.ts'
-import type { Words } from './wording.ts'
+import {
+  holdsAppliance,
+  keptLayout,
+  nodePid,
+  orphans,
+  removePid,
+  resolveDirectory,
+  supervisorPid,
+} from './directory.ts'
+import { USUAL, type Words } from './wording.ts'
 
 /** Sentinels, replicas and the primary are stopped one after the other, and servers save their data first. */
 const stopPatienceMs = 400_000
@@ -18,9 +26,11 @@ export async function down(data: string, words: Words): Promise<void> {
   }
   const left = orphans(plan.nodes)
   if (left.length === 0) {
-    return console.log(
-      `No appliance is running in ${plan.dataDirectory}; name another directory with ${words.names.data}.`,
-    )
+    const remedy = `name another directory with ${words.names.data}`
+    const nothing = `No appliance is running in ${plan.dataDirectory}; ${remedy}.`
+    // The name is probably misspelled, and the appliance that was meant still runs.
+    if (data !== USUAL.data && !holdsAppliance(plan.dataDirectory)) throw new Mistake(nothing)
+    return console.log(nothing)
   }
   console.log(`The supervisor is gone; stopping what it left: ${left.map(node => node.name).join(', ')}.`)
   // Without a supervisor it is unknown which server is the primary, but it matters only that sentinels stop

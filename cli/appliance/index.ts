@@ -1,8 +1,10 @@
 /* `holdfast up` and `holdfast down`, as subcommands. */
 import { type Command, Option } from 'commander'
+import { withoutSecrets } from '../tools/subcommand.ts'
+import type { LoginFlags } from './logins.ts'
 import { holdfastWords, makeWords, USUAL } from './wording.ts'
 
-interface Options {
+interface Options extends LoginFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly shards?: string
@@ -15,8 +17,7 @@ interface Options {
 
 export function addAppliance(program: Command): void {
   const declare = (name: string, description: string) =>
-    program
-      .command(name)
+    withoutSecrets(program.command(name))
       .description(description)
       .option(
         '-d, --data <directory>',
@@ -43,6 +44,11 @@ export function addAppliance(program: Command): void {
       'receipt, fsync, optional or no (default: that of the last run, else receipt)',
     )
     .option('--accept-loss', 'go on with the data that is left after a power failure')
+    .option('-a, --password <password>', 'the password of a new appliance (HOLDFAST_PASSWORD)')
+    .option('--sentinel-password <password>', 'another one for its sentinels (HOLDFAST_SENTINEL_PASSWORD)')
+    .option('--set-password', 'give these passwords to an existing appliance')
+    .option('--user <user>', 'set no password: log in to the servers as this user (HOLDFAST_USER)')
+    .option('--sentinel-user <user>', 'the same for the sentinels (HOLDFAST_SENTINEL_USER)')
     .action(async (options: Options) => (await import('./up.ts')).up(options, wordsOf(options)))
   declare('down', 'stop the appliance that "holdfast up" runs').action(async (options: Options) =>
     (await import('./down.ts')).down(options.data, wordsOf(options)),

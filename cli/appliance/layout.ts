@@ -151,7 +151,7 @@ function controlConfig(port: number, token: string): string {
     `control-port ${port + controlOffset}`,
     '# What changes something there must bring this token.',
     `control-token ${token}`,
-    '# Everybody on this machine may read there, also the slow log, even if you set a password.',
+    '# With yes everybody on this machine may read there, also the slow log, even if there is a password.',
     'control-anonymous-reads yes',
   ]
   return `${lines.join('\n')}\n`

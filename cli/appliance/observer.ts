@@ -1,6 +1,7 @@
 /* What the supervisor knows of the roles of its nodes, with sentinels or in a cluster. */
+import { bareTarget, type Target } from '../tools/connect/target.ts'
 import type { Probe } from './health.ts'
-import type { Node } from './layout.ts'
+import { host, type Node } from './layout.ts'
 
 export interface Condition {
   /** One phrase per problem; empty when everything is well. */
@@ -38,6 +39,14 @@ export const POLL_MS = 100
 
 /** The longest wait for a change of the mode, or after an accepted loss. */
 export const WAIT_SECONDS = 60
+
+/** These nodes as the target of a tool, with the logins that the probes have found. */
+export function targetOf(nodes: readonly Node[], probes: readonly Probe[]): Target {
+  return {
+    ...bareTarget(nodes.map(({ port }) => ({ host, port }))),
+    loginAt: address => probes.find(({ node }) => 'port' in address && node.port === address.port)?.login,
+  }
+}
 
 /** The end of the report of a failover. */
 export function afterDeath(diedAtMs: number | undefined): string {

@@ -3,6 +3,7 @@
  * that of any deployment, because their state files count for more than their configuration.
  */
 import { Mistake } from '../mistake.ts'
+import { explainLock } from './logins.ts'
 import type { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
@@ -20,6 +21,7 @@ export async function startInMode(
 ): Promise<void> {
   const mode = wishes.quorumWrites
   let whyNot = await supervisor.start(wishes.acceptLoss === true)
+  if (supervisor.locked) throw new Mistake(explainLock(supervisor.locked, settings, words))
   if (supervisor.halted) {
     if (!wishes.acceptLoss) throw new Mistake(explainHalt(settings, words))
     await supervisor.observer.acceptLoss()

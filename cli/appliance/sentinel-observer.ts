@@ -1,10 +1,10 @@
 /* The roles in an appliance with sentinels: the primary is the server that they name. */
-import { readTarget, type Target } from '../tools/connect/target.ts'
+import type { Target } from '../tools/connect/target.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
 import { askSentinel, askServer, health, type Probe, type SentinelView } from './health.ts'
 import { host, masterName, type Node } from './layout.ts'
-import { afterDeath, type Condition, type Observer, type Tell, WAIT_SECONDS } from './observer.ts'
+import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
 
 export class SentinelObserver implements Observer {
   private readonly probes: Probe[]
@@ -94,6 +94,6 @@ export class SentinelObserver implements Observer {
   }
 
   private target(): Target {
-    return readTarget(`${host}:${this.sentinels[0]!.port}`, { name: masterName }, 'sentinel')
+    return { ...targetOf(this.sentinels, this.probes), sentinels: true, name: masterName }
   }
 }

@@ -8,6 +8,8 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/config-files.ts'
+import type { Login } from '../tools/connect/address.ts'
+import { accessOf } from './access.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
@@ -25,6 +27,8 @@ export class Supervisor {
   mode = 'no'
   /** The sync set cannot elect a leader until a loss is accepted. */
   halted = false
+  /** A node that has let no known login in, which has ended the start. */
+  locked: Node | undefined
   readonly observer: Observer
   private haltedFor = 0
   private readonly processes: NodeProcess[]
@@ -36,13 +40,20 @@ export class Supervisor {
   private readonly answeredAtMs = new Map<Node, number>()
   private readonly silent = new Set<Node>()
 
-  constructor(plan: Layout) {
+  /** @param given the user's logins; those in the nodes' files are tried after them */
+  constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>) {
     const { nodes } = plan
     const tell = (what: string) => this.tell(what)
     this.processes = nodes.map(node => new NodeProcess(node))
-    this.probes = nodes.map(node => new Probe(node))
+    const loginsAt = (at: number) => {
+      // While a node is down, anybody may listen on its port.
+      if (this.processes[at]!.pid === undefined) return []
+      const all = accessOf(nodes)
+      return [...given[nodes[at]!.kind], ...all[at]!.logins(all)]
+    }
+    this.probes = nodes.map((node, at) => new Probe(node, () => loginsAt(at)))
     this.observer =
-      plan.shards > 0 ? new ClusterObserver(plan, tell) : new SentinelObserver(this.probes, tell)
+      plan.shards > 0 ? new ClusterObserver(plan, tell, this.probes) : new SentinelObserver(this.probes, tell)
   }
 
   private get stopping(): boolean {
@@ -98,7 +109,8 @@ export class Supervisor {
       await sleep(POLL_MS)
       const problems = await look()
       if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
-      if (this.halted) return `Not healthy: ${problems.join(', ')}.`
+      this.locked = this.probes.find(({ isLockedOut }) => isLockedOut)?.node
+      if (this.halted || this.locked) return `Not healthy: ${problems.join(', ')}.`
       if (performance.now() > limit) {
         return `Not healthy within ${healthyWithinMs / 1000} s: ${problems.join(', ')}.`
       }
@@ -149,9 +161,12 @@ export class Supervisor {
   private async follow(probe: Probe): Promise<void> {
     const { node } = probe
     this.answeredAtMs.set(node, performance.now())
-    while (!this.stopping) {
+    for (let wasLockedOut = false; !this.stopping; wasLockedOut = probe.isLockedOut) {
       this.heard(node, await this.observer.look(probe, this.returning.has(node)))
       await this.greetReturning(probe)
+      if (probe.isLockedOut && !wasLockedOut) {
+        this.tell(`${node.name} demands a login that no file holds; it runs, but its role is not known here`)
+      }
       await sleep(POLL_MS)
     }
   }

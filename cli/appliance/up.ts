@@ -4,11 +4,13 @@ import { relative } from 'node:path'
 import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
+import { aimHintsAt, programWords, shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
+  becomeSupervisor,
   directoryProblem,
   keptConfigProblem,
   keptMode,
@@ -19,11 +21,10 @@ import {
   removePid,
   resolveDirectory,
   supervisorPid,
-  supervisorTitle,
   writeFirstConfigs,
-  writePid,
 } from './directory.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
+import { applyPasswords, describePasswords, givenLogins, type LoginFlags } from './logins.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
@@ -31,7 +32,7 @@ import { commandFor, type Settings, setting, USUAL, type Words } from './wording
 const starterPollMs = 500
 
 /** As they were typed. */
-interface Given {
+interface Given extends LoginFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly shards?: string
@@ -44,6 +45,7 @@ interface Given {
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
   const settings = settingsOf(given, dataDirectory, words)
+  aimHintsAt({ data: given.data, flags: [] })
   const mode = given.quorumWrites ?? 'receipt'
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
@@ -52,10 +54,12 @@ export async function up(given: Given, words: Words): Promise<void> {
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 
-  process.title = supervisorTitle
+  const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
+  const logins = givenLogins(given)
   writeFirstConfigs(plan)
-  writePid(plan.pidPath, process.pid)
-  const supervisor = new Supervisor(plan)
+  applyPasswords(plan.nodes, fresh, given, words)
+  becomeSupervisor(plan)
+  const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined
   const stop = (): Promise<void> => {
     stopped ??= supervisor.stop().then(() => removePid(plan.pidPath))
@@ -175,22 +179,19 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   console.log(`\n${describeMode(supervisor.mode, words)}`)
+  for (const line of describePasswords(plan.nodes)) console.log(line)
   console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
-  if (words.program === 'holdfast') console.log(`Or ask: holdfast status ${host}:${first.port}`)
-  const [client, promotion, clients] =
+  const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
+  console.log(`Or ask: ${tool('status')}`)
+  const [promotion, clients] =
     plan.shards > 0
-      ? [
-          `${words.client} -c`,
-          'a replica takes over',
-          `Cluster clients start from any node, such as ${host}:${first.port}`,
-        ]
+      ? ['a replica takes over', `Cluster clients start from any node, such as ${host}:${first.port}`]
       : [
-          words.client,
           'the sentinels promote a replica',
           `Clients ask the sentinels on ${sentinels.map(({ port }) => port).join(', ')} for ${masterName}`,
         ]
   console.log(
-    `\nTry it: ${client} -p ${primary?.node.port} set greeting hello, then kill -9 ${primary?.pid} ` +
+    `\nTry it: ${tool('cli')} set greeting hello, then kill -9 ${primary?.pid} ` +
       `and watch here how ${promotion} and the dead node returns as one.`,
   )
   console.log(`${clients}; Ctrl-C here, or ${down} elsewhere, stops everything.\n`)

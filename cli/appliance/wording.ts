@@ -1,4 +1,5 @@
 /* Errors and hints name settings and commands as the user types them: to `holdfast`, or to make. */
+import { programWords, shellWord } from '../hints.ts'
 
 export interface Settings {
   readonly port: number
@@ -18,8 +19,7 @@ export interface Words {
   /** Between a name and its value. */
   readonly separator: string
   readonly acceptLoss: string
-  /** A program that sends a command to a server. */
-  readonly client: string
+  readonly setPassword: string
 }
 
 export const holdfastWords: Words = {
@@ -33,8 +33,8 @@ export const holdfastWords: Words = {
     quorumWrites: '--quorum-writes',
   },
   acceptLoss: '--accept-loss',
+  setPassword: '--set-password',
   separator: ' ',
-  client: 'holdfast cli',
 }
 
 export const makeWords: Words = {
@@ -48,8 +48,8 @@ export const makeWords: Words = {
     quorumWrites: 'QUORUM_WRITES',
   },
   acceptLoss: 'ACCEPT_LOSS=yes',
+  setPassword: 'SET_PASSWORD=yes',
   separator: '=',
-  client: 'redis-cli',
 }
 
 /** `--port 7001` or `PORT=7001`, quoted for a shell. */
@@ -58,9 +58,7 @@ export function setting(
   name: keyof Words['names'],
   value: string | number,
 ): string {
-  const text = String(value)
-  const quoted = /^[\w./~+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
-  return `${names[name]}${separator}${quoted}`
+  return `${names[name]}${separator}${shellWord(String(value))}`
 }
 
 /** The command that starts or stops an appliance, with all settings that differ from the usual ones. */
@@ -69,5 +67,6 @@ export function commandFor(words: Words, verb: 'up' | 'down', settings: Settings
     settings.shards > 0 ? (['shards', 'port', 'busPort'] as const) : (['port', 'sentinelPort'] as const)
   const names = [...(verb === 'up' ? ofUp : []), 'data'] as const
   const unusual = names.filter(name => settings[name] !== USUAL[name])
-  return [words.program, verb, ...unusual.map(name => setting(words, name, settings[name]))].join(' ')
+  const program = words.program === 'make' ? 'make' : programWords()
+  return [program, verb, ...unusual.map(name => setting(words, name, settings[name]))].join(' ')
 }

@@ -233,7 +233,8 @@ class TestAppliance implements api.Appliance {
 
   /** Looks at the active nodes again and again. Connections last only this long, so none is left open. */
   async #until<T extends TestNode | true>(failure: string, look: Look<T>): Promise<T> {
-    const probes = this.#nodes().map(node => new Probe(node, node.options.password))
+    const loginsOf = ({ options: { password } }: TestNode) => (password ? [{ user: '', password }] : [])
+    const probes = this.#nodes().map(node => new Probe(node, () => loginsOf(node)))
     const deadline = performance.now() + this.#timeoutMs
     try {
       for (;;) {

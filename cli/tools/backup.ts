@@ -13,7 +13,7 @@ import { type Located, linkedReplicas, locate, NotASentinel } from './connect/lo
 import { logIn } from './connect/log-in.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
-import { textOf, Wire } from './connect/wire.ts'
+import { Wire } from './connect/wire.ts'
 import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { notRegular, writeNewFiles } from './new-file.ts'
@@ -37,7 +37,7 @@ export async function backup(
   argument: string | undefined,
   flags: BackupFlags,
 ): Promise<number> {
-  if (path.includes('://')) throw new Mistake('The file comes first: holdfast backup <file> [target].')
+  if (path.includes('://')) throw new Mistake('The file comes first: "holdfast backup <file> [target]".')
   const target = readTarget(argument, flags, 'server')
   const toStdout = path === '-'
   if (toStdout && process.stdout.isTTY) throw new Mistake('A backup is binary; redirect it, or name a file.')
@@ -139,7 +139,7 @@ async function download(address: Address, target: Target, quiet: boolean, write:
 /** Older servers refuse some of this, and send a snapshot all the same. */
 async function announce(wire: Wire): Promise<void> {
   // Valkey writes its own format only for a replica that says it can read it.
-  const { valkey_version: version } = parseInfo(textOf(await wire.ask('INFO', 'server')))
+  const { valkey_version: version } = parseInfo(await wire.textOf('INFO', 'server'))
   if (version !== undefined) await wire.ask('REPLCONF', 'version', version)
   await wire.ask('REPLCONF', 'capa', 'eof')
   await wire.ask('REPLCONF', 'rdb-only', '1')

@@ -7,6 +7,7 @@ export interface TargetFlags {
   readonly port?: string
   readonly socket?: string
   readonly sentinel?: string[]
+  readonly data?: string
   readonly name?: string
   readonly db?: string
   readonly user?: string
@@ -40,7 +41,7 @@ export function wholeNumber(text: string): number {
 const TARGET_HELP = `
 A target is host:port, ./path of a socket, or a URL: redis://user:password@host:port/db,
 rediss:// (TLS), valkey://, unix:///path, redis+sentinel://host:port,host:port/name.
-List several sentinels with commas. The default is HOLDFAST_URL, else what "holdfast up" runs.`
+List several sentinels with commas. The default is HOLDFAST_URL, else the appliance in ./data.`
 
 export function addTargetFlags(command: Command, hostFlags = '--host <host>'): Command {
   const collect = (value: string, before: string[] = []) => [...before, value]
@@ -61,6 +62,7 @@ export function addTargetFlags(command: Command, hostFlags = '--host <host>'): C
 export function addLoginFlags(command: Command): Command {
   return command
     .optionsGroup('Target:')
+    .option('--data <directory>', 'the directory of "holdfast up": its appliance, with its password')
     .option('--user <user>', 'the user on servers (HOLDFAST_USER)')
     .option('-a, --password <password>', 'its password (HOLDFAST_PASSWORD, REDISCLI_AUTH)')
     .addOption(new Option('--pass <password>').hideHelp())

@@ -3,13 +3,14 @@
  * files that may not be trusted. Results go to stdout; progress, warnings and failures to stderr.
  */
 import { printable } from '../../shared/bytes/printable.ts'
+import { spelled } from '../hints.ts'
 
 export function print(...lines: string[]): void {
   process.stdout.write(lines.map(line => `${printable(line)}\n`).join(''))
 }
 
 export function warn(line: string): void {
-  process.stderr.write(`${printable(line)}\n`)
+  process.stderr.write(`${printable(spelled(line))}\n`)
 }
 
 /** JSON.stringify escapes only the control characters below the space. */

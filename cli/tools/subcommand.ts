@@ -8,20 +8,22 @@ import { LAG_LIMITS } from './status/problem.ts'
 /** The exit code of a process that SIGPIPE has ended. */
 const CLOSED_PIPE = 141
 
-/** A subcommand whose errors do not repeat a password that was typed in the wrong place. */
 export function tool(program: Command, name: string, summary: string, exitCodes: string): Command {
-  const command = program
-    .command(name)
+  return withoutSecrets(program.command(name))
     .description(summary)
     .addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
+}
+
+/** Its errors do not repeat a password that was typed in the wrong place. */
+export function withoutSecrets(command: Command): Command {
   const { outputError } = command.configureOutput()
-  const withoutSecrets = (text: string) =>
+  const censored = (text: string) =>
     text
       .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
       .replace(/(too many arguments.* but got \d+).*/s, '$1')
       .replace(/:\/\/.*@/, '://')
   return command.configureOutput({
-    outputError: (text, write) => outputError!(printable(withoutSecrets(text), '\n'), write),
+    outputError: (text, write) => outputError!(printable(censored(text), '\n'), write),
   })
 }
 

@@ -1,6 +1,6 @@
 /** How the chart's pods talk to the nodes of a cluster. */
 import type { Peer } from '../../../shared/io/conversation.ts'
-import type { Target } from '../../tools/connect/target.ts'
+import { bareTarget, type Target } from '../../tools/connect/target.ts'
 import { readSecret, readSecure } from '../pod.ts'
 
 const ANSWER_WITHIN_MS = 5000
@@ -9,10 +9,7 @@ const ANSWER_WITHIN_MS = 5000
 export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Target {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
   return {
-    addresses,
-    sentinels: false,
-    name: undefined,
-    db: 0,
+    ...bareTarget(addresses),
     logins: {
       url: undefined,
       server: password === '' ? undefined : { user: '', password },

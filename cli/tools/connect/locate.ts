@@ -1,11 +1,11 @@
 /** Finds the processes behind a target: the sentinels that answer, and the primary that they name. */
-import { localClusterNodes, localSentinelPorts } from '../../appliance/directory.ts'
+import type { LocalAppliance } from '../../appliance/local.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SENTINEL_PORT, SERVER_PORT } from './address.ts'
 import { addressIn, type Fields, hasFlag, isSentinel, parseInfo, parsePairs, parseRows } from './fields.ts'
 import { Declined, Session } from './session.ts'
-import type { Target } from './target.ts'
+import { isGuess, type Target } from './target.ts'
 
 const LOOPBACK = '127.0.0.1'
 const FOR_CLUSTERS = 'see "holdfast cluster --help"'
@@ -41,10 +41,7 @@ async function askSentinel(session: Session): Promise<Watcher> {
 
 /** Asks all sentinels of the target at once; at least one has answered. */
 export async function findSentinels(target: Target): Promise<{ found: Watcher[]; missing: Address[] }> {
-  const addresses =
-    target.addresses.length > 0
-      ? target.addresses
-      : localSentinelPorts().map(port => ({ host: LOOPBACK, port }))
+  const addresses = target.addresses.length > 0 ? target.addresses : localSentinels(target)
   const answers = await Promise.all(
     addresses.map(address => attempt(Session.with(address, 'sentinel', target, askSentinel))),
   )
@@ -56,10 +53,17 @@ export async function findSentinels(target: Target): Promise<{ found: Watcher[];
   const telling = failures.find(({ message }) => !message.startsWith('Cannot connect'))
   if (telling !== undefined || addresses.length === 1) throw telling ?? failures[0]
   if (target.addresses.length > 0) throw new Mistake(failures.map(({ message }) => message).join(' '))
-  if (localClusterNodes().length > 0) {
+  if (!isGuess(target)) throw failures[0]
+  const ways = 'name one, or an appliance with --data, or run "holdfast up"'
+  throw new Mistake(`No sentinel answers at ${addressText(addresses[0]!)}; ${ways}.`)
+}
+
+function localSentinels({ appliance }: Target): Address[] {
+  if (appliance === undefined) return [0, 1, 2].map(at => ({ host: LOOPBACK, port: SENTINEL_PORT + at }))
+  if (appliance.isCluster)
     throw new Mistake(`The appliance here is a cluster, which has no sentinels; ${FOR_CLUSTERS}.`)
-  }
-  throw new Mistake(`No sentinel answers at ${addressText(addresses[0]!)}; name one, or run "holdfast up".`)
+  appliance.expectRunning()
+  return appliance.entries
 }
 
 /** The names of the primaries that the target means: the one that it names, or all. */
@@ -91,14 +95,16 @@ async function askForPrimary(target: Target): Promise<Located> {
 
 /**
  * The server that the target means. A sentinel stands for its primary, unless `direct`. Without an address it
- * is the primary of an appliance on this machine, or a node of its cluster, or else the usual port.
+ * is a primary of the appliance; without that, the primary that sentinels on the usual ports name on this
+ * machine, or else the usual port.
  */
 export async function locate(target: Target, direct = false): Promise<Located> {
   const [first, ...others] = target.addresses
   if (target.sentinels || others.length > 0) return askForPrimary(target)
   if (first === undefined) {
-    const node = await localMember(target)
-    if (node !== undefined) return { address: node, through: null }
+    if (target.appliance?.isCluster)
+      return { address: await localMember(target.appliance, target), through: null }
+    if (target.appliance !== undefined) return askForPrimary(target)
     const local = await attempt(askForPrimary(target))
     const isLocal = !(local instanceof Mistake) && addressText(local.address).startsWith(`${LOOPBACK}:`)
     return isLocal ? local : { address: { host: LOOPBACK, port: SERVER_PORT }, through: null }
@@ -109,16 +115,20 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   return { address: addressIn(row), through: { sentinel, name } }
 }
 
-/** A node of the cluster on this machine. Some may be down, or removed from it. */
-async function localMember(target: Target): Promise<Address | undefined> {
-  const nodes = localClusterNodes()
-  for (const node of nodes) {
-    const info = await attempt(
-      Session.with(node, 'server', target, session => session.ask('CLUSTER', 'INFO')),
-    )
-    if (!(info instanceof Mistake) && Number(parseInfo(String(info)).cluster_slots_assigned) > 0) return node
+/** A primary of the appliance's cluster, if there is one. Some nodes may be down, or removed from it. */
+async function localMember(appliance: LocalAppliance, target: Target): Promise<Address> {
+  appliance.expectRunning()
+  const rank = async (session: Session) => {
+    const isMember = Number(parseInfo(await session.textOf('CLUSTER', 'INFO')).cluster_slots_assigned) > 0
+    return isMember ? 1 + Number(parseInfo(await session.textOf('INFO', 'replication')).role === 'master') : 0
   }
-  return nodes[0]
+  let member: Address | undefined
+  for (const node of appliance.running) {
+    const found = await attempt(Session.with(node, 'server', target, rank))
+    if (found === 2) return node
+    if (found === 1) member ??= node
+  }
+  return member ?? appliance.running[0] ?? appliance.entries[0]!
 }
 
 /** A user who may only replicate cannot run INFO, and is on a server. */

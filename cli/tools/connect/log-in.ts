@@ -5,6 +5,7 @@
 import { Mistake } from '../../mistake.ts'
 import { sentence } from '../failure.ts'
 import type { Address, Login } from './address.ts'
+import { parseInfo } from './fields.ts'
 import type { Target } from './target.ts'
 
 /** What the process at an address is expected to be. */
@@ -14,17 +15,28 @@ interface Peer {
   readonly where: string
   /** The text of the error reply to a request, or null if it has another reply. */
   errorOf(...words: string[]): Promise<string | null>
+  /** The text of any reply to a request. */
+  textOf(...words: string[]): Promise<string>
 }
 
 /** Thrown when the process needs a password and none was given. */
 export class NoPassword extends Mistake {}
 
+/** Also makes sure that a node of the target's appliance is that node. */
 export async function logIn(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
+  await offerLogins(peer, address, kind, target)
+  if (target.appliance?.nodeAt(address) === undefined) return
+  target.appliance.expectNode(address, parseInfo(await peer.textOf('INFO', 'server')).process_id)
+}
+
+async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
   const { url, server, sentinel } = target.logins
   const given = (...logins: (Login | undefined)[]) => logins.filter(login => login !== undefined)
   const byKind = given(kind === 'sentinel' ? sentinel : server)
   const isNamed = url !== undefined && target.addresses.includes(address)
   const own = isNamed && !(kind === 'sentinel' && sentinel !== undefined) ? [url] : byKind
+  const kept = own.length === 0 ? target.loginAt?.(address) : undefined
+  if (kept !== undefined && (await authenticate(peer, kept)) === null) return
   let denied: string | null = null
   for (const login of own) denied = await authenticate(peer, login)
   if (own.length > 0 && denied === null) return

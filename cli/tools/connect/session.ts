@@ -131,6 +131,11 @@ export class Session {
     return reply instanceof Declined ? reply.text : null
   }
 
+  async textOf(...words: string[]): Promise<string> {
+    const reply = await this.request(words)
+    return reply instanceof Declined ? reply.text : String(reply)
+  }
+
   async info(...sections: string[]): Promise<Fields> {
     return parseInfo(String(await this.ask('INFO', ...sections)))
   }

@@ -24,7 +24,8 @@ export function deadline(ms: number, late: () => void): () => void {
 }
 
 /** A unix socket never has TLS. The caller listens for errors of the socket that it gets. */
-export function openSocket(address: Address, { tls, timeoutMs }: Target): Promise<Socket> {
+export async function openSocket(address: Address, { tls, timeoutMs, appliance }: Target): Promise<Socket> {
+  appliance?.expectNode(address)
   const where = addressText(address)
   const secure = tls !== null && 'host' in address
   const sni = secure && isIP(address.host) === 0 ? { servername: address.host } : {}

@@ -3,11 +3,15 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls'
 import { failureOf } from '../../../shared/io/dial.ts'
+import { LocalAppliance } from '../../appliance/local.ts'
+import { USUAL } from '../../appliance/wording.ts'
+import { aimHintsAt } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { orCannot } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import {
   type Address,
+  addressText,
   type Login,
   type Named,
   parseNamed,
@@ -19,6 +23,8 @@ import {
 export interface Target {
   /** Empty if the user named none. */
   readonly addresses: readonly Address[]
+  /** The appliance that the user means: by `--data`, or by naming nothing in its parent directory. */
+  readonly appliance?: LocalAppliance | undefined
   /** The user said that they are sentinels. */
   readonly sentinels: boolean
   /** The primary's name among the sentinels. */
@@ -26,6 +32,8 @@ export interface Target {
   readonly db: number
   /** For the processes that a URL names, for servers, and for sentinels. */
   readonly logins: Readonly<Record<'url' | 'server' | 'sentinel', Login | undefined>>
+  /** The login for a process for which the user has given none. */
+  readonly loginAt?: (address: Address) => Login | undefined
   readonly tls: ConnectionOptions | null
   /** The deadline for connecting, and for the answer to a question. */
   readonly timeoutMs: number
@@ -36,7 +44,41 @@ export interface Target {
 const TIMEOUT_S = 5
 const PATIENCE_S = 60
 
-/** @param expects what an address without a port is taken for */
+/** Without logins or TLS, whatever the environment says. */
+export function bareTarget(addresses: readonly Address[]): Target {
+  return {
+    addresses,
+    sentinels: false,
+    name: undefined,
+    db: 0,
+    logins: { url: undefined, server: undefined, sentinel: undefined },
+    tls: null,
+    timeoutMs: TIMEOUT_S * 1000,
+    patienceMs: PATIENCE_S * 1000,
+  }
+}
+
+/** The user has named no target and has no appliance here, so only the usual ports are left to try. */
+export function isGuess({ addresses, appliance }: Target): boolean {
+  return addresses.length === 0 && appliance === undefined
+}
+
+/** Like `readTarget`, for a tool that changes something. */
+export function readCertainTarget(...given: Parameters<typeof readTarget>): Target {
+  const target = readTarget(...given)
+  if (!isGuess(target)) return target
+  throw noTarget(given[2] === 'sentinel' ? SENTINEL_PORT : SERVER_PORT)
+}
+
+function noTarget(usualPort: number): Mistake {
+  const ways = `name one (as with -p ${usualPort}), or the directory of an appliance with --data`
+  return new Mistake(`Nothing was changed, because there is no target and no appliance in ./data; ${ways}.`)
+}
+
+/**
+ * Hints name this target from now on.
+ * @param expects what an address without a port is taken for
+ */
 export function readTarget(
   argument: string | undefined,
   flags: TargetFlags,
@@ -51,8 +93,10 @@ export function readTarget(
   const password = flags.password ?? flags.pass ?? (env.HOLDFAST_PASSWORD || env.REDISCLI_AUTH)
   const user = flags.user ?? env.HOLDFAST_USER
   const inUrl = named.login
-  return {
+  const appliance = findAppliance(named, flags)
+  const target: Target = {
     addresses: named.addresses,
+    appliance,
     sentinels: wantsSentinels || named.sentinels === true,
     name: flags.name ?? named.name ?? name,
     db: Number(db),
@@ -64,10 +108,39 @@ export function readTarget(
         flags.sentinelPassword ?? env.HOLDFAST_SENTINEL_PASSWORD,
       ),
     },
+    loginAt: address => appliance?.loginAt(address),
     tls: readTls(flags, named.tls === true),
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
   }
+  aimHints(target, flags)
+  return target
+}
+
+function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalAppliance | undefined {
+  if (data === undefined) return addresses.length === 0 ? LocalAppliance.in(USUAL.data) : undefined
+  const appliance = LocalAppliance.in(data)
+  if (appliance === undefined) throw new Mistake(`${data} is not the directory of an appliance.`)
+  const stranger = addresses.find(address => appliance.nodeAt(address) === undefined)
+  if (stranger === undefined) return appliance
+  throw new Mistake(`${addressText(stranger)} is no node of the appliance in ${data}; leave out one of them.`)
+}
+
+function aimHints({ addresses, appliance, name, logins, tls }: Target, flags: TargetFlags): void {
+  const { cacert, cert, key, sni, sentinelUser, insecure } = flags
+  const user = logins.url?.user || flags.user
+  const valued = Object.entries({ user, 'sentinel-user': sentinelUser, cacert, cert, key, sni })
+  const list = (some: readonly Address[] = []) => some.map(addressText).join() || undefined
+  aimHintsAt({
+    addresses: list(addresses),
+    node: list(addresses) ?? list(appliance?.isCluster ? appliance.running.slice(0, 1) : []),
+    name,
+    data: appliance?.data,
+    flags: [
+      ...(tls === null ? [] : [insecure ? '--insecure' : '--tls']),
+      ...valued.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
+    ],
+  })
 }
 
 function login(user = '', password = ''): Login | undefined {
@@ -86,10 +159,21 @@ function readNamed(argument: string | undefined, flags: TargetFlags, defaultPort
   if ((host ?? port) !== undefined) {
     if (host !== undefined && !/^[\w.:%-]+$/.test(host))
       throw new Mistake('--host takes a name or an address.')
+    if (port === undefined) refuseUsualPort(host!, defaultPort, flags)
     return { addresses: [{ host: host ?? '127.0.0.1', port: parsePort(port ?? String(defaultPort)) }] }
   }
-  const text = argument ?? url ?? sentinel?.join(',') ?? (process.env.HOLDFAST_URL || undefined)
+  const inEnvironment = flags.data === undefined ? process.env.HOLDFAST_URL || undefined : undefined
+  const text = argument ?? url ?? sentinel?.join(',') ?? inEnvironment
+  if (text !== undefined && ways.length > 0) refuseUsualPort(text, defaultPort, flags)
   return text === undefined ? { addresses: [] } : parseNamed(text, defaultPort)
+}
+
+/** Whoever names this machine without a port may mean the appliance here, and would get another server. */
+function refuseUsualPort(host: string, port: number, { data = USUAL.data }: TargetFlags): void {
+  if (!/^(localhost|127\.0\.0\.1|::1)$/.test(host)) return
+  const appliance = LocalAppliance.in(data)
+  if (appliance === undefined || appliance.nodeAt({ host: '127.0.0.1', port }) !== undefined) return
+  throw new Mistake(`The appliance in ${data} is not on port ${port}; name a port, or leave out the host.`)
 }
 
 /**

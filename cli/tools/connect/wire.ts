@@ -98,6 +98,10 @@ export class Wire {
     return reply.kind === 'error' ? reply.bytes.toString() : null
   }
 
+  async textOf(...words: string[]): Promise<string> {
+    return textOf(await this.ask(...words))
+  }
+
   /** The next reply, in RESP2 or RESP3; attributes are skipped. */
   async reply(depth = 0): Promise<Reply> {
     if (this.unread.length === 0) this.unread = await this.receive()

@@ -13,7 +13,7 @@ import { slotsText } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
-import { readTarget, type Target } from '../connect/target.ts'
+import { readCertainTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { openInput } from '../input-file.ts'
@@ -53,8 +53,8 @@ export async function restore(
   argument: string | undefined,
   flags: RestoreFlags,
 ): Promise<number> {
-  if (path.includes('://')) throw new Mistake('The file comes first: holdfast restore <file> [target].')
-  const target = readTarget(argument, flags, 'server')
+  if (path.includes('://')) throw new Mistake('The file comes first: "holdfast restore <file> [target]".')
+  const target = readCertainTarget(argument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
   using file = await openInput(path)
   const { address, through } = await locate(target)

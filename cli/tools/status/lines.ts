@@ -1,5 +1,6 @@
 /** The parts of the text of `status` that deployments with sentinels and clusters have in common. */
 import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+import { spelled } from '../../hints.ts'
 import { count, size } from '../output.ts'
 import type { Problem } from './problem.ts'
 import type { ReplicaRow, ServerRow } from './report.ts'
@@ -9,7 +10,7 @@ export function headline(name: string, problems: readonly Problem[]): string {
 }
 
 export function describeProblems(problems: readonly Problem[]): string[] {
-  return problems.map(({ severity, message }) => `${severity}: ${message}`)
+  return problems.map(({ severity, message }) => `${severity}: ${spelled(message)}`)
 }
 
 export function serverCells(role: string, { address, state, version, keys }: ServerRow): string[] {

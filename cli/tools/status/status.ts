@@ -1,10 +1,10 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { localClusterNodes } from '../../appliance/directory.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
 import { type ClusterReport, clusterReport, describeCluster } from '../../cluster/report.ts'
 import type { ClusterView } from '../../cluster/view.ts'
+import { spelled } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { NotASentinel } from '../connect/locate.ts'
 import { readTarget } from '../connect/target.ts'
@@ -40,11 +40,15 @@ const CLEAR_SCREEN = '\x1b[H\x1b[2J'
 
 export async function status(argument: string | undefined, flags: StatusFlags): Promise<number> {
   const target = readTarget(argument, flags, 'sentinel')
-  const local = target.addresses.length === 0 ? localClusterNodes() : []
+  const local = target.appliance?.isCluster ? target.appliance.entries : []
   const cluster = new LiveCluster({ ...target, addresses: [...target.addresses, ...local] })
   let isCluster = local.length > 0
+  const read = async () => {
+    target.appliance?.expectRunning()
+    return cluster.read()
+  }
   return show(flags, async () => {
-    if (isCluster) return judgeCluster(await attempt(cluster.read()), flags)
+    if (isCluster) return judgeCluster(await attempt(read()), flags)
     const surveys = await attempt(surveyAll(target))
     if (!(surveys instanceof NotASentinel)) return judge(surveys, flags)
     const view = await attempt(cluster.read())
@@ -64,7 +68,7 @@ export function clusterStatus(argument: string, flags: StatusFlags): Promise<num
 async function show(flags: StatusFlags, look: () => Promise<Status>): Promise<number> {
   if (flags.watch) return watch(flags, look)
   const found = await look()
-  if (flags.json) printJson(found)
+  if (flags.json) printJson(withHints(found))
   if (found.error !== null) throw new Mistake(found.error)
   if (!flags.json) print(...linesOf(found))
   return found.ok ? exitCodes.ok : exitCodes.problems
@@ -74,7 +78,7 @@ async function show(flags: StatusFlags, look: () => Promise<Status>): Promise<nu
 async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<never> {
   for (;;) {
     const found = await look()
-    if (flags.json) printJson(found, 0)
+    if (flags.json) printJson(withHints(found), 0)
     else {
       if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
       print(found.time, ...linesOf(found), '')
@@ -104,9 +108,24 @@ function judge(surveys: Survey[] | Mistake, limits: LagLimits): Status {
   return { ok: deployments.every(({ problems }) => problems.length === 0), time, error: null, deployments }
 }
 
+/** For JSON; the text gets its hints where it is printed. */
+function withHints(found: Status): Status {
+  const spell = <T extends { readonly problems: readonly Problem[] }>(report: T): T => ({
+    ...report,
+    problems: report.problems.map(problem => ({ ...problem, message: spelled(problem.message) })),
+  })
+  const { error, deployments, cluster } = found
+  return {
+    ...found,
+    error: error && spelled(error),
+    deployments: deployments.map(spell),
+    ...(cluster && { cluster: spell(cluster) }),
+  }
+}
+
 function linesOf({ error, deployments, cluster }: Status): string[] {
   if (cluster !== undefined) return describeCluster(cluster)
-  return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [error]
+  return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [spelled(error)]
 }
 
 function describe({ name, primary, replicas, sentinels, quorum, quorumWrites, problems }: Judged): string[] {

@@ -1,7 +1,7 @@
 /* Runs `holdfast` as a user does, and starts the deployments that its tools are tried on. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, vi } from 'vitest'
@@ -15,6 +15,11 @@ import { type ServerProcess, startSentinel, startServer } from '../../support/se
 /** The working directory of the tools. */
 export const directory = mkdtempSync(join(tmpdir(), 'holdfast-tools-'))
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
+
+/** As after a global installation, so hints say `holdfast`. */
+const bin = join(directory, '.bin')
+mkdirSync(bin)
+symlinkSync(program('cli'), join(bin, 'holdfast'))
 
 const PATIENCE = { timeout: 60_000 }
 
@@ -35,7 +40,7 @@ export function launch(args: readonly (string | number)[], options: Options = {}
   const [file, ...rest] = terminal ? onTerminal : words
   const child = spawn(file, rest, {
     cwd: directory,
-    env: { PATH: process.env.PATH, HOLDFAST_TIMEOUT: '60', ...env },
+    env: { PATH: `${bin}:${process.env.PATH}`, HOLDFAST_TIMEOUT: '60', ...env },
     timeout: timeoutMs,
   })
   const said = { out: '', err: '' }

@@ -76,8 +76,8 @@ test.concurrent(
     const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], { cwd, env })
     onTestFinished(up.end)
     await up.says(/elsewhere, stops everything/)
-    expect(up.said.stdout).toContain(`holdfast down --data ${join(cwd, 'data')} elsewhere`)
-    expect(up.said.stdout).toContain(`holdfast status 127.0.0.1:${sentinelPort}`)
+    expect(up.said.stdout).toContain(`npx holdfast down --data ${join(cwd, 'data')} elsewhere`)
+    expect(up.said.stdout).toContain(`npx holdfast status --data ${join(cwd, 'data')}`)
     await eventually(async () => expect(await here(holdfast, 'status')).toContain(`127.0.0.1:${port} `))
     expect(await outputOf(holdfast, ['down'], { cwd: top })).toBe(
       `No appliance is running in ${join(top, 'data')}; name another directory with --data.`,

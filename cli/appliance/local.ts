@@ -1,0 +1,82 @@
+/*
+ * The appliance in a data directory, as the target of a tool. Its ports alone prove nothing: while a node is
+ * down, anybody may listen there. A node is the process in its pid file.
+ */
+import { join } from 'node:path'
+import { Mistake } from '../mistake.ts'
+import { type Address, addressText, type Login } from '../tools/connect/address.ts'
+import { accessOf } from './access.ts'
+import { holdsAppliance, keptPorts, keptShards, nodePid, resolveDirectory } from './directory.ts'
+import { host, layout, type Node } from './layout.ts'
+import { holdfastWords, USUAL } from './wording.ts'
+
+export class LocalAppliance {
+  /** As the user has named it. */
+  readonly data: string
+  readonly isCluster: boolean
+  private readonly nodes: readonly Node[]
+
+  private constructor(data: string, directory: string) {
+    const shards = keptShards(directory) ?? 0
+    const { port, sentinelPort = shards > 0 ? 0 : undefined } = keptPorts(directory)
+    if (port === undefined || sentinelPort === undefined) {
+      throw new Mistake(`The ports of the appliance in ${data} cannot be read there; name a target.`)
+    }
+    this.data = data
+    this.isCluster = shards > 0
+    this.nodes = layout({ ...USUAL, port, sentinelPort, shards }, directory).nodes
+  }
+
+  /** Undefined if `holdfast up` has not run there: a directory of that name may be anybody's. */
+  static in(data: string): LocalAppliance | undefined {
+    const directory = resolveDirectory(data, holdfastWords)
+    return holdsAppliance(directory) ? new LocalAppliance(data, directory) : undefined
+  }
+
+  /** Where a tool begins: the sentinels, or the nodes of a cluster. */
+  get entries(): { host: string; port: number }[] {
+    const nodes = this.nodes.filter(({ kind }) => this.isCluster || kind === 'sentinel')
+    return nodes.map(({ port }) => ({ host, port }))
+  }
+
+  /** Those of `entries` that run. */
+  get running(): Address[] {
+    return this.entries.filter(address => nodePid(this.nodeAt(address)!) !== undefined)
+  }
+
+  /** @throws Mistake if no node runs */
+  expectRunning(): void {
+    if (this.nodes.some(nodePid)) return
+    throw new Mistake(`The appliance in ${this.data} is not running; run "holdfast up", or name a target.`)
+  }
+
+  nodeAt(address: Address): Node | undefined {
+    return this.nodes.find(({ port }) =>
+      [`${host}:${port}`, `localhost:${port}`].includes(addressText(address)),
+    )
+  }
+
+  /** The login of the user `default`, for a node that runs. */
+  loginAt(address: Address): Login | undefined {
+    const node = this.nodeAt(address)
+    if (node === undefined || nodePid(node) === undefined) return undefined
+    const all = accessOf(this.nodes)
+    const password = all.find(access => access.node === node)!.password(all)
+    return password === undefined ? undefined : { user: '', password }
+  }
+
+  /**
+   * @param pid `process_id` of what has answered at the address, if it is known
+   * @throws Mistake if the address is that of a node, and the node is not there
+   */
+  expectNode(address: Address, pid?: string): void {
+    const node = this.nodeAt(address)
+    if (node === undefined) return
+    const own = nodePid(node)
+    const where = addressText(address)
+    const name = join(this.data, node.name)
+    if (own === undefined) throw new Mistake(`Cannot connect to ${where}: ${name} is not running.`)
+    if (pid !== undefined && Number(pid) !== own)
+      throw new Mistake(`Another server than ${name} is at ${where}.`)
+  }
+}

@@ -1,0 +1,102 @@
+/*
+ * What `holdfast up` makes of the passwords that the user gives. A new appliance gets them. An existing one
+ * keeps its own unless the user says otherwise: the environment may be meant for other servers.
+ */
+import { Mistake } from '../mistake.ts'
+import type { Login } from '../tools/connect/address.ts'
+import type { TargetFlags } from '../tools/flags.ts'
+import { accessOf } from './access.ts'
+import type { Node } from './layout.ts'
+import { completePasswords, hidePasswords, inheritAccess, setPasswords } from './passwords.ts'
+import { commandFor, type Settings, type Words } from './wording.ts'
+
+export interface LoginFlags
+  extends Pick<TargetFlags, 'user' | 'password' | 'sentinelUser' | 'sentinelPassword'> {
+  readonly setPassword?: boolean
+}
+
+const KINDS = ['server', 'sentinel'] as const
+const VARIABLES = { server: 'HOLDFAST', sentinel: 'HOLDFAST_SENTINEL' } as const
+
+function loginFor(kind: Node['kind'], flags: LoginFlags): Login & { readonly isFlag: boolean } {
+  const [user, password] =
+    kind === 'server' ? [flags.user, flags.password] : [flags.sentinelUser, flags.sentinelPassword]
+  const name = user ?? process.env[`${VARIABLES[kind]}_USER`] ?? ''
+  return {
+    user: name === 'default' ? '' : name,
+    password: password ?? process.env[`${VARIABLES[kind]}_PASSWORD`] ?? '',
+    isFlag: password !== undefined,
+  }
+}
+
+/**
+ * The logins to try, by the kind of node.
+ * @throws Mistake if the flags do not go together
+ */
+export function givenLogins(flags: LoginFlags): Record<Node['kind'], Login[]> {
+  const [server, sentinel] = [loginFor('server', flags), loginFor('sentinel', flags)]
+  if ([server, sentinel].some(({ isFlag, password }) => isFlag && password === '')) {
+    throw new Mistake('The password is empty.')
+  }
+  if (flags.setPassword && (server.password === '' || server.user !== '' || sentinel.user !== '')) {
+    throw new Mistake('To set a password, give it with HOLDFAST_PASSWORD or --password, and name no user.')
+  }
+  const usable = (...logins: Login[]) => logins.filter(({ password }) => password !== '')
+  const ofRedis = { user: server.user, password: process.env.REDISCLI_AUTH ?? '' }
+  return { server: usable(server, ofRedis), sentinel: usable(sentinel, server, ofRedis) }
+}
+
+/**
+ * Brings the files up to date, and says what it has changed or left.
+ * @param fresh the nodes whose files have just been written
+ */
+export function applyPasswords(
+  nodes: readonly Node[],
+  fresh: readonly Node[],
+  flags: LoginFlags,
+  words: Words,
+): void {
+  inheritAccess(fresh, nodes)
+  const [server = '', sentinel = ''] = KINDS.map(kind => loginFor(kind, flags)).map(({ user, password }) =>
+    user === '' ? password : '',
+  )
+  const isNew = fresh.length === nodes.length
+  const isAsked = flags.password !== undefined && accessOf(nodes).every(({ isOpen }) => isOpen)
+  if (server !== '' && (isNew || isAsked || flags.setPassword)) {
+    setPasswords(nodes, { server, sentinel: sentinel || server })
+  }
+  const completed = completePasswords(nodes).map(({ name }) => name)
+  if (completed.length > 0) console.log(`Added the password that was missing in ${completed.join(', ')}.`)
+  hidePasswords(nodes)
+  for (const kind of KINDS) checkGiven(kind, nodes, flags, words.setPassword)
+}
+
+/** Nobody should take a password for set that is not. */
+function checkGiven(kind: Node['kind'], nodes: readonly Node[], flags: LoginFlags, toSet: string): void {
+  const { user, password, isFlag } = loginFor(kind, flags)
+  const all = accessOf(nodes)
+  const access = all.find(({ node }) => node.kind === kind)
+  if (password === '' || access === undefined) return
+  const kept = access.password(all)
+  if (user !== '' ? !access.isOpen : !access.isOpen && (kept ?? password) === password) return
+  const what = `The ${kind}s have ${access.isOpen ? 'no' : 'another'} password`
+  const way = user === '' ? `add ${toSet} to set the one that you have given` : `${user} is only a login`
+  if (isFlag && user === '') throw new Mistake(`${what}, so nothing was started; ${way}.`)
+  console.log(`${what}, and that stays so; ${way}.`)
+}
+
+export function describePasswords(nodes: readonly Node[]): string[] {
+  const closed = accessOf(nodes).filter(({ isOpen }) => !isOpen)
+  const kinds = KINDS.filter(kind => closed.some(({ node }) => node.kind === kind))
+  return kinds.length === 0 ? [] : [`Clients need a password for the ${kinds.join('s and the ')}s.`]
+}
+
+export function explainLock({ kind, name }: Node, settings: Settings, words: Words): string {
+  const variable = VARIABLES[kind]
+  return [
+    `${name} demands a login, and none that was given or that its files hold may ask it for its state.`,
+    'Nothing was changed. Give that of an administrator:',
+    '',
+    `  ${variable}_USER=... ${variable}_PASSWORD=... ${commandFor(words, 'up', settings)}`,
+  ].join('\n')
+}

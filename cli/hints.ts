@@ -1,0 +1,91 @@
+/*
+ * Commands in messages. The source writes one as "holdfast status", in quotes. Where the message is printed,
+ * `spelled` makes it a command that this user can paste: with the program as it is reached from their shell,
+ * and with the target that they have named.
+ */
+import { realpathSync } from 'node:fs'
+import { delimiter, dirname, extname, join } from 'node:path'
+
+/** How the user has named a target, as words of a command line. No password is among them. */
+interface Aim {
+  /** The addresses, with commas; undefined for the appliance in a data directory, or for no target. */
+  readonly addresses?: string | undefined
+  /** A node, for the subcommands of `cluster`. */
+  readonly node?: string | undefined
+  /** The data directory, if an appliance is meant. */
+  readonly data?: string | undefined
+  /** The other flags that every subcommand with a target takes. */
+  readonly flags: readonly string[]
+  readonly name?: string | undefined
+}
+
+const HINT = /(?<=["`])holdfast ([a-z][^"`\n]*)(?=["`])/g
+const WITH_TARGET = ['status', 'failover', 'quorum-writes', 'backup', 'restore']
+/** The subcommands of `cluster` whose first argument is a node of the cluster. */
+const WITH_NODE = ['check', 'fix', 'rebalance', 'add-shard', 'add-replica', 'remove-shard', 'remove-node']
+const ADDRESS = /:\d+(,|$)/
+
+let aim: Aim = { flags: [] }
+let program: string | undefined
+
+export function aimHintsAt(target: Aim): void {
+  aim = target
+}
+
+export function shellWord(word: string): string {
+  return /^[\w./+:,@=-][\w./~+:,@=-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+}
+
+/** `text` with its quoted commands as this user types them. */
+export function spelled(text: string): string {
+  return text.replace(HINT, (_, rest: string) => [programWords(), ...aimed(rest.split(' '))].join(' '))
+}
+
+/** A command that has an address keeps it, and one with <placeholders> stays a pattern. */
+function aimed(words: string[]): string[] {
+  const [subcommand = '', operation = '', ...rest] = words
+  if (words.some(word => word === '--help' || word === '--data')) return words
+  const quoted = (...more: (string | undefined)[]) => more.filter(word => word !== undefined).map(shellWord)
+  // A command that names no address finds the usual directory by itself.
+  const isImplied = aim.data === 'data' && subcommand !== 'cluster' && !words.some(word => ADDRESS.test(word))
+  const data = aim.data === undefined || isImplied ? [] : quoted('--data', aim.data)
+  if (subcommand === 'up' || subcommand === 'down') return [...words, ...data]
+  const flags = [...data, ...quoted(...aim.flags)]
+  if (subcommand === 'cluster') {
+    const lacksNode = WITH_NODE.includes(operation) && !ADDRESS.test(rest[0] ?? '')
+    return [subcommand, operation, ...quoted(lacksNode ? aim.node : undefined), ...rest, ...flags]
+  }
+  if (!WITH_TARGET.includes(subcommand) || words.includes('[target]')) return words
+  const isNamed = words.some((word, at) => ADDRESS.test(word) && words[at - 1] !== '--to')
+  const name = aim.name === undefined ? [] : quoted('--name', aim.name)
+  return [...words, ...quoted(isNamed ? undefined : aim.addresses), ...name, ...flags]
+}
+
+/** `holdfast`, `npx holdfast`, or the program's path. */
+export function programWords(): string {
+  const main = join(import.meta.dirname, `main${extname(import.meta.filename)}`)
+  program ??= wayTo(main, process.env, process.cwd())
+  return program
+}
+
+/** How a shell with this environment, in this directory, runs the program in the file `main`. */
+export function wayTo(main: string, env: NodeJS.ProcessEnv, directory: string): string {
+  const file = realPath(main) ?? main
+  // Package managers and the Makefile add these to the PATH, but only for what they start.
+  const isLent = (path: string) => /node_modules\/\.bin\/?$/.test(path)
+  const paths = (env.PATH ?? '').split(delimiter).filter(path => !isLent(path))
+  if (paths.map(path => realPath(join(path, 'holdfast'))).find(Boolean) === file) return 'holdfast'
+  for (let project = directory; project !== dirname(project); project = dirname(project)) {
+    if (realPath(join(project, 'node_modules/holdfast/dist/cli/main.js')) === file) return 'npx holdfast'
+  }
+  return (extname(file) === '.ts' ? [process.execPath, file] : [file]).map(shellWord).join(' ')
+}
+
+/** Undefined if there is no such file, or it may not be looked at. */
+export function realPath(path: string): string | undefined {
+  try {
+    return realpathSync(path)
+  } catch {
+    return undefined
+  }
+}
