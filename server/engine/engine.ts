@@ -311,7 +311,7 @@ export class Engine<Parts extends object = object> {
       if ((client.state & blocked) !== 0) {
         this.timer.wait()
         // A client that blocks in a group has become one of its consumers.
-        if (ctx.dirty > 0) this.log(client, args)
+        if (ctx.dirty > 0) this.log(client, entry, args)
         return
       }
       if ((client.state & replying) !== 0) {
@@ -332,15 +332,16 @@ export class Engine<Parts extends object = object> {
       entry.failed++
       this.server.stats.error(reply.lastError)
     }
-    if (ctx.dirty > 0) this.log(client, args)
+    if (ctx.dirty > 0) this.log(client, entry, args)
   }
 
   /** Counts and logs what the command changed. */
-  private log(client: Client, args: Args): void {
+  private log(client: Client, entry: CommandEntry, args: Args): void {
     const { ctx, server } = this
     const { replicationLog, keyspace } = server
     server.dirty += ctx.dirty
     if (keyspace.arena.used >= this.gates.memoryMark && this.gates.closed !== -1) this.gates.refresh()
+    server.confirmation.commit.changed(client, entry, args)
     if (!replicationLog.active) return
     this.propagation.propagate(ctx, client, args)
     client.logged = replicationLog.end

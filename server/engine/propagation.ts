@@ -93,6 +93,7 @@ export class Propagation implements KeyLog {
 
   /** Logs that the server itself has deleted keys; `lazy` as for `deletion`. */
   deleted(db: number, keys: readonly Uint8Array[], lazy: boolean): void {
+    this.server.confirmation.commit.removed(this.server.clients.current, keys)
     if (this.server.replicationLog.active) this.emit(db, this.encoded.command(deletion(lazy)).words(keys))
   }
 
@@ -103,6 +104,7 @@ export class Propagation implements KeyLog {
 
   /** See `KeyLog`. */
   fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[]): void {
+    this.server.confirmation.commit.removed(this.server.clients.current, [key])
     if (this.server.replicationLog.active)
       this.emit(db, this.encoded.command('HDEL').bytes(key).words(fields))
   }

@@ -1,15 +1,27 @@
 /**
  * With quorum writes: the offset up to which the log is committed, and the replies that wait for it. A reply
- * that shows data leaves when everything logged before it is committed, and on a primary only while that has
- * its lease. So no reply shows a write that a failover could undo.
+ * that shows data leaves when the writes that it shows are committed, and on a primary only while that has its
+ * lease. So no reply shows a write that a failover could undo.
+ *
+ * What a reply waits for is fixed when its command runs, in `Client.awaited`. Replies are sent later, and the
+ * requests in between (CLIENT QUORUM OFF, RESET, CONFIG SET) must not release them.
  */
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
+import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Keeper } from '../../shared/ports/transport.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import { ChangedKeys } from './changed-keys.ts'
 import type { CommandLog } from './command-log.ts'
+
+/** Besides an offset, a reply may wait for nothing, or for the end of the log after its command. */
+export const NOTHING = -1
+export const EVERYTHING: number = Number.POSITIVE_INFINITY
+
+const UNFINISHED = clientState.blocked | clientState.replying
 
 /** What the replies depend on besides the offset; set by server/quorum. */
 export interface CommitRule {
-  /** Whether what is sent to that client now shows data, and so has to wait. */
+  /** Whether the data that this client is shown from now on has to be committed. */
   applies(client: Client): boolean
   /** Whether everything that the replies made so far show is logged: no command is running. */
   isLogged(): boolean
@@ -34,13 +46,14 @@ interface Piece {
   readonly keeper: Keeper
   readonly logged: number
   readonly since: number
-  /** Infinite until the command that made it has ended. */
+  /** `EVERYTHING` until the command that made it has ended. */
   offset: number
 }
 
 export class Commit {
   /** Null without quorum writes. */
   rule: CommitRule | null = null
+  changes: ChangedKeys | null = null
   /** Everything before this offset is on a majority; -1 while that is unknown. */
   offset = -1
   /** `offset` at the last `tick`. */
@@ -52,7 +65,8 @@ export class Commit {
   waitedMs = 0
   givenUp = 0
   private awaited = -1
-  private pieces: Piece[] = []
+  /** By their offsets, and those of one connection in their order. */
+  private readonly pieces: Piece[] = []
   private readonly log: CommandLog
 
   constructor(log: CommandLog) {
@@ -69,19 +83,57 @@ export class Commit {
     return this.pieces.length
   }
 
-  /** Whether what is sent to the client now has to wait. */
-  holds(client: Client): boolean {
-    const { rule } = this
-    if (rule === null || !rule.applies(client)) return false
-    return !rule.isLogged() || this.log.end > this.offset || !rule.mayReply()
+  /** Quorum writes are on. */
+  begin(rule: CommitRule): void {
+    this.rule = rule
+    this.changes ??= new ChangedKeys()
   }
 
-  keep(waiter: CommitWaiter, keeper: Keeper, logged: number): void {
+  /** The running command of that client has changed data. */
+  changed(client: Client, entry: CommandEntry, args: Args): void {
+    if (this.changes === null) return
+    this.changes.add(entry, args)
+    if (client.awaited !== NOTHING) client.awaited = EVERYTHING
+  }
+
+  /** The server itself has removed these keys or fields of them, maybe because that client has looked. */
+  removed(client: Client | null, keys: readonly Uint8Array[]): void {
+    if (this.changes === null) return
+    for (const key of keys) this.changes.addKey(key, 0, key.length)
+    if (client !== null && client.awaited !== NOTHING) client.awaited = EVERYTHING
+  }
+
+  /** The reply to the running request may show any write, although its command's flags do not say so. */
+  showsAll(client: Client): void {
+    if (this.rule?.applies(client)) client.awaited = EVERYTHING
+  }
+
+  /** The offset that what is sent to the client now has to wait for, `EVERYTHING`, or `NOTHING`. */
+  due(client: Client): number {
+    const { rule } = this
+    if (rule === null) return NOTHING
+    const awaited = client.hasMessages && rule.applies(client) ? EVERYTHING : client.awaited
+    const isLogged = rule.isLogged()
+    if (isLogged && !client.has(UNFINISHED)) {
+      client.awaited = NOTHING
+      client.hasMessages = false
+    }
+    if (awaited === NOTHING) return NOTHING
+    const offset = isLogged ? Math.min(awaited, this.log.end) : awaited
+    return offset > this.offset || !rule.mayReply() ? offset : NOTHING
+  }
+
+  keep(waiter: CommitWaiter, keeper: Keeper, logged: number, due: number): void {
+    const { pieces } = this
     const rule = this.rule!
-    const offset = rule.isLogged() ? this.log.end : Number.POSITIVE_INFINITY
+    let at = pieces.length
+    while (at > 0 && pieces[at - 1]!.offset > due && pieces[at - 1]!.waiter !== waiter) at--
+    const offset = at === 0 ? due : Math.max(due, pieces[at - 1]!.offset)
+    const piece = { waiter, keeper, logged, offset, since: rule.now() }
     waiter.uncommitted++
-    this.pieces.push({ waiter, keeper, logged, offset, since: rule.now() })
-    if (this.pieces.length === 1 || offset > this.log.end) rule.began()
+    if (at === pieces.length) pieces.push(piece)
+    else pieces.splice(at, 0, piece)
+    if (pieces.length === 1 || offset > this.log.end) rule.began()
   }
 
   advance(offset: number): void {
@@ -90,9 +142,10 @@ export class Commit {
     this.release()
   }
 
-  /** Between commands: the pieces of those that have ended get their offset. */
+  /** Between commands: the changes and pieces of those that have ended get their offset. */
   settle(): void {
     const { end } = this.log
+    this.changes?.seal(end)
     for (const piece of this.pieces) if (piece.offset > end) piece.offset = end
     this.release()
   }
@@ -140,6 +193,7 @@ export class Commit {
   /** The offsets known so far belong to another history. */
   forget(): void {
     this.giveUp()
+    this.changes?.forget()
     this.offset = -1
     this.recentOffset = -1
     this.awaited = -1
@@ -149,6 +203,7 @@ export class Commit {
   end(): void {
     const { rule } = this
     this.rule = null
+    this.changes = null
     if (rule !== null) this.pass(this.pieces.length, rule.now())
     this.forget()
     this.stalledMs = 0

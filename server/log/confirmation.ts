@@ -16,10 +16,11 @@
 
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
+import { MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Keeper, ReplyBarrier } from '../../shared/ports/transport.ts'
 import type { CommandLog } from './command-log.ts'
-import { Commit, type CommitWaiter } from './commit.ts'
+import { Commit, type CommitWaiter, NOTHING } from './commit.ts'
 
 /** The append only file, as far as confirmations depend on it. */
 export interface LogFile {
@@ -235,8 +236,8 @@ export class Confirmation {
 
 class ClientBarrier implements ReplyBarrier, CommitWaiter {
   uncommitted = 0
-  /** Whether `holds` has just found that the next piece needs a quorum; null if it was not asked. */
-  private needsCommit: boolean | null = null
+  /** What `holds` has just found that the next piece waits for (`Commit.due`); null if it was not asked. */
+  private due: number | null = null
   private readonly confirmation: Confirmation
   private readonly client: Client
 
@@ -248,17 +249,19 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
   holds(): boolean {
     const { client, confirmation } = this
     if (!confirmation.commit.isEnforced) return confirmation.holds(client.logged)
-    const holds = confirmation.commit.holds(client)
-    if (!holds && !confirmation.holds(client.logged)) return false
-    this.needsCommit = holds
+    const due = confirmation.commit.due(client)
+    // The answer to a heartbeat shows no data, and must not wait for the disk.
+    if (due === NOTHING && client.name === MEMBER_NAME && client.logged === 0) return false
+    if (due === NOTHING && !confirmation.holds(client.logged)) return false
+    this.due = due
     return true
   }
 
   keep(keeper: Keeper): void {
     const { client, confirmation } = this
-    const needsCommit = this.needsCommit ?? confirmation.commit.holds(client)
-    this.needsCommit = null
-    if (needsCommit || this.uncommitted > 0) confirmation.commit.keep(this, keeper, client.logged)
+    const due = this.due ?? confirmation.commit.due(client)
+    this.due = null
+    if (due !== NOTHING || this.uncommitted > 0) confirmation.commit.keep(this, keeper, client.logged, due)
     else confirmation.keep(keeper, client.logged)
   }
 

@@ -8,7 +8,7 @@ import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
-import type { CommitRule } from '../log/commit.ts'
+import { type Commit, type CommitRule, EVERYTHING, NOTHING } from '../log/commit.ts'
 import type { Parts } from './parts.ts'
 import { governs } from './sync-set.ts'
 
@@ -19,7 +19,6 @@ const OF_REPLICATION = clientState.master | clientState.replica
 const OF_LIBRARIES = ['function|list', 'function|dump']
 /** Their effect is in the record of the shard. */
 const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
-const UNFINISHED = clientState.blocked | clientState.replying
 
 interface Standing {
   /** Until when this primary has its lease, monotonic ms. */
@@ -41,10 +40,12 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   private leaselessMs = 0
   /** Whether it had one when the turn began. */
   private leased = false
+  private readonly commit: Commit
   private readonly parts: Parts
   private readonly standing: Standing
 
   constructor(parts: Parts, standing: Standing) {
+    this.commit = parts.server.confirmation.commit
     this.parts = parts
     this.standing = standing
   }
@@ -69,14 +70,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     return clients.current === null && busy === null
   }
 
-  private waitsForCommit({ quorumWrites }: Client): boolean {
-    return quorumWrites ?? this.byDefault
-  }
-
   applies(client: Client): boolean {
-    if (!client.showsData) return false
-    if (this.isLogged() && !client.has(UNFINISHED)) client.showsData = false
-    return this.waitsForCommit(client) && (client.name === '' || !isSentinel(client))
+    return (client.quorumWrites ?? this.byDefault) && (client.name === '' || !isSentinel(client))
   }
 
   turn(): void {
@@ -123,17 +118,54 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
       client.quorumWrites ??= true
       flags |= flagBit.write
     }
-    if (((flags & DATA) === 0 && !OF_LIBRARIES.includes(entry.name)) || client.has(OF_REPLICATION))
-      return null
-    const waits = this.waitsForCommit(client)
+    if (((flags & DATA) === 0 && !showsData(client, entry)) || client.has(OF_REPLICATION)) return null
+    const waits = this.applies(client)
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null
-    if (this.timedOut(waits)) {
+    const awaited = waits ? this.awaitedBy(client, entry, args, flags) : NOTHING
+    const mayWrite = (flags & CHANGES) !== 0 && !this.parts.replication.isReplica()
+    if (this.timedOut(waits && (mayWrite || awaited > this.commit.offset))) {
       this.refused++
       return { error: this.error() }
     }
     if (!this.leased) return 'postpone'
-    if (waits) client.showsData = true
+    if (awaited > client.awaited) client.awaited = awaited
     return null
   }
+
+  /** The offset up to which the log must be committed before the reply leaves, as far as is known by now. */
+  private awaitedBy(client: Client, entry: CommandEntry, args: Args, flags: number): number {
+    const { changes, offset } = this.commit
+    if (changes === null || isLoggedForSure(flags)) return EVERYTHING
+    changes.seal(this.parts.server.replicationLog.end)
+    if (entry.name !== 'exec' || client.queue === null)
+      return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
+    // A transaction that is aborted shows that a watched key has changed.
+    let shown = client.has(clientState.dirtyCas) ? changes.latest : 0
+    for (const queued of client.queue) {
+      if (isLoggedForSure(queued.entry.flags)) return EVERYTHING
+      shown = Math.max(shown, changes.shownBy(queued.entry, queued.args))
+    }
+    return shown
+  }
+
+  called(client: Client, entry: CommandEntry, args: Args): void {
+    const { changes } = this.commit
+    if (changes === null || client.awaited === NOTHING || client.awaited === EVERYTHING) return
+    if ((entry.flags & CHANGES) !== 0) client.awaited = EVERYTHING
+    else if ((entry.flags & READS) !== 0)
+      client.awaited = Math.max(client.awaited, changes.shownBy(entry, args))
+  }
+}
+
+/** A script that does not declare writes is judged by the commands that it calls. */
+function isLoggedForSure(flags: number): boolean {
+  return (
+    (flags & flagBit.write) !== 0 || (flags & (CHANGES | flagBit.no_mandatory_keys)) === flagBit.may_replicate
+  )
+}
+
+/** For a request whose flags do not say so. */
+function showsData(client: Client, { name }: CommandEntry): boolean {
+  return name === 'exec' ? client.watched !== null : OF_LIBRARIES.includes(name)
 }

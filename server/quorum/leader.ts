@@ -3,6 +3,7 @@
  * what the members confirm, and changes the sync set.
  */
 
+import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Tenure } from './durability.ts'
@@ -64,6 +65,8 @@ export class Leader {
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
   /** The offset after the entry that goes with the last record. */
   private recordedAt: number
+  /** The end of the log when a weaker mode was asked for; -1 if none is. */
+  private weakenedAt = -1
 
   /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
   constructor(parts: Parts, outdated: (epoch: number) => void) {
@@ -73,13 +76,20 @@ export class Leader {
     this.since = parts.now()
     // What earlier leaders left uncommitted is committed with this entry, and never by counting its copies:
     // a member with data of a later epoch could still be elected without it (Raft, section 5.4.2).
-    replicationLog.append(PING, 0, PING.length)
+    this.logEntry()
     this.tenure = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
     this.recordedAt = replicationLog.end
   }
 
   private get set(): SyncSet {
     return this.parts.file.state.set!
+  }
+
+  /** Logs an entry that changes no key, and that every read waits for. */
+  private logEntry(): void {
+    const { confirmation, replicationLog } = this.parts.server
+    replicationLog.append(PING, 0, PING.length)
+    confirmation.commit.changes?.addAll()
   }
 
   get hasLease(): boolean {
@@ -254,6 +264,7 @@ export class Leader {
     commit.advance(offset)
     for (const contact of this.contacts.values()) this.tellCommit(contact)
     this.parts.shard?.committed()
+    if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.parts.after(0, () => this.reconfigure())
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {
@@ -270,7 +281,7 @@ export class Leader {
     const { replication, server } = this.parts
     const { replicationLog } = server
     this.unsaved.push({ version: this.set.version + 1, offset: replicationLog.end })
-    replicationLog.append(PING, 0, PING.length)
+    this.logEntry()
     this.recordedAt = replicationLog.end
     this.parts.file.save({ set: { ...this.set, shard, version: this.set.version + 1 } })
     this.spread()
@@ -301,7 +312,7 @@ export class Leader {
       } else if (mode !== set.mode) this.change({ mode })
       return
     }
-    if (!this.hasLease || this.parts.shard?.isSettled === false) return
+    if (!this.hasLease || this.parts.shard?.isSettled === false || this.owesMode(mode)) return
     if (set.ending || mode === 'no') {
       if (!set.ending) this.change({ ending: true })
       else if (this.isSaved()) this.change({ mode: 'no' })
@@ -311,6 +322,21 @@ export class Leader {
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return
     this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
+  }
+
+  /** Whether writes still wait that were promised more than this mode, which is about to be ours. */
+  private owesMode(mode: QuorumMode): boolean {
+    const { confirmation, replicationLog, settings } = this.parts.server
+    const { commit } = confirmation
+    if (QUORUM_MODES.indexOf(mode) >= QUORUM_MODES.indexOf(this.set.mode) || this.set.ending) {
+      this.weakenedAt = -1
+      return false
+    }
+    if (this.weakenedAt < 0) this.weakenedAt = replicationLog.end
+    // After the timeout their connections are closed, and the weaker mode may be the way out.
+    if (commit.offset < this.weakenedAt && commit.stalledMs < settings.quorumTimeoutMillis) return true
+    this.weakenedAt = -1
+    return false
   }
 
   /** Whether a majority has saved that version. */

@@ -191,7 +191,7 @@ export class Quorum {
     confirmation.quorumSyncs = set?.mode === 'fsync'
     // The log of a primary that does not lead must not grow: others may have more under its epoch.
     pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
-    if (this.enforced) confirmation.commit.rule = admission
+    if (this.enforced) confirmation.commit.begin(admission)
     else confirmation.commit.end()
     parts.shard?.changed()
     admission.turn()

@@ -40,6 +40,7 @@ export class CommandCalls {
       job.wrote = false
       return apart
     }
+    if (refusal === null) this.gates.quorum?.called(job.client, entry!, args)
     reply.capture(captured, captured.buffer, protocol === 3)
     try {
       if (refusal === null) engine.call(job.client, entry!, args)

@@ -122,8 +122,10 @@ export class Client {
   logged: number
   /** Whether its replies wait for a quorum (CLIENT QUORUM); null: as the server's mode says. */
   quorumWrites: boolean | null
-  /** Whether what has not been sent yet shows data: the reply of such a command, or a message. */
-  showsData: boolean
+  /** With quorum writes: the log offset that its unsent replies wait for, or -1; see server/log/commit.ts. */
+  awaited: number
+  /** Whether something unsent came through `append`, and may show any data. */
+  hasMessages: boolean
 
   constructor(
     id: number,
@@ -167,7 +169,8 @@ export class Client {
     this.commandsRun = 0
     this.logged = 0
     this.quorumWrites = null
-    this.showsData = false
+    this.awaited = -1
+    this.hasMessages = false
   }
 
   has(bits: number): boolean {
@@ -217,7 +220,7 @@ export class Client {
     }
     this.out.set(bytes, this.outLength)
     this.outLength = needed
-    this.showsData = true
+    this.hasMessages = true
   }
 
   /** Passes the queued bytes to the transport. */

@@ -12,12 +12,15 @@ export class KeyFinder {
   readonly any: boolean
   /** The argument of the key, if every request has exactly one, always in the same place; else 0. */
   readonly only: number
+  /** Whether a request may read keys that none of its arguments names (SORT ... BY). */
+  readonly isIncomplete: boolean
   private readonly getKeys: GetKeys | null
   private readonly rules: readonly KeyRule[]
 
   constructor(specs: readonly KeySpec[] = [], getKeys: GetKeys | null = null) {
     const ofKeys = specs.filter(spec => !spec.flags.includes('not_key'))
     this.any = getKeys !== null || ofKeys.length > 0
+    this.isIncomplete = ofKeys.some(spec => spec.begin === 'unknown')
     this.getKeys = getKeys
     this.rules = ofKeys.flatMap(({ flags, begin, find }) => {
       return begin === 'unknown' || find === 'unknown' ? [] : [new KeyRule(keyBits(flags), begin, find)]

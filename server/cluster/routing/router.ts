@@ -95,7 +95,7 @@ export class Router {
       const { present, missing } = this.census(requests)
       if (!missing) return null
       // With quorum writes the reply waits, as a read does: the keys' deletion could be undone.
-      client.showsData = true
+      this.server.confirmation.commit.showsAll(client)
       return present ? clusterErrors.tryAgain : this.redirect('ASK', slot, target, client)
     }
     if (importing && (client.has(asked) || (flags & flagBit.asking) !== 0)) {

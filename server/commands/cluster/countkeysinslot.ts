@@ -17,6 +17,7 @@ export const countkeysinslot = command<ServerContext>({
     const { reply, server } = ctx
     if (server.topology === null) return clusterDisabled(ctx)
     const slot = args.int64(2)
+    server.confirmation.commit.showsAll(ctx.client)
     if (slot === null) reply.error(errors.notInteger)
     else if (slot < 0 || slot >= SLOT_COUNT) reply.error('ERR Invalid slot')
     else reply.integer(server.keyspace.keysInSlot(Number(slot)))

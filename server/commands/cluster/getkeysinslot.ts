@@ -22,6 +22,7 @@ export const getkeysinslot = command<ServerContext>({
     const count = args.int64(3)
     if (slot === null || count === null) return reply.error(errors.notInteger)
     if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
+    server.confirmation.commit.showsAll(ctx.client)
     const { slots, records } = server.keyspace
     const refs = slots.recordsOf(Number(slot), Number(count))
     reply.array(refs.length)

@@ -32,6 +32,8 @@ export interface QuorumCheck {
   turn(): void
   /** Null if the request may go on. */
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null
+  /** A script calls that command. */
+  called(client: Client, entry: CommandEntry, args: Args): void
   writesRefused(): string | null
 }
 

@@ -83,10 +83,10 @@ export class Waiting {
   /** Ends a wait with a reply that shows no data, and so does not wait for a quorum as other late ones do. */
   report(wait: Wait, error: string | null, status = 'OK'): void {
     const { client } = wait
-    const { showsData } = client
+    const { hasMessages } = client
     if (error === null) this.finish(wait, `+${status}\r\n`)
     else this.fail(wait, error)
-    client.showsData = showsData
+    client.hasMessages = hasMessages
   }
 
   private end(wait: Wait, reply: string, error: string | null): void {

@@ -105,6 +105,7 @@ export class SlotImport extends SlotClaim {
     const before = reply.errors
     engine.apply(this.applier, entry, args)
     if (reply.errors !== before) return `'${entry.name}' has failed: ${reply.lastError}`
+    engine.server.confirmation.commit.changes?.add(entry, args)
     engine.propagation.write(0, logged)
     return null
   }

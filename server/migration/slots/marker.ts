@@ -69,6 +69,7 @@ export function writeMarker({ server, propagation }: Engine, { slots, handover: 
   db.writeKey(key, 0, key.length)
   db.set(value, 0, value.length, -1)
   server.dirty++
+  server.confirmation.commit.changes?.addAll()
   propagation.write(0, Args.of('SET', key, value))
 }
 
@@ -78,6 +79,7 @@ export function removeMarker({ server, propagation }: Engine, slot: number): voi
   if (db.writeKey(key, 0, key.length) === 0) return
   db.remove()
   server.dirty++
+  server.confirmation.commit.changes?.addAll()
   propagation.deleted(0, [key], false)
 }
 

@@ -23,9 +23,9 @@ function repliesAtOnce(flag: number) {
     'check',
     real =>
       function (client, entry, args, flags) {
-        const before = client.showsData
+        const before = client.awaited
         const verdict = real.call(this, client, entry, args, flags)
-        if ((flags & flag) !== 0) client.showsData = before
+        if ((flags & flag) !== 0) client.awaited = before
         return verdict
       },
   )

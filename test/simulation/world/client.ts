@@ -31,6 +31,16 @@ export class VirtualClient {
     this.socket.send(bytes, 0, bytes.length)
   }
 
+  /** Sends a few requests so that they arrive in one read. */
+  sendAtOnce(lines: readonly string[]): void {
+    const { network } = this.world
+    const bytes = requests(lines)
+    network.splitsPackets = false
+    this.socket.send(bytes, 0, bytes.length)
+    this.world.run(2 * network.slowestMs)
+    network.splitsPackets = true
+  }
+
   /** Lets time pass until the reply has arrived; null if the connection is closed instead. */
   ask(line: string): string | null {
     this.send(line)

@@ -25,6 +25,8 @@ export class VirtualNetwork {
   /** The longest time that a packet takes, and how many of a thousand are lost. */
   slowestMs = 0.5
   lostPerMille = 0
+  /** Whether a read may get only a part of what has arrived. */
+  splitsPackets = true
   /** Clients that a partition treats like the host that they stand beside. */
   readonly beside = new Map<string, string>()
   /** Host names, with their addresses. */
@@ -266,9 +268,9 @@ class Socket implements Accepted, Keeper {
     if (peer.isClosed || peer.paused || peer.events === null) return
     if (peer.life.isPaused) return peer.life.now(this.transmit)
     if (this.underWay.length === 0) return peer.destroy()
-    const { random } = this.network
+    const { random, splitsPackets } = this.network
     const most = Math.min(this.underWay.length, WINDOW)
-    const n = random.below(4) === 0 ? 1 + random.below(most) : most
+    const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most
     READ_BUFFER.latin1Write(this.underWay, 0, n)
     this.underWay = this.underWay.slice(n)
     this.transmit()
