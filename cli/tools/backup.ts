@@ -23,6 +23,7 @@ import { withProgress } from './progress.ts'
 interface BackupFlags extends TargetFlags {
   readonly replica?: boolean
   readonly oneShard?: boolean
+  readonly uncommitted?: boolean
   readonly force?: boolean
   readonly quiet?: boolean
 }
@@ -54,7 +55,7 @@ export async function backup(
   if (located instanceof Mistake) throw located
   const fill = async ([write]: Write[]) => {
     const address = flags.replica ? await findReplica(located, target) : located.address
-    return download(address, target, flags.quiet === true, write!)
+    return download(address, target, flags, write!)
   }
   const saved = await (toStdout ? fill([writeOut]) : writeNewFiles([path], flags.force === true, fill))
   if (flags.quiet) return exitCodes.ok
@@ -81,7 +82,7 @@ async function backUpCluster(
     const lines = await writeNewFiles(paths, flags.force === true, async writes => {
       const saved: string[] = []
       for (const [at, { address }] of sources.entries()) {
-        const summary = await download(address, cluster.target, flags.quiet === true, writes[at]!)
+        const summary = await download(address, cluster.target, flags, writes[at]!)
         saved.push(`Saved ${paths[at]}: ${summary}.`)
       }
       await refuseMoved(cluster, sources)
@@ -113,11 +114,13 @@ async function replicasOf(server: Session): Promise<Address[]> {
 }
 
 /** Returns what was downloaded, in words. */
-async function download(address: Address, target: Target, quiet: boolean, write: Write): Promise<string> {
+async function download(address: Address, target: Target, flags: BackupFlags, write: Write): Promise<string> {
+  const quiet = flags.quiet === true
   const wire = await Wire.open(address, target)
   try {
     await logIn(wire, address, 'server', target)
     await announce(wire)
+    if (flags.uncommitted) await wire.ask('CLIENT', 'QUORUM', 'OFF')
     wire.patienceMs = target.patienceMs
     wire.send(['SYNC'])
     if (!quiet) warn(`Waiting for a snapshot of ${wire.where} ...`)

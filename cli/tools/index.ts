@@ -64,6 +64,7 @@ function addBackup(program: Command): void {
     .argument('[target]', 'a server, sentinels for their primary, or a node of a cluster')
     .option('--replica', 'take it from a replica')
     .option('--one-shard', 'of a cluster, save only the shard of the node that is named')
+    .option('--uncommitted', 'with quorum writes, include writes that no majority has confirmed')
     .option('-f, --force', 'overwrite the file if it exists')
     .option('-q, --quiet', 'print only errors')
     .action((file, target, flags) =>

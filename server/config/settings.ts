@@ -66,6 +66,7 @@ export class Settings {
   replBacklogTtlSeconds = 0
   quorumWrites: QuorumMode = 'no'
   quorumTimeoutMillis = 0
+  quorumLeaseMillis = 0
   // Persistence
   savePoints: readonly SavePoint[] = []
   stopWritesOnBgsaveError = false
@@ -158,6 +159,7 @@ export class Settings {
     this.replBacklogSizeBytes = store.number('repl-backlog-size')
     this.replBacklogTtlSeconds = store.number('repl-backlog-ttl')
     this.quorumWrites = store.text('quorum-writes') as QuorumMode
+    this.quorumLeaseMillis = store.number('quorum-lease')
     this.quorumTimeoutMillis = store.number('quorum-timeout')
   }
 

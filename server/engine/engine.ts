@@ -123,6 +123,7 @@ export class Engine<Parts extends object = object> {
     const held = client.parser.heldBytes()
     if (client.parser.exceeds(server.settings.clientQueryBufferLimitBytes)) this.closing.dropForInput(client)
     if (held !== heldBefore) server.buffers.weigh(client)
+    if (held > heldBefore) this.postponed.grown(client)
     if (server.settings.maxmemoryClientsBytes > 0) this.clientEviction.grown(client)
   }
 
@@ -269,7 +270,7 @@ export class Engine<Parts extends object = object> {
       // EXEC will refuse this transaction, so its commands need no memory.
       if (!client.has(DOOMED)) enqueue(client, entry, args)
       this.reply.status('QUEUED')
-    } else if (verdict === 'postpone') this.postponed.add(client, args)
+    } else if (typeof verdict === 'string') this.postponed.add(client, args, verdict === 'throttle')
     else this.refuse(client, entry, args, verdict.error)
   }
 

@@ -31,6 +31,8 @@ export interface CommitRule {
   now(): number
   /** The first reply has begun to wait. */
   began(): void
+  /** Asks for a turn; see `Commit.watch`. */
+  wake(): void
 }
 
 /** The replies of one connection. */
@@ -58,13 +60,18 @@ export class Commit {
   offset = -1
   /** `offset` at the last `tick`. */
   recentOffset = -1
-  /** For how long the commit offset has not reached an end of the log, ms. */
+  /** For how long something has been uncommitted and nothing has advanced, ms. */
   stalledMs = 0
+  /** The end of the log when the commit offset last had reached an earlier target. */
+  target = -1
+  /** The bytes that were committed between two calls of `tick`, lately. */
+  pace = 0
   /** Totals: pieces that have waited, for how long, and connections that were closed instead. */
   waits = 0
   waitedMs = 0
   givenUp = 0
-  private awaited = -1
+  private hasAdvanced = false
+  private isWatched = false
   /** By their offsets, and those of one connection in their order. */
   private readonly pieces: Piece[] = []
   private readonly log: CommandLog
@@ -137,9 +144,29 @@ export class Commit {
   }
 
   advance(offset: number): void {
-    this.offset = Math.max(this.offset, offset)
-    if (this.hasCaughtUp) this.stalledMs = 0
+    if (offset > this.offset) {
+      this.offset = offset
+      this.progressed()
+      if (this.isWatched) this.rule?.wake()
+      this.isWatched = false
+    }
     this.release()
+  }
+
+  /** Something has come closer to being committed. */
+  progressed(): void {
+    this.hasAdvanced = true
+    this.stalledMs = 0
+  }
+
+  /** Asks for a turn when the offset advances. */
+  watch(): void {
+    this.isWatched = true
+  }
+
+  /** Whether the data, as it was at that offset, has no write that could be undone. */
+  covers(offset: number): boolean {
+    return this.changes === null || Math.min(offset, this.changes.latest) <= this.offset
   }
 
   /** Between commands: the changes and pieces of those that have ended get their offset. */
@@ -168,17 +195,16 @@ export class Commit {
     }
   }
 
-  private get hasCaughtUp(): boolean {
-    return this.offset >= 0 && this.offset >= Math.min(this.awaited, this.log.end)
-  }
-
-  /** `elapsedMs` since the last call. */
-  tick(elapsedMs: number): void {
-    this.recentOffset = this.offset
-    if (this.hasCaughtUp) {
-      this.awaited = this.log.end
-      this.stalledMs = 0
-    } else this.stalledMs += elapsedMs
+  /** `elapsedMs` since the last call. Returns whether anything has advanced meanwhile. */
+  tick(elapsedMs: number): boolean {
+    const { hasAdvanced, offset, recentOffset } = this
+    const hasCaughtUp = offset >= 0 && offset >= Math.min(this.target, this.log.end)
+    this.pace = Math.max(recentOffset < 0 ? 0 : offset - recentOffset, this.pace >>> 1)
+    this.recentOffset = offset
+    this.hasAdvanced = false
+    if (hasCaughtUp || this.target < 0) this.target = this.log.end
+    this.stalledMs = hasCaughtUp || hasAdvanced ? 0 : this.stalledMs + elapsedMs
+    return hasAdvanced
   }
 
   /** Nobody knows whether these writes will be committed: closes their connections, and returns how many. */
@@ -196,7 +222,7 @@ export class Commit {
     this.changes?.forget()
     this.offset = -1
     this.recentOffset = -1
-    this.awaited = -1
+    this.target = -1
   }
 
   /** Quorum writes are switched off. */

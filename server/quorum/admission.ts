@@ -1,6 +1,7 @@
 /**
  * Which requests may run under quorum writes, and which replies wait. Without a lease requests wait, because
  * an election takes only a moment; after `quorum-timeout` they are refused, and nothing of them is applied.
+ * A writer that is faster than the majority waits until that has caught up.
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
@@ -20,6 +21,10 @@ const OF_LIBRARIES = ['function|list', 'function|dump']
 /** Their effect is in the record of the shard. */
 const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 
+/** So many bytes may always be uncommitted before writers wait, and before those do whose replies do not. */
+const AHEAD_BYTES = 1 << 20
+const UNAWAITED_AHEAD_BYTES = 32 << 20
+
 interface Standing {
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number
@@ -27,6 +32,8 @@ interface Standing {
   isJoining(): boolean
   /** What is wrong, for an error message. */
   trouble(): string
+  /** Tells the members the commit offset, if this is the leader and they lack it. */
+  tellCommit(): void
 }
 
 export class QuorumAdmission implements QuorumCheck, CommitRule {
@@ -65,6 +72,15 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     if (replication.isReplica()) replication.link.acknowledge()
   }
 
+  wake(): void {
+    this.parts.replication.wake()
+  }
+
+  /** Meanwhile the replicas can show only what they know to be committed. */
+  mayStall(): void {
+    this.standing.tellCommit()
+  }
+
   isLogged(): boolean {
     const { busy, clients } = this.parts.server
     return clients.current === null && busy === null
@@ -82,22 +98,31 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   /** `elapsedMs` since the last call; the time of a stall does not count, since nothing could be heard. */
   tick(elapsedMs: number): void {
-    const { confirmation, logger } = this.parts.server
-    if (!this.leased) this.leaselessMs += elapsedMs
-    confirmation.commit.tick(elapsedMs)
-    const closed = this.timedOut(true) ? confirmation.commit.giveUp() : 0
+    const { logger } = this.parts.server
+    const hasAdvanced = this.commit.tick(elapsedMs)
+    if (!this.leased && !hasAdvanced) this.leaselessMs += elapsedMs
+    const closed = this.timedOut(true) ? this.commit.giveUp() : 0
     if (closed > 0) logger.warning(`Quorum: closed ${closed} connections whose requests were not confirmed.`)
   }
 
   private timedOut(needsCommit: boolean): boolean {
-    const { confirmation, settings } = this.parts.server
-    const stalledMs = needsCommit ? confirmation.commit.stalledMs : 0
-    return Math.max(this.leaselessMs, stalledMs) >= settings.quorumTimeoutMillis
+    const stalledMs = needsCommit ? this.commit.stalledMs : 0
+    return Math.max(this.leaselessMs, stalledMs) >= this.parts.server.settings.quorumTimeoutMillis
   }
 
   /** The error that a write would get now, or null. */
   writesRefused(): string | null {
     return !this.parts.replication.isReplica() && this.timedOut(this.byDefault) ? this.error() : null
+  }
+
+  /** The error for a tool that asks for a copy of the data, which has to be committed; or null. */
+  copyRefused(): string | null {
+    const isCommitted = this.commit.covers(this.parts.server.replicationLog.end)
+    if (!this.standing.isJoining() && (isCommitted || !this.timedOut(true))) return null
+    return (
+      `${this.error()}. A copy may have writes that will be undone; to take it anyway, run holdfast backup ` +
+      '--uncommitted, or send CLIENT QUORUM OFF first'
+    )
   }
 
   private error(): string {
@@ -118,7 +143,9 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
       client.quorumWrites ??= true
       flags |= flagBit.write
     }
-    if (((flags & DATA) === 0 && !showsData(client, entry)) || client.has(OF_REPLICATION)) return null
+    if (client.has(OF_REPLICATION)) return null
+    if ((flags & (flagBit.admin | flagBit.readonly)) !== 0 && !entry.keys.any) this.mayStall()
+    if ((flags & DATA) === 0 && !showsData(client, entry)) return null
     const waits = this.applies(client)
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null
@@ -129,8 +156,27 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
       return { error: this.error() }
     }
     if (!this.leased) return 'postpone'
+    if (mayWrite && this.isAhead(client, waits) && this.throttles(client, entry)) return 'throttle'
     if (awaited > client.awaited) client.awaited = awaited
     return null
+  }
+
+  /**
+   * Whether the majority needs more than two ticks for what is uncommitted, and this client has a part in
+   * that. One with a single request at a time never has, so a bulk load does not starve it.
+   */
+  private isAhead(client: Client, waits: boolean): boolean {
+    const { offset, pace } = this.commit
+    const ahead = this.parts.server.replicationLog.end - offset
+    const most = Math.max(waits ? AHEAD_BYTES : UNAWAITED_AHEAD_BYTES, 2 * pace)
+    return ahead > most && client.logged > Math.max(offset, 0)
+  }
+
+  private throttles(client: Client, { name, flags }: CommandEntry): boolean {
+    const isQueued = client.has(clientState.multi) && name !== 'exec'
+    if (isQueued || (flags & flagBit.blocking) !== 0 || this.timedOut(true)) return false
+    this.commit.watch()
+    return true
   }
 
   /** The offset up to which the log must be committed before the reply leaves, as far as is known by now. */

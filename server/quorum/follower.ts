@@ -151,7 +151,11 @@ export class Follower {
     if (fresh) this.enter(beat)
     else if (this.strays(from)) this.parts.replication.follow(from.host, from.port)
     this.back(from.id)
-    if (this.parts.replication.history.id === beat.replid) server.confirmation.commit.advance(beat.commit)
+    if (this.parts.replication.history.id === beat.replid) {
+      const { commit } = server.confirmation
+      commit.advance(beat.commit)
+      commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
+    }
     if (file.failure !== null) return false
     const until = Math.max(this.lease.until, this.parts.now() + set.leaseMs)
     this.lease = { holder: from.id, until, client, hungUp: false }

@@ -11,6 +11,7 @@ import type { MemberLink } from './member-links.ts'
 import { nextMembers, type Standing } from './membership.ts'
 import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
 import { type Parts, self } from './parts.ts'
+import { Progress } from './progress.ts'
 import { Level } from './state-file.ts'
 import {
   type Address,
@@ -61,6 +62,9 @@ export class Leader {
   private readonly outdated: (epoch: number) => void
   private readonly since: number
   private over = false
+  private readonly progress = new Progress()
+  /** The commit offset that `tellAll` has sent last. */
+  private toldAll = -1
   /** Versions with a new record that no majority has saved yet, and the end of the log before each. */
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
   /** The offset after the entry that goes with the last record. */
@@ -158,6 +162,7 @@ export class Leader {
       mark,
       commit,
       end: replicationLog.committed,
+      stalledMs: Math.ceil(confirmation.commit.stalledMs),
     }
     const sentAt = parts.now()
     link.ask(beat, text => {
@@ -265,6 +270,25 @@ export class Leader {
     for (const contact of this.contacts.values()) this.tellCommit(contact)
     this.parts.shard?.committed()
     if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.parts.after(0, () => this.reconfigure())
+  }
+
+  /** Also to members that have no reply waiting for it. */
+  tellAll(): void {
+    const { offset } = this.parts.server.confirmation.commit
+    if (offset <= this.toldAll) return
+    this.toldAll = offset
+    for (const { link, told } of this.contacts.values()) if (link !== null && told < offset) this.beat(link)
+  }
+
+  /** At each tick, before the deadlines of requests. */
+  watchProgress(): void {
+    const { file, server } = this.parts
+    const { commit } = server.confirmation
+    const advances = this.progress.look(this.set, commit.target, id => {
+      const peer = id === file.state.id ? null : this.contact(id).peer
+      return { received: peer?.received ?? 0, confirmed: this.confirmedBy(id) }
+    })
+    if (advances) commit.progressed()
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {

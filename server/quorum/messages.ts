@@ -3,7 +3,20 @@
  * REPLCONF is a command that the user of a replica may already run.
  */
 import type { Server } from '../engine/server.ts'
-import { address, count, flag, id, member, oneOf, orNull, parsed, record, syncSet, word } from './shapes.ts'
+import {
+  address,
+  count,
+  flag,
+  id,
+  member,
+  oneOf,
+  optional,
+  orNull,
+  parsed,
+  record,
+  syncSet,
+  word,
+} from './shapes.ts'
 import type { Address, Member, SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state. A `join` also asks a primary to contact the sender. */
@@ -32,6 +45,8 @@ export interface Heartbeat {
   readonly mark: number
   readonly commit: number
   readonly end: number
+  /** For how long nothing has advanced towards the next commit. Earlier releases do not say. */
+  readonly stalledMs?: number
 }
 
 /** From a leader that has resigned: the receiver should stand for election. */
@@ -88,6 +103,7 @@ const HEARTBEAT = record({
   mark: count,
   commit: count,
   end: count,
+  stalledMs: optional(count),
 })
 
 const RECEIPT_FIELDS = { id, accepted: flag, setId: id, epoch: count, backs: id, waiting: flag, seen: word }

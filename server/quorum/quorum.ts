@@ -65,6 +65,7 @@ export class Quorum {
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
       isJoining: () => this.isJoining,
+      tellCommit: () => this.leader?.tellAll(),
       trouble: () => troubleOf(this) ?? 'the members have not confirmed the last writes',
     })
     wiring.consensus = this.stream
@@ -233,6 +234,7 @@ export class Quorum {
       this.parts.links.tick(this.parts.now(), 2 * this.leaseMs)
       if (this.parts.file.failure !== null) this.parts.file.save()
       this.refresh()
+      this.leader?.watchProgress()
       if (this.enforced || this.isJoining) this.admission.tick(ms)
       if (this.state !== 'off') this.act()
       this.keepTicking()

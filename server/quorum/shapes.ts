@@ -20,6 +20,10 @@ export function orNull(shape: Shape): Shape {
   return value => value === null || shape(value)
 }
 
+export function optional(shape: Shape): Shape {
+  return value => value === undefined || shape(value)
+}
+
 /** An object with at least these fields; a later release may add others. */
 export function record(fields: Readonly<Record<string, Shape>>): Shape {
   const entries = Object.entries(fields)
@@ -58,7 +62,7 @@ export const syncSet: Shape = record({
   ending: flag,
   leaseMs: count,
   members: list => Array.isArray(list) && list.length > 0 && list.length <= MEMBERS_MAX && list.every(member),
-  shard: value => value === undefined || shardRecord(value),
+  shard: optional(shardRecord),
 })
 
 /** The value of a JSON text, if it has the shape; otherwise null. */

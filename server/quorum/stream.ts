@@ -3,6 +3,7 @@
 import type { Client } from '../../shared/client/client.ts'
 import type { Consensus } from '../replication/consensus.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import { REPORT_BYTES } from '../replication/send-window.ts'
 import type { Follower } from './follower.ts'
 import type { Leadership } from './leadership.ts'
 import { readReport } from './messages.ts'
@@ -15,8 +16,9 @@ export class QuorumStream implements Consensus {
    * so do we, until a sync set can be founded: a rolling change of `quorum-writes` does not stop them.
    */
   asynchronous = false
-  /** The offset in the last REPLCONF ACK. */
+  /** The offsets in the last REPLCONF ACK: what we have confirmed, and what had arrived. */
   private acknowledged = -1
+  private reported = -1
   /** The last connection that was found to lead to the leader under another name. */
   private direct: Client | null = null
   private readonly parts: Parts
@@ -89,9 +91,11 @@ export class QuorumStream implements Consensus {
   progressed(): void {
     const { leader } = this.leadership
     const { tenure } = this.follower
+    const { durability, replication } = this.parts
     if (leader !== null) leader.advance()
-    else if (tenure !== null && this.parts.durability.confirm(tenure) > this.acknowledged) {
-      this.parts.replication.link.acknowledge()
+    else if (tenure !== null) {
+      const hasMore = durability.confirm(tenure) > this.acknowledged
+      if (hasMore || replication.link.received - this.reported >= REPORT_BYTES) replication.link.acknowledge()
     }
   }
 
@@ -113,13 +117,16 @@ export class QuorumStream implements Consensus {
   }
 
   confirmation(): string[] {
-    const { file, durability, server } = this.parts
+    const { file, durability, replication, server } = this.parts
     const { tenure } = this.follower
     this.acknowledged = tenure === null ? -1 : durability.confirm(tenure)
-    if (tenure === null || this.acknowledged < 0) return []
+    this.reported = replication.link.received
+    if (tenure === null) return []
+    const received = ['RECEIVED', String(this.reported)]
+    if (this.acknowledged < 0) return received
     const waiting = server.confirmation.commit.waiting > 0 ? '1' : '0'
     const position = [tenure.epoch, this.acknowledged, durability.level].map(String)
-    return ['QUORUM', file.state.id, ...position, waiting]
+    return [...received, 'QUORUM', file.state.id, ...position, waiting]
   }
 
   roleChanged(): void {
@@ -137,6 +144,8 @@ export class QuorumStream implements Consensus {
   dataReplaced(): void {
     this.acknowledged = -1
     this.parts.durability.replaced()
+    // Replies of this turn still show the old data.
+    this.parts.server.reply.spill()
     this.parts.server.confirmation.commit.forget()
   }
 

@@ -47,8 +47,6 @@ export class FullSync {
   private finishing: boolean
   /** The replicas that the running walk feeds. */
   private attached: ReplicaPeer[]
-  /** The forty characters that end the payload. */
-  private mark: string
   private startedAt: number
   /** Sent blocks, kept for the next chunks: new ones would produce megabytes of garbage. */
   private readonly spare: Uint8Array[]
@@ -69,7 +67,6 @@ export class FullSync {
     this.worker = null
     this.finishing = false
     this.attached = []
-    this.mark = ''
     this.startedAt = 0
     this.spare = []
   }
@@ -127,8 +124,8 @@ export class FullSync {
     server.logger.notice('Starting BGSAVE for SYNC with target: replicas sockets')
     // The first write after the payload must select its database, because the replica does not know it.
     replicationLog.selected = -1
-    this.mark = server.random.hex(40)
-    for (const peer of waiting) this.greet(peer, replicationLog.end)
+    const mark = server.random.hex(40)
+    for (const peer of waiting) this.greet(peer, replicationLog.end, mark)
     for (const peer of waiting) if (peer.noData) this.sendEmpty(peer, dialect)
     this.attached = waiting.filter(peer => !peer.noData)
     if (this.attached.length === 0) {
@@ -225,21 +222,22 @@ export class FullSync {
       dialect,
     )
     writer.eof()
-    this.finishFor(peer, writer.bytesWritten)
+    peer.payloadBytes = writer.bytesWritten
   }
 
   /**
    * Tells a replica the payload's position in the history; the log keeps everything after it for the replica.
    */
-  private greet(peer: ReplicaPeer, offset: number): void {
+  private greet(peer: ReplicaPeer, offset: number, mark: string): void {
     const { server, history, world } = this.wiring
     const { transport } = peer.client
     peer.state = 'send_bulk'
     peer.offset = offset
+    peer.mark = mark
     peer.progressAt = this.wiring.now()
     server.replicationLog.addReader(peer)
     if (!peer.oldProtocol) world.send(transport, latin1Bytes(`+FULLRESYNC ${history.id} ${offset}\r\n`))
-    if (peer.eof) world.send(transport, latin1Bytes(`$EOF:${this.mark}\r\n`))
+    if (peer.eof) world.send(transport, latin1Bytes(`$EOF:${mark}\r\n`))
   }
 
   /** Takes the writer's chunks. */
@@ -307,20 +305,13 @@ export class FullSync {
     const { server } = this.wiring
     const seconds = (this.wiring.now() - this.startedAt) / 1000
     for (const peer of this.attached) {
-      this.finishFor(peer, bytes)
+      peer.payloadBytes = bytes
       server.parts.observe.fullSync(seconds, bytes)
     }
     server.logger.notice(
       `Background RDB transfer terminated with success: ${bytes} bytes in ${seconds.toFixed(3)} seconds`,
     )
     this.end()
-  }
-
-  /** The whole payload, `length` bytes, is in the replica's queue. */
-  private finishFor(peer: ReplicaPeer, length: number): void {
-    if (peer.eof) peer.queueBulk(new BulkChunk(latin1Bytes(this.mark)))
-    else this.wiring.world.send(peer.client.transport, latin1Bytes(`$${length}\r\n`))
-    peer.bulkComplete = true
   }
 
   private end(): void {

@@ -335,6 +335,8 @@ export class PrimaryLink {
   private stream(chunk: Uint8Array, at: number, n: number): void {
     const client = this.client!
     if (this.stops()) return
+    // The leader waits to hear that the bytes have arrived, even if they complete no command.
+    if (n > at && this.wiring.consensus.governs) this.wiring.wake()
     if (this.around.paused()) {
       if (!this.applier!.defer(chunk, at, n)) this.fail(TOO_MUCH_DEFERRED, RETRY.max)
       return

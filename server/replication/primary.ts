@@ -8,13 +8,17 @@ import { type Client, clientState } from '../../shared/client/client.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { warnOfReplica } from './replica-dialect.ts'
-import { ReplicaPeer } from './replica-peer.ts'
+import { BulkChunk, ReplicaPeer } from './replica-peer.ts'
 import { maySpeakAsReplica } from './rights.ts'
 import type { Wiring } from './wiring.ts'
 
 const NEWLINE = latin1Bytes('\n')
 /** The most bytes passed to a socket at once. */
 const FEED_MAX = 256 * 1024
+/** The share of `quorum-lease` for which the stream may delay a heartbeat. */
+const HEARTBEAT_DELAY = 1 / 8
+/** A member that has taken no bytes for this long is not just busy with a large value, ms. */
+const BUSY_MS = 10_000
 
 /** What the primary's side needs from other parts. */
 interface PrimarySurroundings {
@@ -76,6 +80,8 @@ export class Primary {
     this.join(client, peer)
     peer.state = 'online'
     peer.offset = wanted - 1
+    // Until its first acknowledgement says otherwise.
+    if (peer.knowsQuorum && this.wiring.consensus.governs) peer.window.received = peer.offset
     replicationLog.addReader(peer)
     server.reply.status(peer.psync2 ? `CONTINUE ${history.id}` : 'CONTINUE')
     stats.syncPartialOk++
@@ -141,9 +147,13 @@ export class Primary {
 
   // Acknowledging -------------------------------------------------------------------------------------------
 
-  acknowledge(peer: ReplicaPeer, offset: number, aofOffset: number): void {
+  /** `received` is -1 unless the replica reports it. */
+  acknowledge(peer: ReplicaPeer, offset: number, aofOffset: number, received = -1): void {
+    const { server } = this.wiring
     peer.ackAt = this.wiring.now()
-    this.wiring.server.confirmation.acknowledge(peer, offset, aofOffset)
+    const delayMs = server.settings.quorumLeaseMillis * HEARTBEAT_DELAY
+    peer.window.reported(Math.min(received, peer.offset), this.wiring.monotonicMs(), delayMs)
+    server.confirmation.acknowledge(peer, offset, aofOffset)
     if (peer.state === 'send_bulk' && peer.bulkComplete && !peer.rdbOnly) this.goOnline(peer)
     this.around.acknowledged()
   }
@@ -179,6 +189,7 @@ export class Primary {
   /** After `work`: sends each replica as much as its socket accepts. */
   feed(): void {
     for (const peer of [...this.peers]) {
+      if (peer.payloadBytes >= 0 && !peer.bulkComplete) this.endPayload(peer)
       if (peer.client.has(clientState.closed)) continue
       if (peer.state === 'send_bulk') this.feedBulk(peer)
       if (peer.state === 'online') this.feedLog(peer)
@@ -190,6 +201,21 @@ export class Primary {
   feedAhead(): void {
     for (const peer of this.peers) {
       if (peer.streaming && !peer.client.has(clientState.closed)) this.feedLog(peer)
+    }
+  }
+
+  /** A backup is complete only when what it shows is committed. */
+  private endPayload(peer: ReplicaPeer): void {
+    const { confirmation, logger, settings } = this.wiring.server
+    const { commit } = confirmation
+    if (!peer.onlyCommitted || commit.covers(peer.offset)) {
+      if (peer.eof) peer.queueBulk(new BulkChunk(latin1Bytes(peer.mark)))
+      else this.wiring.world.send(peer.client.transport, latin1Bytes(`$${peer.payloadBytes}\r\n`))
+      peer.bulkComplete = true
+    } else if (commit.stalledMs < settings.quorumTimeoutMillis) commit.watch()
+    else {
+      logger.warning(`Quorum: the snapshot for ${peer.name} is given up, because it has unconfirmed writes.`)
+      this.drop(peer)
     }
   }
 
@@ -223,16 +249,29 @@ export class Primary {
   private feedLog(peer: ReplicaPeer): void {
     const { replicationLog } = this.wiring.server
     const { transport } = peer.client
+    const { offset, window } = peer
     peer.streaming = true
+    if (offset >= replicationLog.committed) return
+    const now = window.received < 0 ? 0 : this.wiring.monotonicMs()
+    const end = Math.min(this.shownTo(peer), window.limit(now))
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
-    while (peer.offset < replicationLog.committed && transport.pending() === 0) {
-      const bytes = replicationLog.read(
-        peer.offset,
-        Math.min(FEED_MAX, replicationLog.committed - peer.offset),
-      )
+    while (peer.offset < end && transport.pending() === 0) {
+      const bytes = replicationLog.read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
       peer.offset += bytes.length
       this.send(peer, bytes)
     }
+    if (peer.offset === offset) return
+    peer.fedAt = this.wiring.now()
+    window.sent(peer.offset, now)
+  }
+
+  /** The end of the stream for that replica. */
+  private shownTo(peer: ReplicaPeer): number {
+    const { confirmation, replicationLog } = this.wiring.server
+    const { commit } = confirmation
+    if (!peer.onlyCommitted || commit.covers(replicationLog.committed)) return replicationLog.committed
+    commit.watch()
+    return Math.min(commit.offset, replicationLog.committed)
   }
 
   private send(peer: ReplicaPeer, bytes: Uint8Array): void {
@@ -250,10 +289,12 @@ export class Primary {
     const { server } = this.wiring
     const { replicaLimit, replBacklogSizeBytes } = server.settings
     const owed = server.replicationLog.end - peer.offset + peer.client.transport.pending()
+    const counted = owed - this.allowance(peer)
     // As in Redis: a limit below the backlog's size would drop replicas that cost nothing.
-    const hard = replicaLimit.hardBytes > 0 && owed >= Math.max(replicaLimit.hardBytes, replBacklogSizeBytes)
+    const hard =
+      replicaLimit.hardBytes > 0 && counted >= Math.max(replicaLimit.hardBytes, replBacklogSizeBytes)
     let soft = false
-    if (replicaLimit.softBytes > 0 && owed >= Math.max(replicaLimit.softBytes, replBacklogSizeBytes)) {
+    if (replicaLimit.softBytes > 0 && counted >= Math.max(replicaLimit.softBytes, replBacklogSizeBytes)) {
       const now = this.wiring.now()
       if (peer.softLimitSince === 0) peer.softLimitSince = now
       soft = now - peer.softLimitSince > replicaLimit.softSeconds * 1000
@@ -266,6 +307,17 @@ export class Primary {
         'to be closed ASAP for overcoming of output buffer limits.',
     )
     this.drop(peer)
+  }
+
+  /**
+   * The bytes that do not count against the limit of a member which takes the stream: no write is confirmed
+   * without members, and the one that is second may be a whole value behind.
+   */
+  private allowance(peer: ReplicaPeer): number {
+    const { confirmation, replicationLog, settings } = this.wiring.server
+    const { isEnforced, offset } = confirmation.commit
+    if (!isEnforced || !peer.knowsQuorum || this.wiring.now() - peer.fedAt > BUSY_MS) return 0
+    return replicationLog.end - Math.max(offset, peer.offset) + settings.protoMaxBulkLen
   }
 
   /** Adds a command of our own to the stream, without selecting a database. */

@@ -4,6 +4,7 @@
  */
 import type { Client } from '../../shared/client/client.ts'
 import type { LogReader } from '../log/command-log.ts'
+import { SendWindow } from './send-window.ts'
 
 /** With INFO's names; `none` before PSYNC. */
 type PeerState = 'none' | 'wait_bgsave' | 'send_bulk' | 'online'
@@ -46,6 +47,9 @@ export class ReplicaPeer implements LogReader {
   mayBeMember: (() => boolean) | null
   /** Its user may only read, as for a backup: it neither counts as a copy nor takes over. */
   isReader: boolean
+  /** It is a tool, and gets nothing that a failover could undo. */
+  onlyCommitted: boolean
+  readonly window: SendWindow
   /** The features whose lack has been logged. */
   readonly warnedOf: Set<string>
   /** It wants only the payload (redis-cli --rdb). */
@@ -65,14 +69,19 @@ export class ReplicaPeer implements LogReader {
   doubtedAt: number
   /** By `Wiring.now`, as below. */
   ackAt: number
-  /** When the last bytes of its full sync were sent. */
+  /** When the last bytes of its full sync were sent, and of its stream. */
   progressAt: number
+  fedAt: number
   /** Since when it has exceeded the soft output limit; 0 when it has not. */
   softLimitSince: number
+  /** What follows its payload, if it understands `$EOF:`. */
+  mark: string
   /** Chunks of the full sync still to be sent; shared with other replicas of the same walk. */
   readonly bulk: (BulkChunk | null)[]
   bulkBytes: number
-  /** The last chunk of the full sync has been queued. */
+  /** The length of the payload when all of it is queued, and -1 before. */
+  payloadBytes: number
+  /** What marks the payload as complete has been queued too. */
   bulkComplete: boolean
   private bulkAt: number
   /** The chunk that was last passed to the socket. */
@@ -91,6 +100,8 @@ export class ReplicaPeer implements LogReader {
     this.majorVersion = 0
     this.mayBeMember = null
     this.isReader = false
+    this.onlyCommitted = false
+    this.window = new SendWindow()
     this.warnedOf = new Set()
     this.rdbOnly = false
     this.noData = false
@@ -102,9 +113,12 @@ export class ReplicaPeer implements LogReader {
     this.doubtedAt = -1
     this.ackAt = 0
     this.progressAt = 0
+    this.fedAt = 0
     this.softLimitSince = 0
+    this.mark = ''
     this.bulk = []
     this.bulkBytes = 0
+    this.payloadBytes = -1
     this.bulkComplete = false
     this.bulkAt = 0
     this.handed = null
@@ -130,6 +144,11 @@ export class ReplicaPeer implements LogReader {
   /** Its name in the log. */
   get name(): string {
     return `${this.ip}:${this.port > 0 ? this.port : '<unknown-replica-port>'}`
+  }
+
+  /** The offset that has arrived there, as far as is known. */
+  get received(): number {
+    return this.window.received < 0 ? this.offset : this.window.received
   }
 
   lagSeconds(now: number): number {

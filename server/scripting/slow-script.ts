@@ -74,6 +74,7 @@ export class SlowScript {
   /** Called by Lua periodically; returns whether the job must be suspended. */
   look(): boolean {
     const now = this.engine.server.parts.clock.monotonicUs()
+    if (now - this.frame!.since > STEP_US / 2) this.gates.quorum?.mayStall()
     return now >= (this.delay === null ? this.patience(this.job!) : this.pauseUs)
   }
 

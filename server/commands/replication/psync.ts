@@ -119,6 +119,13 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     ctx.reply.error("NOMASTERLINK Can't SYNC while not connected with my master")
     return false
   }
-  ctx.server.logger.notice(`Replica ${ReplicaPeer.of(ctx.client).name} asks for synchronization`)
+  const peer = ReplicaPeer.of(ctx.client)
+  peer.onlyCommitted = !peer.knowsQuorum && !isForeign(peer) && quorum.admission.applies(ctx.client)
+  const refusal = peer.onlyCommitted && quorum.state !== 'off' ? quorum.admission.copyRefused() : null
+  if (refusal !== null) {
+    ctx.reply.error(refusal)
+    return false
+  }
+  ctx.server.logger.notice(`Replica ${peer.name} asks for synchronization`)
   return true
 }

@@ -65,14 +65,17 @@ function answerMember({ client, node, reply, server }: NodeContext, args: Args):
   reply.status(JSON.stringify(answer(node.quorum, request, client)))
 }
 
-/** `ACK offset [FACK offset] [QUORUM id epoch offset level waiting]`: has no reply. */
+/** `ACK offset [FACK offset] [RECEIVED offset] [QUORUM id epoch offset level waiting]`: has no reply. */
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
   if (Number.isNaN(offset)) return
   const peer = ReplicaPeer.of(ctx.client)
   peer.hasFile = i + 3 < args.argc && args.is(i + 2, 'FACK')
-  replication.primary.acknowledge(peer, offset, (peer.hasFile && args.integer(i + 3)) || 0)
+  const next = i + (peer.hasFile ? 4 : 2)
+  const received = next + 1 < args.argc && args.is(next, 'RECEIVED') ? args.integer(next + 1) : -1
+  const synced = (peer.hasFile && args.integer(i + 3)) || 0
+  replication.primary.acknowledge(peer, offset, synced, received >= 0 ? received : -1)
   const { leader } = ctx.node.quorum
   const at = args.argc - 6
   if (leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return

@@ -21,7 +21,8 @@ import { ScriptChecks } from './script-checks.ts'
  */
 const MEMORY_MARGIN = 4 << 20
 
-export type Verdict = 'run' | 'queue' | 'postpone' | { error: string }
+/** `throttle` is `postpone` for a client that has to slow down. */
+export type Verdict = 'run' | 'queue' | 'postpone' | 'throttle' | { error: string }
 
 /** The check of quorum writes (server/quorum/admission.ts). */
 export interface QuorumCheck {
@@ -34,6 +35,8 @@ export interface QuorumCheck {
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null
   /** A script calls that command. */
   called(client: Client, entry: CommandEntry, args: Args): void
+  /** The running request may keep this server from its other work for long. */
+  mayStall(): void
   writesRefused(): string | null
 }
 

@@ -1,11 +1,15 @@
 /**
- * Requests that may not run yet, because of CLIENT PAUSE or because they write a key that MIGRATE is moving.
- * The client's further requests stay unread meanwhile.
+ * Requests that may not run yet: because of CLIENT PAUSE, because they write a key that MIGRATE is moving, or
+ * because a quorum is missing or behind. The client's further requests wait too. When they are many, its
+ * socket is not read, so that the client slows down instead of reaching client-query-buffer-limit.
  */
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from './waiting.ts'
+
+/** Up to so many bytes are read, because only reading shows that a client has given up and left. */
+const INPUT_MAX = 16 << 20
 
 export class Postponed {
   private readonly server: Server
@@ -13,17 +17,36 @@ export class Postponed {
   /** Runs a request, which may be postponed again, and then the requests after it. */
   private readonly retry: (client: Client, args: Args) => void
   private readonly requests: Map<Client, Args>
+  /** The request that is being retried; it is a copy already. */
+  private retried: Args | null
+  /** The clients whose sockets are not read. */
+  private readonly unread: Set<Client>
 
   constructor(server: Server, waiting: Waiting, retry: (client: Client, args: Args) => void) {
     this.server = server
     this.waiting = waiting
     this.retry = retry
     this.requests = new Map()
+    this.retried = null
+    this.unread = new Set()
   }
 
-  add(client: Client, args: Args): void {
+  /** `throttles`: the client sends faster than it can be served, and its socket is not read meanwhile. */
+  add(client: Client, args: Args, throttles: boolean): void {
     client.set(clientState.postponed)
-    this.requests.set(client, args.clone())
+    this.requests.set(client, args === this.retried ? args : args.clone())
+    if (throttles) this.stopReading(client)
+  }
+
+  /** More bytes of that client wait. */
+  grown(client: Client): void {
+    if (client.has(clientState.postponed) && client.parser.heldBytes() > INPUT_MAX) this.stopReading(client)
+  }
+
+  private stopReading(client: Client): void {
+    if (this.unread.has(client)) return
+    this.unread.add(client)
+    client.transport.pause(true)
   }
 
   /** At the end of a turn: ends a pause whose time is up, then retries the requests. */
@@ -33,9 +56,13 @@ export class Postponed {
     if (this.requests.size === 0 || pauses.until > 0) return
     for (const [client, args] of [...this.requests]) {
       this.requests.delete(client)
-      if (client.has(clientState.closed | clientState.closeAfterReply)) continue
-      client.clear(clientState.postponed)
-      this.retry(client, args)
+      if (!client.has(clientState.closed | clientState.closeAfterReply)) {
+        client.clear(clientState.postponed)
+        this.retried = args
+        this.retry(client, args)
+        this.retried = null
+      }
+      if (!this.requests.has(client) && this.unread.delete(client)) client.transport.pause(false)
     }
   }
 
@@ -49,5 +76,6 @@ export class Postponed {
   /** Forgets a closed connection. */
   disconnected(client: Client): void {
     this.requests.delete(client)
+    this.unread.delete(client)
   }
 }

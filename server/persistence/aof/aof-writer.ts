@@ -28,6 +28,8 @@ const PIECE = 256 * 1024
 /** The most bytes of a turn that are written at once; other threads write larger amounts. */
 const AT_ONCE_MAX = 1024 * 1024
 const SYNC_MS = 1000
+/** The most bytes of a group, so that the progress of a large write shows. */
+const GROUP_MAX = 16 << 20
 
 /** A request to make everything before a log offset durable. */
 interface Flush {
@@ -268,7 +270,8 @@ export class AofWriter implements LogReader {
 
   private workInGroups(limit: number): void {
     if (this.syncing) return
-    if (this.durable === this.written || this.events.syncsPaused()) this.target = limit
+    if (this.durable === this.written || this.events.syncsPaused())
+      this.target = Math.min(limit, this.written + GROUP_MAX)
     const upTo = Math.min(this.target, limit)
     if (this.written < upTo) this.write(upTo)
     else if (this.isUnsynced && !this.events.syncsPaused()) this.sync()

@@ -13,6 +13,8 @@ export class VirtualClient {
   private isOpen = false
   /** The beginning of the next reply. */
   received = ''
+  /** What arrives is no RESP, and stays in `received`. */
+  keepsBytes = false
 
   /** Lets time pass until the connection is open or refused. */
   constructor(world: World, host: string, port = 6379) {
@@ -54,6 +56,7 @@ export class VirtualClient {
 
   private receive(text: string): void {
     this.received += text
+    if (this.keepsBytes) return
     for (let end = endOfReply(this.received, 0); end > 0; end = endOfReply(this.received, 0)) {
       this.replies.push(this.received.slice(0, end - 2))
       this.received = this.received.slice(end)
