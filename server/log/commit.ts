@@ -1,7 +1,7 @@
 /**
  * With quorum writes: the offset up to which the log is committed, and the replies that wait for it. A reply
- * that shows data leaves when the writes that it shows are committed, and on a primary only while that has its
- * lease. So no reply shows a write that a failover could undo.
+ * that shows data leaves when the writes that it shows are committed, and on a primary only while that has
+ * its lease. So no reply shows a write that a failover could undo.
  *
  * What a reply waits for is fixed when its command runs, in `Client.awaited`. Replies are sent later, and the
  * requests in between (CLIENT QUORUM OFF, RESET, CONFIG SET) must not release them.
