@@ -7,8 +7,6 @@ import { join } from 'node:path'
 import { sentinelCommands } from '../sentinel/commands/list.ts'
 import { sentinelDirectives } from '../sentinel/config/directives.ts'
 import { allCommands } from '../server/commands/all.ts'
-import { refuseModule } from '../server/commands/server/module/load-refused.ts'
-import { moduleUnload } from '../server/commands/server/module/module-unload.ts'
 import { advanced, holdfast } from '../server/config/directives/advanced.ts'
 import { cluster } from '../server/config/directives/cluster.ts'
 import { dataStructures } from '../server/config/directives/data-structures.ts'
@@ -22,7 +20,7 @@ import { replication } from '../server/config/directives/replication.ts'
 import { security } from '../server/config/directives/security.ts'
 import { directives } from '../server/config/table.ts'
 import type { Command } from '../shared/command/command.ts'
-import { type Argument, parseSyntax } from '../shared/command/syntax.ts'
+import { type Notation, usageOf } from '../shared/command/usage.ts'
 import type { Directive } from '../shared/config/directive.ts'
 import { tlsDirectives } from '../shared/config/tls.ts'
 import { ABSENT_CATEGORIES, ABSENT_INFO, ABSENT_SENTINEL_INFO, type Absent } from './absent.ts'
@@ -132,7 +130,8 @@ function commands(): string {
 ${GENERATED}
 
 What \`COMMAND DOCS\` answers, as a page. The column *since* names the version of Redis or Valkey that a command came with.
-A command marked **disabled** exists for clients that look for it, and answers with an error.
+\`COMMAND DOCS <name>\` also tells what a command costs; there, finding a key, copying one element and any work on a small,
+packed collection count as O(1). \`<name> HELP\` explains the options of subcommands.
 
 ## Server
 
@@ -166,12 +165,6 @@ function absentTable(what: string, list: readonly Absent[]): string {
   )
 }
 
-/** The handlers that only refuse. */
-const DISABLED = new Map<unknown, string>([
-  [moduleUnload.run, '**Disabled**: there are no modules. '],
-  [refuseModule, '**Disabled**: there are no modules. '],
-])
-
 const title = (group: string) => group.charAt(0).toUpperCase() + group.slice(1).replaceAll('-', ' ')
 
 function commandTable(members: readonly AnyCommand[]): string {
@@ -185,32 +178,10 @@ function commandTable(members: readonly AnyCommand[]): string {
   return table(['command', 'what it does', 'since'], rows)
 }
 
-function row({ name, syntax, summary, since, run }: AnyCommand, container: string): string[] {
-  return [
-    code(
-      `${container}${name} ${parseSyntax(syntax ?? '')
-        .map(written)
-        .join(' ')}`.trim(),
-    ),
-    `${DISABLED.get(run) ?? ''}${summary ?? ''}`,
-    since ?? '',
-  ]
-}
+const NOTATION: Notation = { value: name => name, or: ' | ', choice: text => `<${text}>` }
 
-/**
- * An argument in the form of Redis's command reference: `<a | b>` for a choice, `[...]` for optional parts.
- */
-function written({ type, token, display, name, optional, multiple, multipleToken, parts }: Argument): string {
-  const value = {
-    oneof: () => parts.map(written).join(' | '),
-    block: () => parts.map(written).join(' '),
-    'pure-token': () => token || '""',
-  }
-  const plain = value[type as keyof typeof value]?.() ?? display ?? name
-  const keyword = type === 'pure-token' || token === null ? '' : `${token} `
-  const once = type === 'oneof' && (!optional || keyword !== '') ? `<${plain}>` : plain
-  const more = multiple ? ` [${multipleToken ? keyword : ''}${once} ...]` : ''
-  return optional ? `[${keyword}${once}${more}]` : `${keyword}${once}${more}`
+function row({ name, syntax = '', summary, since }: AnyCommand, container: string): string[] {
+  return [code(`${container}${name} ${usageOf(syntax, NOTATION)}`.trim()), summary, since]
 }
 
 if (import.meta.main) {

@@ -77,10 +77,16 @@ export type Command<C> = {
   since: string
   /** Number of arguments, including the name; negative: at least that many. */
   arity: number
+  /** For COMMAND DOCS, HELP and docs/commands.md. */
   summary: string
+  /** Finding a key, copying one element, and any work on a packed collection count as O(1). */
   complexity?: string
   /** The arguments in the notation of `syntax.ts`; COMMAND DOCS derives its argument tree from it. */
   syntax?: string
+  /** The arguments as HELP shows them, where `syntax` is missing or too long to read. */
+  usage?: string
+  /** Lines that HELP shows below the summary of a subcommand. */
+  details?: string[]
   flags: CommandFlag[]
   /** ACL categories besides those derived from flags and group, with the at sign: `@keyspace`. */
   categories?: string[]

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { startHoldfast, startRedis } from '../support/servers.ts'
-import { HELP_OF_OTHERS, helpOf } from './help.ts'
+import { entriesOf, HELP_OF_OTHERS } from './help.ts'
 
 let theirs: RawClient
 let ours: RawClient
@@ -112,24 +112,14 @@ test('every command says of itself what Redis says', async () => {
   }
 })
 
-/** The entries of a HELP text: each begins with a line that is not indented. */
-async function entriesOf(client: RawClient, container: string): Promise<string[]> {
-  const entries: string[] = []
-  for (const line of await helpOf(client, container)) {
-    if (line.startsWith(' ') && entries.length > 0) entries.push(`${entries.pop()}\n${line}`)
-    else entries.push(line)
-  }
-  return entries
-}
-
 describe('HELP', () => {
   const containers =
-    'acl client command config debug latency memory module object pubsub slowlog xinfo'.split(' ')
-  test.each(containers)('%s', async container => {
-    const excused = Object.keys(HELP_OF_OTHERS[container] ?? {})
-    const [a, b] = [await entriesOf(theirs, container), await entriesOf(ours, container)]
-    const missing = a.filter(entry => !b.includes(entry))
-    expect(missing.filter(entry => !excused.some(name => entry.startsWith(name)))).toEqual([])
-    expect(excused.filter(name => !missing.some(entry => entry.startsWith(name)))).toEqual([])
-  })
+    'acl client command config debug function latency memory module object pubsub script slowlog xgroup xinfo'
+  test.each(containers.split(' '))(
+    '%s has an entry for each subcommand that Redis explains',
+    async container => {
+      const [a, b] = [await entriesOf(theirs, container), await entriesOf(ours, container)]
+      expect(a.filter(name => !b.includes(name))).toEqual(HELP_OF_OTHERS[container] ?? [])
+    },
+  )
 })

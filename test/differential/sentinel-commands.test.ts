@@ -8,7 +8,7 @@ import { splitArgs } from '../../shared/config/split-args.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type ServerProcess, startSentinel } from '../support/servers.ts'
-import { helpOf } from './help.ts'
+import { entriesOf } from './help.ts'
 import { commandLines, laterLines, ourCommands, sentinelLines } from './sentinel-lines.ts'
 
 const config = `
@@ -47,10 +47,10 @@ describe('SENTINEL', () => {
     expect(await ask(mine, line)).toEqual(expected)
   })
 
-  test.each(['SENTINEL', 'COMMAND'])('%s HELP, but for several parameters at once', async container => {
-    const [expected, found] = await Promise.all([helpOf(theirs, container), helpOf(mine, container)])
-    const without = (lines: string[]) => lines.filter(text => !/CONFIG [GS]ET/.test(text))
-    expect(without(found)).toEqual(without(expected))
+  test.each(['SENTINEL', 'COMMAND'])('%s HELP has every entry of a redis-sentinel', async container => {
+    const [expected, found] = await Promise.all([entriesOf(theirs, container), entriesOf(mine, container)])
+    expect(expected).toContain('HELP')
+    expect(expected.filter(name => !found.includes(name))).toEqual([])
   })
 })
 

@@ -14,6 +14,10 @@ export const sentinelFailover = command<SentinelContext>({
   arity: -3,
   summary: 'Replaces a primary with one of its replicas, even though it is not down.',
   syntax: 'master-name [COORDINATED]@9.0.0 [target=TO (host port:integer)]',
+  details: [
+    'No other sentinel has to agree. If it can, the primary hands over without losing a write.',
+    'COORDINATED insists on such a handover. TO also names the replica.',
+  ],
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {
     if (args.argc > 4 && (args.argc !== 6 || lowerCase(args.text(3)) !== 'to')) {

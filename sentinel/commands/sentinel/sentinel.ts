@@ -1,5 +1,6 @@
 /** SENTINEL: queries and controls the sentinel; has Valkey's names next to Redis's. */
 import { command } from '../../../shared/command/command.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 import { sentinelCkquorum } from './ckquorum.ts'
 import { sentinelConfig } from './config.ts'
@@ -8,7 +9,6 @@ import { sentinelFailover } from './failover.ts'
 import { sentinelFlushconfig } from './flushconfig.ts'
 import { sentinelGetMasterAddrByName } from './get-master-addr-by-name.ts'
 import { sentinelGetPrimaryAddrByName } from './get-primary-addr-by-name.ts'
-import { sentinelHelp } from './help.ts'
 import { sentinelInfoCache } from './info-cache.ts'
 import { sentinelIsMasterDownByAddr } from './is-master-down-by-addr.ts'
 import { sentinelIsPrimaryDownByAddr } from './is-primary-down-by-addr.ts'
@@ -43,7 +43,7 @@ export const sentinel = command<SentinelContext>({
     sentinelFlushconfig,
     sentinelGetMasterAddrByName,
     sentinelGetPrimaryAddrByName,
-    sentinelHelp,
+    helpCommand({ group: 'sentinel', since: '6.2.0', flags: ['only_sentinel'] }),
     sentinelInfoCache,
     sentinelIsMasterDownByAddr,
     sentinelIsPrimaryDownByAddr,

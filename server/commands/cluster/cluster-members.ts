@@ -34,6 +34,10 @@ export const memberSubcommands: Command<NodeContext>[] = [
     summary: 'Makes this replica the primary of its shard.',
     complexity: 'O(1)',
     syntax: 'options=[FORCE|TAKEOVER]',
+    details: [
+      'Without an option, it first catches up with its primary. FORCE does not wait for that.',
+      'TAKEOVER also skips the vote of the other primaries, except under quorum writes.',
+    ],
     flags: CHANGES,
     run(ctx, args, cluster) {
       if (args.argc > 3) return ctx.reply.error(subcommandSyntax(args, 'CLUSTER'))
@@ -80,6 +84,7 @@ export const memberSubcommands: Command<NodeContext>[] = [
     summary: 'Makes this node forget all other nodes and all slots. A replica loses its data.',
     complexity: 'O(N+S) for N nodes and S slots.',
     syntax: 'hard_soft=[HARD|SOFT]',
+    details: ['A primary must hold no keys. HARD also gives the node a new ID and epochs of 0.'],
     flags: ['admin', 'noscript', 'stale'],
     run: reset,
   }),

@@ -1,6 +1,6 @@
 /** CLUSTER. Without cluster mode every subcommand checks its arity, and replies that it is disabled. */
 import { type Command, command } from '../../../shared/command/command.ts'
-import { replyHelp } from '../../../shared/command/help.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { memberSubcommands } from './cluster-members.ts'
 import { migrationSubcommands } from './cluster-migrations.ts'
@@ -13,15 +13,8 @@ import { keyslot } from './keyslot.ts'
 import { slotStats } from './slot-stats.ts'
 import { subcommand } from './subcommand.ts'
 
-const help = subcommand({
-  name: 'HELP',
-  since: '5.0.0',
-  arity: 2,
-  summary: 'Lists the subcommands with their arguments.',
-  complexity: 'O(1)',
-  flags: ['loading', 'stale'],
-  run: ({ reply }) => replyHelp(reply, 'CLUSTER', SUBCOMMANDS.filter(each => each !== help).flatMap(helpOf)),
-})
+const { run, ...form } = helpCommand({ group: 'cluster', since: '5.0.0' })
+const help = subcommand({ ...form, run: run! })
 
 const SUBCOMMANDS: Command<NodeContext>[] = [
   countkeysinslot,
@@ -35,12 +28,6 @@ const SUBCOMMANDS: Command<NodeContext>[] = [
   ...viewSubcommands,
   help,
 ].sort((a, b) => (a.name < b.name ? -1 : 1))
-
-function helpOf({ name, syntax = '', summary }: Command<NodeContext>): string[] {
-  // The syntax also has the names of groups, the types of arguments and their versions.
-  const words = syntax.replace(/[\w-]+=|:[a-z-]+|@[\d.]+/g, '').replace(/[a-z][a-z_-]*/g, '<$&>')
-  return [words === '' ? name : `${name} ${words}`, `    ${summary.replace(/\.?$/, '.')}`]
-}
 
 export const cluster = command<NodeContext>({
   name: 'CLUSTER',

@@ -1,8 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { objectEncoding } from './object-encoding.ts'
 import { objectFreq } from './object-freq.ts'
-import { objectHelp } from './object-help.ts'
 import { objectIdletime } from './object-idletime.ts'
 import { objectRefcount } from './object-refcount.ts'
 
@@ -14,5 +14,11 @@ export const object = command<ServerContext>({
   summary: 'Shows how a key is stored and how much it is used.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [objectEncoding, objectIdletime, objectHelp, objectFreq, objectRefcount],
+  subcommands: [
+    objectEncoding,
+    objectIdletime,
+    helpCommand({ group: 'generic', since: '6.2.0', categories: ['@keyspace'] }),
+    objectFreq,
+    objectRefcount,
+  ],
 })

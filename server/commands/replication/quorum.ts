@@ -2,7 +2,7 @@
 
 import { onOffArg } from '../../../shared/client/filter.ts'
 import { command } from '../../../shared/command/command.ts'
-import { replyHelp } from '../../../shared/command/help.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { nameOf } from '../../quorum/sync-set.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -59,23 +59,7 @@ const leave = command<NodeContext>({
   },
 })
 
-const help = command<NodeContext>({
-  name: 'HELP',
-  group: 'server',
-  since: '7.2.4',
-  arity: 2,
-  summary: 'Lists the subcommands with their arguments.',
-  complexity: 'O(1)',
-  flags: ['loading', 'stale'],
-  run({ reply }) {
-    replyHelp(reply, 'QUORUM', [
-      'ACCEPT-LOSS',
-      '    Make this server the primary without a quorum. Writes that it lacks are lost.',
-      'LEAVE',
-      '    Make this replica forget its sync set, so that it can serve elsewhere.',
-    ])
-  },
-})
+const help = helpCommand({ group: 'server', since: '7.2.4' })
 
 export const quorum = command<NodeContext>({
   name: 'QUORUM',

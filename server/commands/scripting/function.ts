@@ -3,7 +3,7 @@ import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { matchGlob } from '../../../shared/bytes/glob.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
-import { replyHelp, subcommandSyntax } from '../../../shared/command/help.ts'
+import { helpCommand, subcommandSyntax } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { portableLibraries } from '../../rdb/function-payload.ts'
@@ -11,7 +11,6 @@ import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
 import type { Library } from '../../scripting/functions/library.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { FUNCTION_HELP } from './function-help.ts'
 
 const ALL_SHARDS = ['request_policy:all_shards', 'response_policy:all_succeeded']
 
@@ -202,6 +201,10 @@ const restore = command<NodeContext>({
   summary: 'Loads the libraries in a payload of FUNCTION DUMP.',
   complexity: 'O(N) for N bytes of source.',
   syntax: 'serialized-value policy=[FLUSH|APPEND|REPLACE]',
+  details: [
+    'APPEND, the default, fails if the name of a library is in use; REPLACE overwrites that library.',
+    'FLUSH drops all present libraries. After an error nothing has changed.',
+  ],
   flags: ['write', 'denyoom', 'noscript'],
   tips: ALL_SHARDS,
   run(ctx, args) {
@@ -241,18 +244,7 @@ const kill = command<NodeContext>({
   },
 })
 
-const help = command<NodeContext>({
-  name: 'HELP',
-  group: 'scripting',
-  since: '7.0.0',
-  arity: 2,
-  summary: 'Lists the subcommands with their arguments.',
-  complexity: 'O(1)',
-  flags: ['loading', 'stale'],
-  run({ reply }) {
-    replyHelp(reply, 'FUNCTION', FUNCTION_HELP)
-  },
-})
+const help = helpCommand({ group: 'scripting', since: '7.0.0' })
 
 export const functionCommand: Command<NodeContext> = command<NodeContext>({
   name: 'FUNCTION',

@@ -1,7 +1,7 @@
 /** SCRIPT: manages the cache of scripts, and stops a script that runs too long. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
-import { replyHelp } from '../../../shared/command/help.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const load = command<NodeContext>({
@@ -82,6 +82,7 @@ const debug = command<NodeContext>({
   summary: "Makes this connection's next EVAL run in the Lua debugger.",
   complexity: 'O(1)',
   syntax: 'mode=(YES|SYNC|NO)',
+  details: ['YES works on copies of the keys, SYNC on the real data. NO turns debugging off.'],
   flags: ['noscript'],
   run({ reply, client, node, inTransaction }, args) {
     if (inTransaction) return reply.error('ERR SCRIPT DEBUG must be called outside a pipeline')
@@ -109,35 +110,7 @@ const kill = command<NodeContext>({
   },
 })
 
-const help = command<NodeContext>({
-  name: 'HELP',
-  group: 'scripting',
-  since: '5.0.0',
-  arity: 2,
-  summary: 'Lists the subcommands with their arguments.',
-  complexity: 'O(1)',
-  flags: ['loading', 'stale'],
-  run({ reply }) {
-    replyHelp(reply, 'SCRIPT', HELP)
-  },
-})
-
-const HELP = [
-  'DEBUG (YES|SYNC|NO)',
-  '    Set the debug mode for subsequent scripts executed.',
-  'EXISTS <sha1> [<sha1> ...]',
-  '    Return information about the existence of the scripts in the script cache.',
-  'FLUSH [ASYNC|SYNC]',
-  '    Flush the Lua scripts cache. Very dangerous on replicas.',
-  '    When called without the optional mode argument, the behavior is determined by the',
-  '    lazyfree-lazy-user-flush configuration directive. Valid modes are:',
-  '    * ASYNC: Asynchronously flush the scripts cache.',
-  '    * SYNC: Synchronously flush the scripts cache.',
-  'KILL',
-  '    Kill the currently executing Lua script.',
-  'LOAD <script>',
-  '    Load a script into the scripts cache without executing it.',
-]
+const help = helpCommand({ group: 'scripting', since: '5.0.0' })
 
 export const script: Command<NodeContext> = command<NodeContext>({
   name: 'SCRIPT',

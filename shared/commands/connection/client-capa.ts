@@ -11,6 +11,7 @@ export const clientCapa = command<CommandContext>({
   summary: 'Announces what this client can handle.',
   complexity: 'O(N) for N words.',
   syntax: 'capability...',
+  details: ['REDIRECT: it goes to the primary when a replica says so. Other words are ignored.'],
   flags: ['noscript', 'loading', 'stale', 'fast'],
   run({ client, reply }, args) {
     for (let i = 2; i < args.argc; i++) if (args.is(i, 'REDIRECT')) client.set(clientState.redirects)

@@ -19,6 +19,8 @@ export const clientKill = command<CommandContext>({
     '[normal-master-slave-pubsub=TYPE (NORMAL|MASTER@3.2.0|SLAVE|REPLICA@5.0.0|PUBSUB)@2.8.12]|' +
     "[USER username]|[ADDR ip-port'ip:port']|[LADDR ip-port'ip:port'@6.2.0]|[skipme=SKIPME (YES|NO)]|" +
     `[MAXAGE maxage:integer@7.4.0]|${LATER_FILTERS.join('|')})...)`,
+  usage: '(<ip:port>|<filter> [<filter> ...])',
+  details: ['The filters are those of LIST, but SKIPME is YES by default.'],
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   history: [
     ['2.8.12', 'Filters can take the place of the address.'],

@@ -17,6 +17,19 @@ export const clientList = command<CommandContext>({
     '[normal-master-replica-pubsub=TYPE (NORMAL|MASTER|REPLICA|PUBSUB)@5.0.0] ' +
     '[ID (client-id:integer...)@6.2.0] ' +
     [...LIST_FILTERS, ...LATER_FILTERS].join(' '),
+  usage: '[<filter> ...]',
+  details: [
+    'ID <id> [<id> ...]: has one of these IDs.',
+    'TYPE (NORMAL|MASTER|REPLICA|PUBSUB): is of this kind.',
+    'USER <username>, NAME <name>, DB <db>: has this login, name or database.',
+    'ADDR <ip:port>, IP <ip>: comes from there. A Unix socket is <path>:0.',
+    'LADDR <ip:port>: came in through this address of ours.',
+    'LIB-NAME <name>, LIB-VER <version>: announced this with SETINFO.',
+    'FLAGS <letters>, CAPA <letters>: has all of these in its line.',
+    'NOT-<filter>: fails one of the filters above.',
+    'MAXAGE <seconds>, IDLE <seconds>: has been open, or silent, at least so long.',
+    'SKIPME (YES|NO): YES leaves out the connection that asks.',
+  ],
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   tips: ['nondeterministic_output'],
   history: [

@@ -10,10 +10,16 @@ export const clientTracking = command<CommandContext>({
   group: 'connection',
   since: '6.0.0',
   arity: -3,
-  summary: 'Has this connection told when keys change that it may have cached.',
+  summary: 'Notifies this connection when keys change that it may have cached.',
   complexity: 'O(N^2) for N prefixes, which are checked for overlaps.',
   syntax:
     'status=(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] ' + '[NOLOOP]',
+  details: [
+    'REDIRECT: another connection gets the messages.',
+    'BCAST: for all keys, or those with a PREFIX, instead of the keys that it has read.',
+    'OPTIN, OPTOUT: only for reads after CACHING YES, or not for those after CACHING NO.',
+    'NOLOOP: not for its own writes.',
+  ],
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   run(ctx, args) {
     const { client, reply, host } = ctx

@@ -1,11 +1,11 @@
 /** CLIENT: queries and controls connections. */
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
+import { helpCommand } from '../../command/help.ts'
 import { clientCaching } from './client-caching.ts'
 import { clientCapa } from './client-capa.ts'
 import { clientGetname } from './client-getname.ts'
 import { clientGetredir } from './client-getredir.ts'
-import { clientHelp } from './client-help.ts'
 import { clientId } from './client-id.ts'
 import { clientInfo } from './client-info.ts'
 import { clientKill } from './client-kill.ts'
@@ -34,7 +34,7 @@ export const client = command<CommandContext>({
     clientCapa,
     clientGetname,
     clientGetredir,
-    clientHelp,
+    helpCommand({ group: 'connection', since: '5.0.0', flags: ['sentinel'] }),
     clientId,
     clientInfo,
     clientKill,

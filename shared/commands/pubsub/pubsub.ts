@@ -1,8 +1,8 @@
 /** PUBSUB: queries subscriptions. */
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
+import { helpCommand } from '../../command/help.ts'
 import { pubsubChannels } from './pubsub-channels.ts'
-import { pubsubHelp } from './pubsub-help.ts'
 import { pubsubNumpat } from './pubsub-numpat.ts'
 import { pubsubNumsub } from './pubsub-numsub.ts'
 import { pubsubShardchannels } from './pubsub-shardchannels.ts'
@@ -18,7 +18,7 @@ export const pubsub = command<CommandContext>({
   flags: [],
   subcommands: [
     pubsubChannels,
-    pubsubHelp,
+    helpCommand({ group: 'pubsub', since: '6.2.0' }),
     pubsubNumpat,
     pubsubNumsub,
     pubsubShardchannels,

@@ -10,6 +10,7 @@ export const commandGetkeys = command<CommandContext>({
   arity: -3,
   summary: 'Takes a whole request and picks out its keys.',
   complexity: 'O(N) for a request of N words.',
+  usage: '<command> [<arg> ...]',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],
   run(ctx, args) {

@@ -12,6 +12,7 @@ export const commandGetkeysandflags = command<CommandContext>({
   arity: -3,
   summary: 'Takes a whole request and picks out its keys, each with how it is used.',
   complexity: 'O(N) for a request of N words.',
+  usage: '<command> [<arg> ...]',
   flags: ['loading', 'stale', 'sentinel'],
   categories: ['@connection'],
   run(ctx, args) {

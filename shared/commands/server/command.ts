@@ -1,12 +1,12 @@
 /** COMMAND: all commands with flags, keys and categories; or a subcommand. */
 import { command as define } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
+import { helpCommand } from '../../command/help.ts'
 import { replyAll } from '../../command/info-reply.ts'
 import { commandCount } from './command-count.ts'
 import { commandDocs } from './command-docs.ts'
 import { commandGetkeys } from './command-getkeys.ts'
 import { commandGetkeysandflags } from './command-getkeysandflags.ts'
-import { commandHelp } from './command-help.ts'
 import { commandInfo } from './command-info.ts'
 import { commandList } from './command-list.ts'
 
@@ -25,7 +25,7 @@ export const command = define<CommandContext>({
     commandDocs,
     commandGetkeys,
     commandGetkeysandflags,
-    commandHelp,
+    helpCommand({ group: 'server', since: '5.0.0', flags: ['sentinel'], categories: ['@connection'] }),
     commandInfo,
     commandList,
   ],

@@ -52,6 +52,24 @@ describe('COMMAND', () => {
     )
   })
 
+  it('makes HELP from the subcommands: sorted, with their arguments and details, and HELP last', () => {
+    const lines = (container: string) => say(`${container} HELP`).split(' +')
+    expect(lines('PUBSUB').filter(line => !line.startsWith(' '))).toEqual([
+      '*13',
+      'PUBSUB <subcommand> [<arg> ...], with one of these:',
+      'CHANNELS [<pattern>]',
+      'NUMPAT',
+      'NUMSUB [<channel> [<channel> ...]]',
+      'SHARDCHANNELS [<pattern>]',
+      'SHARDNUMSUB [<shardchannel> [<shardchannel> ...]]',
+      'HELP',
+    ])
+    expect(lines('CLIENT').join('\n')).toMatch(
+      /^KILL \(<ip:port>\|<filter> .*\n {4}Closes .*\n {4}The filters /m,
+    )
+    expect(lines('CLIENT')).toContain('SETINFO (LIB-NAME <libname>|LIB-VER <libver>)')
+  })
+
   it('answers about all commands at once, whatever the protocol', () => {
     for (const resp3 of [false, true]) {
       client.resp3 = resp3

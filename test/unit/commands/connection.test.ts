@@ -333,8 +333,6 @@ describe('CLIENT', () => {
       '*6\r\n$5\r\nflags\r\n*1\r\n$3\r\noff\r\n$8\r\nredirect\r\n:-1\r\n$8\r\nprefixes\r\n*0\r\n',
     )
     expect(say('CLIENT CACHING yes')).toMatch(/^-ERR CLIENT CACHING can be called only when/)
-    expect(say('CLIENT HELP')).toMatch(
-      /^\*\d+\r\n\+CLIENT <subcommand> \[<arg> .*\+ {4}Print this help\.\r\n$/s,
-    )
+    expect(say('CLIENT HELP')).toMatch(/^\*\d+\r\n\+CLIENT <subcommand> .*\+NO-EVICT \(ON\|OFF\)\r\n/s)
   })
 })

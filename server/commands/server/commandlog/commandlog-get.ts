@@ -12,6 +12,7 @@ export const commandlogGet = command<ServerContext>({
   summary: 'Lists the newest entries of one log; a count of -1 means all.',
   complexity: 'O(N) for N entries listed.',
   syntax: `count:integer ${LOG_TYPES}`,
+  details: ["An entry: ID, Unix time, microseconds or bytes, the request, the client's address, its name."],
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   run(ctx, args) {

@@ -4,9 +4,9 @@
  * MAGNITUDE.)
  */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { commandlogGet } from './commandlog-get.ts'
-import { commandlogHelp } from './commandlog-help.ts'
 import { commandlogLen } from './commandlog-len.ts'
 import { commandlogReset } from './commandlog-reset.ts'
 
@@ -18,5 +18,10 @@ export const commandlog = command<ServerContext>({
   summary: 'Shows recent requests that were slow, were large, or had a large reply.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
+  subcommands: [
+    commandlogGet,
+    helpCommand({ group: 'server', since: '8.1.0' }),
+    commandlogLen,
+    commandlogReset,
+  ],
 })

@@ -16,9 +16,7 @@ export const debugAofFlushSleep: DebugSubcommand = {
   name: 'AOF-FLUSH-SLEEP',
   least: 3,
   most: 3,
-  help: [
-    'AOF-FLUSH-SLEEP <microsec>',
-    '    Server will sleep before flushing the AOF, this is used for testing.',
-  ],
+  usage: '<microseconds>',
+  summary: 'Stalls the server this long ahead of each write to the append only file.',
   run,
 }

@@ -9,7 +9,7 @@ export const debugClientEviction: DebugSubcommand = {
   name: 'CLIENT-EVICTION',
   least: 2,
   most: 2,
-  help: ['CLIENT-EVICTION', '    Show low level client eviction pools info (maxmemory-clients).'],
+  summary: 'Counts connections by how much memory they use. Needs `maxmemory-clients`.',
   run({ clients, reply, server }) {
     if (server.store.number('maxmemory-clients') === 0) {
       return reply.error('ERR maxmemory-clients is disabled.')

@@ -5,11 +5,7 @@ export const debugConfigRewriteAll: DebugSubcommand = {
   name: 'CONFIG-REWRITE-FORCE-ALL',
   least: 2,
   most: 2,
-  help: [
-    'CONFIG-REWRITE-FORCE-ALL',
-    '    Like CONFIG REWRITE but writes all configuration options, including',
-    '    keywords not listed in original configuration file or default values.',
-  ],
+  summary: 'A CONFIG REWRITE that also spells out every directive left at its default.',
   run({ reply, server, node }) {
     // Without a configuration file Redis replies with the system's error text.
     const none = server.parts.world.process().configFile === '' ? 'Bad address' : null

@@ -12,14 +12,14 @@ export const crashes: DebugSubcommand[] = [
     name: 'ASSERT',
     least: 2,
     most: ANY,
-    help: ['ASSERT', '    Crash by assertion failed.'],
+    summary: 'Ends the process as a broken invariant would.',
     run: () => assert(false, '1 == 2'),
   },
   {
     name: 'OOM',
     least: 2,
     most: ANY,
-    help: ['OOM', '    Crash the server simulating an out-of-memory error.'],
+    summary: 'Ends the process as a failed allocation would.',
     run() {
       throw new Error(`Out Of Memory allocating ${2n ** 63n - 1n} bytes!`)
     },
@@ -28,7 +28,7 @@ export const crashes: DebugSubcommand[] = [
     name: 'PANIC',
     least: 2,
     most: ANY,
-    help: ['PANIC', '    Crash the server simulating a panic.'],
+    summary: 'Ends the process as an unexpected exception would.',
     run() {
       throw new Error('called by Unittest')
     },
@@ -37,7 +37,7 @@ export const crashes: DebugSubcommand[] = [
     name: 'SEGFAULT',
     least: 2,
     most: ANY,
-    help: ['SEGFAULT', '    Crash the server with sigsegv.'],
+    summary: 'Ends the process with the signal SIGSEGV.',
     run({ server }) {
       server.logger.warning('=== REDIS BUG REPORT START: Cut & paste starting from here ===')
       server.logger.warning('Redis crashed by signal: 11, si_code: 0')

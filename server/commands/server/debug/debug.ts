@@ -5,7 +5,7 @@
  */
 import { upperCase } from '../../../../shared/bytes/ascii.ts'
 import { command } from '../../../../shared/command/command.ts'
-import { subcommandSyntax } from '../../../../shared/command/help.ts'
+import { replyHelp, subcommandSyntax } from '../../../../shared/command/help.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 import { debugAofFlushSleep } from './aof-flush-sleep.ts'
 import { debugClientEviction } from './client-eviction.ts'
@@ -14,7 +14,6 @@ import { crashes } from './crash.ts'
 import { debugDigest, debugDigestValue } from './digest.ts'
 import { debugStringmatchTest } from './glob-test.ts'
 import { hashTableStats } from './hash-tables.ts'
-import { debugHelp } from './help.ts'
 import { debugLeak } from './leak.ts'
 import { debugLoadAof } from './load-aof.ts'
 import { debugObject } from './object.ts'
@@ -68,7 +67,7 @@ export const debug = command<NodeContext>({
   flags: ['admin', 'noscript', 'loading', 'stale', 'protected'],
   system: true,
   run(ctx, args) {
-    if (args.argc === 2 && args.is(1, 'HELP')) return debugHelp(ctx.reply, SUBCOMMANDS)
+    if (args.argc === 2 && args.is(1, 'HELP')) return replyHelp(ctx.reply, 'DEBUG', SUBCOMMANDS)
     const subcommand = BY_NAME.get(upperCase(args.text(1)))
     if (subcommand === undefined || args.argc < subcommand.least || args.argc > subcommand.most) {
       ctx.reply.error(subcommandSyntax(args, 'DEBUG'))

@@ -6,7 +6,7 @@ export const debugDigest: DebugSubcommand = {
   name: 'DIGEST',
   least: 2,
   most: 2,
-  help: ['DIGEST', '    Output a hex signature representing the current DB content.'],
+  summary: 'Computes one checksum over all databases, for comparing servers.',
   run: ({ reply, server }) => reply.status(dataDigest(server.keyspace)),
 }
 
@@ -15,10 +15,8 @@ export const debugDigestValue: DebugSubcommand = {
   name: 'DIGEST-VALUE',
   least: 2,
   most: Number.POSITIVE_INFINITY,
-  help: [
-    'DIGEST-VALUE <key> [<key> ...]',
-    '    Output a hex signature of the values of all the specified keys.',
-  ],
+  usage: '<key> [<key> ...]',
+  summary: "Computes a checksum of each key's value; zeros for a missing key.",
   run({ db, reply, server }, args) {
     reply.array(args.argc - 2)
     for (let i = 2; i < args.argc; i++)

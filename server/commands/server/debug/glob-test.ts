@@ -12,7 +12,7 @@ export const debugStringmatchTest: DebugSubcommand = {
   name: 'STRINGMATCH-TEST',
   least: 2,
   most: 2,
-  help: ['STRINGMATCH-TEST', '    Run a fuzz tester against the stringmatchlen() function.'],
+  summary: 'Tries random glob patterns on random texts, to show that matching always ends.',
   run({ random, reply }) {
     for (let i = 0; i < ROUNDS; i++) {
       const pattern = draw(random)

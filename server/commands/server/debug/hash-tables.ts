@@ -80,14 +80,16 @@ export const hashTableStats: DebugSubcommand[] = [
     name: 'HTSTATS',
     least: 3,
     most: 4,
-    help: ['HTSTATS <dbid> [full]', '    Return hash table statistics of the specified Redis database.'],
+    usage: '<dbid> [full]',
+    summary: "Tells how full a database's table of keys is; `full` counts buckets by their fill.",
     run: htstats,
   },
   {
     name: 'HTSTATS-KEY',
     least: 3,
     most: 4,
-    help: ['HTSTATS-KEY <key> [full]', "    Like HTSTATS but for the hash table stored at <key>'s value."],
+    usage: '<key> [full]',
+    summary: 'Tells how many members and bytes the table of a large collection has.',
     run: htstatsKey,
   },
 ]

@@ -7,7 +7,8 @@ export const debugLeak: DebugSubcommand = {
   name: 'LEAK',
   least: 3,
   most: 3,
-  help: ['LEAK <string>', '    Create a memory leak of the input string.'],
+  usage: '<string>',
+  summary: 'Keeps a copy of the string that is never freed.',
   run({ reply }, args) {
     leaked.push(args.bytes(2))
     reply.ok()

@@ -44,6 +44,6 @@ export const debugLoadAof: DebugSubcommand = {
   name: 'LOADAOF',
   least: 2,
   most: 2,
-  help: ['LOADAOF', '    Flush the AOF buffers on disk and reload the AOF in memory.'],
+  summary: 'Empties the server and loads the append only file, with all writes so far.',
   run,
 }

@@ -59,6 +59,7 @@ export const debugObject: DebugSubcommand = {
   name: 'OBJECT',
   least: 3,
   most: 3,
-  help: ['OBJECT <key>', '    Show low level info about `key` and associated value.'],
+  usage: '<key>',
+  summary: 'Describes how a value is stored: place, encoding, size in RDB and access clock.',
   run,
 }

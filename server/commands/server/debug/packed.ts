@@ -50,18 +50,16 @@ export const packedViews: DebugSubcommand[] = [
     name: 'LISTPACK',
     least: 3,
     most: 3,
-    help: ['LISTPACK <key>', '    Show low level info about the listpack encoding of <key>.'],
+    usage: '<key>',
+    summary: "Writes the entries of a packed value to the server's log.",
     run: debugListpack,
   },
   {
     name: 'QUICKLIST',
     least: 3,
     most: 4,
-    help: [
-      'QUICKLIST <key> [<0|1>]',
-      '    Show low level info about the quicklist encoding of <key>.',
-      '    The optional argument (0 by default) sets the level of detail',
-    ],
+    usage: '<key> [<0|1>]',
+    summary: "Writes the shape of a large list to the server's log; with 1, each node too.",
     run: debugQuicklist,
   },
 ]

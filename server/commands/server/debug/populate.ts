@@ -33,12 +33,8 @@ export const debugPopulate: DebugSubcommand = {
   name: 'POPULATE',
   least: 3,
   most: 5,
-  help: [
-    'POPULATE <count> [<prefix>] [<size>]',
-    '    Create <count> string keys named key:<num>. If <prefix> is specified then',
-    "    it is used instead of the 'key' prefix. These are not propagated to",
-    '    replicas. Cluster slots are not respected so keys not belonging to the',
-    '    current node can be created in cluster mode.',
-  ],
+  usage: '<count> [<prefix>] [<size>]',
+  summary: 'Fills the database with strings named `<prefix>:<n>`, by default `key:<n>`.',
+  details: ['Keys that exist stay. Replicas get nothing, and the owners of slots are ignored.'],
   run,
 }

@@ -50,11 +50,10 @@ export const debugProtocol: DebugSubcommand = {
   name: 'PROTOCOL',
   least: 3,
   most: 3,
-  help: [
-    'PROTOCOL <type>',
-    '    Reply with a test value of the specified type. <type> can be: string,',
-    '    integer, double, bignum, null, array, set, map, attrib, push, verbatim,',
-    '    true, false.',
+  usage: '<type>',
+  summary: 'Answers with a sample of one type of reply, for the tests of clients.',
+  details: [
+    'The types: array, attrib, bignum, double, false, integer, map, null, push, set, string, true, verbatim.',
   ],
   run,
 }

@@ -29,11 +29,11 @@ export const debugReload: DebugSubcommand = {
   name: 'RELOAD',
   least: 2,
   most: 5,
-  help: [
-    'RELOAD [option ...]',
-    '    Save the RDB on disk and reload it back to memory. Valid <option> values:',
-    '    * MERGE, NOFLUSH: keep the current data, keys of the file replace theirs.',
-    '    * NOSAVE: load what is on disk, without saving first.',
+  usage: '[MERGE] [NOFLUSH] [NOSAVE]',
+  summary: 'Saves a snapshot and loads it again.',
+  details: [
+    'MERGE, NOFLUSH: the present keys stay, unless the file has them too.',
+    'NOSAVE: loads the file as it is.',
   ],
   run,
 }

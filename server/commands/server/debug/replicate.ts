@@ -5,7 +5,8 @@ export const debugReplicate: DebugSubcommand = {
   name: 'REPLICATE',
   least: 3,
   most: Number.POSITIVE_INFINITY,
-  help: ['REPLICATE <string>', '    Replicates the provided string to replicas, allowing data divergence.'],
+  usage: '<command> [<arg> ...]',
+  summary: 'Sends a command to the replicas without running it here, so their data may differ.',
   run({ host, reply }, args) {
     host.replicate(args.from(2))
     reply.ok()

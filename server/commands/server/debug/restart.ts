@@ -31,20 +31,17 @@ export const restarts: DebugSubcommand[] = [
     name: 'CRASH-AND-RECOVER',
     least: 2,
     most: Number.POSITIVE_INFINITY,
-    help: [
-      'CRASH-AND-RECOVER [<milliseconds>]',
-      '    Hard crash and restart after a <milliseconds> delay (default 0).',
-    ],
+    usage: '[<milliseconds>]',
+    summary: 'Starts the program anew without saving anything, optionally after a pause.',
     run: (ctx, args) => restart(ctx, args, false),
   },
   {
     name: 'RESTART',
     least: 2,
     most: Number.POSITIVE_INFINITY,
-    help: [
-      'RESTART [<milliseconds>]',
-      '    Graceful restart: save config, db, restart after a <milliseconds> delay (default 0).',
-    ],
+    usage: '[<milliseconds>]',
+    summary:
+      'Rewrites the configuration, shuts down in good order and starts anew, optionally after a pause.',
     run: (ctx, args) => restart(ctx, args, true),
   },
 ]

@@ -7,7 +7,8 @@ export const debugSdslen: DebugSubcommand = {
   name: 'SDSLEN',
   least: 3,
   most: 3,
-  help: ['SDSLEN <key>', '    Show low level SDS string info representing `key` and value.'],
+  usage: '<key>',
+  summary: "Tells how many bytes a key's name and its string take.",
   run({ db, reply, values }, args) {
     const ref = db.peek(args, 2)
     if (ref === 0) return reply.error(errors.noSuchKey)

@@ -7,11 +7,7 @@ export const smallSubcommands: DebugSubcommand[] = [
     name: 'CHANGE-REPL-ID',
     least: 2,
     most: 2,
-    help: [
-      'CHANGE-REPL-ID',
-      '    Change the replication IDs of the instance.',
-      '    Dangerous: should be used only for testing the replication subsystem.',
-    ],
+    summary: 'Begins a new replication history, so that replicas need a full copy when they next connect.',
     run({ reply, server, node }) {
       server.logger.notice('Changing replication IDs after receiving change-repl-id')
       node.replication.history.renew()
@@ -22,11 +18,8 @@ export const smallSubcommands: DebugSubcommand[] = [
     name: 'ERROR',
     least: 3,
     most: 3,
-    help: [
-      'ERROR <string>',
-      '    Return a Redis protocol error with <string> as message. Useful for clients',
-      '    unit tests to simulate Redis errors.',
-    ],
+    usage: '<string>',
+    summary: 'Answers with this text as an error, for the tests of clients.',
     // As in Redis, this error is not counted.
     run: ({ reply }, args) => reply.raw(latin1Bytes(`-${args.text(2).replace(/[\r\n]/g, ' ')}\r\n`)),
   },
@@ -34,7 +27,8 @@ export const smallSubcommands: DebugSubcommand[] = [
     name: 'LOG',
     least: 3,
     most: 3,
-    help: ['LOG <message>', '    Write <message> to the server log.'],
+    usage: '<message>',
+    summary: "Adds a warning with this text to the server's log.",
     run({ reply, server }, args) {
       server.logger.warning(`DEBUG LOG: ${latin1(args.view(2))}`)
       reply.ok()
@@ -44,7 +38,8 @@ export const smallSubcommands: DebugSubcommand[] = [
     name: 'SLEEP',
     least: 3,
     most: 3,
-    help: ['SLEEP <seconds>', '    Stop the server for <seconds>. Decimals allowed.'],
+    usage: '<seconds>',
+    summary: 'Stalls the whole server. The seconds may have a fraction.',
     /** Like C's strtod, takes an invalid number as zero. */
     run({ reply, server }, args) {
       server.parts.world.sleep(Math.max(0, Number.parseFloat(args.text(2)) || 0) * 1000)

@@ -10,7 +10,7 @@ export const debugStructsize: DebugSubcommand = {
   name: 'STRUCTSIZE',
   least: 2,
   most: 2,
-  help: ['STRUCTSIZE', '    Return the size of different Redis core C structures.'],
+  summary: "Tells how many bytes a record's header, an expiry and a bucket take.",
   run({ reply }) {
     reply.status(`bits:64 record:${RECORD} expiry:${EXPIRY} bucket:${BUCKET_BYTES}`)
   },

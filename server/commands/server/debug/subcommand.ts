@@ -1,15 +1,12 @@
 /** The form of DEBUG's subcommands, which COMMAND and ACL do not treat as commands. */
+import type { HelpEntry } from '../../../../shared/command/help.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 
-export type DebugSubcommand = {
-  /** In upper case. */
-  name: string
+export type DebugSubcommand = HelpEntry & {
   /** The least and the greatest number of arguments, including the names of command and subcommand. */
   least: number
   most: number
-  /** Lines for DEBUG HELP. */
-  help: string[]
   run: (ctx: NodeContext, args: Args) => void
 }
 

@@ -7,7 +7,8 @@ export const switches: DebugSubcommand[] = [
     name: 'PAUSE-CRON',
     least: 3,
     most: 3,
-    help: ['PAUSE-CRON <0|1>', '    Stop periodic cron job processing.'],
+    usage: '<0|1>',
+    summary: "With 1, the server's periodic work is suspended.",
     run({ reply, server }, args) {
       server.cronPaused = isOn(args, 2)
       reply.ok()
@@ -17,12 +18,8 @@ export const switches: DebugSubcommand[] = [
     name: 'SET-ACTIVE-EXPIRE',
     least: 3,
     most: 3,
-    help: [
-      'SET-ACTIVE-EXPIRE <0|1>',
-      '    Setting it to 0 disables expiring keys in background when they are not',
-      '    accessed (otherwise the Redis behavior). Setting it to 1 reenables back the',
-      '    default.',
-    ],
+    usage: '<0|1>',
+    summary: 'With 0, an expired key stays until a request comes across it.',
     run({ reply, server }, args) {
       server.activeExpire = isOn(args, 2)
       reply.ok()
@@ -32,8 +29,8 @@ export const switches: DebugSubcommand[] = [
     name: 'SET-DISABLE-DENY-SCRIPTS',
     least: 3,
     most: 3,
-    // Redis's HELP omits it, too.
-    help: [],
+    usage: '<0|1>',
+    summary: 'With 1, scripts may call the commands that are closed to them.',
     run({ reply, server }, args) {
       server.allowsAllToScripts = isOn(args, 2)
       reply.ok()
@@ -43,10 +40,8 @@ export const switches: DebugSubcommand[] = [
     name: 'SET-SKIP-CHECKSUM-VALIDATION',
     least: 3,
     most: 3,
-    help: [
-      'SET-SKIP-CHECKSUM-VALIDATION <0|1>',
-      "    Enables or disables checksum checks for RDB files and RESTORE's payload.",
-    ],
+    usage: '<0|1>',
+    summary: 'With 1, snapshots and payloads of DUMP are loaded whatever their checksum.',
     run({ reply, server }, args) {
       server.skipChecksums = isOn(args, 2)
       reply.ok()
@@ -56,10 +51,8 @@ export const switches: DebugSubcommand[] = [
     name: 'DROP-CLUSTER-PACKET-FILTER',
     least: 3,
     most: 3,
-    help: [
-      'DROP-CLUSTER-PACKET-FILTER <packet-type>',
-      '    Drop all packets that match the filtered type. Set to -1 allow all packets.',
-    ],
+    usage: '<packet-type>',
+    summary: 'Ignores the packets of one type that come over the cluster bus; -1 for none.',
     run({ reply, node }, args) {
       if (args.int64(2) === null) return reply.error(errors.notInteger)
       if (node.cluster !== null) node.cluster.bus.droppedType = args.integer(2)
@@ -70,10 +63,8 @@ export const switches: DebugSubcommand[] = [
     name: 'CLOSE-CLUSTER-LINK-ON-PACKET-DROP',
     least: 3,
     most: 3,
-    help: [
-      'CLOSE-CLUSTER-LINK-ON-PACKET-DROP <0|1>',
-      '    With 1, a packet that the filter drops closes its link.',
-    ],
+    usage: '<0|1>',
+    summary: 'With 1, a packet that the filter drops closes its link.',
     run({ reply, node }, args) {
       if (node.cluster !== null) node.cluster.bus.closesOnDrop = args.integer(2) > 0
       reply.ok()
@@ -83,10 +74,8 @@ export const switches: DebugSubcommand[] = [
     name: 'CLUSTERLINK',
     least: 5,
     most: 5,
-    help: [
-      'CLUSTERLINK KILL <to|from|all> <node-id>',
-      '    Kills the link based on the direction to/from (both) with the provided node.',
-    ],
+    usage: 'KILL (TO|FROM|ALL) <node-id>',
+    summary: 'Closes the outgoing bus connection with a node, the incoming one, or both.',
     run({ reply, node: { cluster } }, args) {
       if (cluster === null)
         return reply.error('ERR Debug option only available for cluster mode enabled setup!')

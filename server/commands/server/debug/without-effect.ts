@@ -14,11 +14,8 @@ export const withoutEffect: DebugSubcommand[] = [
     name: 'QUICKLIST-PACKED-THRESHOLD',
     least: 3,
     most: 3,
-    help: [
-      'QUICKLIST-PACKED-THRESHOLD <size>',
-      '    Sets the threshold for elements to be inserted as plain vs packed nodes',
-      '    Default value is 1GB, allows values up to 4GB. Setting to 0 restores to default.',
-    ],
+    usage: '<size>',
+    summary: 'Has no effect: the nodes of lists have one form.',
     run({ reply, server }, args) {
       if (!(parseMemorySize(args.text(2)) < ELEMENT_MAX)) {
         return reply.error('ERR argument must be a memory value bigger than 1 and smaller than 4gb')
@@ -31,14 +28,8 @@ export const withoutEffect: DebugSubcommand[] = [
     name: 'REPLYBUFFER',
     least: 4,
     most: 4,
-    help: [
-      'REPLYBUFFER PEAK-RESET-TIME <NEVER||RESET|time>',
-      '    Sets the time (in milliseconds) to wait between client reply buffer peak resets.',
-      '    In case NEVER is provided the last observed peak will never be reset',
-      '    In case RESET is provided the peak reset time will be restored to the default value',
-      'REPLYBUFFER RESIZING <0|1>',
-      '    Enable or disable the reply buffer resize cron job',
-    ],
+    usage: '(PEAK-RESET-TIME (NEVER|RESET|<milliseconds>)|RESIZING <0|1>)',
+    summary: 'Has no effect: all connections share one reply buffer.',
     run({ reply, server }, args) {
       if (args.is(2, 'PEAK-RESET-TIME')) {
         const named = args.is(3, 'NEVER') || args.is(3, 'RESET')

@@ -18,6 +18,13 @@ export const hotkeysStart = command<ServerContext>({
   syntax:
     'metrics=METRICS (count:integer [CPU] [NET]) [COUNT k:integer] [DURATION seconds:integer] ' +
     '[SAMPLE ratio:integer] [slots=SLOTS (count:integer slot:integer...)]',
+  details: [
+    'METRICS: how many follow, then CPU for processor time and NET for bytes of traffic.',
+    'COUNT: how many keys GET reports, up to 64; 10 by default.',
+    'DURATION: ends by itself after so many seconds.',
+    'SAMPLE: looks at only one request in so many.',
+    'SLOTS is refused: all slots are measured.',
+  ],
   flags: ['admin', 'noscript'],
   run(ctx, args) {
     const { server, now, reply } = ctx

@@ -3,9 +3,9 @@
  * session.
  */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { hotkeysGet } from './hotkeys-get.ts'
-import { hotkeysHelp } from './hotkeys-help.ts'
 import { hotkeysReset } from './hotkeys-reset.ts'
 import { hotkeysStart } from './hotkeys-start.ts'
 import { hotkeysStop } from './hotkeys-stop.ts'
@@ -18,5 +18,11 @@ export const hotkeys = command<ServerContext>({
   summary: 'Finds the keys that cost the most processor time or traffic.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [hotkeysGet, hotkeysHelp, hotkeysReset, hotkeysStart, hotkeysStop],
+  subcommands: [
+    hotkeysGet,
+    helpCommand({ group: 'server', since: '8.6.0' }),
+    hotkeysReset,
+    hotkeysStart,
+    hotkeysStop,
+  ],
 })

@@ -1,9 +1,9 @@
 /** LATENCY: reports when the server was slow, and why. */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { latencyDoctor } from './latency-doctor.ts'
 import { latencyGraph } from './latency-graph.ts'
-import { latencyHelp } from './latency-help.ts'
 import { latencyHistogram } from './latency-histogram.ts'
 import { latencyHistory } from './latency-history.ts'
 import { latencyLatest } from './latency-latest.ts'
@@ -18,7 +18,7 @@ export const latency = command<ServerContext>({
   complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [
-    latencyHelp,
+    helpCommand({ group: 'server', since: '2.8.13' }),
     latencyLatest,
     latencyGraph,
     latencyHistory,

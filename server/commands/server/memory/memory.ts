@@ -1,8 +1,8 @@
 /** MEMORY: reports what memory is used for. */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 import { memoryDoctor } from './memory-doctor.ts'
-import { memoryHelp } from './memory-help.ts'
 import { memoryMallocStats } from './memory-malloc-stats.ts'
 import { memoryPurge } from './memory-purge.ts'
 import { memoryStats } from './memory-stats.ts'
@@ -16,5 +16,12 @@ export const memory = command<NodeContext>({
   summary: 'Shows what memory is used for, and gives back what is free.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [memoryMallocStats, memoryDoctor, memoryHelp, memoryPurge, memoryUsage, memoryStats],
+  subcommands: [
+    memoryMallocStats,
+    memoryDoctor,
+    helpCommand({ group: 'server', since: '4.0.0' }),
+    memoryPurge,
+    memoryUsage,
+    memoryStats,
+  ],
 })

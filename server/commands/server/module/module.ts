@@ -1,7 +1,7 @@
 /** MODULE: modules are machine code for redis-server, which this process cannot load; so there are none. */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import { moduleHelp } from './module-help.ts'
 import { moduleList } from './module-list.ts'
 import { moduleLoad } from './module-load.ts'
 import { moduleLoadex } from './module-loadex.ts'
@@ -15,5 +15,11 @@ export const module = command<ServerContext>({
   summary: 'Exists for clients that ask about modules; Holdfast runs none.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [moduleHelp, moduleList, moduleLoad, moduleLoadex, moduleUnload],
+  subcommands: [
+    helpCommand({ group: 'server', since: '5.0.0' }),
+    moduleList,
+    moduleLoad,
+    moduleLoadex,
+    moduleUnload,
+  ],
 })

@@ -12,6 +12,7 @@ export const slowlogGet = command<ServerContext>({
   summary: 'Lists the newest slow requests: 10 by default, all for -1.',
   complexity: 'O(N) for N entries listed.',
   syntax: '[count:integer]',
+  details: ["An entry: ID, Unix time, microseconds taken, the request, the client's address, its name."],
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   history: [['4.0.0', "Entries tell the client's address and name."]],

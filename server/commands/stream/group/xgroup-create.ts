@@ -21,6 +21,10 @@ export const xgroupCreate = command<ServerContext>({
   summary: "Adds a group that reads on from an ID; `$` is the stream's end.",
   complexity: 'O(log(N)) for N groups.',
   syntax: 'key groupname id=(id|new-id="$") [MKSTREAM] [ENTRIESREAD entries-read:integer]',
+  details: [
+    'MKSTREAM: a missing key becomes an empty stream.',
+    'ENTRIESREAD: how many entries count as read already, from which the lag is computed.',
+  ],
   flags: ['write', 'denyoom'],
   history: [['7.0.0', 'New option: `ENTRIESREAD`.']],
   keys: [{ flags: ['RW', 'insert'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],

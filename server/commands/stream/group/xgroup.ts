@@ -1,11 +1,11 @@
 /** XGROUP: manages the consumer groups of a stream. */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { xgroupCreate } from './xgroup-create.ts'
 import { xgroupCreateConsumer } from './xgroup-createconsumer.ts'
 import { xgroupDelConsumer } from './xgroup-delconsumer.ts'
 import { xgroupDestroy } from './xgroup-destroy.ts'
-import { xgroupHelp } from './xgroup-help.ts'
 import { xgroupSetId } from './xgroup-setid.ts'
 
 export const xgroup = command<ServerContext>({
@@ -21,7 +21,7 @@ export const xgroup = command<ServerContext>({
     xgroupCreateConsumer,
     xgroupDestroy,
     xgroupSetId,
-    xgroupHelp,
+    helpCommand({ group: 'stream', since: '5.0.0' }),
     xgroupDelConsumer,
   ],
 })

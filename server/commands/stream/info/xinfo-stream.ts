@@ -31,6 +31,7 @@ export const xinfoStream = command<ServerContext>({
   summary: 'Describes a stream: length, IDs, first and last entry.',
   complexity: "O(N) for up to 10,000 of the stream's nodes; FULL adds whatever it lists.",
   syntax: 'key [full=FULL ([COUNT count:integer])]',
+  details: ['FULL adds entries, groups, consumers and pending entries: 10 of a list by default, all for 0.'],
   flags: ['readonly'],
   history: [
     ['6.0.0', 'New option: `FULL`.'],

@@ -1,9 +1,9 @@
 /** XINFO: describes a stream, its groups and its consumers. */
 import { command } from '../../../../shared/command/command.ts'
+import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { xinfoConsumers } from './xinfo-consumers.ts'
 import { xinfoGroups } from './xinfo-groups.ts'
-import { xinfoHelp } from './xinfo-help.ts'
 import { xinfoStream } from './xinfo-stream.ts'
 
 export const xinfo = command<ServerContext>({
@@ -14,5 +14,5 @@ export const xinfo = command<ServerContext>({
   summary: 'Describes a stream, its groups and their consumers.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [xinfoConsumers, xinfoStream, xinfoGroups, xinfoHelp],
+  subcommands: [xinfoConsumers, xinfoStream, xinfoGroups, helpCommand({ group: 'stream', since: '5.0.0' })],
 })

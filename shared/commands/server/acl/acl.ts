@@ -1,12 +1,12 @@
 /** ACL: manages the users and their permissions. */
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
+import { helpCommand } from '../../../command/help.ts'
 import { aclCat } from './acl-cat.ts'
 import { aclDeluser } from './acl-deluser.ts'
 import { aclDryrun } from './acl-dryrun.ts'
 import { aclGenpass } from './acl-genpass.ts'
 import { aclGetuser } from './acl-getuser.ts'
-import { aclHelp } from './acl-help.ts'
 import { aclList } from './acl-list.ts'
 import { aclLoad } from './acl-load.ts'
 import { aclLog } from './acl-log.ts'
@@ -29,7 +29,7 @@ export const acl = command<CommandContext>({
     aclDryrun,
     aclGenpass,
     aclGetuser,
-    aclHelp,
+    helpCommand({ group: 'server', since: '6.0.0', flags: ['sentinel'] }),
     aclList,
     aclLoad,
     aclLog,
