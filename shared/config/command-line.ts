@@ -72,39 +72,35 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
 
 /** The server's output for `--help` (Redis prints it on stderr and exits with 1). */
 export function usage(program: string): string {
-  return `${head(program, '/path/to/redis.conf')}
-Examples:
-       ${program} (run with the default configuration)
-       echo 'maxmemory 128mb' | ${program} -
-       ${program} /etc/redis/6379.conf
-       ${program} --port 7777
-       ${program} --port 7777 --replicaof 127.0.0.1 8888
-       ${program} /etc/myredis.conf --loglevel verbose -
-       ${program} /etc/myredis.conf --loglevel verbose
+  return `${head(program, '[file]')}
+With --sentinel the process is a sentinel instead, and needs a file.
 
-Sentinel mode:
-       ${program} /etc/sentinel.conf --sentinel
+Examples:
+  ${program} /etc/redis/6379.conf
+  ${program} --port 6380 --replicaof 10.0.0.1 6379 --appendonly yes
+  ${program} redis.conf - < secrets.conf
 `
 }
 
 /** The same for the sentinel, which requires a file, because it saves its state there. */
 export function sentinelUsage(program: string): string {
-  return `${head(program, '/path/to/sentinel.conf')}
+  return `${head(program, 'file')}
 The file is needed, and must be writable: the sentinel keeps its state in it. Without a line such as
 "sentinel monitor mymaster 127.0.0.1 6379 2" it watches nothing until SENTINEL MONITOR is sent.
 
 Examples:
-       ${program} /etc/redis/sentinel.conf
-       ${program} /etc/redis/sentinel.conf --port 26380
-       ${program} /etc/redis/sentinel.conf --loglevel verbose
-       ${program} /etc/redis/sentinel.conf --sentinel monitor mymaster 127.0.0.1 6379 2
+  ${program} /etc/redis/sentinel.conf --port 26380
+  ${program} /etc/redis/sentinel.conf --sentinel monitor mymaster 127.0.0.1 6379 2
 `
 }
 
 function head(program: string, file: string): string {
-  return `Usage: ${program} [${file}] [options] [-]
-       ${program} - (read config from stdin)
-       ${program} -v or --version
-       ${program} -h or --help
+  return `Usage: ${program} ${file} [--directive value ...] [-]
+
+  file               a configuration file
+  --directive value  a line of configuration, which overrides the file
+  -                  takes further lines from standard input
+  -v, --version      prints the version
+  -h, --help         prints this text
 `
 }

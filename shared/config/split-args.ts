@@ -94,7 +94,7 @@ function token(line: string, at: number): Token | null {
 
 /**
  * The arguments of a line. Inside `"..."` the escapes are `\n`, `\r`, `\t`, `\b`, `\a`, `\xHH`, and `\c` for
- * any other c; inside `'...'` only `\'`. A closing quote must be followed by a space or the end. Null when
+ * any other c; inside `'...'` only `\'`. Only a space may come right after a quoted argument. Null when
  * quotes do not match; a line of spaces has no arguments.
  */
 export function splitArgs(line: string): string[] | null {

@@ -49,7 +49,8 @@ test.each(['YES', 'SYNC'])('a session after SCRIPT DEBUG %s', async mode => {
         ['GET', 'kept'],
         ['LLEN', 'list'],
       ])
-      return [...told, ...left.map(show)]
+      // The advice is in our own words.
+      return [...told.map(text => text.replace(/(?<=<hint>|No breakpoints set\.).*/g, '')), ...left.map(show)]
     }),
   )
   expect(ours).toEqual(theirs)

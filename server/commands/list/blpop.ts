@@ -8,7 +8,7 @@ export const blpop = command<ServerContext>({
   group: 'list',
   since: '2.0.0',
   arity: -3,
-  summary: 'Takes the head of the first list that has one, waiting while all are empty.',
+  summary: 'LPOP on the first of the lists that exists, waiting while none does.',
   complexity: 'O(K) for K keys.',
   syntax: 'key... timeout:double',
   flags: ['write', 'blocking'],

@@ -8,7 +8,7 @@ export const brpop = command<ServerContext>({
   group: 'list',
   since: '2.0.0',
   arity: -3,
-  summary: 'Takes the tail of the first list that has one, waiting while all are empty.',
+  summary: 'RPOP on the first of the lists that exists, waiting while none does.',
   complexity: 'O(K) for K keys.',
   syntax: 'key... timeout:double',
   flags: ['write', 'blocking'],

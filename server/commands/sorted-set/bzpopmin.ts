@@ -7,7 +7,7 @@ export const bzpopmin = command<ServerContext>({
   group: 'sorted-set',
   since: '5.0.0',
   arity: -3,
-  summary: 'Takes the bottom member of the first sorted set that has one, waiting while all are empty.',
+  summary: 'ZPOPMIN on the first of the sorted sets that exists, waiting while none does.',
   complexity: 'O(K+log(N)) for K keys and a set of N members.',
   syntax: 'key... timeout:double',
   flags: ['write', 'blocking', 'fast'],

@@ -30,7 +30,7 @@ export const clientKill = command<CommandContext>({
     ['6.2.0', 'New filter: `LADDR`.'],
     ['7.4.0', 'New filter: `MAXAGE`.'],
     ['8.1.0', '`ID` takes a list.'],
-    ['9.0.0', 'New filters: `NAME`, `IDLE`, `FLAGS`, `LIB-NAME`, `LIB-VER`, `DB`, `CAPA`, `IP`, `NOT-...`.'],
+    ['9.0.0', 'New filters: `CAPA`, `DB`, `FLAGS`, `IDLE`, `IP`, `LIB-NAME`, `LIB-VER`, `NAME`, `NOT-...`.'],
   ],
   run(ctx, args) {
     const { reply, clients } = ctx

@@ -36,12 +36,12 @@ export const clientList = command<CommandContext>({
     ['2.8.12', 'Lines have `id`.'],
     ['5.0.0', 'New filter: `TYPE`.'],
     ['6.0.0', 'Lines have `user`.'],
-    ['6.2.0', 'Lines have `argv-mem`, `tot-mem`, `laddr` and `redir`. New filter: `ID`.'],
-    ['7.0.0', 'Lines have `resp`, `multi-mem`, `rbs` and `rbp`.'],
+    ['6.2.0', 'Lines have `argv-mem`, `laddr`, `redir` and `tot-mem`. New filter: `ID`.'],
+    ['7.0.0', 'Lines have `multi-mem`, `rbp`, `rbs` and `resp`.'],
     ['7.0.3', 'Lines have `ssub`.'],
     ['7.2.0', 'Lines have `lib-name` and `lib-ver`.'],
-    ['8.1.0', 'New filters: `USER`, `ADDR`, `LADDR`, `SKIPME`, `MAXAGE`.'],
-    ['9.0.0', 'New filters: `NAME`, `IDLE`, `FLAGS`, `LIB-NAME`, `LIB-VER`, `DB`, `CAPA`, `IP`, `NOT-...`.'],
+    ['8.1.0', 'New filters: `ADDR`, `LADDR`, `MAXAGE`, `SKIPME`, `USER`.'],
+    ['9.0.0', 'New filters: `CAPA`, `DB`, `FLAGS`, `IDLE`, `IP`, `LIB-NAME`, `LIB-VER`, `NAME`, `NOT-...`.'],
   ],
   run(ctx, args) {
     const filter = ClientFilter.read(ctx, args, 2, false)

@@ -8,7 +8,7 @@ export const punsubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -1,
-  summary: 'Ends the subscriptions to the given patterns, or to all patterns.',
+  summary: 'Undoes PSUBSCRIBE for the named patterns, or for all.',
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[pattern...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],

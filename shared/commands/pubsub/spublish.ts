@@ -7,7 +7,7 @@ export const spublish = command<CommandContext>({
   group: 'pubsub',
   since: '7.0.0',
   arity: 3,
-  summary: "Sends a message to a shard channel's subscribers. In a cluster it stays in the shard.",
+  summary: 'PUBLISH for a shard channel, whose messages stay within the shard of its slot.',
   complexity: 'O(N) for N receivers.',
   syntax: 'shardchannel message',
   flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],

@@ -11,7 +11,7 @@ export const ssubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '7.0.0',
   arity: -2,
-  summary: 'Has the messages of shard channels sent to this connection.',
+  summary: 'Makes this connection receive what SPUBLISH sends to some shard channels.',
   complexity: 'O(N) for N shard channels given.',
   syntax: 'shardchannel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale'],

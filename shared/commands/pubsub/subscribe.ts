@@ -11,7 +11,7 @@ export const subscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -2,
-  summary: 'Has the messages of channels sent to this connection.',
+  summary: 'Makes this connection receive what is published on some channels.',
   complexity: 'O(N) for N channels given.',
   syntax: 'channel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],

@@ -8,7 +8,7 @@ export const sunsubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '7.0.0',
   arity: -1,
-  summary: 'Ends the subscriptions to the given shard channels, or to all shard channels.',
+  summary: 'Undoes SSUBSCRIBE for the named channels, or for all.',
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[shardchannel...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale'],

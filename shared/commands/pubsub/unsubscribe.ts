@@ -11,7 +11,7 @@ export const unsubscribe = command<CommandContext>({
   group: 'pubsub',
   since: '2.0.0',
   arity: -1,
-  summary: 'Ends the subscriptions to the given channels, or to all channels.',
+  summary: 'Undoes SUBSCRIBE for the named channels, or for all.',
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[channel...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],

@@ -1,5 +1,4 @@
 /** LATENCY DOCTOR: a report on the samples, in words. */
-import { formatHundredths } from '../../../../shared/bytes/double.ts'
 import { command } from '../../../../shared/command/command.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import type { LatencySeries } from '../../../observability/latency.ts'
@@ -15,32 +14,23 @@ export const latencyDoctor = command<ServerContext>({
   tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
   run({ reply, server }) {
     const { events, threshold } = server.latency
-    if (threshold === 0 && events.size === 0) reply.verbatim('txt', DISABLED)
-    else if (events.size === 0) reply.verbatim('txt', HEALTHY)
-    else {
-      const lines = [...events].map(([name, series], i) => `${i + 1}. ${name}: ${report(series)}\n`)
-      reply.verbatim('txt', `${SPIKES}${lines.join('')}`)
-    }
+    const lines = [...events].map(([name, series]) => `${name}: ${report(series)}`)
+    if (threshold === 0) lines.push(OFF)
+    else if (events.size === 0) lines.push(`Nothing on record took ${threshold} ms or longer.`)
+    reply.verbatim('txt', `${lines.join('\n')}\n`)
   },
 })
 
-const DISABLED =
-  "I'm sorry, Dave, I can't do that. Latency monitoring is disabled in this Redis instance. You may use " +
-  '"CONFIG SET latency-monitor-threshold <milliseconds>." in order to enable it.\n'
-const HEALTHY =
-  'Dave, no latency spike was observed during the lifetime of this Redis instance, not in the ' +
-  'slightest bit.\n'
-const SPIKES =
-  "Dave, I have observed latency spikes in this Redis instance. You don't mind talking about it, do " +
-  'you Dave?\n\n'
+const OFF = 'Delays are not being recorded. To begin: CONFIG SET latency-monitor-threshold <milliseconds>'
 
 function report({ samples, max }: LatencySeries): string {
   const average = samples.reduce((sum, { ms }) => sum + ms, 0) / samples.length
   const deviation = samples.reduce((sum, { ms }) => sum + Math.abs(ms - average), 0) / samples.length
-  const period = (samples.at(-1)!.at - samples[0]!.at) / samples.length
-  return (
-    `${samples.length} latency spikes (average ${Math.round(average)}ms, mean deviation ` +
-    `${Math.round(deviation)}ms, period ${formatHundredths(period)} sec). ` +
-    `Worst all time event ${Math.round(max)}ms.`
-  )
+  const seconds = samples.at(-1)!.at - samples[0]!.at + 1
+  const usual = `${Math.round(average)} ms`
+  const delays =
+    samples.length === 1
+      ? `one delay of ${usual}`
+      : `${samples.length} delays within ${seconds} s, of ${usual} give or take ${Math.round(deviation)}`
+  return `${delays}; the worst since the last reset took ${Math.round(max)} ms.`
 }

@@ -1,4 +1,5 @@
 /** MEMORY DOCTOR: reports problems with memory use, in words. */
+import { formatMemorySize } from '../../../../shared/bytes/memory-size.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { measureMemory } from '../../../info/memory-use.ts'
 import type { NodeContext } from '../../../subsystems.ts'
@@ -14,29 +15,20 @@ export const memoryDoctor = command<NodeContext>({
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, server, node }) {
     const { active, peak, used } = measureMemory(server, node.persistence)
-    if (used < SMALL) {
-      reply.verbatim('txt', EMPTY)
-      return
+    const lines = [`${formatMemorySize(used)} of memory is in use.`]
+    if (used < SMALL) lines.push('That is too little to judge.')
+    else {
+      if (peak / used > 1.5)
+        lines.push(`The peak was far higher, at ${formatMemorySize(peak)}. ${AFTER_PEAK}`)
+      if (active / used > 1.4 && active - used > 10 * SMALL) {
+        lines.push(`It is spread over ${formatMemorySize(active)} of partly empty pages. ${FRAGMENTED}`)
+      }
+      if (lines.length === 1) lines.push('Neither its peak nor fragmentation gives cause for concern.')
     }
-    let text = ''
-    if (peak / used > 1.5) text += PEAK
-    if (active / used > 1.4 && active - used > 10 * SMALL) text += FRAGMENTED
-    reply.verbatim(
-      'txt',
-      text === '' ? HEALTHY : `Sam, I detected a few issues in this Redis instance memory:\n\n${text}`,
-    )
+    reply.verbatim('txt', `${lines.join('\n')}\n`)
   },
 })
 
 const SMALL = 5 * 1024 * 1024
-const EMPTY =
-  "Hi Sam, this instance is empty or is using very little memory, my issues detector can't be used " +
-  'in these conditions. Please, leave for your mission on Earth and fill it with some data.\n'
-const HEALTHY =
-  "Hi Sam, I can't find any memory issue in your instance. I can only account for what occurs on this base.\n"
-const PEAK =
-  ' * Peak memory: the instance used much more memory in the past than now. The arena gives what it ' +
-  'no longer needs back to the system; the resident size follows within seconds.\n\n'
-const FRAGMENTED =
-  ' * High fragmentation: the memory that data are in is much more than they need. Half-empty pages ' +
-  'account for it. With activedefrag yes they are compacted in the background; MEMORY PURGE does it now.\n\n'
+const AFTER_PEAK = 'Free pages go back to the system, so the resident size follows within seconds.'
+const FRAGMENTED = 'MEMORY PURGE compacts them now; activedefrag yes does so in the background.'

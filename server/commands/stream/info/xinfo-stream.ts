@@ -31,7 +31,7 @@ export const xinfoStream = command<ServerContext>({
   summary: 'Describes a stream: length, IDs, first and last entry.',
   complexity: "O(N) for up to 10,000 of the stream's nodes; FULL adds whatever it lists.",
   syntax: 'key [full=FULL ([COUNT count:integer])]',
-  details: ['FULL adds entries, groups, consumers and pending entries: 10 of a list by default, all for 0.'],
+  details: ['FULL adds the groups and consumers, and COUNT entries and pending entries (10; 0 for all).'],
   flags: ['readonly'],
   history: [
     ['6.0.0', 'New option: `FULL`.'],

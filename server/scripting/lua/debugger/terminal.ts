@@ -31,7 +31,7 @@ export class Terminal {
   sayShortened(text: string): void {
     if (this.longest === 0 || text.length <= this.longest) return this.say(text)
     this.say(`${text.slice(0, this.longest)} ...`)
-    if (!this.hasHinted) this.say("<hint> The above reply was trimmed. Use 'maxlen 0' to disable trimming.")
+    if (!this.hasHinted) this.say("<hint> That value is cut short; 'maxlen 0' shows values whole.")
     this.hasHinted = true
   }
 
@@ -69,7 +69,7 @@ export class Terminal {
     const { breakpoints } = this
     if (words.length === 0) {
       const { size } = breakpoints
-      this.say(size === 0 ? "No breakpoints set. Use 'b <line>' to add one." : `${size} breakpoints set:`)
+      this.say(size === 0 ? "No breakpoints set. 'break <line>' makes one." : `${size} breakpoints set:`)
       for (const line of breakpoints) this.showLine(line)
     }
     for (const word of words) {
@@ -91,7 +91,7 @@ export class Terminal {
 }
 
 export const HELP = [
-  'Redis Lua debugger help:',
+  'The debugger takes these commands, or the letter in brackets:',
   '[h]elp               Shows these lines.',
   '[s]tep, [n]ext       Runs to the next line.',
   '[c]ontinue           Runs to the next breakpoint.',

@@ -9,7 +9,7 @@ export const aclDeluser = command<CommandContext>({
   group: 'server',
   since: '6.0.0',
   arity: -3,
-  summary: 'Deletes users and closes their connections.',
+  summary: 'Removes users; whoever is logged in as one of them is disconnected.',
   complexity: 'O(U+C) for U users and C connections.',
   syntax: 'username...',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],

@@ -128,7 +128,7 @@ describe('set commands', () => {
     `)
   })
 
-  it('SMOVE moves a member from one set to another', () => {
+  it('SMOVE takes a member out of its source and into its destination', () => {
     check(`
       > SADD a 1 2
       :2
