@@ -76,9 +76,9 @@ export function usage(program: string): string {
 With --sentinel the process is a sentinel instead, and needs a file.
 
 Examples:
-  ${program} /etc/redis/6379.conf
-  ${program} --port 6380 --replicaof 10.0.0.1 6379 --appendonly yes
-  ${program} redis.conf - < secrets.conf
+    ${program} /etc/redis/6379.conf
+    ${program} --port 6380 --replicaof 10.0.0.1 6379 --appendonly yes
+    ${program} redis.conf - < secrets.conf
 `
 }
 
@@ -89,18 +89,18 @@ The file is needed, and must be writable: the sentinel keeps its state in it. Wi
 "sentinel monitor mymaster 127.0.0.1 6379 2" it watches nothing until SENTINEL MONITOR is sent.
 
 Examples:
-  ${program} /etc/redis/sentinel.conf --port 26380
-  ${program} /etc/redis/sentinel.conf --sentinel monitor mymaster 127.0.0.1 6379 2
+    ${program} /etc/redis/sentinel.conf --port 26380
+    ${program} /etc/redis/sentinel.conf --sentinel monitor mymaster 127.0.0.1 6379 2
 `
 }
 
 function head(program: string, file: string): string {
   return `Usage: ${program} ${file} [--directive value ...] [-]
 
-  file               a configuration file
-  --directive value  a line of configuration, which overrides the file
-  -                  takes further lines from standard input
-  -v, --version      prints the version
-  -h, --help         prints this text
+    file               a configuration file
+    --directive value  a line of configuration, which overrides the file
+    -                  takes further lines from standard input
+    -v, --version      prints the version
+    -h, --help         prints this text
 `
 }
