@@ -1,20 +1,25 @@
 /**
  * redis-check-aof: reports up to where an append only file can be loaded, and cuts off the rest (`--fix`), or
- * everything written after a given time (`--truncate-to-timestamp`, if `aof-timestamp-enabled` was on).
+ * everything written after a given time (`--truncate-to-timestamp`, if `aof-timestamp-enabled` was on). What
+ * it cuts off is kept beside the file.
  *
  * Departs from Redis: it loads the file into a server without clients. So it finds everything that would
  * abort a start, and needs as much memory. The lines that report progress and verdicts are those of Redis,
  * because scripts look for them.
  */
 
-import { accessSync, closeSync, openSync, readFileSync, readSync, statSync, truncateSync } from 'node:fs'
+import { accessSync, closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isAbsent } from '../../shared/acl/absent-commands.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { printable } from '../../shared/bytes/printable.ts'
 import { systemReason } from '../../shared/io/config-files.ts'
+import { SystemFiles } from '../../shared/io/files.ts'
+import { FileError } from '../../shared/ports/files.ts'
 import type { Engine } from '../engine/engine.ts'
-import { AofError, AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
+import { cutOff } from '../node/disk/cut-off.ts'
+import { AofError } from '../persistence/aof/aof-error.ts'
+import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
 
 const CHECK_USAGE =
@@ -59,9 +64,9 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
     const check = asked.path.endsWith('.manifest') ? checkManifest : checkSingle
     return check(asked, engine) ? 0 : 1
   } catch (error) {
-    const { errno } = error as NodeJS.ErrnoException
-    if (errno === undefined && !(error instanceof ManifestError)) throw error
-    say(`${asked.path}: ${error instanceof ManifestError ? error.message : systemReason(error)}`)
+    const hasReason = error instanceof ManifestError || error instanceof FileError
+    if (!hasReason && (error as NodeJS.ErrnoException).errno === undefined) throw error
+    say(`${asked.path}: ${hasReason ? error.message : systemReason(error)}`)
     return 1
   }
 }
@@ -118,13 +123,13 @@ function checkPart(part: Part, { fix, until }: Asked, engine: Engine): boolean {
     return true
   }
   if (reason !== null) say(`${path}: ${reason}`)
-  if (fix) return cutOff(part, size, valid, loader.done ? until : null)
+  if (fix) return shorten(part, size, valid, loader.done ? until : null)
   say(`AOF ${path} is not valid. Use the --fix option to try fixing it.`)
   return false
 }
 
 /** Shortens the file to `valid` bytes: because of a time, `until`, or after asking because of damage. */
-function cutOff({ path, isLast }: Part, size: number, valid: number, until: number | null): boolean {
+function shorten({ path, isLast }: Part, size: number, valid: number, until: number | null): boolean {
   const what = until === null ? `AOF ${path}` : `AOF ${path} to timestamp ${until}`
   if (!isLast || valid === 0) {
     const why = isLast ? 'nothing would be left, aborting...' : 'it is not the last file'
@@ -136,7 +141,12 @@ function cutOff({ path, isLast }: Part, size: number, valid: number, until: numb
     say('Aborting...')
     return false
   }
-  truncateSync(path, valid)
+  const kept = cutOff(new SystemFiles(), path, valid)
+  if (kept instanceof FileError) {
+    say(`Failed to truncate ${what}. ${kept.message}.`)
+    return false
+  }
+  say(`The ${size - valid} bytes that were cut off are kept in ${kept}`)
   say(`Successfully truncated ${what}`)
   return true
 }
@@ -179,7 +189,8 @@ function load(path: string, loader: AofLoader): string | AofError | null {
     return loader.finish().torn && !loader.done ? 'it ends inside a command or a transaction' : null
   } catch (error) {
     if (!(error instanceof AofError)) throw error
-    return isForeign(error) ? error : `${error.message} at byte offset ${error.offset}`
+    if (isForeign(error)) return error
+    return `${error.message} at byte offset ${error.offset}${error.remedy === null ? '' : `. ${error.remedy}.`}`
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { type RdbError, redisLines } from '../rdb/rdb-error.ts'
-import type { AofError } from './aof/aof-loader.ts'
+import type { AofError } from './aof/aof-error.ts'
 
 type Warn = { warning(text: string): void }
 
@@ -42,8 +42,8 @@ export function isInvalid({ fault }: RdbError): boolean {
   return fault === 'signature' || fault === 'version'
 }
 
-/** For the file `name` of an append only file. */
-export function reportAof(log: Warn, name: string, error: AofError): void {
+/** For the file `name` of an append only file; `repair` says what to do about damage to its commands. */
+export function reportAof(log: Warn, name: string, error: AofError, repair: string | null = null): void {
   const { image, offset, message } = error
   if (image !== null) {
     reportKept(log, `The RDB image in ${name}`, image)
@@ -54,5 +54,7 @@ export function reportAof(log: Warn, name: string, error: AofError): void {
   }
   log.warning(`The append only file ${name} cannot be loaded: ${message} at byte offset ${offset}`)
   if (error.isUnsupported) log.warning(ADVICE)
+  const advice = error.remedy ?? repair
+  if (error.isDamage && advice !== null) log.warning(advice)
   log.warning(error.lastWords(name))
 }

@@ -213,8 +213,8 @@ class SystemFile implements OpenFile {
     return infoOf(now(() => fstatSync(this.fd)))
   }
 
-  readNow(bytes: Uint8Array): number {
-    return now(() => readSync(this.fd, bytes))
+  readNow(bytes: Uint8Array, position?: number): number {
+    return now(() => readSync(this.fd, bytes, 0, bytes.length, position ?? null))
   }
 
   /** Called in every turn that writes to the append only file, so it creates no closure. */

@@ -43,8 +43,8 @@ export interface OpenFile {
   /** For other threads. */
   readonly fd: number
   infoNow(): FileInfo
-  /** Fills `bytes` with what follows the last read; returns how many were read, 0 at the end. */
-  readNow(bytes: Uint8Array): number
+  /** Fills `bytes` from `position`, or after the last read; returns how many were read, 0 at the end. */
+  readNow(bytes: Uint8Array, position?: number): number
   /** Writes `bytes[start, end)`, or only its beginning; returns how many were written. */
   writeNow(bytes: Uint8Array, start: number, end: number): number
   syncNow(scope: SyncScope): void

@@ -22,6 +22,8 @@ interface CheckFlags extends TargetFlags {
 
 /** No configuration is longer. */
 const TEXT_MAX = 64 * 1024 * 1024
+/** The beginning of an append only file, also after an editor has saved it. */
+const COMMANDS = /^(\xef\xbb\xbf)?(#[A-Z][^ \n]*:[^\n]*\n)*\*\d+\r?\n\$/
 
 export async function check(source: string | undefined, flags: CheckFlags): Promise<number> {
   const findings = new Findings()
@@ -59,7 +61,7 @@ async function checkFile(path: string, findings: Findings): Promise<void> {
   if (path.endsWith('.manifest')) return checkManifest(path, findings)
   using file = await openInput(path)
   const start = file.read(0).latin1Slice()
-  if (beginsWithRdb(file) || /^(#[A-Z][^ \n]*:[^\n]*\r\n)*\*\d+\r\n\$/.test(start) || path.endsWith('.aof')) {
+  if (beginsWithRdb(file) || COMMANDS.test(start) || path.endsWith('.aof')) {
     return await checkDataFile(file, findings)
   }
   const isUtf16 = /^(\xff\xfe|\xfe\xff)/.test(start)

@@ -1,15 +1,15 @@
 /** Checks RDB files and append only files. Nothing is kept in memory, and no command is run. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { LOGGED_BULK_MAX } from '../../../server/log/command-log.ts'
+import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { MAGICS } from '../../../server/persistence/aof/aof-loader.ts'
+import { AofReader } from '../../../server/persistence/aof/aof-reader.ts'
 import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { readable } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import type { CommandTable } from '../../../shared/command/table.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { BAD, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 import { Mistake } from '../../mistake.ts'
 import { orCannot, sentence } from '../failure.ts'
 import { count } from '../output.ts'
@@ -18,8 +18,6 @@ import { damageText, keyText, OpenFile, readRdb, writerOf } from '../rdb-file.ts
 import { commandsOf } from './configuration.ts'
 import type { Findings } from './findings.ts'
 
-const STAR = 42
-const HASH = 35
 /** A damaged file can name any number of commands. */
 const NAMES_MAX = 500
 
@@ -81,37 +79,39 @@ function checkCommands(file: OpenFile, from: number, advance: (done: number) => 
   for (const [name, { uses, example }] of lacking) {
     findings.add('blocker', 'command', path, `Holdfast lacks ${name}, used ${count(uses, 'time')}${example}.`)
   }
-  if (end.isDamaged) findings.add('blocker', 'data', path, `${path} is damaged at byte offset ${end.offset}.`)
-  else if (end.offset < file.size) {
-    findings.add('note', 'data', path, `${path} ends inside a command, at byte offset ${end.offset}.`)
+  if (end instanceof AofError) {
+    const remedy = end.remedy === null ? '' : ` ${end.remedy}.`
+    findings.add(
+      'blocker',
+      'data',
+      path,
+      `${path} is damaged at byte offset ${end.offset}: ${end.message}.${remedy}`,
+    )
+  } else if (end < file.size) {
+    findings.add('note', 'data', path, `${path} ends inside a command, at byte offset ${end}.`)
   }
 }
 
-/** Returns the end of the last complete command. */
+/** Returns the end of the last complete command, or the damage. */
 function eachCommand(
   file: OpenFile,
   from: number,
   advance: (done: number) => void,
-  visit: (args: Args) => void,
-) {
-  const parser = new RequestParser()
-  parser.maxBulk = LOGGED_BULK_MAX
-  let offset = from
-  for (let fed = from, piece = file.read(fed); piece.length > 0; piece = file.read(fed)) {
-    fed += piece.length
-    parser.feed(withView(piece), piece.length)
-    for (;;) {
-      const first = parser.peek()
-      const found = first < 0 || first === STAR || first === HASH ? parser.next() : BAD
-      if (found === BAD) return { offset, isDamaged: true }
-      if (found !== REQUEST) break
-      if (first === STAR) visit(parser.args)
-      offset = fed - parser.unparsed()
+  takeCommand: (args: Args) => void,
+): number | AofError {
+  const reader = new AofReader({ done: false, takeCommand, takeAnnotation() {} })
+  reader.skip(from)
+  try {
+    for (let piece = file.read(from); piece.length > 0; piece = file.read(reader.size)) {
+      reader.push(withView(piece), piece.length)
+      advance(reader.size)
     }
-    parser.retain()
-    advance(fed)
+    reader.finish()
+    return reader.at
+  } catch (error) {
+    if (error instanceof AofError) return error
+    throw error
   }
-  return { offset, isDamaged: false }
 }
 
 /** The name of a command or of a form of it that the server does not have, or null. */

@@ -1,6 +1,6 @@
 /**
  * Finds the parts of the append only file when the server starts: those in the manifest, or the single file
- * of an older Redis, which becomes the base.
+ * of an older Redis, which becomes the base once it has been loaded.
  *
  * Anything unexpected ends the process, with the names of the files and possible remedies: parts without a
  * manifest (Redis would start empty and overwrite them), or a directory, pipe or file where something else
@@ -38,12 +38,15 @@ export class FindAof {
   private readonly files: Files
   private readonly directory: AofDirectory
   private readonly server: Server
+  /** Whether the base is the file of an older Redis, and still next to the directory. */
+  private hasOldFile: boolean
 
   constructor(parts: AofFiles, server: Server, files: Files) {
     this.parts = parts
     this.files = files
     this.directory = parts.directory
     this.server = server
+    this.hasOldFile = false
   }
 
   /**
@@ -104,7 +107,7 @@ export class FindAof {
           `(appendfilename was another?), which are not loaded: ${others.join(', ')}`,
       )
     }
-    return this.moveOldFile(names)
+    return this.oldFile(names)
   }
 
   private refuse(parts: readonly FoundPart[], found: readonly FoundPart[]): never {
@@ -169,7 +172,7 @@ export class FindAof {
   }
 
   /** The append only file of an older Redis is a single file next to the directory: it becomes the base. */
-  private moveOldFile(names: readonly string[]): Manifest {
+  private oldFile(names: readonly string[]): Manifest {
     const { directory } = this
     const old = directory.stem
     if (!this.infoOf(old)?.isFile) return EMPTY_MANIFEST
@@ -178,29 +181,42 @@ export class FindAof {
         `The append only file ${old} cannot be moved to ${directory.path}: such a file is there`,
       )
     }
-    const manifest = fromOldFile(old)
+    this.hasOldFile = true
+    return fromOldFile(old)
+  }
+
+  /** Moves such a file into the directory. One that cannot be loaded is left where its owner has put it. */
+  adoptOldFile(): void {
+    if (!this.hasOldFile) return
+    this.hasOldFile = false
+    const { directory } = this
+    const old = directory.stem
     this.files.makeDirectoryNow(directory.path)
     // If the process ends between these steps, the next start finds the old file, and the manifest that names
     // it.
-    this.write(manifest)
+    this.write(fromOldFile(old))
     this.files.renameNow(old, directory.file(old))
     this.files.syncDirectoryNow(directory.path)
     this.files.syncDirectoryNow('.')
     this.server.logger.notice(
       `Successfully migrated an old-style AOF file (${old}) into the AOF directory (${directory.path}).`,
     )
-    return manifest
   }
 
   // The files -----------------------------------------------------------------------------------------------
+
+  pathOf({ name }: AofPart): string {
+    return this.hasOldFile ? name : this.directory.file(name)
+  }
 
   /**
    * Size in bytes of a part that the manifest names.
    * @throws Fatal when it is not a regular file
    */
-  sizeOf({ name }: AofPart): number {
+  sizeOf(part: AofPart): number {
     const { directory } = this
-    const path = directory.file(name)
+    const { name } = part
+    const path = this.pathOf(part)
     // An old file that was about to be moved here.
     if (name === directory.stem && this.infoOf(path) === null && this.infoOf(name) !== null)
       this.files.renameNow(name, path)

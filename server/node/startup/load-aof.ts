@@ -1,24 +1,25 @@
 /**
  * Loads the append only file when the server starts: finds its parts (`find-aof.ts`), loads one after the
- * other while clients get LOADING errors, cuts off an incomplete end, and opens the file for appending. If a
- * part cannot be loaded, the process ends: continuing without it would destroy it.
+ * other while clients get LOADING errors, cuts off a torn end, and opens the file for appending. If a part
+ * cannot be loaded, the process ends: continuing without it would destroy it.
  */
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
-import { type AofEnd, AofError, AofLoader } from '../../persistence/aof/aof-loader.ts'
+import { AofError } from '../../persistence/aof/aof-error.ts'
+import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
 import { type AofPart, EMPTY_MANIFEST, type Manifest } from '../../persistence/aof/manifest.ts'
 import { reportAof } from '../../persistence/load-report.ts'
 import type { LoadProgress } from '../../persistence/persistence.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
+import { cutOff } from '../disk/cut-off.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import { feedFile, openToRead } from './feed-file.ts'
 import { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 import { loadRdb } from './load-rdb.ts'
 
-/** Precedes Redis's lines that name ./redis-check-aof; those stay last, where tools look for them. */
-const REPAIR_ADVICE =
-  'To repair the append only file, make a backup, then run: holdfast check-aof --fix <filename.manifest>'
+/** A base of this name was complete and durable before it got the name. */
+const WRITTEN_WHOLE = /\.base\.(rdb|aof)$/
 
 export class AofLoad {
   private readonly context: LoadContext
@@ -110,6 +111,7 @@ export class AofLoad {
       const kind = part === base ? 'base' : 'incr'
       logger.notice(`DB loaded from ${kind} file ${part.name}: ${secondsSince(this.context, since)} seconds`)
     }
+    this.finder.adoptOldFile()
     const { directory } = this.aof.files
     const files = parts.map(part => directory.file(part.name))
     const unkept = this.hasSkipped ? this.context.persistence.keepSkipped(directory.stem, files) : null
@@ -119,9 +121,10 @@ export class AofLoad {
   }
 
   /** Loads one part; returns its size in bytes afterwards. */
-  private *loadPart({ name }: AofPart, size: number, mayBeTorn: boolean, load: LoadProgress): Task<number> {
+  private *loadPart(part: AofPart, size: number, mayBeTorn: boolean, load: LoadProgress): Task<number> {
+    const { name } = part
     if (size === 0) return 0
-    const file = yield* openToRead(this.context, this.aof.files.directory.file(name))
+    const file = yield* openToRead(this.context, this.finder.pathOf(part))
     if (file instanceof FileError) {
       throw new Fatal(`Can't open the append-only file ${name} for reading: ${file.message}`)
     }
@@ -136,38 +139,59 @@ export class AofLoad {
       this.offset = end.offset ?? this.offset
       if (end.origin !== undefined) this.origin = end.origin
       if (loader.image !== null) this.context.persistence.loaded(loader.image)
-      return end.torn ? this.cutOff(name, end, mayBeTorn) : size
+      return end.torn ? this.cutTornEnd(part, size, end, mayBeTorn) : size
     } catch (error) {
       if (!(error instanceof AofError)) throw error
       loader.discard()
-      const { logger } = this.context.server
-      if (error.image === null && error.lastWords(name).includes('check-aof')) logger.warning(REPAIR_ADVICE)
-      reportAof(logger, name, error)
+      reportAof(this.context.server.logger, name, error, this.repairOf(part, loader.valid, mayBeTorn))
       throw new Fatal(null)
     }
   }
 
-  private cutOff(name: string, { valid, openTransaction }: AofEnd, mayBeTorn: boolean): number {
-    const { logger, store } = this.context.server
-    if (openTransaction) logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
-    if (!mayBeTorn) {
-      logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
-      throw new Fatal('Fatal error: the truncated file is not the last file')
+  /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */
+  private repairOf(part: AofPart, valid: number, isLast: boolean): string {
+    const path = this.context.files.resolve(this.finder.pathOf(part))
+    if (valid === 0) {
+      return `Nothing in ${path} can be loaded. Put back a copy, or replace it with an empty file to do without it`
     }
-    if (!store.bool('aof-load-truncated')) {
+    const gap = isLast ? '' : ', which the later parts may build on'
+    return (
+      `Put back a copy of the file. Or, to give up what follows byte ${valid}${gap}, run: ` +
+      `holdfast check-aof --fix ${path}`
+    )
+  }
+
+  /** Returns the size of the part afterwards. */
+  private cutTornEnd(
+    part: AofPart,
+    size: number,
+    { valid, openTransaction }: AofEnd,
+    isLast: boolean,
+  ): number {
+    const { name } = part
+    const { logger, store } = this.context.server
+    if (valid === 0 && WRITTEN_WHOLE.test(name)) throw new AofError('a base without any complete data', 0)
+    if (openTransaction) logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
+    if (!isLast || !store.bool('aof-load-truncated')) {
       logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
-      logger.warning(REPAIR_ADVICE)
-      throw new Fatal(
-        `Unexpected end of file reading the append only file ${name}. You can: ` +
-          '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
-          "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
-          'the server.',
-      )
+      logger.warning(this.repairOf(part, valid, isLast))
+      throw new Fatal(isLast ? unexpectedEnd(name) : 'Fatal error: the truncated file is not the last file')
     }
     logger.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
+    this.finder.adoptOldFile()
+    const kept = cutOff(this.context.files, this.finder.pathOf(part), valid)
+    if (kept instanceof FileError) throw new Fatal(kept.message)
     logger.warning(`!!! Truncating the AOF ${name} at offset ${valid} !!!`)
-    this.context.files.truncateNow(this.aof.files.directory.file(name), valid)
+    logger.warning(`The ${size - valid} bytes that were cut off are kept in ${kept}`)
     logger.warning(`AOF ${name} loaded anyway because aof-load-truncated is enabled`)
     return valid
   }
+}
+
+function unexpectedEnd(name: string): string {
+  return (
+    `Unexpected end of file reading the append only file ${name}. You can: ` +
+    '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
+    "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart the server."
+  )
 }

@@ -13,48 +13,23 @@ import { Client, clientState, type Queued } from '../../../shared/client/client.
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { lackedTypeOf } from '../../engine/skipped-commands.ts'
-import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
+import { AofError, badFormat } from './aof-error.ts'
+import { AofReader, type EntryTaker } from './aof-reader.ts'
 import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts'
-
-/** A file that cannot be loaded: what is wrong, and where. */
-export class AofError extends Error {
-  /** Whether the cause is a key of a type that this server lacks. */
-  isUnsupported = false
-  readonly offset: number
-  /** The error in its RDB image; null when the error is in the commands. */
-  readonly image: RdbError | null
-  /** redis-server's log line for a file of this name. */
-  readonly lastWords: (name: string) => string
-
-  constructor(reason: string, offset: number, lastWords: (name: string) => string, image: RdbError | null) {
-    super(reason)
-    this.offset = offset
-    this.lastWords = lastWords
-    this.image = image
-  }
-}
-
-function badFormat(name: string): string {
-  return (
-    `Bad file format reading the append only file ${name}: make a backup of your AOF file, then use ` +
-    './redis-check-aof --fix <filename.manifest>'
-  )
-}
 
 /** The state of a file at its end. */
 export interface AofEnd {
   /** The file consists of complete commands and transactions up to this byte. */
   readonly valid: number
-  /** More bytes follow, of an incomplete command or transaction. */
+  /** More bytes follow: the beginning of a command or transaction (`torn-end.ts`), or zeros. */
   readonly torn: boolean
   /** It is a transaction without its EXEC. */
   readonly openTransaction: boolean
@@ -71,9 +46,6 @@ export interface AofEnd {
 /** The possible beginnings: an RDB image (the second form is Valkey 9's), an annotation, a command. */
 export const MAGICS: readonly string[] = ['REDIS', 'VALKE']
 const MAGIC_BYTES = 5
-const HASH = 35
-const STAR = 42
-const ZEROS = new Uint8Array(16 * 1024)
 
 const nowhere: Transport = {
   send: () => true,
@@ -84,7 +56,7 @@ const nowhere: Transport = {
   pause() {},
 }
 
-export class AofLoader {
+export class AofLoader implements EntryTaker {
   /** See `FileTaker`. True when the rest was written after `until`; otherwise the file is read to its end. */
   done: boolean
   /** The loader of the RDB image, if the file begins with one. */
@@ -95,12 +67,8 @@ export class AofLoader {
   private readonly client: Client
   /** The first bytes of the file, until its form is known. */
   private head: string | null
-  /** Number of bytes passed to the parser, including those of the image. */
-  private fed: number
-  /** Number of zero bytes that follow them so far. */
-  private zeros: number
-  /** The end of the last complete command, and the end of the last one outside a transaction. */
-  private at: number
+  private readonly reader: AofReader
+  /** The end of the last complete command outside a transaction. */
   valid: number
   /** Seconds since 1970. */
   private readonly until: number
@@ -110,7 +78,7 @@ export class AofLoader {
   private place: StreamPlace | null
   private origin: string | null | undefined
   private diverged: string | null
-  /** The replication offsets at `at` and at `valid`; NaN while unknown. */
+  /** The replication offsets after the last command and at `valid`; NaN while unknown. */
   private offset: number
   private validOffset: number
 
@@ -123,11 +91,8 @@ export class AofLoader {
     this.engine = engine
     this.client = new Client(0, nowhere, '', '', false, server.keyspace.state.now)
     this.client.set(clientState.master)
-    this.client.parser.maxBulk = LOGGED_BULK_MAX
     this.head = ''
-    this.fed = 0
-    this.zeros = 0
-    this.at = 0
+    this.reader = new AofReader(this)
     this.valid = 0
     this.queue = null
     this.commandsTaken = 0
@@ -170,15 +135,16 @@ export class AofLoader {
     else if (from < end) this.run(withView(chunk.subarray(from, end)), end - from)
   }
 
-  /** The file has ended. */
+  /**
+   * The file has ended.
+   * @throws AofError
+   */
   finish(): AofEnd {
     if (this.head !== null && this.head !== '') this.begin(this.head)
     const { image } = this
     if (image !== null && !image.done) this.guard(() => image.finish())
-    const torn = this.valid < this.fed + this.zeros
-    // Bytes in which the parser found no command are complete all the same.
-    if (this.valid < this.fed && this.queue === null && this.client.parser.peek() === -1)
-      this.refuse('a command without a name')
+    this.reader.finish()
+    const torn = this.valid < this.reader.size
     const { diverged, origin, place, queue, valid } = this
     const offset = Number.isNaN(this.validOffset) ? null : this.validOffset
     return {
@@ -218,10 +184,9 @@ export class AofLoader {
     this.guard(() => {
       taken = image.push(chunk, off, len, sum)
     })
-    this.fed += taken
-    this.at = this.fed
+    this.reader.skip(taken)
     if (image.done) {
-      this.valid = this.fed
+      this.valid = this.reader.at
       image.takeLibraries()
     }
     return taken
@@ -236,74 +201,42 @@ export class AofLoader {
     }
   }
 
-  /**
-   * Runs the commands in `bytes[0, n)`. Zeros wait until something follows them: after a loss of power a file
-   * can have its new length without its last blocks, and no command ends with a zero.
-   */
+  /** Runs the commands in `bytes[0, n)`. */
   private run(bytes: Uint8Array, n: number): void {
-    let end = n
-    while (end > 0 && bytes[end - 1] === 0) end--
-    while (end > 0 && this.zeros > 0 && !this.done) {
-      const some = Math.min(this.zeros, ZEROS.length)
-      this.zeros -= some
-      this.parse(ZEROS, some)
-    }
-    if (end > 0) this.parse(bytes, end)
-    this.zeros += n - end
-  }
-
-  private parse(bytes: Uint8Array, n: number): void {
-    const { engine, client } = this
-    const { clients, keyspace } = engine.server
-    const { parser } = client
-    this.fed += n
-    clients.current = client
+    const { clients, keyspace } = this.engine.server
+    clients.current = this.client
     keyspace.state.applying = true
-    parser.feed(bytes, n)
     try {
-      while (this.next());
+      this.reader.push(bytes, n)
     } finally {
-      parser.retain()
       keyspace.state.applying = false
       clients.current = null
     }
   }
 
-  /** Runs the next command; false when it is incomplete. */
-  private next(): boolean {
-    const { parser } = this.client
-    const { args } = parser
-    const first = parser.peek()
-    if (first >= 0 && first !== STAR && first !== HASH) this.refuse('neither a command nor an annotation')
-    const found = parser.next()
-    if (found === BAD) this.refuse(parser.error.replace('Protocol error: ', ''))
-    if (found !== REQUEST) return false
-    const end = this.fed - parser.unparsed()
-    if (first === STAR) {
-      if (end - this.at !== args.end - args.start) this.refuse('a command without a name')
-      if (!endsRight(args)) this.refuse('an argument that does not end where it should')
-      this.take(unwrapOptional(args))
-      this.place = null
-      this.diverged = null
-      this.offset += end - this.at
-    } else if (this.until !== Number.POSITIVE_INFINITY && writtenAt(args) > this.until) {
-      this.done = true
-      return false
-    } else this.takeAnnotation(args)
-    this.at = end
-    if (this.queue === null) {
-      this.valid = end
-      this.validOffset = this.offset
-    }
-    return true
+  takeCommand(args: Args, end: number): void {
+    this.take(unwrapOptional(args))
+    this.place = null
+    this.diverged = null
+    this.offset += end - this.reader.at
+    this.reach(end)
   }
 
-  private takeAnnotation(line: Args): void {
+  takeAnnotation(line: Args, end: number): void {
+    this.done = this.until !== Number.POSITIVE_INFINITY && writtenAt(line) > this.until
+    if (this.done) return
     this.place = readPlace(line)
     this.diverged = readDiverged(line) ?? this.diverged
     this.offset = readOffset(line) ?? this.offset
     const origin = readOrigin(line)
     if (origin !== undefined) this.origin = origin
+    this.reach(end)
+  }
+
+  private reach(end: number): void {
+    if (this.queue !== null) return
+    this.valid = end
+    this.validOffset = this.offset
   }
 
   private take(args: Args): void {
@@ -329,7 +262,7 @@ export class AofLoader {
   /** A command has failed; the load goes on unless propagation-error-behavior forbids it. */
   private complain(entry: CommandEntry, args: Args, error: string): void {
     const { divergence, logger } = this.engine.server
-    logger.warning(`The command at byte offset ${this.at} of the append only file gave an error`)
+    logger.warning(`The command at byte offset ${this.reader.at} of the append only file gave an error`)
     divergence.failed('file', entry, args, error)
     if (!divergence.panics('file')) return
     this.refuse(
@@ -350,7 +283,7 @@ export class AofLoader {
       if (type === null) this.refuse(`unknown command '${name}'`, lastWords)
       const key = args.argc > 1 ? `the key '${args.text(1, 128)}'` : 'a key'
       const what = `${key} has the unsupported type ${type}: unknown command '${name}'`
-      throw Object.assign(new AofError(what, this.at, lastWords, null), { isUnsupported: true })
+      throw Object.assign(new AofError(what, this.reader.at, lastWords), { isUnsupported: true })
     }
     const { arity } = entry
     if (arity > 0 ? args.argc !== arity : args.argc < -arity) {
@@ -376,7 +309,7 @@ export class AofLoader {
   }
 
   private refuse(what: string, lastWords = badFormat): never {
-    throw new AofError(what, this.at, lastWords, null)
+    throw new AofError(what, this.reader.at, lastWords)
   }
 }
 
@@ -388,13 +321,4 @@ function changes({ flags, name }: CommandEntry): boolean {
   if ((flags & flagBit.pubsub) !== 0) return false
   if (name === 'select' || name === 'script|load') return true
   return (flags & (flagBit.write | flagBit.may_replicate)) !== 0
-}
-
-/** Whether each argument is followed by a line end, which the parser for clients does not check. */
-function endsRight({ argc, buf, len, off }: Args): boolean {
-  for (let i = 0; i < argc; i++) {
-    const end = off[i]! + len[i]!
-    if (buf[end] !== 13 || buf[end + 1] !== 10) return false
-  }
-  return true
 }

@@ -6,8 +6,9 @@
 import type { Engine } from '../../engine/engine.ts'
 import type { Disk } from '../disk.ts'
 import { reportAof } from '../load-report.ts'
+import { AofError } from './aof-error.ts'
 import type { AofFiles } from './aof-files.ts'
-import { AofError, AofLoader } from './aof-loader.ts'
+import { AofLoader } from './aof-loader.ts'
 import type { AofWriter } from './aof-writer.ts'
 
 /** A part of the file, and how many of its bytes are valid. */
@@ -88,7 +89,6 @@ function read(disk: Disk, { name, size }: WrittenPart, loader: AofLoader): strin
 
 function finish(loader: AofLoader): void {
   const { torn, valid } = loader.finish()
-  if (torn)
-    throw new AofError('it ends inside a command', valid, name => `Unexpected end of file in ${name}`, null)
+  if (torn) throw new AofError('it ends inside a command', valid, name => `Unexpected end of file in ${name}`)
   loader.image?.takeLibraries()
 }

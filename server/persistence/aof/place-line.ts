@@ -11,7 +11,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 
-const NAME = '#PLACE:'
+export const PLACE = '#PLACE:'
 const ORIGIN = '#ORIGIN:'
 const DIVERGED = '#DIVERGED:'
 
@@ -57,16 +57,16 @@ export function readDiverged(line: Args): string | null {
 }
 
 export function placeLine(place: StreamPlace | null): Uint8Array {
-  if (place === null) return latin1Bytes(`${NAME}-\r\n`)
+  if (place === null) return latin1Bytes(`${PLACE}-\r\n`)
   const { id, offset, db, origin } = place
-  const words = [`${NAME}${id}`, offset, db, ...(origin ? [origin] : [])]
+  const words = [`${PLACE}${id}`, offset, db, ...(origin ? [origin] : [])]
   return latin1Bytes(`${words.join(' ')}\r\n`)
 }
 
 /** Parses a line that begins with `#`; null when it is not such a position. */
 export function readPlace(line: Args): StreamPlace | null {
   const [first, offset, db, host, port] = Array.from({ length: line.argc }, (_, i) => line.text(i))
-  const id = first?.startsWith(NAME) ? first.slice(NAME.length) : ''
+  const id = first?.startsWith(PLACE) ? first.slice(PLACE.length) : ''
   if (!/^[0-9a-f]{40}$/.test(id) || !/^\d{1,15}$/.test(offset ?? '') || !/^\d{1,9}$/.test(db ?? ''))
     return null
   const origin = host !== undefined && port !== undefined ? `${host} ${port}` : null

@@ -140,14 +140,15 @@ test('every line that a start would refuse is named, without its password', asyn
 })
 
 test('files that cannot be read', async () => {
-  const [future, damaged, missing, other] = await Promise.all([
+  const [future, damaged, edited, missing, other] = await Promise.all([
     check(file('future.rdb', 'REDIS0099')),
     check(file('damaged.aof', '*1\r\n$4\r\nPING\r\nnonsense')),
+    check(file('edited', '*1', '$4', 'PING')),
     mistake('check', 'missing.rdb'),
     mistake('check', file('picture', '\x89PNG\0\0')),
   ])
-  expect([...future.serious, ...damaged.serious]).toEqual(
-    like(/^blocker version/, /damaged at byte offset 14/),
+  expect([...future.serious, ...damaged.serious, ...edited.serious]).toEqual(
+    like(/^blocker version/, /damaged at byte offset 14/, /offset 0: a line that ends in LF .*unix2dos/),
   )
   expect([missing, other]).toEqual(like(/No such file/, /is not an RDB file/))
 })

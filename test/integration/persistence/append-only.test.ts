@@ -3,7 +3,15 @@
  * files, replicas.
  */
 
-import { appendFileSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  mkdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -185,21 +193,43 @@ describe('damaged files', () => {
     return server
   }
 
-  test('a torn end is cut off, and told of; unless that is not wanted', async () => {
+  test('a torn end is cut off, kept and told of; unless that is not wanted, or it cannot be kept', async () => {
     const server = await written()
     const { length } = readFileSync(part(incremental))
-    appendFileSync(part(incremental), '*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$1')
+    const torn = '*1\r\n$5\r\nMULTI\r\n*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$1\0\0'
+    appendFileSync(part(incremental), torn)
     await expect(startHoldfast({ directory, args: [...ON, '--aof-load-truncated', 'no'] })).rejects.toThrow(
       new RegExp(
         `holdfast check-aof --fix .*\\n.*Unexpected end of file reading the append only file ${incremental}. You can:`,
       ),
     )
+    const obstacle = part(`${incremental}.cut.tmp`)
+    mkdirSync(obstacle)
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
+      `Can't keep the last ${torn.length} bytes of appendonlydir/${incremental} beside it`,
+    )
+    rmdirSync(obstacle)
     await server.start()
     await expect
       .poll(() => server.output)
       .toContain(`!!! Truncating the AOF ${incremental} at offset ${length} !!!`)
     expect(await ask(server, 'MGET', 'a', 'b', 'c')).toEqual(['1', '2', null])
     expect(readFileSync(part(incremental)).length).toBe(length)
+    const kept = parts().filter(name => name.startsWith(`${incremental}.cut`))
+    expect(kept.map(name => readFileSync(part(name), 'latin1'))).toEqual([torn])
+    await expect.poll(() => server.output).toContain(`are kept in appendonlydir/${kept[0]}`)
+  })
+
+  test('a single file with LF for CRLF ends the start, and stays as and where it is', async () => {
+    const file = join(directory, 'appendonly.aof')
+    const text = '*3\n$3\nSET\n$1\na\n$1\n1\n'.repeat(2)
+    writeFileSync(file, text)
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
+      /a line that ends in LF instead of CRLF at byte offset 0\n.*unix2dos/,
+    )
+    expect([readFileSync(file, 'latin1'), parts()]).toEqual([text, []])
+    writeFileSync(file, text.replaceAll('\n', '\r\n'))
+    expect(await ask(await startHoldfast({ directory, args: ON }), 'GET', 'a')).toBe('1')
   })
 
   test('anything else is refused, with its file and byte', async () => {
@@ -210,8 +240,14 @@ describe('damaged files', () => {
     damaged[at] = 0x2b
     writeFileSync(part(incremental), damaged)
     await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(
-      `neither a command nor an annotation at byte offset ${at}`,
+      new RegExp(`neither a command nor an annotation at byte offset ${at}\n.*--fix ${part(incremental)}\n`),
     )
+    writeFileSync(part(incremental), '')
+    const base = part('appendonly.aof.1.base.rdb')
+    const image = readFileSync(base)
+    writeFileSync(base, Buffer.alloc(image.length))
+    await expect(startHoldfast({ directory, args: ON })).rejects.toThrow('a base without any complete data')
+    writeFileSync(base, image)
     writeFileSync(part(incremental), bytes)
     truncateSync(part('appendonly.aof.1.base.rdb'), 60)
     await expect(startHoldfast({ directory, args: ON })).rejects.toThrow(

@@ -1,6 +1,6 @@
 /*
  * Our redis-check-aof compared with the real one: the same verdict on the same files, in the same words, and
- * the same remaining bytes.
+ * the same remaining bytes. Ours also keeps what it cuts off.
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -71,13 +71,14 @@ test.each<[what: string, harm: (at: string) => void, argv: string[], answer: str
     const at = mkdtempSync(join(directory, 'copy-'))
     cpSync(whole, at, { recursive: true })
     harm(at)
+    const text = (name: string): string => readFileSync(join(at, name), 'latin1')
+    const before = text(LAST)
     const { status, stdout } = spawnSync(file!, [...first, ...argv], { cwd: at, input, timeout: 60_000 })
     const said = String(stdout).replaceAll('./', '').match(REPORTED)
-    return {
-      status,
-      said,
-      files: readdirSync(at).map(name => [name, readFileSync(join(at, name), 'latin1')]),
-    }
+    const names = readdirSync(at)
+    const kept = names.filter(name => name.startsWith(`${LAST}.cut-`))
+    if (file === node) expect([LAST, ...kept].map(text).join('')).toBe(before)
+    return { status, said, files: names.filter(name => !kept.includes(name)).map(name => [name, text(name)]) }
   })
   expect(ours).toEqual(theirs)
 })

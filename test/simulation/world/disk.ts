@@ -320,9 +320,9 @@ class VirtualFile implements OpenFile {
     return infoOf(this.inode)
   }
 
-  readNow(bytes: Uint8Array): number {
-    const n = this.inode.content.subarray(this.position).copy(bytes)
-    this.position += n
+  readNow(bytes: Uint8Array, position?: number): number {
+    const n = this.inode.content.subarray(position ?? this.position).copy(bytes)
+    if (position === undefined) this.position += n
     return n
   }
 

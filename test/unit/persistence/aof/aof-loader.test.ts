@@ -5,7 +5,8 @@
 import { expect, test } from 'vitest'
 import { replicationCommands } from '../../../../server/commands/replication/index.ts'
 import { dataDigest } from '../../../../server/keyspace/digest.ts'
-import { AofError, AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
+import { AofError } from '../../../../server/persistence/aof/aof-error.ts'
+import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { placeLine } from '../../../../server/persistence/aof/place-line.ts'
 import { openRdb, type StreamPlace } from '../../../../server/persistence/rdb-start.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
@@ -44,9 +45,9 @@ function load(text: string, step = text.length + 1): Loaded {
   return { room, valid, torn, open: openTransaction, place, offset }
 }
 
-function refusal(text: string): string {
+function refusal(text: string, step?: number): string {
   try {
-    load(text)
+    load(text, step)
   } catch (error) {
     if (error instanceof AofError)
       return `${error.offset} ${error.image === null ? 'commands' : 'image'}: ${error.message}`
@@ -205,6 +206,66 @@ test('what is no command is refused at its byte', () => {
   expect(refusal(start + commands('EXEC'))).toBe('taken')
   expect(refusal(`${start}*0\r\n`)).toBe('27 commands: a command without a name')
   expect(refusal(`${start}*1\r\n$3\r\nfoobar\r\n`)).toMatch(/^27 commands: an argument that does not end/)
+})
+
+test('line ends that were changed are named, wherever they begin and however long the file is', () => {
+  const LF = 'commands: a line that ends in LF instead of CRLF'
+  const set = commands('SET a 1')
+  const changed = set.replaceAll('\r', '')
+  for (const step of [1, 7, undefined]) {
+    for (const times of [1, 50]) expect(refusal(changed.repeat(times), step)).toBe(`0 ${LF}`)
+    expect(refusal(set + changed, step)).toBe(`27 ${LF}`)
+    expect(refusal(`#TS:1\n${changed}${set}`, step)).toBe(`6 ${LF}`)
+  }
+  expect(refusal(`\xef\xbb\xbf${set}`)).toBe('0 commands: a byte order mark')
+  expect(refusal(changed.repeat(5000))).toBe(`0 ${LF}`)
+  for (const { index } of set.matchAll(/\r/g)) {
+    const one = set.slice(0, index) + set.slice(index + 1)
+    for (const after of ['', set]) expect(refusal(set + one + after)).toBe(`27 ${LF}`)
+  }
+})
+
+test.each([
+  '* a list',
+  '*x',
+  '*-1',
+  '*03',
+  '*3\r$',
+  '*3\r\nSET',
+  '*3\r\n$3x',
+  '*3\r\n$3\r\nSETx',
+  '*3\r\n$3\r\nSETxx$1\r\na',
+  '*3\r\n$\0\0\0a',
+  '*0\r\n*3\r\n',
+  '# a note',
+  '#TS:1\r*3\r$3\rSET',
+])('%j at the end is the beginning of no command, and so no torn end', end => {
+  for (const step of [1, undefined]) {
+    for (const zeros of ['', '\0\0']) expect(refusal(commands('SET a 1') + end + zeros, step)).toMatch(/^27 /)
+  }
+})
+
+test('a length that reaches over the commands after it is no torn end', () => {
+  const set = commands('SET a 1')
+  const closed = Buffer.from(placeLine(null)).latin1Slice()
+  for (const damaged of [commands('SET key value'), commands('SET key '), commands(`SET key ${set}`)]) {
+    for (const { index } of [...damaged.matchAll(/\$/g)].slice(0, 3)) {
+      const longer = `${damaged.slice(0, index)}$999${damaged.slice(index + 1)}`
+      for (const after of [set, STAMP + set + set, closed, set + set.slice(0, 9), `${set}\0\0`]) {
+        expect(refusal(set + longer + after, 7)).toMatch(/^27 commands: a length that reaches past the end/)
+      }
+    }
+  }
+})
+
+test('a torn value may hold line ends, zeros and commands', () => {
+  const set = commands('SET a 1')
+  for (const value of [set + STAMP + set, 'a\n*3\n$3\nSET\n', '\r\n*\r\n#EXTINF:1\r\n*1\r\n$9\r\n\0\0\r']) {
+    const last = commands(`SET key ${value}`)
+    for (let length = 1; length < last.length; length++) {
+      expect(load(set + last.slice(0, length))).toMatchObject({ valid: 27, torn: true })
+    }
+  }
 })
 
 test('an RDB image may stand before the commands, in whatever pieces; a damaged one is refused', () => {

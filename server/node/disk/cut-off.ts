@@ -1,0 +1,51 @@
+/** Shortens a data file without losing anything: what is cut off is first kept in a file beside it. */
+import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
+import { attempt, failureOf } from '../../../shared/disk/attempt.ts'
+import { FileError, type Files } from '../../../shared/ports/files.ts'
+import { STEP } from './file-pieces.ts'
+
+/**
+ * Cuts a file to `length` bytes. Returns the path of the rest, `<path>.cut-<length>-<checksum>`: no other
+ * rest is overwritten, and an attempt that is repeated adds no file. If the rest cannot be kept, the file
+ * stays as it is, and the result is an error that says what to do.
+ * @throws FileError
+ */
+export function cutOff(files: Files, path: string, length: number): string | FileError {
+  const crc = new Crc64()
+  const size = readFrom(files, path, length, (bytes, n) => crc.update(bytes, 0, n))
+  const kept = `${path}.cut-${length}-${crc.text()}`
+  const copy = new AtomicFile(files, `${path}.cut.tmp`, kept)
+  copy.error ??= failureOf(() => readFrom(files, path, length, (bytes, n) => copy.write(bytes, n)))
+  copy.commit(() => {})
+  if (copy.error !== null) {
+    return new FileError(
+      '',
+      `Can't keep the last ${size - length} bytes of ${path} beside it: ${copy.error}. The file is ` +
+        `unchanged. Make room or allow writing there; or copy the file elsewhere and cut it to ${length} bytes`,
+    )
+  }
+  files.truncateNow(path, length)
+  return kept
+}
+
+/** Returns the size of the file. */
+function readFrom(
+  files: Files,
+  path: string,
+  from: number,
+  take: (bytes: Uint8Array, length: number) => void,
+): number {
+  const bytes = Buffer.allocUnsafeSlow(STEP)
+  const file = files.openNow(path, 'read')
+  try {
+    let at = from
+    for (let n = file.readNow(bytes, at); n > 0; n = file.readNow(bytes, at)) {
+      take(bytes, n)
+      at += n
+    }
+    return at
+  } finally {
+    attempt(() => file.closeNow())
+  }
+}
