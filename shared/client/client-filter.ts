@@ -4,7 +4,6 @@
  * some of them: KILL those up to MAXAGE with a single ID, LIST only TYPE and ID. If a filter is repeated, the
  * last one counts, except that IDs are added up.
  */
-import { upperCase } from '../bytes/ascii.ts'
 import type { CommandContext } from '../command/context.ts'
 import type { Args } from '../resp/args.ts'
 import { errors } from '../resp/errors.ts'
@@ -44,7 +43,7 @@ function letters(what: string, known: string, of: (client: Client) => string): R
     const wanted = args.text(i)
     const all = [...wanted]
     if (!all.every(letter => known.includes(letter))) {
-      const filter = isOpposite(args, i - 1) ? filterName(args, i - 1) : 'provided'
+      const filter = isOpposite(args, i - 1) ? args.keyword(i - 1) : 'provided'
       return `ERR Unknown ${what} found in the ${filter} filter: ${wanted}`
     }
     return client => {
@@ -76,9 +75,9 @@ const READERS: Record<string, Reader> = {
   'LIB-VER': equal(client => client.libVersion),
   DB({ host }, args, i) {
     const db = args.int64(i)
-    if (db === null) return `ERR ${filterName(args, i - 1)} is not an integer or out of range`
+    if (db === null) return `ERR ${args.keyword(i - 1)} is not an integer or out of range`
     if (db >= 0n && db < host.databases) return client => client.db === Number(db)
-    return `ERR ${filterName(args, i - 1)} number should be between 0 and ${host.databases - 1}`
+    return `ERR ${args.keyword(i - 1)} number should be between 0 and ${host.databases - 1}`
   },
   CAPA: letters('capa', CAPABILITIES, capabilities),
   IP: equal(ip),
@@ -133,7 +132,7 @@ export class ClientFilter {
       this.self = args.is(i + 1, 'YES') ? ctx.client : null
       return i + 2
     }
-    const name = filterName(args, i)
+    const name = args.keyword(i)
     const opposite = isOpposite(args, i)
     const reader = READERS[opposite ? name.slice(4) : name] ?? (opposite ? undefined : DURATIONS[name])
     if (reader === undefined) return errors.syntax
@@ -178,17 +177,13 @@ export class ClientFilter {
   }
 }
 
-function filterName(args: Args, i: number): string {
-  return upperCase(args.text(i, 16))
-}
-
 function isOpposite(args: Args, i: number): boolean {
-  return filterName(args, i).startsWith('NOT-')
+  return args.keyword(i).startsWith('NOT-')
 }
 
 /** Whether argument i is the name of a filter with a value, so that no more IDs follow. */
 function isWord(args: Args, i: number): boolean {
   if (i + 1 === args.argc) return false
-  const name = filterName(args, i).replace(/^NOT-/, '')
+  const name = args.keyword(i).replace(/^NOT-/, '')
   return name === 'ID' || name === 'SKIPME' || name in READERS || name in DURATIONS
 }

@@ -4,6 +4,7 @@
  * permanently, so an argument is valid only while its command runs: copy what is needed for longer (`bytes`,
  * `clone`).
  */
+import { upperCase } from '../bytes/ascii.ts'
 import { copyBytes } from '../bytes/copy.ts'
 import { parseInt64, parseSafeInteger } from '../bytes/integer.ts'
 import { equalBytes, latin1, writeLatin1 } from '../bytes/text.ts'
@@ -72,18 +73,30 @@ export class Args {
     return this.buf.subarray(off, off + this.len[i]!)
   }
 
-  /** Whether argument i is the ASCII word `upper`, ignoring case. `upper` is written in capitals. */
+  /**
+   * Whether argument i is the ASCII word `upper`, ignoring case. `upper` is written in capitals.
+   *
+   * A keyword ends at a zero byte, as in Redis and Valkey, which compare it as a C string; valkey-cli relies on
+   * that. Commands and the code that finds their keys for ACL must agree on it, so both use this or `keyword`.
+   */
   is(i: number, upper: string): boolean {
-    const n = this.len[i]!
-    if (n !== upper.length) return false
+    const n = upper.length
+    const length = this.len[i]!
+    if (length < n) return false
     const buf = this.buf
     const off = this.off[i]!
+    if (length > n && buf[off + n] !== 0) return false
     for (let k = 0; k < n; k++) {
       let c = buf[off + k]!
       if (c >= 97 && c <= 122) c -= 32
       if (c !== upper.charCodeAt(k)) return false
     }
     return true
+  }
+
+  /** The word that `is` takes argument i for; the beginning of it, if it is longer than any keyword. */
+  keyword(i: number): string {
+    return upperCase(this.text(i, KEYWORD_MAX).split('\0', 1)[0]!)
   }
 
   /** Whether arguments i and k have the same bytes. */
@@ -173,4 +186,5 @@ export class Args {
   }
 }
 
+const KEYWORD_MAX = 64
 const EMPTY: Uint8Array = Buffer.alloc(0)

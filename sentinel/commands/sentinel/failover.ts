@@ -2,7 +2,6 @@
  * SENTINEL FAILOVER: starts a failover without the agreement of other sentinels; core/handover.ts explains
  * COORDINATED. TO is our own: a coordinated failover to that replica and no other.
  */
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { command } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { SentinelContext } from '../../engine/context.ts'
@@ -20,7 +19,7 @@ export const sentinelFailover = command<SentinelContext>({
   ],
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {
-    if (args.argc > 4 && (args.argc !== 6 || lowerCase(args.text(3)) !== 'to')) {
+    if (args.argc > 4 && (args.argc !== 6 || !args.is(3, 'TO'))) {
       ctx.reply.error(wrongArity('sentinel|failover'))
       return
     }

@@ -60,7 +60,7 @@ function inRange(slots: number[], args: Args): number[] | string {
 
 /** The same for ORDERBY. Slots with equal figures stay in ascending order. */
 function ranked(slots: number[], args: Args, metrics: Metrics): number[] | string {
-  const of = metrics.get(lowerCase(args.text(3)))
+  const of = metrics.get(lowerCase(args.keyword(3)))
   if (of === undefined) return 'ERR Unrecognized sort metric for ORDERBY.'
   let limit = 0
   let sign = 0

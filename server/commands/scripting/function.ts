@@ -1,5 +1,4 @@
 /** FUNCTION: manages libraries of functions. */
-import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { matchGlob } from '../../../shared/bytes/glob.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
@@ -210,7 +209,7 @@ const restore = command<NodeContext>({
   run(ctx, args) {
     const { reply } = ctx
     if (args.argc > 4) return reply.error(subcommandSyntax(args, 'FUNCTION'))
-    const policy = args.argc === 4 ? POLICIES[upperCase(args.text(3))] : 'append'
+    const policy = args.argc === 4 ? POLICIES[args.keyword(3)] : 'append'
     if (policy === undefined) {
       const known = 'FLUSH, APPEND or REPLACE'
       return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)

@@ -86,7 +86,7 @@ const debug = command<NodeContext>({
   flags: ['noscript'],
   run({ reply, client, node, inTransaction }, args) {
     if (inTransaction) return reply.error('ERR SCRIPT DEBUG must be called outside a pipeline')
-    const mode = lowerCase(args.text(2, 5))
+    const mode = lowerCase(args.keyword(2))
     if (mode !== 'no' && mode !== 'yes' && mode !== 'sync')
       return reply.error('ERR Use SCRIPT DEBUG YES/SYNC/NO')
     node.scripting.sessions.setMode(client, mode)

@@ -1,9 +1,10 @@
-/* A cluster grows and shrinks, by redis-cli and by MIGRATESLOTS, under three client libraries. */
+/* A cluster grows and shrinks, by redis-cli, valkey-cli and MIGRATESLOTS, under three client libraries. */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
-import { ClusterServer, eventually, untilAgreed } from '../../support/cluster.ts'
+import { ClusterServer, eventually, formCluster, untilAgreed } from '../../support/cluster.ts'
+import { hasOracles, oracleProgram } from '../../support/oracles.ts'
 import { calmRound, startClients } from './clients.ts'
 
 /** The slots that move. */
@@ -95,4 +96,25 @@ test('slots move without a failed request or a lost write', async () => {
   expect(await first.lineOf(added)).toBe('')
   for (const client of clients) await client.stop()
   expect(clients.flatMap(({ surprises }) => surprises)).toEqual([])
+})
+
+test.skipIf(!hasOracles)('valkey-cli reshards and rebalances with atomic slot migration', async () => {
+  const servers = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast')))
+  const [first, second] = servers as [ClusterServer, ClusterServer]
+  await formCluster(servers, 2)
+  await untilAgreed(servers, first)
+  for (const tag of TAGS) await first.demand('SET', tag, 'v')
+  const cli = (verb: string, options: string) =>
+    promisify(execFile)(oracleProgram('valkey-9.1', 'cli'), [
+      ...['--cluster', verb, `127.0.0.1:${first.port}`, ...options.split(' ')],
+      ...['--cluster-yes', '--cluster-use-atomic-slot-migration'],
+    ])
+  const keys = () => Promise.all(servers.map(server => server.ask('DBSIZE')))
+
+  await cli('reshard', `--cluster-from ${first.id} --cluster-to ${second.id} --cluster-slots 5`)
+  expect(await keys()).toEqual([SLOTS - 5, 5])
+  // Two ranges in one request.
+  await cli('rebalance', `--cluster-weight ${second.id}=0`)
+  expect(await first.ask('DBSIZE')).toBe(SLOTS)
+  expect(await first.lineOf(first)).toMatch(/connected 0-16383$/)
 })

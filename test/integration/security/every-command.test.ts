@@ -39,7 +39,7 @@ async function send(client: RawClient, form: Form, requests: string[][]): Promis
   })
 }
 
-// The forbidden key has expired and is still there, so any look at it deletes it.
+// The forbidden key has expired and is still there, so any look at it deletes it. A keyword ends at a zero byte.
 test('a command touches no key that its user may not', async () => {
   const random = new Random(seed)
   const texts = ['a', '#', '#', '>', 'km', '0-1']
@@ -69,7 +69,8 @@ test('a command touches no key that its user may not', async () => {
   const guilty: string[] = []
   for (const form of harmless.filter(({ hasKeys }) => hasKeys)) {
     const count = size * (form.tokens.length > 2 ? 500 : 20)
-    let requests = Array.from({ length: count }, () => makeRequest(form, words, random))
+    const spelt = (word: string) => (form.tokens.includes(word) && random.chance(0.2) ? `${word}\0x` : word)
+    let requests = Array.from({ length: count }, () => makeRequest(form, words, random).map(spelt))
     if (!(await isTouchedBy(form, requests))) continue
     while (requests.length > 1) {
       const half = requests.splice(0, requests.length >> 1)

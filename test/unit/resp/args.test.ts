@@ -16,6 +16,13 @@ describe('arguments of a request', () => {
     expect([args.is(0, 'GET'), args.is(1, 'EX'), args.is(2, 'EX')]).toEqual([true, true, false])
   })
 
+  it('ends a keyword at a zero byte', () => {
+    const args = Args.of('ex\0', 'EX\0AT', 'E\0X', '\0EX', 'EXAT\0', 'E', '\0')
+    const all = Array.from({ length: args.argc }, (_, i) => i)
+    expect(all.filter(i => args.is(i, 'EX'))).toEqual([0, 1])
+    expect(all.map(i => args.keyword(i))).toEqual(['EX', 'EX', 'E', '', 'EXAT', 'E', ''])
+  })
+
   it('gives the arguments of a command inside a command', () => {
     const args = Args.of('COMMAND', 'GETKEYS', 'GET', 'k').from(2)
     expect([args.argc, args.text(0), args.text(1)]).toEqual([2, 'GET', 'k'])

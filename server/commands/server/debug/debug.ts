@@ -3,7 +3,6 @@
  * not exist here (jemalloc's settings) are unknown. A new subcommand is one more file and a line in the list
  * below.
  */
-import { upperCase } from '../../../../shared/bytes/ascii.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { replyHelp, subcommandSyntax } from '../../../../shared/command/help.ts'
 import type { NodeContext } from '../../../subsystems.ts'
@@ -68,7 +67,7 @@ export const debug = command<NodeContext>({
   system: true,
   run(ctx, args) {
     if (args.argc === 2 && args.is(1, 'HELP')) return replyHelp(ctx.reply, 'DEBUG', SUBCOMMANDS)
-    const subcommand = BY_NAME.get(upperCase(args.text(1)))
+    const subcommand = BY_NAME.get(args.keyword(1))
     if (subcommand === undefined || args.argc < subcommand.least || args.argc > subcommand.most) {
       ctx.reply.error(subcommandSyntax(args, 'DEBUG'))
     } else subcommand.run(ctx, args)

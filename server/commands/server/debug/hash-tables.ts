@@ -3,7 +3,6 @@
  * in Redis 7.2, chains are shown only with `full`.
  */
 
-import { lowerCase } from '../../../../shared/bytes/ascii.ts'
 import { formatHundredths } from '../../../../shared/bytes/double.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
@@ -32,7 +31,7 @@ function htstats({ reply, server }: ServerContext, args: Args): void {
 }
 
 function isFull(args: Args): boolean {
-  return args.argc > 3 && lowerCase(args.text(3)) === 'full'
+  return args.argc > 3 && args.is(3, 'FULL')
 }
 
 /** `fill[n]`: how many buckets hold n entries. */

@@ -13,7 +13,7 @@ const UNKNOWN =
   'string|integer|double|bignum|null|array|set|map|attrib|push|verbatim|true|false'
 
 function run({ reply }: ServerContext, args: Args): void {
-  const type = lowerCase(args.text(2))
+  const type = lowerCase(args.keyword(2))
   if (type === 'string') reply.bulkText('Hello World')
   else if (type === 'integer') reply.integer(12345)
   else if (type === 'double') reply.double(TEST_DOUBLE)
