@@ -6,8 +6,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
+import { wordsOfUser } from '../../shared/acl/user-lines.ts'
 import { trim, wordsOf } from '../../shared/bytes/ascii.ts'
-import { utf8 } from '../../shared/config/split-args.ts'
+import { saysNothing } from '../../shared/config/edited-text.ts'
+import { quoteIfNeeded, splitArgs, utf8 } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/config-files.ts'
 import type { Peer } from '../../shared/io/conversation.ts'
 
@@ -157,11 +159,11 @@ function readUsers(path: string): string[] {
     )
   }
   if (!existsSync(path)) return []
-  const lines = utf8(readEdited(path))
-    .split(/\r?\n/)
+  const lines = readEdited(path)
+    .split('\n')
     .map(line => trim(line))
   return lines.flatMap((line, at) => {
-    if (line === '' || line.startsWith('#')) return []
+    if (saysNothing(line)) return []
     const name = /^user[ \t]+([^ \t]+)/.exec(line)?.[1]
     if (name === undefined) throw new Error(`${path}, line ${at + 1}: it does not begin with 'user <name>'`)
     if (name === 'default') {
@@ -169,6 +171,7 @@ function readUsers(path: string): string[] {
         `${path}, line ${at + 1}: the user default is the pods' own, with the password of the set`,
       )
     }
-    return [line]
+    // It becomes a line of the configuration, where a quote in a password would have to be closed.
+    return [utf8(splitArgs(line) === null ? wordsOfUser(line).map(quoteIfNeeded).join(' ') : line)]
   })
 }

@@ -7,7 +7,7 @@
  * It reads what Redis since 3.0 and Valkey write, and writes what Redis 7.2 does, which all later versions of
  * both can read. Departs from them: an unknown `name=value` is skipped.
  */
-import { wordsOf } from '../../shared/bytes/ascii.ts'
+import { lowerCase, wordsOf } from '../../shared/bytes/ascii.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { NodeFlag } from './cluster-node.ts'
@@ -104,18 +104,23 @@ function formatLine(node: NodeLine, tls: boolean, afterAddress: string[]): strin
   ].join(' ')
 }
 
+/** No word that a server writes begins with `#`. */
+const COMMENT = /(^|[ \t])#.*/s
+
 /**
  * Null for a blank text. `text` is Latin-1; `tls` as for `formatNodesFile`.
  * @throws CorruptNodesFile
  */
 export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
   const file = { nodes: [] as NodeLine[], currentEpoch: 0n, lastVoteEpoch: 0n, unclaimed: [] as number[] }
-  const lines = plainText(text).split('\n').map(wordsOf)
+  const lines = plainText(text)
+    .split('\n')
+    .map(line => wordsOf(line.replace(COMMENT, '')))
   if (lines.every(words => words.length === 0)) return null
   const ids = new Set<string>()
   lines.forEach((words, index) => {
     try {
-      if (words[0] === 'vars') {
+      if (lowerCase(words[0] ?? '') === 'vars') {
         for (let i = 1; i < words.length; i += 2) {
           const name = words[i]
           if (name === 'currentEpoch' || name === 'lastVoteEpoch') file[name] = parseEpoch(words[i + 1] ?? '')

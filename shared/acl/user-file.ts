@@ -2,7 +2,7 @@
 
 import { latin1, latin1Bytes } from '../bytes/text.ts'
 import type { UserFile } from '../command/context.ts'
-import { lookalikeIn, plainText, unreadableLine } from '../config/edited-text.ts'
+import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../config/edited-text.ts'
 import { fromUtf8 } from '../config/split-args.ts'
 import type { Log } from '../ports/log.ts'
 import type { Users } from './users.ts'
@@ -23,7 +23,7 @@ export function userFile(path: string, users: Users, files: Files, log: Log): Us
       const text = plainText(latin1(bytes))
       const [unreadable] = remarksOn(text, name, unreadableLine)
       if (unreadable !== undefined) return unreadable
-      const lookalikes = remarksOn(text, name, lookalikeIn)
+      const lookalikes = remarksOn(text, name, line => (saysNothing(line) ? null : lookalikeIn(line)))
       const error = users.load(text, name)
       if (error !== null) return [...lookalikes, error].join('. ')
       for (const lookalike of lookalikes) log.warning(lookalike)

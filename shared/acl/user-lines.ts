@@ -1,8 +1,9 @@
 /**
- * Parses the lines of an ACL file: `user <name> <rules>`, or nothing; comments are errors, because ACL SAVE
- * rewrites the file. Reports all errors together, so that they can be corrected at once.
+ * Parses the lines of an ACL file: `user <name> <rules>`, a comment as in Redis 8.8, or nothing. Reports
+ * all errors together, so that they can be corrected at once.
  */
 import { trim } from '../bytes/ascii.ts'
+import { saysNothing } from '../config/edited-text.ts'
 import { UNKNOWN_COMMAND } from './errors.ts'
 import type { User } from './user.ts'
 import { isOneWord, joinSelectors } from './words.ts'
@@ -19,10 +20,15 @@ export function readUserLines(
   const users = new Map<string, User>()
   let faults = ''
   for (const [i, line] of text.split('\n').entries()) {
-    const words = trim(line).split(/ +/)
-    if (words[0] !== '') faults += readLine(words, `${file}:${i + 1}`, users, make)
+    if (!saysNothing(line)) faults += readLine(wordsOfUser(line), `${file}:${i + 1}`, users, make)
   }
   return faults === '' ? users : faults + NOTHING_CHANGED
+}
+
+/** A tab may be part of a password, so tabs separate words only in a line that has one before any password. */
+export function wordsOfUser(line: string): string[] {
+  const text = trim(line)
+  return text.split(/^[^<>]*\t/.test(text) ? /[ \t]+/ : / +/)
 }
 
 /** Adds the user of a line; returns the line's errors, '' for none. */

@@ -39,6 +39,11 @@ function decode(saved: string, width: 2 | 4, littleEndian: boolean): string {
   return fromUtf8(text)
 }
 
+/** Whether a line is blank or a comment. */
+export function saysNothing(line: string): boolean {
+  return /^[ \t-\r]*(#|$)/.test(line)
+}
+
 /** Why a line of `plainText` cannot be read at all; null if it can. */
 export function unreadableLine(line: string): string | null {
   if (!/^(\xff\xfe|\xfe\xff)|(\0[ -~]){3}/.test(line)) return null

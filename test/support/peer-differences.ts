@@ -119,6 +119,9 @@ const internal: Reasons = {
 }
 
 const onPurpose: Reasons = {
+  'a manifest that was edited may have blank lines': [
+    "Multi Part AOF can't load data when there are blank lines in the manifest file",
+  ],
   'a replica serves its old data during a full sync, so CLUSTER SLOTS still lists it': [
     'Replica in loading state is hidden',
   ],

@@ -3,6 +3,7 @@
  * come from the server's own tables and readers.
  */
 import { statSync } from 'node:fs'
+import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
 import { Mistake } from '../../mistake.ts'
 import { dataFilesAt } from '../aof-files.ts'
 import { readTarget } from '../connect/target.ts'
@@ -69,8 +70,11 @@ async function checkFile(path: string, findings: Findings): Promise<void> {
     if (file.isCopy) throw new Mistake(`${file.path} is not an RDB file or an append only file.`)
     throw new Mistake(`${path} is not an RDB file, an append only file or a configuration.`)
   }
-  const lines = start.split('\n').filter(line => /[^ \t\r]/.test(line))
-  const isAcl = path.endsWith('.acl') || (lines.length > 0 && lines.every(line => /^ *user /.test(line)))
+  const lines = plainText(start)
+    .split('\n')
+    .filter(line => !saysNothing(line))
+  const hasOnlyUsers = lines.length > 0 && lines.every(line => /^[ \t]*user[ \t]/.test(line))
+  const isAcl = path.endsWith('.acl') || (hasOnlyUsers && !path.endsWith('.conf'))
   if (isAcl) checkUserFile(path, 'server', findings)
   else checkConfigFile(path, findings)
 }

@@ -85,7 +85,7 @@ export function checkUsers(lines: [line: string, place: string][], program: Prog
   const users = new Users(commandsOf(program))
   const seen = new Set<string>()
   for (const [line, place] of lines) {
-    const name = /^ *user +([^ \r]+)/.exec(line)?.[1]
+    const name = /^[ \t]*user[ \t]+([^ \t\r]+)/.exec(line)?.[1]
     const error = users.load(line, '')?.replace(/^:1:? | ?WARNING: ACL errors.*$|:1: /g, '')
     const reason = error ?? (name !== undefined && seen.has(name) ? 'It is declared twice' : undefined)
     if (name !== undefined) seen.add(name)

@@ -1,12 +1,13 @@
 /**
  * The manifest of an append only file: the files it consists of, in the order in which they are loaded. Each
  * has a line like `file appendonly.aof.1.base.rdb seq 1 type b`: a base (b), the files that follow it (i),
- * and those that are no longer needed and about to be removed (h). The format is exactly that of Redis 7.
+ * and those that are no longer needed and about to be removed (h). The format is that of Redis 7, but a
+ * manifest that was edited may have blank lines, and lack its last line feed.
  */
 
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { lowerCase, trim } from '../../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { plainText } from '../../../shared/config/edited-text.ts'
+import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
 import { fromUtf8, quoteIfNeeded, splitArgs, utf8 } from '../../../shared/config/split-args.ts'
 
 export interface AofPart {
@@ -54,14 +55,10 @@ const SEQ = /^[1-9]\d{0,15}$/
  * @throws ManifestError
  */
 export function parseManifest(text: string): Manifest {
-  if (text === '') throw new ManifestError('Found an empty AOF manifest', 0, null)
-  const lines = plainText(text).split('\n')
-  const torn = lines.pop()!
+  const plain = plainText(text)
+  if (trim(plain) === '') throw new ManifestError('Found an empty AOF manifest', 0, null)
   const found = new Found()
-  for (const [i, line] of lines.entries()) found.line(line, i + 1)
-  if (torn !== '' && !torn.startsWith('#')) {
-    throw new ManifestError(TOO_LONG, lines.length + 1, null)
-  }
+  for (const [i, line] of plain.split('\n').entries()) found.line(line, i + 1)
   return found.manifest()
 }
 
@@ -71,7 +68,7 @@ class Found {
   private readonly history: AofPart[] = []
 
   line(text: string, number: number): void {
-    if (text.startsWith('#')) return
+    if (saysNothing(text)) return
     const refuse = (reason: string): never => {
       throw new ManifestError(reason, number, text)
     }

@@ -209,7 +209,7 @@ export function users(subject: Subject): void {
     expect(readFileSync(file, 'latin1')).toMatch(
       /^user default on .*\nuser u on nopass .*\nuser v on nopass .*\n$/,
     )
-    writeFileSync(file, 'user default on nopass ~* &* +@all\n# no comment\n')
+    writeFileSync(file, 'user default on nopass ~* &* +@all\nno user\n')
     await converse(
       server,
       `

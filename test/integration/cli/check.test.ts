@@ -139,6 +139,13 @@ test('every line that a start would refuse is named, without its password', asyn
   expect(server.out + sentinel.out).not.toContain('hunter2')
 })
 
+test('an ACL file is known by its lines, also with comments', async () => {
+  const { checked, lines } = await check(
+    file('users', '# the shop', '', '  user shop on +@all', 'user b +nope'),
+  )
+  expect([...checked, ...lines]).toEqual(like(/users: an ACL file/, /users:4 The user b is refused/))
+})
+
 test('files that cannot be read', async () => {
   const [future, damaged, edited, missing, other] = await Promise.all([
     check(file('future.rdb', 'REDIS0099')),

@@ -61,10 +61,10 @@ test('an ACL file keeps every byte of passwords and patterns, and a lookalike is
   expect(JSON.stringify(await admin.send('ACL', 'LOAD'))).toContain(
     'users.acl:2: Column 10 has a non-breaking space (U+00A0)',
   )
-  writeFileSync(path, 'user a on >secret\u00a0+@all\n')
+  writeFileSync(path, '# “a note”\nuser a on >secret\u00a0+@all\n')
   expect(plain(await admin.send('ACL', 'LOAD'))).toBe('OK')
-  await expect.poll(() => server.output).toContain('users.acl:1: Column 18 has a non-breaking space')
-  expect(server.output).not.toContain('secret')
+  await expect.poll(() => server.output).toContain('users.acl:2: Column 18 has a non-breaking space')
+  expect(server.output).not.toMatch(/secret|typographic/)
 })
 
 test.each([

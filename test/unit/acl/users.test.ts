@@ -134,8 +134,17 @@ describe('a file', () => {
     },
   )
 
+  test('may have comments, indentation and tabs between words; a tab in a password stays', () => {
+    const [clean, edited] = [new Users(table), new Users(table)]
+    expect(clean.set('a', ['on', '>x', '~a*', '+get'])).toBe(null)
+    expect(clean.set('b', ['on', '>x\ty'])).toBe(null)
+    const text = "# the shop's\r\n\tuser\ta\ton >x\t~a* +get\r\n  #user c on\r\n\r\nuser b on >x\ty\r\n# end"
+    expect(edited.load(text, 'f')).toBe(null)
+    expect(edited.text()).toBe(clean.text())
+  })
+
   test('with faults names them all, and changes nothing', () => {
-    expect(users.load('user a +nosuch on foo bar\n\n# no\nuser b on\nuser b off\n', 'f')).toBe(
+    expect(users.load('user a +nosuch on foo bar\n# a note\nno\nuser b on\nuser b off\n', 'f')).toBe(
       "f:1: Error in applying operation '+nosuch': Unknown command or category name in ACL. " +
         'f:1: Syntax error. f:3 should start with user keyword followed by the username. ' +
         "WARNING: Duplicate user 'b' found on line 5. WARNING: ACL errors detected, no change to the " +

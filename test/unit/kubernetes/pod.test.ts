@@ -77,6 +77,7 @@ test('users who are none are refused, with file and line', () => {
   }
   expect(() => read('\nusr shop on')).toThrow(`${usersPath}, line 2: it does not begin with 'user <name>'`)
   expect(() => read('user default on nopass')).toThrow('line 1: the user default is')
+  expect(read("\ufeff  # it's ours\r\nuser shop on >it's\r\n")).toEqual([`user shop on ">it's"`])
   const elsewhere = join(directory, 'none', 'server.acl')
   expect(() => readPod({ ...env, HOLDFAST_USERS_FILE: elsewhere })).toThrow(
     'neither server.acl nor sentinel.acl',

@@ -38,10 +38,16 @@ test('comments and unknown words are passed over, whatever the order', () => {
   expect(manifest.incremental).toEqual([{ name: 'f', seq: 4 }])
 })
 
+test('blank lines, indentation and a missing last line feed change nothing', () => {
+  expect(parseManifest('\r\n  # mine\r\n\tfile a seq 1 type b\r\n\r\nfile b seq 1 type i')).toEqual(
+    parseManifest('file a seq 1 type b\nfile b seq 1 type i\n'),
+  )
+})
+
 test('what cannot be right is refused with its line', () => {
   const base = 'file a seq 1 type b\n'
   expect(refusal('')).toBe('0: Found an empty AOF manifest')
-  expect(refusal(`${base}\n`)).toBe('2: Invalid AOF manifest file format')
+  expect(refusal('\xef\xbb\xbf \r\n')).toBe('0: Found an empty AOF manifest')
   expect(refusal('file a seq 1\n')).toBe('1: Invalid AOF manifest file format')
   expect(refusal('file a seq 0 type b\n')).toBe('1: Invalid AOF manifest file format')
   expect(refusal('file a seq x type b\n')).toBe('1: Invalid AOF manifest file format')
@@ -53,7 +59,7 @@ test('what cannot be right is refused with its line', () => {
   expect(refusal(`${base}file b seq 2 type i\nfile c seq 2 type i\n`)).toBe(
     '3: Found a non-monotonic sequence number',
   )
-  expect(refusal(`${base}file b seq 2 type i`)).toBe('2: The AOF manifest file contains too long line')
+  expect(refusal(`${base}file b seq 2 type`)).toBe('2: Invalid AOF manifest file format')
   expect(refusal(`file ${'a'.repeat(1024)} seq 1 type b\n`)).toBe(
     '1: The AOF manifest file contains too long line',
   )
