@@ -190,7 +190,8 @@ function load(path: string, loader: AofLoader): string | AofError | null {
   } catch (error) {
     if (!(error instanceof AofError)) throw error
     if (isForeign(error)) return error
-    return `${error.message} at byte offset ${error.offset}${error.remedy === null ? '' : `. ${error.remedy}.`}`
+    const remedy = error.remedy === null ? '' : `. ${error.remedy}.`
+    return `${error.message} at byte offset ${error.offset}${remedy}`
   }
 }
 

@@ -25,7 +25,7 @@ export function readUserLines(
   return faults === '' ? users : faults + NOTHING_CHANGED
 }
 
-/** A tab may be part of a password, so tabs separate words only in a line that has one before any password. */
+/** A password may contain tabs, so they separate words only in a line that has one before any password. */
 export function wordsOfUser(line: string): string[] {
   const text = trim(line)
   return text.split(/^[^<>]*\t/.test(text) ? /[ \t]+/ : / +/)

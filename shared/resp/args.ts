@@ -76,8 +76,8 @@ export class Args {
   /**
    * Whether argument i is the ASCII word `upper`, ignoring case. `upper` is written in capitals.
    *
-   * A keyword ends at a zero byte, as in Redis and Valkey, which compare it as a C string; valkey-cli relies on
-   * that. Commands and the code that finds their keys for ACL must agree on it, so both use this or `keyword`.
+   * A keyword ends at a zero byte, as in Redis and Valkey, which compare it as a C string; valkey-cli relies
+   * on that. Commands and the code that finds their keys for ACL must agree, so both use this or `keyword`.
    */
   is(i: number, upper: string): boolean {
     const n = upper.length

@@ -22,7 +22,7 @@ export function cutOff(files: Files, path: string, length: number): string | Fil
     return new FileError(
       '',
       `Can't keep the last ${size - length} bytes of ${path} beside it: ${copy.error}. The file is ` +
-        `unchanged. Make room or allow writing there; or copy the file elsewhere and cut it to ${length} bytes`,
+        `unchanged. Make room or allow writing there; or back the file up and cut it to ${length} bytes`,
     )
   }
   files.truncateNow(path, length)

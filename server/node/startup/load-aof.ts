@@ -152,7 +152,7 @@ export class AofLoad {
   private repairOf(part: AofPart, valid: number, isLast: boolean): string {
     const path = this.context.files.resolve(this.finder.pathOf(part))
     if (valid === 0) {
-      return `Nothing in ${path} can be loaded. Put back a copy, or replace it with an empty file to do without it`
+      return `Nothing in ${path} can be loaded. Put back a copy; or, to give it up, put an empty file there`
     }
     const gap = isLast ? '' : ', which the later parts may build on'
     return (
@@ -192,6 +192,7 @@ function unexpectedEnd(name: string): string {
   return (
     `Unexpected end of file reading the append only file ${name}. You can: ` +
     '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
-    "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart the server."
+    "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
+    'the server.'
   )
 }
