@@ -38,9 +38,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
   const groups = shards.map(({ length }) => rest.splice(0, length))
   for (const node of nodes) refuseStranger(node, nodes)
   const [local, remote] = [true, false].map(wanted => nodes.find(({ ip }) => isLoopback(ip) === wanted))
-  if (local !== undefined && remote !== undefined) {
-    throw new Mistake(`${remote.where} cannot reach ${local.where}: name every node as the others reach it.`)
-  }
+  if (local !== undefined && remote !== undefined) throw unreachable(remote, local)
   const primaries = groups.map(group => group.find(({ line }) => line.slots.length > 0) ?? group[0]!)
   const planned = evenSlots(groups.length)
   const taken = nodes.flatMap(({ line }) => slotsOf(line))
@@ -212,10 +210,22 @@ async function meet(
   node: Named,
   others: readonly (NodeView & { readonly ip: string })[],
 ): Promise<void> {
-  for (const { id, ip, line } of others) {
-    if (node.answer.lines.some(known => known.id === id)) continue
-    await cluster.ask(node, 'CLUSTER', 'MEET', ip, line.tcpPort, line.busPort)
+  for (const other of others) {
+    if (node.answer.lines.some(known => known.id === other.id)) continue
+    // A node with a password lets one that cannot prove it on the bus join only by its own invitation.
+    const isInvited = checksBus(other) && !checksBus(node)
+    if (isInvited && isLoopback(node.ip) && !isLoopback(other.ip)) throw unreachable(other, node)
+    const [host, { ip, line }] = isInvited ? [other, node] : [node, other]
+    await cluster.ask(host, 'CLUSTER', 'MEET', ip, line.tcpPort, line.busPort)
   }
+}
+
+function checksBus(node: NodeView): boolean {
+  return heardFrom(node)?.clusterInfo.cluster_bus_auth === '1'
+}
+
+function unreachable(remote: NodeView, local: NodeView): Mistake {
+  return new Mistake(`${remote.where} cannot reach ${local.where}: name every node as the others reach it.`)
 }
 
 async function follow(cluster: LiveCluster, node: Named, primary: NodeView): Promise<void> {

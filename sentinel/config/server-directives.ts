@@ -46,7 +46,7 @@ aof-load-corrupt-tail-max-size stream-idmp-duration stream-idmp-maxsize
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
-rdb-dialect repl-dialect skip-unsupported-keys
+cluster-bus-auth rdb-dialect repl-dialect skip-unsupported-keys
 quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file
 `
 

@@ -42,7 +42,7 @@ export class Cluster {
     this.world = world
     this.state = new ClusterState(world.random.hex(ID_LENGTH), options, world, world.now())
     this.topology = this.state.topology
-    this.bus = new Bus(world, event => this.handle(event))
+    this.bus = new Bus(this.state, world, event => this.handle(event))
     configure(this.state, options)
   }
 

@@ -34,6 +34,8 @@ export function clusterInfo(state: ClusterState, bus: Bus): string {
     ['size', voters.length],
     ['current_epoch', state.currentEpoch],
     ['my_epoch', (myself.primary ?? myself).configEpoch],
+    ['bus_auth', Number(bus.guard.isOn)],
+    ['unguarded_nodes', bus.guard.isOn ? bus.guard.unguardedCount : 0],
     ...messages('sent'),
     ...messages('received'),
   ]

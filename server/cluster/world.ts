@@ -5,7 +5,17 @@ import type { Transport } from '../../shared/ports/transport.ts'
 import type { Publication } from './bus/packet.ts'
 import type { Surroundings } from './core/state.ts'
 
+/** See `bus/guard.ts`. */
+export interface BusPasswords {
+  /** Whether we prove who we are to a node that asks, and whether we ask. */
+  areOffered(): boolean
+  areDemanded(): boolean
+  /** One for each password that makes a peer a node of ours; the likeliest first. */
+  keys(): string[]
+}
+
 export interface ClusterWorld extends Surroundings {
+  readonly passwords: BusPasswords
   readonly timers: Timers
   /** Monotonic ms. */
   now(): number

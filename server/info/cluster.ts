@@ -29,6 +29,8 @@ const GAUGES = {
   size: 'Primaries with slots.',
   current_epoch: 'The highest epoch that this node has seen.',
   my_epoch: 'The config epoch of its shard.',
+  bus_auth: '1 when peers on the bus must prove a password.',
+  unguarded_nodes: 'Nodes that are let onto the bus although they prove no password.',
 }
 
 /** The types of packets, as they are spelled in the name of a metric. */

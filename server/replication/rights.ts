@@ -22,10 +22,6 @@ function userIs({ host }: Server, client: Client, test: (user: User) => boolean)
   return user !== undefined && test(user)
 }
 
-function mayPsync({ selectors }: User): boolean {
-  return selectors.some(({ commands }) => commands.allowsNamed('psync'))
-}
-
 /** Whether this server has that user when it connects to others. Without `masterauth` it sends no AUTH. */
 function isOwnUser({ store }: Server, name: string): boolean {
   const own = store.text('masteruser') || DEFAULT_USER
@@ -46,14 +42,17 @@ export function mayChangeRole(server: Server, client: Client): boolean {
 
 /** Whether it may announce an address, to which sentinels and FAILOVER then log in, and counts for WAIT. */
 export function maySpeakAsReplica(server: Server, client: Client): boolean {
-  return userIs(server, client, user => mayPsync(user) || hasSentinelRights(user))
+  return userIs(server, client, user => user.mayRun('psync') || hasSentinelRights(user))
 }
 
 /** Whether it may take part in a sync set, or hand over to us. Either is worth as much as REPLICAOF. */
 export function maySpeakAsMember(server: Server, client: Client): boolean {
-  return userIs(server, client, user => {
-    return hasSentinelRights(user) || (mayPsync(user) && hasOwnLogin(server, client))
-  })
+  return userIs(server, client, user => isMemberUser(server, user, hasOwnLogin(server, client)))
+}
+
+/** The same for a user. */
+export function isMemberUser(server: Server, user: User, isOwn = isOwnUser(server, user.name)): boolean {
+  return (isOwn && user.mayRun('psync')) || hasSentinelRights(user)
 }
 
 /** The text of an error, without its code, for a request that only members may send. It is logged too. */

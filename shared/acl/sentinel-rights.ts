@@ -15,6 +15,6 @@ const OF_SENTINELS = [
   'sentinel|is-primary-down-by-addr',
 ]
 
-export function hasSentinelRights({ selectors }: User): boolean {
-  return selectors.some(({ commands }) => OF_SENTINELS.some(name => commands.allowsNamed(name)))
+export function hasSentinelRights(user: User): boolean {
+  return OF_SENTINELS.some(name => user.mayRun(name))
 }

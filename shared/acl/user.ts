@@ -152,6 +152,11 @@ export class User {
     return worst
   }
 
+  /** Whether one of its selectors allows that command with any arguments. */
+  mayRun(name: string): boolean {
+    return this.selectors.some(({ commands }) => commands.allowsNamed(name))
+  }
+
   /** Whether the user may run a request that reads keys it does not name (SORT's BY and GET). */
   readsAllKeys(entry: CommandEntry, args: Args, db: number): boolean {
     const databases = this.defaults.databases()
@@ -192,7 +197,8 @@ export class User {
 const NO_DATABASE: Denial = { reason: 'database', at: 0 }
 const HASH = /^[0-9a-f]{64}$/
 
-function hashOf(password: Uint8Array): string {
+/** The form in which passwords are stored. */
+export function hashOf(password: Uint8Array): string {
   return createHash('sha256').update(password).digest('hex')
 }
 

@@ -2,13 +2,15 @@
 import { REFUSED } from '../../../shared/ports/dial.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
-import type { Link } from '../core/state.ts'
+import type { ClusterState, Link } from '../core/state.ts'
 import type { Event } from '../core/step.ts'
 import { ipOf } from '../names.ts'
 import type { ClusterWorld } from '../world.ts'
 import { BusConnection } from './connection.ts'
 import { encode } from './encode.ts'
-import { PACKET_TYPES, type Packet, type PacketType } from './packet.ts'
+import { BusGuard } from './guard.ts'
+import { encodeLogin } from './login.ts'
+import { HeaderAt, HoldfastFlag, PACKET_TYPES, type Packet, type PacketType } from './packet.ts'
 
 /** A peer that is refused dials again ten times a second. */
 const WARN_EVERY_MS = 10_000
@@ -22,6 +24,7 @@ export class Bus {
   droppedType = -1
   /** DEBUG CLOSE-CLUSTER-LINK-ON-PACKET-DROP. */
   closesOnDrop = false
+  readonly guard: BusGuard
   private readonly world: ClusterWorld
   private readonly report: (event: Event) => void
   private readonly connections = new Map<Link, BusConnection>()
@@ -29,9 +32,15 @@ export class Bus {
   private readonly encoded = new WeakMap<Packet, Buffer>()
   private warnedAt = Number.NEGATIVE_INFINITY
 
-  constructor(world: ClusterWorld, report: (event: Event) => void) {
+  constructor(state: ClusterState, world: ClusterWorld, report: (event: Event) => void) {
     this.world = world
     this.report = report
+    this.guard = new BusGuard(state, world, {
+      say: (link, login) => this.connections.get(link)?.sendAtOnce(encodeLogin(login)),
+      pass: (link, packet) => report({ kind: 'packet', link, packet }),
+      kill: link => this.kill(link),
+      warn: text => this.warn(text),
+    })
   }
 
   get connectionCount(): number {
@@ -66,7 +75,9 @@ export class Bus {
       opened: (_, addr, laddr) => {
         link.peerIp = ipOf(addr)
         link.localIp = ipOf(laddr)
-        if (this.connections.has(link)) connection.begin(this.world.secret(), true, this.world.random)
+        if (!this.connections.has(link)) return
+        if (this.world.passwords.areOffered()) connection.hold()
+        connection.begin(this.world.secret(), true, this.world.random)
       },
       data: (chunk, n) => connection.read(chunk, n),
       closed: reason => {
@@ -85,7 +96,10 @@ export class Bus {
     if (limit > 0 && connection.unsent > limit) return this.overflow(link, connection)
     let bytes = this.encoded.get(packet)
     if (bytes === undefined) this.encoded.set(packet, (bytes = encode(packet)))
+    if ('gossip' in packet && this.world.passwords.areOffered())
+      bytes[HeaderAt.holdfastFlags]! |= HoldfastFlag.guarded
     if ('channel' in packet) connection.enqueue(bytes)
+    else if (packet.type === 'ping' || packet.type === 'meet') connection.greet(bytes)
     else connection.send(bytes)
     count(this.sent, packet.type)
   }
@@ -94,6 +108,7 @@ export class Bus {
   close(link: Link): void {
     this.connections.get(link)?.close()
     this.connections.delete(link)
+    this.guard.closed(link)
   }
 
   /** Like `close`, for a link that the core still has: it is told soon. */
@@ -115,16 +130,17 @@ export class Bus {
   }
 
   private add(link: Link, transport: Transport): BusConnection {
-    const connection = new BusConnection(
+    const connection: BusConnection = new BusConnection(
       transport,
       {
         ready: () => link.isInbound || this.report({ kind: 'opened', link }),
         packet: packet => {
           count(this.received, packet.type)
           const isDropped = this.droppedType === -2 || PACKET_TYPES[this.droppedType] === packet.type
-          if (!isDropped) this.report({ kind: 'packet', link, packet })
+          if (!isDropped) this.guard.receive(link, packet)
           else if (this.closesOnDrop) this.kill(link)
         },
+        login: login => this.guard.hear(link, login, connection.isHolding),
         refused: reason => this.warn(`Closing the cluster bus link with ${link.peerIp}: ${reason}.`),
         publicationMax: () => (link.node === null ? 0 : this.world.publicationMax()),
       },

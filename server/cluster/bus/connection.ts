@@ -8,6 +8,7 @@ import type { Random } from '../../../shared/ports/random.ts'
 import type { Timers } from '../../../shared/ports/timers.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { decode, MalformedPacket } from './decode.ts'
+import { decodeLogin, type Login } from './login.ts'
 import type { Packet } from './packet.ts'
 import { PacketReader } from './packet-reader.ts'
 import { SecretExchange } from './secret.ts'
@@ -20,6 +21,7 @@ export interface ConnectionEvents {
   ready(): void
   /** Its bytes are valid only during the call. */
   packet(packet: Packet): void
+  login(login: Login): void
   /** The connection has been closed because of what the peer sent. */
   refused(reason: string): void
   /** See `packetLength`. */
@@ -37,6 +39,8 @@ export class BusConnection {
   /** How many of `queue` have left. */
   private dequeued = 0
   private queuedBytes = 0
+  /** See `hold`; null unless we do. */
+  private held: { readonly packets: Buffer[]; bytes: number; hasGreeted: boolean } | null = null
 
   constructor(transport: Transport, events: ConnectionEvents, timers: Pick<Timers, 'soon'>) {
     this.transport = transport
@@ -46,7 +50,7 @@ export class BusConnection {
 
   /** Bytes that wait to be sent. */
   get unsent(): number {
-    return this.transport.pending() + this.queuedBytes
+    return this.transport.pending() + this.queuedBytes + (this.held?.bytes ?? 0)
   }
 
   get memory(): number {
@@ -70,8 +74,7 @@ export class BusConnection {
       }
       reader.publicationMax = events.publicationMax()
       for (const whole of reader.read(bytes)) {
-        const packet = decode(whole)
-        if (packet !== null) events.packet(packet)
+        this.take(whole)
         if (this.isClosed) return
         reader.publicationMax = events.publicationMax()
       }
@@ -82,8 +85,48 @@ export class BusConnection {
     }
   }
 
+  private take(bytes: Buffer): void {
+    const packet = decode(bytes)
+    if (packet !== null) {
+      this.release()
+      return this.events.packet(packet)
+    }
+    const login = decodeLogin(bytes)
+    if (login !== null) this.events.login(login)
+  }
+
+  /** Until the peer's first packet only one greeting leaves: the peer may have to admit us first. */
+  hold(): void {
+    this.held = { packets: [], bytes: 0, hasGreeted: false }
+  }
+
+  get isHolding(): boolean {
+    return this.held !== null
+  }
+
+  private release(): void {
+    const { held } = this
+    if (held === null) return
+    this.held = null
+    for (const bytes of held.packets) this.send(bytes)
+  }
+
   /** `bytes` must never change. */
   send(bytes: Buffer): void {
+    if (this.held === null) return this.sendAtOnce(bytes)
+    this.held.packets.push(bytes)
+    this.held.bytes += bytes.length
+  }
+
+  /** Like `send`, for a packet that gets an answer. */
+  greet(bytes: Buffer): void {
+    if (this.held?.hasGreeted !== false) return this.send(bytes)
+    this.held.hasGreeted = true
+    this.sendAtOnce(bytes)
+  }
+
+  /** Like `send`, for what is never held. */
+  sendAtOnce(bytes: Buffer): void {
     if (!this.isClosed) this.transport.send(bytes, 0, bytes.length)
   }
 
@@ -112,6 +155,7 @@ export class BusConnection {
 
   close(): void {
     this.isClosed = true
+    this.held = null
     this.queue = []
     this.queuedBytes = 0
     this.transport.destroy()

@@ -40,6 +40,8 @@ export const HoldfastFlag = {
   member: 128,
   /** A primary that is a member: its successor might have other slots than those of this header. */
   unrecorded: 64,
+  /** In a heartbeat: it has a password, and proves that when it is asked (`guard.ts`). */
+  guarded: 32,
   /** A replica knows that its primary has failed or lost its data: its offset is final. */
   orphaned: 1,
   /** A primary asks this replica to begin a manual failover. */

@@ -15,7 +15,7 @@ import type { Random } from '../../../shared/ports/random.ts'
 import { MalformedPacket } from './decode.ts'
 import { SECRET_SIGNATURE } from './packet.ts'
 
-const DIGEST_BYTES = 20
+export const DIGEST_BYTES = 20
 const MESSAGE_BYTES = SECRET_SIGNATURE.length + DIGEST_BYTES
 const BLOCK_BYTES = 64
 
@@ -30,6 +30,11 @@ export function hmac(key: Uint8Array, message: Uint8Array): Buffer {
   const block = Buffer.concat([key.length > BLOCK_BYTES ? sha1(key) : key], BLOCK_BYTES)
   const padded = (pad: number): Uint8Array => block.map(byte => byte ^ pad)
   return sha1(padded(0x5c), sha1(padded(0x36), message))
+}
+
+/** Takes the same time wherever they differ. */
+export function sameDigest(ours: Uint8Array, theirs: Uint8Array): boolean {
+  return ours.reduce((bits, byte, i) => bits | (byte ^ theirs[i]!), 0) === 0
 }
 
 /** One end of the exchange. */
@@ -77,8 +82,8 @@ export class SecretExchange {
       this.challenges = Buffer.concat(isDialler ? [challenge, theirs] : [theirs, challenge])
       return this.say(isDialler ? this.proof(true) : challenge)
     }
-    const difference = this.proof(!isDialler).reduce((bits, byte, i) => bits | (byte ^ theirs[i]!), 0)
-    if (difference !== 0) throw new MalformedPacket('the peer has another cluster-secret')
+    if (!sameDigest(this.proof(!isDialler), theirs))
+      throw new MalformedPacket('the peer has another cluster-secret')
     if (!isDialler) this.say(this.proof(false))
     this.isDone = true
   }

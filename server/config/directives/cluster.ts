@@ -54,6 +54,9 @@ export const cluster = [
     flags: ['sensitive'],
     about: 'nodes must prove that they know it before they may use the cluster bus; Redis and Valkey cannot',
   }),
+  ofCluster('cluster-bus-auth', bool(), 'yes', {
+    about: 'a node with a password keeps strangers off the cluster bus',
+  }),
   ofCluster('cluster-migration-barrier', integer(0), '1'),
   ofCluster('cluster-allow-replica-migration', bool(), 'yes'),
   ofCluster('cluster-require-full-coverage', bool(), 'yes'),

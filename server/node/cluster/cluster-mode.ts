@@ -17,6 +17,7 @@ import type { Quorum } from '../../quorum/quorum.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { ShutdownStep } from '../shutdown/shutdown.ts'
+import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { leaveCluster } from './hand-over.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
@@ -117,8 +118,8 @@ export class ClusterMode implements BusPort {
     const { store, host } = this.server
     if (this.ports.network.descriptors.scarce(fd)) return 'too many open files'
     const isOpen = !store.bool('protected-mode') || !host.users.default.noPassword
-    const isGuarded = store.bool('tls-cluster') || store.text('cluster-secret') !== ''
-    if (isOpen || isGuarded || remoteHost === '127.0.0.1' || remoteHost === '::1') return null
+    if (isOpen || hasTlsOrSecret(this.server) || remoteHost === '127.0.0.1' || remoteHost === '::1')
+      return null
     return 'protected mode is enabled, and there is neither a password nor a cluster-secret'
   }
 
@@ -161,6 +162,7 @@ export class ClusterMode implements BusPort {
       random,
       log,
       now: () => turns.nowMs(),
+      passwords: busPasswords(server),
       secret: () => store.text('cluster-secret'),
       sendLimit: () => sendLimit,
       publicationMax: () => 2 * settings.protoMaxBulkLen,

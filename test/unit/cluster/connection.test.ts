@@ -22,7 +22,7 @@ test('a heartbeat passes the messages that wait for a slow peer, and they keep t
     pending: () => pending,
     drained: (callback: () => void) => later.push(callback),
   })
-  const events = { ready() {}, packet() {}, refused() {}, publicationMax: () => 0 }
+  const events = { ready() {}, packet() {}, login() {}, refused() {}, publicationMax: () => 0 }
   const connection = new BusConnection(transport, events, { soon: run => later.push(run) })
   for (let i = 1; i <= 10; i++) connection.enqueue(Buffer.alloc(100_000, i))
   later.shift()!()

@@ -1,0 +1,31 @@
+/** The passwords with which nodes prove who they are on the bus; see `server/cluster/bus/guard.ts`. */
+import { hashOf, type User } from '../../../shared/acl/user.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { BusPasswords } from '../../cluster/world.ts'
+import type { Server } from '../../engine/server.ts'
+import { isMemberUser } from '../../replication/rights.ts'
+
+/** Whether the bus has a check of its own, which comes before the first packet. */
+export function hasTlsOrSecret({ store }: Server): boolean {
+  return store.bool('tls-cluster') || store.text('cluster-secret') !== ''
+}
+
+export function busPasswords(server: Server): BusPasswords {
+  const { store, host } = server
+  const mayMeet = (user: User): boolean => user.mayRun('cluster|meet')
+  // Of most passwords a server has only the hashes.
+  const keys = (): string[] => {
+    const masterauth = store.text('masterauth')
+    const trusted = host.users
+      .all()
+      .filter(user => user.enabled && (mayMeet(user) || isMemberUser(server, user)))
+    const own = masterauth === '' ? [] : [hashOf(latin1Bytes(masterauth))]
+    return [...new Set([...own, ...trusted.flatMap(user => user.hashes())])]
+  }
+  const areOffered = (): boolean => {
+    const { users } = host
+    const isClosed = users.passwordNeeded || (!mayMeet(users.default) && keys().length > 0)
+    return isClosed && !hasTlsOrSecret(server)
+  }
+  return { keys, areOffered, areDemanded: () => store.bool('cluster-bus-auth') && areOffered() }
+}
