@@ -239,7 +239,8 @@ async function follow(cluster: LiveCluster, node: Named, primary: NodeView): Pro
 }
 
 function unmet(node: NodeView, other: NodeView): Pending {
-  const needs = `the bus port ${other.line.busPort} must be open, and the password, tls-cluster and cluster-secret the same`
+  const shared = 'the password, tls-cluster and cluster-secret'
+  const needs = `the bus port ${other.line.busPort} must be open, and ${shared} the same`
   return { lacks: `${node.where} has not met ${other.where}; ${needs}` }
 }
 

@@ -131,7 +131,7 @@ export class BusGuard {
     return this.world.now() - inbound.lastPacketAt > this.state.options.nodeTimeout
   }
 
-  /** `node` is the one that the greeting names. It may dial before we know it, or before it has answered us. */
+  /** The greeting names `node`, which may dial before we know it, or before it has answered us. */
   private consider(link: Link, greeting: Heartbeat, node: Member | null): void {
     const { header } = greeting
     const challenge = isGuarded(header) ? Buffer.from(this.world.random.hex(2 * DIGEST_BYTES), 'hex') : null
