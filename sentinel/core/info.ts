@@ -8,7 +8,7 @@ import { noteReturn, primaryRebooted } from './reboot.ts'
 import { noteReconfProgress } from './reconf.ts'
 import { findReplica, sameAddress } from './state.ts'
 import { addReplica } from './switch.ts'
-import { isMember, lacksLease, quorumReport } from './sync-set.ts'
+import { isMember, lacksLease, quorumReport, tellKnownServers } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
 const QUORUM = 'quorum_'
@@ -58,6 +58,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
   if (role === 'master' && inst.kind === 'master') discoverReplicas(step, master, reply)
+  if (role === 'master' && inst.quorum?.state === 'forming') tellKnownServers(step, master, inst)
   if (role === 'slave' && inst.quorum !== null) discoverLeader(step, master, inst)
   noteRole(step, master, inst, role)
   if (step.state.tilt) return

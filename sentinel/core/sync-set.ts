@@ -4,6 +4,8 @@
  * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
+import { KNOWN_SERVERS } from '../../shared/replication/hello.ts'
+import { helloCommand, type Step } from './context.ts'
 import { currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
 import type { Instance, Master, QuorumReport, SentinelState } from './types.ts'
 
@@ -32,6 +34,23 @@ export function quorumReport(
     intact: fields.get('intact') === '1',
     unledSince: UNLED_STATES.includes(state) ? before?.unledSince || now : 0,
   }
+}
+
+/**
+ * A primary that is about to found a sync set may have lost its disk, and must wait for every server that may
+ * have the data. One that we have never heard may also be long gone, and counts only for an empty primary.
+ */
+export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
+  const isEmpty = !founder.holdsKeys && !founder.loading
+  const counts = (server: Instance): boolean =>
+    hasCurrentInfo(server) || (server.infoRefresh === 0 ? isEmpty : (server.quorum?.generation ?? 0) > 0)
+  // A server may be known under two addresses.
+  const known = new Set(
+    serversOf(master)
+      .filter(counts)
+      .map(server => server.runId || server),
+  )
+  step.send(founder, 'hello', [helloCommand(master, founder, `${KNOWN_SERVERS}${known.size}`)])
 }
 
 /** The highest generation of a sync set among the servers; 0: they have none. */

@@ -1,7 +1,8 @@
 /** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
+import { absentServers } from '../quorum/founding.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { governs, type Member, majority, type SyncSet } from '../quorum/sync-set.ts'
+import { governs, type Member, majority, nameOf, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
 
@@ -56,6 +57,14 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     return { mode: modeOf(quorum), state: quorum.state }
   }),
   field('quorum_trouble', ofQuorum(troubleOf)),
+  field(
+    'quorum_absent_servers',
+    ofQuorum(({ parts }) => absentServers(parts) || null),
+  ),
+  field(
+    'quorum_rival_members',
+    ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
+  ),
   field(
     'quorum_member_id',
     ofQuorum(({ parts }) => parts.file.state.id),

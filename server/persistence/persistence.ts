@@ -38,6 +38,8 @@ interface PersistenceParts {
 }
 
 export class Persistence {
+  /** Whether the data of the start came from `dbfilename`. */
+  startedFromSnapshot = false
   readonly server: Server
   readonly saver: RdbSaver
   readonly aof: Aof

@@ -12,6 +12,7 @@ export function answer(quorum: Quorum, sent: Request, client: Client): Receipt |
   const seen = hostOf(client)
   client.name = MEMBER_NAME
   const request = { ...sent, from: { ...sent.from, host: sent.from.host || seen } }
+  quorum.rivals.hear(request)
   if (request.kind === 'heartbeat') {
     const accepted = follower.heartbeat(request, client)
     if (accepted) stream.asynchronous = false

@@ -35,13 +35,14 @@ export class Durability {
 
   /** Whether this server may answer for its data in an election. */
   get intact(): boolean {
-    return this.file.state.intact && this.history.known && !this.server.loading
+    const { intact, rival } = this.file.state
+    return intact && rival === undefined && this.history.known && !this.server.loading
   }
 
-  /** The data is loaded: finds out what has survived. */
-  restore(isPrimary: boolean): void {
+  /** The data is loaded, from the RDB file if `isSnapshot`: finds out what has survived. */
+  restore(isPrimary: boolean, isSnapshot: boolean): void {
     const { file, history, server } = this
-    const intact = file.state.intact && this.survived(file.state)
+    const intact = file.state.intact && this.survived(file.state, isSnapshot)
     // Without a place in another history the data is the start of a new one, which others can copy.
     if (intact) history.known = true
     else if (file.state.intact) {
@@ -56,12 +57,13 @@ export class Durability {
     file.save({ intact, bootId: this.bootId, closedAt: -1, level: this.wanted() })
   }
 
-  private survived({ closedAt, level, bootId, dataOffset }: MemberState): boolean {
+  private survived({ closedAt, level, bootId, dataOffset }: MemberState, isSnapshot: boolean): boolean {
     const { confirmation, divergence, replicationLog, skippedKeys } = this.server
     const { end } = replicationLog
     if (divergence.command !== null || skippedKeys > 0) return false
     if (closedAt >= 0) return closedAt === end
-    if (!confirmation.file.enabled || end < dataOffset) return false
+    // A snapshot that was loaded for lack of an append only file is older, or of other data.
+    if (!confirmation.file.enabled || isSnapshot || end < dataOffset) return false
     // What was written survives the process, but not the operating system.
     return level === Level.synced || (level === Level.written && bootId !== '' && bootId === this.bootId)
   }

@@ -164,8 +164,8 @@ export class Follower {
 
   private accepts({ set, replid }: Heartbeat): boolean {
     const { file, replication } = this.parts
-    const { set: ours, epoch } = file.state
-    if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch
+    const { set: ours, epoch, rival } = file.state
+    if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch && rival === undefined
     if (governs(ours)) return replaces(set, ours)
     // The address may have passed to a server that has nothing to do with the sender.
     return replication.history.id === replid && replication.linkUp() && this.mayJoin(set)

@@ -1,4 +1,7 @@
-/** What keeps a primary from founding a sync set: servers and sentinels that cannot keep its promise. */
+/**
+ * What keeps a primary from founding a sync set: servers and sentinels that cannot keep its promise, and
+ * servers that may have the data of an earlier one.
+ */
 
 import { isSentinel } from '../../shared/client/peers.ts'
 import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
@@ -35,7 +38,27 @@ export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null 
   if (inCluster !== null) return inCluster
   if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
   const least = server.store.number('quorum-min-servers')
-  const servers = 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
+  const servers = serversInSync(parts)
   if (servers < least) return `${servers} of ${least} servers (quorum-min-servers) are in sync`
+  const absent = absentServers(parts)
+  if (absent > 0) {
+    return (
+      `${absent} of the ${servers + absent} known servers are missing, and may have data that this one has ` +
+      'lost: start them, or run holdfast failover --accept-loss'
+    )
+  }
+  if (parts.shard === null && parts.census.listens)
+    return 'it waits a moment for sentinels and earlier members'
   return foreignSentinel(parts)
+}
+
+function serversInSync({ replication }: Parts): number {
+  const peers = [...replication.primary.peers]
+  return 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
+}
+
+/** On a primary that has started without a sync set: the servers of its deployment that do not follow it. */
+export function absentServers(parts: Parts): number {
+  const { census, shard } = parts
+  return census.isOpen ? Math.max(0, (shard?.knownServers() ?? census.known) - serversInSync(parts)) : 0
 }

@@ -77,21 +77,22 @@ export class Leadership {
     this.lead(this.newSet(set, set === null ? 1 : set.generation + (set.founding ? 0 : 1), true))
   }
 
-  /** QUORUM ACCEPT-LOSS: goes on with this server's data, at first alone. */
-  acceptLoss(): void {
+  /** QUORUM ACCEPT-LOSS: goes on with this server's data, at first alone. The `rival` ends too. */
+  acceptLoss(rival: SyncSet | null): void {
     const { callers, file, server } = this.parts
     const { set } = file.state
-    for (const member of set?.members ?? []) callers.add(member, set, INVITED_MS)
+    for (const ended of [set, rival])
+      for (const member of ended?.members ?? []) callers.add(member, ended, INVITED_MS)
     // A server without a set of its own continues that of the members that call it.
     const last = governs(set) ? set : (callers.list().findLast(caller => governs(caller.set))?.set ?? set)
-    const generation = (last?.generation ?? 0) + 1
+    const generation = Math.max(last?.generation ?? 0, rival?.generation ?? 0) + 1
     server.logger.warning(
       `Quorum: going on with the data of this server, in generation ${generation}. Writes that it lacks ` +
         'are lost.',
     )
     this.lossAcceptedAt = server.keyspace.state.now
     server.confirmation.commit.giveUp()
-    this.lead(this.newSet(last, generation, false))
+    this.lead({ ...this.newSet(last, generation, false), absorbed: rival?.origin ?? last?.absorbed })
   }
 
   /** Resigns, and asks that member to stand for election. */
@@ -127,6 +128,8 @@ export class Leadership {
       id,
       origin: last?.origin ?? id,
       generation,
+      founders: last?.founders,
+      absorbed: last?.absorbed,
       epoch: 1,
       leader: me.id,
       version: 1,

@@ -25,6 +25,8 @@ export interface Probe {
   /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */
   readonly from: Member
   readonly set: SyncSet | null
+  /** See `rivals.ts`. */
+  readonly rival?: SyncSet
 }
 
 /** Asks for the promise to take no stream and grant no lease of an earlier epoch. */
@@ -92,7 +94,12 @@ export interface Report extends Receipt {
   readonly holderGone: boolean
 }
 
-const PROBE = record({ kind: oneOf(['probe', 'join']), from: member, set: orNull(syncSet) })
+const PROBE = record({
+  kind: oneOf(['probe', 'join']),
+  from: member,
+  set: orNull(syncSet),
+  rival: optional(syncSet),
+})
 const FENCE = record({ kind: oneOf(['fence']), from: member, set: syncSet, epoch: count })
 const TAKE_OVER = record({ kind: oneOf(['take-over']), from: member, set: syncSet })
 const HEARTBEAT = record({

@@ -3,6 +3,7 @@
 import type { Server } from '../engine/server.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Callers } from './callers.ts'
+import type { Census } from './census.ts'
 import type { Durability } from './durability.ts'
 import type { MemberLinks } from './member-links.ts'
 import type { Shard } from './shard.ts'
@@ -16,6 +17,7 @@ export interface Parts {
   readonly durability: Durability
   readonly links: MemberLinks
   readonly callers: Callers
+  readonly census: Census
   /** Null without a cluster. */
   shard: Shard | null
   /** The host that another member has first seen our requests come from; '' before that. */

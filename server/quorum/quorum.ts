@@ -9,6 +9,8 @@ import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
 import { Callers } from './callers.ts'
+import { Census } from './census.ts'
+import { displace, type UnvouchedData } from './displaced-data.ts'
 import { Durability } from './durability.ts'
 import { Follower } from './follower.ts'
 import { foundingObstacle } from './founding.ts'
@@ -16,6 +18,7 @@ import type { Leader } from './leader.ts'
 import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
 import type { Parts } from './parts.ts'
+import { Rivals } from './rivals.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
 import { QuorumStream } from './stream.ts'
@@ -38,7 +41,11 @@ export class Quorum {
   readonly follower: Follower
   readonly leadership: Leadership
   readonly stream: QuorumStream
+  readonly rivals: Rivals
   state: QuorumState = 'off'
+  private readonly files: Files
+  /** What this server has loaded as a primary, until its data counts or it follows another. */
+  private unvouched: UnvouchedData | null = null
   private started = false
   private ticking = false
 
@@ -53,6 +60,7 @@ export class Quorum {
       durability: new Durability(server, history, file, world.bootId),
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
+      census: new Census(server, now),
       shard: null,
       seenAs: '',
       now,
@@ -62,9 +70,11 @@ export class Quorum {
     this.follower = new Follower(this.parts, () => this.leadership.withdraw())
     this.leadership = new Leadership(this.parts, this.follower)
     this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
+    this.rivals = new Rivals(this.parts, this.follower)
+    this.files = world.files
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
-      isJoining: () => this.isJoining,
+      isJoining: () => this.isJoining || file.state.rival !== undefined,
       tellCommit: () => this.leader?.tellAll(),
       trouble: () => troubleOf(this) ?? 'the members have not confirmed the last writes',
     })
@@ -118,11 +128,14 @@ export class Quorum {
     return failure
   }
 
-  /** The data is loaded. */
-  start(): void {
-    const { durability, replication, server } = this.parts
+  /** The data is loaded; from the RDB file if `isSnapshot`. */
+  start(isSnapshot: boolean): void {
+    const { census, durability, replication, server } = this.parts
     this.started = true
-    durability.restore(this.governs && !replication.isReplica())
+    durability.restore(this.governs && !replication.isReplica(), isSnapshot)
+    const keys = server.keyspace.keys()
+    if (!replication.isReplica() && keys > 0) this.unvouched = { keys, isSnapshot }
+    if (this.state === 'forming') census.begin()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.refresh()
     if (this.state !== 'off') this.act()
@@ -180,13 +193,18 @@ export class Quorum {
 
   /** Draws the consequences of any change. */
   refresh(): void {
-    const { admission, parts, set } = this
+    const { admission, parts } = this
     const { replication, server } = parts
     const { confirmation, pauses } = server
     if (this.leadership.takingOver) return
+    this.rivals.review()
+    const { set } = this
     if (set?.mode === 'no') this.leadership.withdraw()
     const before = this.state
     this.state = this.currentState()
+    if (this.state !== 'forming' && this.state !== 'outsider') parts.census.end()
+    else if (before === 'pending' && this.leader === null) parts.census.begin()
+    if (this.unvouched !== null) this.reviewData(this.unvouched)
     const mode = governs(set) ? set.mode : server.settings.quorumWrites
     admission.byDefault = mode !== 'optional'
     confirmation.quorumSyncs = set?.mode === 'fsync'
@@ -206,6 +224,14 @@ export class Quorum {
     replication.wake()
     if (this.state !== before) this.tell(before)
     this.keepTicking()
+  }
+
+  private reviewData(data: UnvouchedData): void {
+    const { file, replication, server } = this.parts
+    const counts = file.state.intact || this.state === 'off'
+    if (!counts && !replication.isReplica()) return
+    this.unvouched = null
+    if (!counts) displace(server, this.files, data)
   }
 
   private tell(before: QuorumState): void {
@@ -246,6 +272,7 @@ export class Quorum {
     this.keepTicking()
     if (this.parts.replication.isReplica() && leadership.election === null) this.stream.tick()
     else leadership.tick()
+    this.rivals.tick()
     this.foundIfDue()
     this.work()
   }

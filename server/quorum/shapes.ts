@@ -37,6 +37,7 @@ export const mode: Shape = oneOf(QUORUM_MODES)
 export const address: Shape = record({ host: word, port })
 export const member: Shape = record({ id, host: word, port })
 
+const addressName: Shape = value => typeof value === 'string' && value.length <= 512
 const ranges: Shape = value => typeof value === 'string' && /^[\d -]*$/.test(value)
 const nodeSlots = record({ node: word, slots: ranges })
 const slotsByNode: Shape = list => Array.isArray(list) && list.every(nodeSlots)
@@ -54,6 +55,8 @@ export const syncSet: Shape = record({
   id,
   origin: id,
   generation: count,
+  founders: optional(list => Array.isArray(list) && list.length <= MEMBERS_MAX && list.every(addressName)),
+  absorbed: optional(id),
   epoch: count,
   leader: id,
   version: count,

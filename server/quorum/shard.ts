@@ -6,6 +6,8 @@ export interface Shard {
   readonly isSettled: boolean
   /** What keeps this primary from founding a sync set, or null. */
   obstacle(): string | null
+  /** Of this primary's shard: the nodes that a new sync set has to wait for, with this one. */
+  knownServers(): number
   /** The record of this primary as it is now. */
   describe(): ShardRecord
   /** The first record of this server as the successor of the leader that made `last`. */

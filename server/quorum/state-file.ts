@@ -10,7 +10,7 @@ import { orMissing } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Server } from '../engine/server.ts'
-import { count, flag, id, mode, oneOf, orNull, parsed, record, syncSet, word } from './shapes.ts'
+import { count, flag, id, mode, oneOf, optional, orNull, parsed, record, syncSet, word } from './shapes.ts'
 import type { SyncSet } from './sync-set.ts'
 
 /** Where a write is before this server confirms it: in memory, written to the file, or synced there. */
@@ -21,6 +21,8 @@ export interface MemberState {
   readonly format: 1
   readonly id: string
   readonly set: SyncSet | null
+  /** An earlier set of the same deployment, which stops ours until an operator decides (`rivals.ts`). */
+  readonly rival?: SyncSet | undefined
   /** The latest epoch that it has promised. */
   readonly epoch: number
   /** The latest epoch whose first entry its data has, its replication ID, and an offset that it had. */
@@ -43,6 +45,7 @@ const STATE = record({
   format: oneOf([1]),
   id,
   set: orNull(syncSet),
+  rival: optional(syncSet),
   epoch: count,
   dataEpoch: count,
   replid: id,
@@ -57,6 +60,7 @@ const STATE = record({
 
 /** The fields of a server that has promised and confirmed nothing. */
 export const BLANK = {
+  rival: undefined,
   epoch: 0,
   dataEpoch: 0,
   replid: '',

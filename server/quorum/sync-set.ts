@@ -35,6 +35,9 @@ export interface SyncSet {
   readonly origin: string
   /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
   readonly generation: number
+  /** The addresses of its first members, and the origin of a rival that it has replaced (`rivals.ts`). */
+  readonly founders?: readonly string[] | undefined
+  readonly absorbed?: string | undefined
   /** The epoch and the ID of the leader that made this version. */
   readonly epoch: number
   readonly leader: string
@@ -74,7 +77,7 @@ export function reachedByMajority(set: SyncSet, reached: (id: string) => number)
 
 /** Whether `a` replaces `b`. Nothing replaces a dissolved set but a later generation. */
 export function replaces(a: SyncSet, b: SyncSet): boolean {
-  if (a.id !== b.id) return a.origin === b.origin && a.generation > b.generation
+  if (a.id !== b.id) return (a.origin === b.origin || a.absorbed === b.origin) && a.generation > b.generation
   if (a.mode === 'no' || b.mode === 'no') return b.mode !== 'no'
   return a.epoch === b.epoch ? a.version > b.version : a.epoch > b.epoch
 }

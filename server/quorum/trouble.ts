@@ -5,6 +5,7 @@ import { foreignSentinel, foundingObstacle } from './founding.ts'
 import type { Leader } from './leader.ts'
 import type { Leadership } from './leadership.ts'
 import type { Parts } from './parts.ts'
+import type { Rivals } from './rivals.ts'
 import { majority, nameOf, type SyncSet } from './sync-set.ts'
 
 /** With INFO's names; docs/guarantees.md explains them. */
@@ -23,15 +24,22 @@ interface Condition {
   readonly parts: Parts
   readonly follower: Follower
   readonly leadership: Leadership
+  readonly rivals: Rivals
 }
 
 /** Null if nothing is. */
-export function troubleOf({ follower, leadership, parts, state }: Condition): string | null {
+export function troubleOf({ follower, leadership, parts, rivals, state }: Condition): string | null {
   const { file, replication, server } = parts
   const { leader } = leadership
   if (state === 'off') return null
   if (server.loading) return 'the data is being loaded'
   if (file.failure !== null) return `the state file cannot be written: ${file.failure}`
+  if (rivals.other !== null) {
+    return (
+      'servers that had lost their disks have founded a second sync set, and both sets have confirmed writes: ' +
+      'run QUORUM ACCEPT-LOSS on the server whose data counts'
+    )
+  }
   if (state === 'outsider') return 'the replicas have a sync set that this server has lost or never had'
   if (state === 'pending' && replication.isReplica())
     return 'the primary has not taken this server into a sync set'

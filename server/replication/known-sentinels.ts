@@ -51,13 +51,9 @@ export class KnownSentinels {
   }
 }
 
-/** Listens to hellos, beside any earlier listener. Returns a function that lists the known sentinels. */
-export function watchSentinels({ listeners }: PubSub, now: () => number): () => KnownSentinel[] {
+/** Listens to hellos. Returns a function that lists the known sentinels. */
+export function watchSentinels(pubsub: PubSub, now: () => number): () => KnownSentinel[] {
   const sentinels = new KnownSentinels()
-  const earlier = listeners.get(HELLO_CHANNEL)
-  listeners.set(HELLO_CHANNEL, message => {
-    earlier?.(message)
-    sentinels.hear(message, now())
-  })
+  pubsub.listen(HELLO_CHANNEL, message => sentinels.hear(message, now()))
   return () => sentinels.list(now())
 }

@@ -14,7 +14,7 @@ type Pattern = { bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
   /** Parts of this process that also receive the messages of a channel; they do not count as subscribers. */
-  readonly listeners: Map<string, (message: Uint8Array) => void>
+  private readonly listeners: Map<string, (message: Uint8Array) => void>
   private readonly clients: Clients
   private readonly channels: Map<string, Set<Client>>
   private readonly patterns: Map<string, Pattern>
@@ -26,6 +26,15 @@ export class PubSub {
     this.channels = new Map()
     this.patterns = new Map()
     this.shardChannels = new Map()
+  }
+
+  /** Adds a listener, beside any earlier one. */
+  listen(channel: string, hear: (message: Uint8Array) => void): void {
+    const earlier = this.listeners.get(channel)
+    this.listeners.set(channel, message => {
+      earlier?.(message)
+      hear(message)
+    })
   }
 
   subscribe(client: Client, channel: string): void {

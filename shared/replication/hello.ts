@@ -10,5 +10,8 @@ export const ROLE_CHANGED = 'role-changed'
 /** Published there by a server that begins an orderly shutdown, so that its end is not taken for a crash. */
 export const SHUTTING_DOWN = 'shutting-down'
 
+/** Published there, with a number, by a sentinel on a primary that is about to found a sync set. */
+export const KNOWN_SERVERS = 'known-servers '
+
 /** The library name of a sentinel's connections that knows quorum writes; others rule the mode out. */
 export const SENTINEL_LIBRARY = 'holdfast-sentinel'

@@ -4,6 +4,7 @@ import { onOffArg } from '../../../shared/client/filter.ts'
 import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
+import { absentServers } from '../../quorum/founding.ts'
 import { nameOf } from '../../quorum/sync-set.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
@@ -19,10 +20,11 @@ const acceptLoss = command<NodeContext>({
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run({ node: { quorum }, reply, server }) {
     if (quorum.state === 'off') return reply.error(OFF)
-    if (quorum.state === 'leader')
+    const rival = quorum.rivals.other
+    if (quorum.state === 'leader' && rival === null)
       return reply.error('ERR this server has a quorum: there is no loss to accept')
     // Its members would take the new set for that of another deployment.
-    if (!quorum.governs && quorum.state !== 'outsider') {
+    if (!quorum.governs && quorum.state !== 'outsider' && absentServers(quorum.parts) === 0) {
       return reply.error(
         'ERR this server knows no sync set: run this on a member, or lower quorum-min-servers',
       )
@@ -35,7 +37,7 @@ const acceptLoss = command<NodeContext>({
     }
     const refusal = server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
-    quorum.leadership.acceptLoss()
+    quorum.leadership.acceptLoss(rival)
     reply.ok()
   },
 })

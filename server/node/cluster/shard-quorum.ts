@@ -140,6 +140,14 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return foreign === undefined ? null : `the replica ${foreign.ip}:${this.portOf(foreign)} ${FOREIGN}`
   }
 
+  knownServers(): number {
+    const { myself } = this.state
+    const isEmpty = this.engine.server.keyspace.keys() === 0
+    const mayHaveData = (node: Member): boolean => node.hasSyncSet || (isEmpty && node.claim === null)
+    const others = this.state.peers().filter(node => node.shardId === myself.shardId)
+    return others.some(mayHaveData) ? 1 + others.length : 1
+  }
+
   describe(): ShardRecord {
     return recordOf(this.state)
   }

@@ -36,6 +36,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     if (unkept !== null) throw fatal(unkept)
     persistence.loaded(loader)
     persistence.load = null
+    persistence.startedFromSnapshot = true
     server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)
     noteWriter(server, loader.auxiliary)
     const diverged = loader.auxiliary.get('repl-diverged')

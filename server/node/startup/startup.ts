@@ -53,7 +53,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     return ports.process.exit(1)
   }
   parts.turns.begin()
-  parts.quorum.start()
+  parts.quorum.start(parts.persistence.startedFromSnapshot)
   parts.clusterMode?.start()
   sessions.welcome()
   replication.start()

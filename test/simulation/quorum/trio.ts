@@ -12,14 +12,23 @@ export class Trio {
   constructor(config = 'quorum-writes receipt', count = 3) {
     this.config = `appendonly yes\n${config}\n`
     for (let i = 0; i < count; i++) this.add()
-    this.world.run(500)
+    // Without sentinels, a new primary listens for earlier members before it founds a set.
+    this.world.run(/quorum-writes (?!no)/.test(config) ? 1750 : 500)
   }
 
   add(more = ''): Machine {
     const index = this.servers.length
-    const follows = index === 0 ? '' : 'replicaof 10.0.1.1 6379\n'
-    this.servers.push(this.world.boot(`10.0.1.${index + 1}`, this.config + follows + more))
+    this.servers.push(this.world.boot(`10.0.1.${index + 1}`, this.configOf(index) + more))
     return this.servers[index]!
+  }
+
+  /** Gives a server whose process has ended the disk of its first day. */
+  wipe(server: Machine): void {
+    server.replaceDisk(this.configOf(this.servers.indexOf(server)))
+  }
+
+  private configOf(index: number): string {
+    return this.config + (index === 0 ? '' : 'replicaof 10.0.1.1 6379\n')
   }
 
   connect({ host }: Machine): VirtualClient {

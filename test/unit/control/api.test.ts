@@ -126,7 +126,7 @@ test('actions do what the command does, and say no in its words', async () => {
 test('a server that sentinels watch leaves the failover to them', async () => {
   const { network, primary: watched } = replicatedPair()
   const heard: Uint8Array[] = []
-  watched.server.pubsub.listeners.set('__sentinel__:hello', message => heard.push(message))
+  watched.server.pubsub.listen('__sentinel__:hello', message => heard.push(message))
   const control = serverControl(watched, options)
   watched.ask('PUBLISH __sentinel__:hello 10.0.0.9,26379,abc,0,shop,node,6379,0')
   expect(heard).toHaveLength(1)

@@ -1,0 +1,112 @@
+/**
+ * Servers that have lost their disks cannot know of their old sync set, and may found a new one while the other
+ * members are down. When those return, they call the addresses of their set and find another one there. Then
+ * two sets have confirmed writes for one deployment, and only an operator can say whose data counts.
+ *
+ * So a member of the new set that has data stops for good: it saves the old set as its *rival*, and neither
+ * grants leases nor counts in elections. QUORUM ACCEPT-LOSS on either side makes a generation that replaces
+ * both. A member without data has nothing to lose, and joins the old set at once, as one that does not count.
+ */
+import { CALLER_MS } from './callers.ts'
+import type { Follower } from './follower.ts'
+import { type Request, readReport } from './messages.ts'
+import { type Parts, self } from './parts.ts'
+import { governs, majority, nameOf, type SyncSet } from './sync-set.ts'
+
+/** For how long a set of another origin that has called us is remembered, ms. */
+const HEARD_MS = 60_000
+
+interface Heard {
+  readonly set: SyncSet
+  readonly until: number
+}
+
+export class Rivals {
+  private stranger: Heard | null = null
+  /** A set that has ours as its rival. */
+  private challenger: Heard | null = null
+  private readonly parts: Parts
+  private readonly follower: Follower
+
+  constructor(parts: Parts, follower: Follower) {
+    this.parts = parts
+    this.follower = follower
+  }
+
+  /** The set that disputes the deployment with ours, whichever of them is older; or null. */
+  get other(): SyncSet | null {
+    const { challenger, parts } = this
+    const isCalling = challenger !== null && parts.now() < challenger.until
+    const isOver = challenger?.set.origin === parts.file.state.set?.absorbed
+    return parts.file.state.rival ?? (isCalling && !isOver ? challenger.set : null)
+  }
+
+  /** Before a request is answered. */
+  hear(request: Request): void {
+    const { parts } = this
+    const { set } = request
+    const ours = parts.file.state.set
+    const rival = request.kind === 'join' ? request.rival : undefined
+    if (!governs(set) || parts.server.loading) return
+    if (set.id === ours?.id) {
+      if (rival !== undefined) this.meet(rival)
+    } else if (rival !== undefined && rival.origin === ours?.origin) {
+      this.challenger = { set, until: parts.now() + CALLER_MS }
+    } else if (set.origin !== ours?.origin) {
+      this.stranger = { set, until: parts.now() + HEARD_MS }
+      this.review()
+    }
+  }
+
+  /** After each change of our set, so that a new one is stopped before it has confirmed anything. */
+  review(): void {
+    const { parts, stranger } = this
+    const { set } = parts.file.state
+    if (stranger === null || !governs(set) || !isFoundedOn(set, stranger.set)) return
+    this.stranger = null
+    if (parts.now() < stranger.until) this.meet(stranger.set)
+  }
+
+  /** A member with a rival tells both sets, and so hears of the generation that ends the dispute. */
+  tick(): void {
+    const { parts } = this
+    const { rival, set } = parts.file.state
+    if (rival === undefined || set === null) return
+    for (const link of new Set([...set.members, ...rival.members].map(member => parts.links.to(member)))) {
+      if (!link.idle) continue
+      link.ask({ kind: 'join', from: self(parts), set, rival }, text => {
+        if (text !== null) this.follower.learn(readReport(text)?.set ?? null)
+      })
+    }
+  }
+
+  private meet(rival: SyncSet): void {
+    const { file, server } = this.parts
+    if (!governs(file.state.set) || file.state.rival !== undefined) return
+    const members = rival.members.map(nameOf).join(', ')
+    if (server.keyspace.keys() === 0 && server.functions.codes().length === 0) {
+      server.logger.warning(
+        `Quorum: this empty server gives up its sync set for the earlier one of ${members}.`,
+      )
+      this.follower.adopt(rival)
+      return
+    }
+    server.logger.warning(`Quorum: an earlier sync set of these addresses still exists: ${members}.`)
+    file.save({ rival })
+    this.follower.release()
+    this.parts.changed()
+  }
+}
+
+/**
+ * Whether `set` was founded by servers that had taken the places of members of `earlier`. A few common
+ * addresses are not enough, because an address may pass to another deployment or shard.
+ */
+function isFoundedOn(set: SyncSet, earlier: SyncSet): boolean {
+  const founders = set.members.map(nameOf).filter(name => set.founders?.includes(name))
+  const isRelated = [set.origin, set.absorbed].includes(earlier.origin) || earlier.absorbed === set.origin
+  if (isRelated || set.shard?.id !== earlier.shard?.id) return false
+  const taken = earlier.members.filter(member => founders.includes(nameOf(member))).length
+  const isSmaller = taken > 0 && taken === set.founders!.length
+  return taken < earlier.members.length && (taken >= majority(earlier) || isSmaller)
+}

@@ -1,0 +1,129 @@
+/* Servers that come back empty, or with other data than they had; on real servers in virtual time. */
+import { describe, expect, test } from 'vitest'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
+import { Trio } from './trio.ts'
+
+const ONE = '$1\r\n1'
+const REFUSED = expect.stringMatching(/^-(NOREPLICAS|READONLY|MASTERDOWN)/)
+
+/** All servers die with a confirmed write. The first three lose their disks, and start again. */
+function afterLoss(size: number, withSentinel = false) {
+  const it = new Trio('quorum-writes receipt', size)
+  const [a] = it.servers
+  if (withSentinel) new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`).boot()
+  it.until(a, 'members_online', String(size))
+  it.ask(a, 'SET kept 1')
+  it.world.run(1500)
+  for (const server of it.servers) server.kill()
+  it.world.run(5000)
+  const [wiped, survivors] = [it.servers.slice(0, 3), it.servers.slice(3)]
+  for (const server of wiped) {
+    it.wipe(server)
+    server.boot()
+  }
+  it.world.run(3000)
+  const comeBack = () => {
+    for (const server of survivors) server.boot()
+    it.world.run(3000)
+  }
+  return { it, a, survivor: survivors[0], comeBack }
+}
+
+const everywhere = (it: Trio, line: string) => it.servers.map(server => it.ask(server, line))
+
+function expectUnited(it: Trio, leader, key: string): void {
+  it.until(leader, 'members_online', String(it.servers.length))
+  expect(it.ask(leader, 'SET later 1')).toBe('+OK')
+  it.world.run(500)
+  expect(new Set(everywhere(it, `MGET ${key} later`))).toEqual(new Set([`*2\r\n${ONE}\r\n${ONE}`]))
+  expect(it.info(leader, 'trouble')).toBe(undefined)
+}
+
+describe.each([4, 5])('of %i servers, three lose their disks and start first', size => {
+  test('a sentinel keeps them from founding a set', () => {
+    const { it, a, survivor, comeBack } = afterLoss(size, true)
+    expect(it.ask(a, 'SET new 1')).toMatch(`-NOREPLICAS No quorum: ${size - 3} of the ${size} known servers`)
+    comeBack()
+    expect(it.ask(a, 'GET kept')).toEqual(REFUSED)
+    expect(it.ask(survivor, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+    expectUnited(it, survivor, 'kept')
+  })
+
+  test('without one, a set that is still empty gives way', () => {
+    const { it, survivor, comeBack } = afterLoss(size)
+    comeBack()
+    expect(everywhere(it, 'SET new 1')).toEqual(it.servers.map(() => REFUSED))
+    expect(everywhere(it, 'GET kept')).not.toContain('$-1')
+    expect(it.ask(survivor, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+    expectUnited(it, survivor, 'kept')
+  })
+})
+
+test('an operator can go on without the servers that a sentinel knows', () => {
+  const { it, a } = afterLoss(5, true)
+  expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])
+  it.until(a, 'members_online', '3')
+})
+
+describe.each([5, 7])('of %i servers, a second set that has confirmed writes', size => {
+  test.each(['kept', 'new'])('stops, also after restarts, until the data with %s is chosen', key => {
+    const { it, a, survivor, comeBack } = afterLoss(size)
+    expect(it.ask(a, 'SET new 1')).toBe('+OK')
+    comeBack()
+    if (size === 7) it.ask(survivor, 'REPLICAOF NO ONE')
+    for (const server of it.servers.slice(0, 3)) {
+      server.kill()
+      server.boot()
+    }
+    it.world.run(15_000)
+    expect(it.ask(a, 'SET more 1')).toMatch(/^-NOREPLICAS .*second sync set.*QUORUM ACCEPT-LOSS/)
+    expect(it.ask(it.servers[1], 'GET kept')).toEqual(REFUSED)
+    const chosen = key === 'kept' ? survivor : a
+    expect(it.ask(chosen, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+    expectUnited(it, chosen, key)
+  })
+})
+
+test('a member of another deployment that calls one of our addresses stops nothing', () => {
+  const it = new Trio()
+  const [a, b] = it.servers
+  const { set } = a.node.quorum
+  const hosts = [b.host, '10.0.9.1', '10.0.9.2']
+  const members = hosts.map((host, i) => ({ id: String(i).repeat(40), host, port: 6379 }))
+  const other = { ...set, id: 'a'.repeat(40), origin: 'a'.repeat(40), members }
+  it.ask(a, 'SET kept 1')
+  it.ask(b, `REPLCONF QUORUM ${JSON.stringify({ kind: 'join', from: members[1], set: other })}`)
+  it.world.run(2000)
+  expect([it.info(a, 'members_online'), it.info(b, 'trouble')]).toEqual(['3', undefined])
+})
+
+describe('a backup on the primary alone', () => {
+  test.each([
+    ['after a shutdown', server => server.signal('SIGTERM'), true],
+    ['after a kill', server => server.kill(), true],
+    ['on an empty disk', server => server.kill(), false],
+  ])('%s is set aside, and the log says how to restore it', (_, stop, keepsState) => {
+    const it = new Trio()
+    const [a, b] = it.servers
+    it.ask(a, 'SET old 1')
+    it.ask(a, 'SAVE')
+    const backup = a.disk.text('dump.rdb')!
+    it.ask(a, 'SET kept 1')
+    for (const server of it.servers) stop(server)
+    it.world.runUntil(() => it.servers.every(({ isRunning }) => !isRunning))
+    const state = a.disk.text('quorum.state')!
+    it.wipe(a)
+    a.disk.install('/dump.rdb', backup)
+    if (keepsState) a.disk.install('/quorum.state', state)
+    for (const server of it.servers) server.boot()
+    it.world.run(2000)
+    if (!keepsState) {
+      it.ask(b, 'REPLICAOF NO ONE')
+      it.ask(a, `REPLICAOF ${b.host} 6379`)
+    }
+    it.until(a, 'intact', '1')
+    expect(it.ask(a, 'GET kept')).toBe(ONE)
+    expect(a.disk.text('dump.rdb.replaced')).toBe(backup)
+    expect(it.world.trace.join('\n')).toContain('run holdfast restore /dump.rdb.replaced --replace')
+  })
+})
