@@ -1,7 +1,7 @@
 /**
- * How many servers a deployment has, for a primary that starts without a sync set. It may be new, or have lost
- * its disk together with others; then it must not found a set while a server with the data is away. Sentinels
- * outlive such a loss, and tell it how many servers they know.
+ * How many servers a deployment has, for a primary that starts without a sync set. It may be new, or have
+ * lost its disk together with others; then it must not found a set while a server with the data is away.
+ * Sentinels outlive such a loss, and tell it how many servers they know.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import { HELLO_CHANNEL, KNOWN_SERVERS } from '../../shared/replication/hello.ts'

@@ -1,7 +1,7 @@
 /**
  * A primary that starts with data which its sync set cannot vouch for gets the data of the other members, who
- * have every confirmed write. But an operator may have put a backup there, and expect it to spread. So this is
- * logged with the way to restore one, and the RDB file is set aside before the next save replaces it.
+ * have every confirmed write. But an operator may have put a backup there, and expect it to spread. So this
+ * is logged with the way to restore one, and the RDB file is set aside before the next save replaces it.
  */
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
@@ -21,8 +21,8 @@ export function displace({ logger, store }: Server, files: Files, { keys, isSnap
   if (failure !== null) logger.warning(`Quorum: can't keep ${name} as ${kept}: ${failure}`)
   const isKept = isSnapshot && failure === null
   logger.warning(
-    `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, who ` +
-      `have the confirmed writes. ${isKept ? `${name} is kept as ${kept}. ` : ''}If it is a backup that ` +
-      `all of them should have, run holdfast restore ${isKept ? files.resolve(kept) : '<file>'} --replace.`,
+    `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, ` +
+      `who have the confirmed writes. ${isKept ? `${name} is kept as ${kept}. ` : ''}If it is a backup ` +
+      `that all of them should have, run holdfast restore ${isKept ? files.resolve(kept) : '<file>'} --replace.`,
   )
 }

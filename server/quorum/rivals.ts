@@ -1,7 +1,7 @@
 /**
- * Servers that have lost their disks cannot know of their old sync set, and may found a new one while the other
- * members are down. When those return, they call the addresses of their set and find another one there. Then
- * two sets have confirmed writes for one deployment, and only an operator can say whose data counts.
+ * Servers that have lost their disks cannot know of their old sync set, and may found a new one while the
+ * other members are down. When those return, they call the addresses of their set and find another one there.
+ * Then two sets have confirmed writes for one deployment, and only an operator can say whose data counts.
  *
  * So a member of the new set that has data stops for good: it saves the old set as its *rival*, and neither
  * grants leases nor counts in elections. QUORUM ACCEPT-LOSS on either side makes a generation that replaces

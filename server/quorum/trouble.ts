@@ -36,8 +36,8 @@ export function troubleOf({ follower, leadership, parts, rivals, state }: Condit
   if (file.failure !== null) return `the state file cannot be written: ${file.failure}`
   if (rivals.other !== null) {
     return (
-      'servers that had lost their disks have founded a second sync set, and both sets have confirmed writes: ' +
-      'run QUORUM ACCEPT-LOSS on the server whose data counts'
+      'servers that had lost their disks have founded a second sync set, and both sets have confirmed ' +
+      'writes: run QUORUM ACCEPT-LOSS on the server whose data counts'
     )
   }
   if (state === 'outsider') return 'the replicas have a sync set that this server has lost or never had'
