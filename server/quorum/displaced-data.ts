@@ -23,6 +23,6 @@ export function displace({ logger, store }: Server, files: Files, { keys, isSnap
   logger.warning(
     `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, ` +
       `who have the confirmed writes. ${isKept ? `${name} is kept as ${kept}. ` : ''}If it is a backup ` +
-      `that all of them should have, run holdfast restore ${isKept ? files.resolve(kept) : '<file>'} --replace.`,
+      `for all of them, run holdfast restore ${isKept ? files.resolve(kept) : '<file>'} --replace.`,
   )
 }
