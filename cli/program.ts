@@ -4,6 +4,7 @@ import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { addAppliance } from './appliance/index.ts'
 import { addCluster } from './cluster/index.ts'
+import { settleHelpFlag } from './help-flag.ts'
 import { spelled } from './hints.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
@@ -14,7 +15,8 @@ export async function run(args: readonly string[]): Promise<void> {
   // By default Node opens its debugger to every local user at this signal.
   process.on('SIGUSR1', () => {})
   try {
-    await holdfast().parseAsync(args, { from: 'user' })
+    const program = holdfast()
+    await program.parseAsync(settleHelpFlag(program, args), { from: 'user' })
   } catch (error) {
     const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)
     // Commander has already printed its own.

@@ -10,5 +10,9 @@ import { become, type Kind } from './become.ts'
 export async function runNode(kind: Kind, args: readonly string[], program?: string): Promise<void> {
   if (args[0] !== '--help' && args[0] !== '-h') return become(kind, args, program)
   const { sentinelUsage, usage } = await import('../shared/config/command-line.ts')
-  process.stdout.write((kind === 'server' ? usage : sentinelUsage)(`holdfast ${kind}`))
+  const text = (kind === 'server' ? usage : sentinelUsage)(`holdfast ${kind}`)
+  // As in `-h localhost`, which was meant to start something.
+  const isMistake = args[0] === '-h' && args.length > 1
+  process[isMistake ? 'stderr' : 'stdout'].write(text)
+  if (isMistake) process.exitCode = 1
 }

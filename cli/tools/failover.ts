@@ -150,17 +150,23 @@ async function begin(leader: Session, plan: Plan, successor: Fields | null, flag
   if (flags.coordinated) throw new Mistake(`${why}, so nothing was changed.`)
   const plainError = await request()
   if (plainError !== null) throw refused(plainError)
-  if (!(await hasSyncSet(plan))) {
-    warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost.`)
+  const isSafe = await hasSyncSet(plan)
+  if (!isSafe) {
+    const unless = isSafe === null ? ', unless quorum writes are on (no replica could be asked)' : ''
+    warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost${unless}.`)
   }
   return false
 }
 
-/** Whether the replicas elect the primary, so that no failover loses what a quorum has confirmed. */
-async function hasSyncSet({ target, before }: Plan): Promise<boolean> {
+/**
+ * Whether the replicas elect the primary, so that no failover loses what a quorum has confirmed. Null if none
+ * of them tells.
+ */
+async function hasSyncSet({ target, before }: Plan): Promise<boolean | null> {
   const infos = await Promise.all(
     before.replicas.map(row => attempt(Session.with(addressIn(row), 'server', target, each => each.info()))),
   )
+  if (infos.every(info => info instanceof Mistake)) return null
   return infos.some(
     info =>
       !(info instanceof Mistake) && Number(info.quorum_generation) > 0 && info.quorum_mode !== 'optional',

@@ -9,6 +9,9 @@ export const exitCodes = {
   problems: 2,
 } as const
 
+/** A server has answered, but not with what was asked: it runs, and its state is unknown. */
+export class Refused extends Mistake {}
+
 /** Runs `act`; an error of the operating system becomes "Cannot <what>: <reason>." */
 export function orCannot<T>(what: string, act: () => T): T {
   try {

@@ -43,12 +43,13 @@ A target is host:port, ./path of a socket, or a URL: redis://user:password@host:
 rediss:// (TLS), valkey://, unix:///path, redis+sentinel://host:port,host:port/name.
 List several sentinels with commas. The default is HOLDFAST_URL, else the appliance in ./data.`
 
-export function addTargetFlags(command: Command, hostFlags = '--host <host>'): Command {
+export function addTargetFlags(command: Command): Command {
   const collect = (value: string, before: string[] = []) => [...before, value]
   command
+    .helpOption('--help')
     .optionsGroup('Target:')
     .option('-u, --url <target>', 'the target')
-    .option(hostFlags, 'its host (default: 127.0.0.1)')
+    .option('-h, --host <host>', 'its host (default: 127.0.0.1)')
     .option('-p, --port <port>', 'its port')
     .option('-s, --socket <path>', 'its unix socket')
     .option('--sentinel <address>', 'a sentinel to ask; may be repeated', collect)
@@ -66,6 +67,7 @@ export function addLoginFlags(command: Command): Command {
     .option('--user <user>', 'the user on servers (HOLDFAST_USER)')
     .option('-a, --password <password>', 'its password (HOLDFAST_PASSWORD, REDISCLI_AUTH)')
     .addOption(new Option('--pass <password>').hideHelp())
+    .addOption(new Option('--no-auth-warning').hideHelp())
     .option('--tls', 'connect with TLS')
     .option('--cacert <file>', "the CA that signed the servers' certificates")
     .option('--cert <file>', 'a client certificate')

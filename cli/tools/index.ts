@@ -96,10 +96,9 @@ function addCli(program: Command): void {
   const summary = 'run a command, the commands on stdin, or a prompt, like redis-cli'
   const command = tool(program, 'cli', summary, '0 no reply was an error, 1 otherwise')
     .argument('[command...]', 'a command with its arguments; flags come before it')
-    .helpOption('--help')
     .passThroughOptions()
     .option('-n, --db <number>', 'the database')
-    .option('-c, --follow-redirects', 'follow MOVED and ASK in a cluster')
+    .option('-c, --follow-redirects', 'in a cluster, follow MOVED and ASK, and --scan every shard')
     .option('-2, --resp2', 'speak RESP2 (the default, except with --json)')
     .option('-3, --resp3', 'speak RESP3')
     .option('-x, --stdin-argument', 'read the last argument from stdin')
@@ -112,11 +111,10 @@ function addCli(program: Command): void {
     .option('--scan', 'list the keys')
     .option('--pattern <pattern>', 'the keys that --scan lists', '*')
     .addOption(new Option('--pipe', 'send stdin as it is, and count the replies').conflicts('scan'))
-    // Scripts pass these to redis-cli, to get what is the rule here.
+    // Scripts pass this to redis-cli, to get what is the rule here.
     .addOption(new Option('-e').hideHelp())
-    .addOption(new Option('--no-auth-warning').hideHelp())
     .action((words, flags) => run(async () => (await import('./prompt/cli.ts')).cli(words, flags)))
-  addTargetFlags(command, '-h, --host <host>')
+  addTargetFlags(command)
 }
 
 function addCheck(program: Command): void {

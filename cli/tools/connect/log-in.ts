@@ -2,8 +2,7 @@
  * Authenticates a new connection. Servers and sentinels have passwords of their own, but often the same: a
  * process that demands one, and for which none was given, is offered the other kind's.
  */
-import { Mistake } from '../../mistake.ts'
-import { sentence } from '../failure.ts'
+import { Refused, sentence } from '../failure.ts'
 import type { Address, Login } from './address.ts'
 import { parseInfo } from './fields.ts'
 import type { Target } from './target.ts'
@@ -20,7 +19,7 @@ interface Peer {
 }
 
 /** Thrown when the process needs a password and none was given. */
-export class NoPassword extends Mistake {}
+export class NoPassword extends Refused {}
 
 /** Also makes sure that a node of the target's appliance is that node. */
 export async function logIn(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
@@ -54,7 +53,7 @@ async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Tar
   const how =
     kind === 'sentinel' ? '--sentinel-password or HOLDFAST_SENTINEL_PASSWORD' : '-a or HOLDFAST_PASSWORD'
   if (denied === null) throw new NoPassword(`${peer.where} needs a password; give it with ${how}.`)
-  throw new Mistake(`${peer.where} ${denied}; check ${how}.`)
+  throw new Refused(`${peer.where} ${denied}; check ${how}.`)
 }
 
 /** Null, or what went wrong. Only the start of an error is looked at: its rest may repeat the password. */
@@ -68,5 +67,5 @@ async function authenticate(peer: Peer, { user, password }: Login): Promise<stri
 async function greet(peer: Peer, ...words: string[]): Promise<string | null> {
   const error = await peer.errorOf(...words)
   if (error === null || !/^(DENIED|ERR max number of clients)/.test(error)) return error
-  throw new Mistake(sentence(`${peer.where} refuses the connection: ${error.split('. ')[0]}`))
+  throw new Refused(sentence(`${peer.where} refuses the connection: ${error.split('. ')[0]}`))
 }

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net'
 import { Redis, type RedisOptions } from 'ioredis'
 import { Mistake } from '../../mistake.ts'
-import { sentence } from '../failure.ts'
+import { Refused, sentence } from '../failure.ts'
 import { type Address, addressText } from './address.ts'
 import { type Fields, parseInfo } from './fields.ts'
 import { type Kind, logIn } from './log-in.ts'
@@ -113,7 +113,7 @@ export class Session {
   async ask<T>(...words: string[]): Promise<T> {
     const reply = await this.request<T>(words)
     if (!(reply instanceof Declined)) return reply
-    throw new Mistake(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
+    throw new Refused(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
   }
 
   /** Sends what `ask` requests in a single write. */

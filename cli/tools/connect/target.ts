@@ -70,7 +70,7 @@ export function readCertainTarget(...given: Parameters<typeof readTarget>): Targ
   throw noTarget(given[2] === 'sentinel' ? SENTINEL_PORT : SERVER_PORT)
 }
 
-function noTarget(usualPort: number): Mistake {
+export function noTarget(usualPort: number): Mistake {
   const ways = `name one (as with -p ${usualPort}), or the directory of an appliance with --data`
   return new Mistake(`Nothing was changed, because there is no target and no appliance in ./data; ${ways}.`)
 }
@@ -157,7 +157,7 @@ function readNamed(argument: string | undefined, flags: TargetFlags, defaultPort
   }
   if (socket !== undefined) return { addresses: [{ path: socket }] }
   if ((host ?? port) !== undefined) {
-    if (host !== undefined && !/^[\w.:%-]+$/.test(host))
+    if (host !== undefined && !/^[\w.:][\w.:%-]*$/.test(host))
       throw new Mistake('--host takes a name or an address.')
     if (port === undefined) refuseUsualPort(host!, defaultPort, flags)
     return { addresses: [{ host: host ?? '127.0.0.1', port: parsePort(port ?? String(defaultPort)) }] }

@@ -43,10 +43,13 @@ export async function cli(given: string[], flags: CliFlags): Promise<number> {
   if (flags.stdinArgument && words.length === 0) throw new Mistake('-x needs a command.')
   if ((flags.scan || flags.pipe) && words.length > 0) throw new Mistake('--scan and --pipe take no command.')
   const isRaw = flags.raw ?? !process.stdout.isTTY
-  const client = new Client(readTarget(url, flags, 'server'), {
+  const target = readTarget(url, flags, 'server')
+  const isOfWholeCluster = target.addresses.length === 0 && target.appliance?.isCluster === true
+  const client = new Client(target, {
     format: flags.json ? json : flags.csv ? csv : isRaw ? raw : formatted,
     resp3: flags.resp3 ?? (flags.json === true && !flags.resp2),
-    followsRedirects: flags.followRedirects === true,
+    followsRedirects: flags.followRedirects === true || isOfWholeCluster,
+    hasPrompt: words.length === 0 && process.stdin.isTTY,
     patienceMs: (flags.timeout ?? Infinity) * 1000,
   })
   try {

@@ -4,22 +4,26 @@
  * reconnection.
  */
 import { randomUUID } from 'node:crypto'
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { printable } from '../../../shared/bytes/printable.ts'
+import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Address, parsePort } from '../connect/address.ts'
+import { type Address, parsePort, SERVER_PORT } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { logIn, NoPassword } from '../connect/log-in.ts'
-import type { Target } from '../connect/target.ts'
+import { isGuess, noTarget, type Target } from '../connect/target.ts'
 import { type Reply, textOf, Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { print, warn, writeOut } from '../output.ts'
 import { formatted, raw } from './format.ts'
+import { ABOUT_ALL_KEYS, isClusterNode } from './shards.ts'
 
 interface ClientOptions {
   readonly format: (reply: Reply) => string
   readonly resp3: boolean
   readonly followsRedirects: boolean
+  /** The user sees the server's address before each command. */
+  readonly hasPrompt: boolean
   /** The longest wait for a reply; Infinity for no limit. */
   readonly patienceMs: number
 }
@@ -29,6 +33,7 @@ const PROSE = /^(info|lolwut|client (list|info)|memory (doctor|malloc-stats)|lat
 /** Commands after which the server goes on sending. */
 const ENDLESS = /^([ps]?subscribe|monitor)( |$)/
 const UNSUBSCRIBE = /^[ps]?unsubscribe( |$)/
+const FLUSH = /^flush(all|db)( |$)/
 
 const REDIRECT = /^(MOVED|ASK) \d+ (.*):(\d{1,5})$/
 const REDIRECTS_MAX = 16
@@ -44,6 +49,8 @@ export class Client {
   private inTransaction = false
   private repliesAreOff = false
   private skipsReply = false
+  /** The notes that the user has got. */
+  private readonly noted = new Set<string>()
 
   constructor(target: Target, options: ClientOptions) {
     this.target = target
@@ -96,6 +103,7 @@ export class Client {
         .join(' '),
     )
     if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backup" to get a snapshot.')
+    if (FLUSH.test(command) && isGuess(this.target) && !this.options.hasPrompt) throw noTarget(SERVER_PORT)
     wire.send(words)
     if (!this.expectsReply(command)) return true
     const reply = await attempt(this.answer(wire, ENDLESS.test(command) || UNSUBSCRIBE.test(command)))
@@ -107,15 +115,32 @@ export class Client {
     await this.show(reply, PROSE.test(command) && this.options.format === formatted ? raw : undefined)
     const isQueued = this.inTransaction
     this.follow(command, words, reply)
+    if (reply.kind === 'error')
+      this.explainRedirect(reply, isQueued ? 'a transaction stays on one node' : undefined)
     if (reply.kind === 'error' || isQueued) return reply.kind !== 'error'
+    if (ABOUT_ALL_KEYS.test(command)) await this.noteShard(wire, command.split(' ')[0]!)
     if (ENDLESS.test(command)) await this.listen(wire)
     // Each channel is confirmed by a reply of its own.
     if (UNSUBSCRIBE.test(command)) for (let n = words.length; n > 2; n--) await this.show(await wire.reply())
     return true
   }
 
-  /** `--scan`: prints the keys that match a pattern. */
+  /** `--scan`: prints the keys that match a pattern; of a whole cluster, if redirects are followed. */
   async scan(pattern: string): Promise<boolean> {
+    const isCluster = await isClusterNode(this.wire!)
+    if (!isCluster || !this.options.followsRedirects) {
+      if (isCluster) warn(`These are only the keys of the shard of ${this.wire!.where}; -c lists all.`)
+      return this.scanServer(pattern)
+    }
+    for (const { address } of await primariesWith(this.address!, this.target)) {
+      this.close()
+      await this.connect(address)
+      await this.scanServer(pattern)
+    }
+    return true
+  }
+
+  private async scanServer(pattern: string): Promise<boolean> {
     for (let cursor = '0'; ; ) {
       const reply = await this.wire!.ask('SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000')
       if (!('items' in reply)) throw new Mistake(sentence(`SCAN was refused: ${textOf(reply)}`))
@@ -144,6 +169,10 @@ export class Client {
         if (reply.kind !== 'error') continue
         counts.errors++
         warn(reply.bytes.toString())
+        this.explainRedirect(
+          reply,
+          '--pipe stays on one node; -c follows commands that come as lines on stdin',
+        )
       }
     }
     await Promise.all([send(), receive()])
@@ -166,6 +195,29 @@ export class Client {
     const wire = await this.connect({ host, port: parsePort(port!) })
     if (kind === 'ASK') await wire.ask('ASKING')
     return true
+  }
+
+  /** @param why it was not followed, if not for lack of -c */
+  private explainRedirect(
+    reply: Reply,
+    why = this.options.followsRedirects ? '' : 'add -c to follow it',
+  ): void {
+    if (why !== '' && REDIRECT.test(textOf(reply)))
+      this.note(`Another node of the cluster has that key; ${why}.`)
+  }
+
+  private async noteShard(wire: Wire, name: string): Promise<void> {
+    const more = /^(keys|scan)$/.test(name) ? '-c --scan lists all keys' : 'send it to each primary'
+    const note = `${upperCase(name)} covers only the shard of ${wire.where}; ${more}.`
+    if (this.noted.has(note)) return
+    if (await isClusterNode(wire)) warn(note)
+    this.noted.add(note)
+  }
+
+  /** Says it once. */
+  private note(line: string): void {
+    if (!this.noted.has(line)) warn(line)
+    this.noted.add(line)
   }
 
   private async reconnect(): Promise<Wire> {

@@ -8,10 +8,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
-import { LiveCluster } from '../../cluster/live-cluster.ts'
-import { slotsText } from '../../cluster/view.ts'
+import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
-import type { Address } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
@@ -63,7 +61,9 @@ export async function restore(
     const single = await attempt(Destination.open(address, target))
     if (single instanceof InCluster) {
       if (flags.replace) throw new Mistake(NO_REPLACE)
-      for await (const shard of openShards(address, target)) destinations.push(shard)
+      for (const primary of await primariesWith(address, target)) {
+        destinations.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
+      }
     } else if (single instanceof Mistake) throw single
     else destinations.push(single)
     const contents = await prepare(file, destinations, flags)
@@ -89,17 +89,6 @@ export async function restore(
     return exitCodes.ok
   } finally {
     for (const { wire } of destinations) wire.close()
-  }
-}
-
-/** The primaries of the cluster that has this node. Together they take every key. */
-async function* openShards(address: Address, target: Target): AsyncGenerator<Destination> {
-  const cluster = new LiveCluster({ ...target, addresses: [address] })
-  const { shards, unassigned } = await cluster.readServing().finally(() => cluster.close())
-  if (unassigned.length > 0) throw new Mistake(`No node has the slots ${slotsText(unassigned)}.`)
-  for (const { primary, slots } of shards.filter(shard => shard.slots.length > 0)) {
-    if (primary.answer instanceof Mistake) throw primary.answer
-    yield await Destination.open(primary.address, cluster.target, new Set(slots))
   }
 }
 

@@ -17,7 +17,8 @@ export function serverCells(role: string, { address, state, version, keys }: Ser
   return [role, address, state, version ?? '', keys === null ? '' : count(keys, 'key')]
 }
 
-export function describeMode(set: SyncSetSummary | null): string[] {
+export function describeMode(set: SyncSetSummary | null, isKnown = true): string[] {
+  if (!isKnown) return ['quorum writes unknown: the servers that would tell could not be asked']
   if (set === null)
     return ['quorum writes off: replication is asynchronous, and a failover may lose the last writes']
   const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set

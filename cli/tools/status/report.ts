@@ -3,12 +3,13 @@ import { type SyncSetSummary, summarizeSyncSet } from '../../../shared/replicati
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, keyCount, listedReplicas, product } from '../connect/fields.ts'
+import { Refused } from '../failure.ts'
 import { type Asked, answerOf, infosOf, type Survey } from './survey.ts'
 
 export interface ServerRow {
   readonly address: string
   readonly role: 'primary' | 'replica' | null
-  /** `unknown`: it did not answer us, but the sentinels or the other nodes see it up. */
+  /** `unknown`: it has refused us, or is silent to us while the sentinels or the other nodes see it up. */
   readonly state: 'up' | 'loading' | 'down' | 'unknown'
   readonly version: string | null
   readonly keys: number | null
@@ -46,8 +47,18 @@ export interface Report {
     readonly known: number
     readonly reachable: boolean
   }
-  /** Null if they are off. */
+  /** Null if they are off, or not known. */
   readonly quorumWrites: SyncSetSummary | null
+  readonly quorumWritesKnown: boolean
+}
+
+/**
+ * Whether the servers that could be asked tell the state of quorum writes. One that runs unseen may lead.
+ * @param rows the primary's first
+ */
+export function isModeKnown(set: SyncSetSummary | null, rows: readonly ServerRow[]): boolean {
+  if (set === null ? rows[0]!.role !== null : set.state === 'serving') return true
+  return rows.some(({ role }) => role !== null) && rows.every(({ state }) => state !== 'unknown')
 }
 
 export function reportOf(survey: Survey): Report {
@@ -58,17 +69,22 @@ export function reportOf(survey: Survey): Report {
   const needed = Math.max(configured, Math.floor(known / 2) + 1)
   const down = newest.sentinels.filter(isDown).length
   const usable = Math.min(known - down, sentinels.filter(({ state }) => state !== 'down').length)
+  const primary = serverRow(servers[0]!, seenIn(newest.primary))
+  const replicas = servers.slice(1).map(server => {
+    const row = rowAt(newest.replicas, server.where)
+    const priority = numberOf(answerOf(server)?.slave_priority ?? row?.['slave-priority'])
+    return replicaRow(server, servers[0]!, row && seenIn(row), priority)
+  })
+  const set = summarizeSyncSet(infosOf(survey))
+  const quorumWritesKnown = isModeKnown(set, [primary, ...replicas])
   return {
     name,
-    primary: serverRow(servers[0]!, seenIn(newest.primary)),
-    replicas: servers.slice(1).map(server => {
-      const row = rowAt(newest.replicas, server.where)
-      const priority = numberOf(answerOf(server)?.slave_priority ?? row?.['slave-priority'])
-      return replicaRow(server, servers[0]!, row && seenIn(row), priority)
-    }),
+    primary,
+    replicas,
     sentinels,
     quorum: { configured, needed, usable, known, reachable: usable >= needed && newest.noQuorum === null },
-    quorumWrites: summarizeSyncSet(infosOf(survey)),
+    quorumWrites: quorumWritesKnown ? set : null,
+    quorumWritesKnown,
   }
 }
 
@@ -100,7 +116,7 @@ export function serverRow(
   seen: Seen | undefined,
 ): ServerRow {
   if (info instanceof Mistake) {
-    const state = seen === undefined || seen.isDown ? 'down' : 'unknown'
+    const state = !(info instanceof Refused) && (seen === undefined || seen.isDown) ? 'down' : 'unknown'
     return { address, role: null, state, version: null, keys: null, offset: null }
   }
   return {
@@ -155,7 +171,7 @@ function sentinelRow({ newest }: Survey, sentinel: Survey['sentinels'][number]):
     const seen = rowAt(newest.sentinels, address)
     return {
       address,
-      state: seen === undefined || isDown(seen) ? 'down' : 'unknown',
+      state: !(view instanceof Refused) && (seen === undefined || isDown(seen)) ? 'down' : 'unknown',
       version: null,
       primary: null,
     }

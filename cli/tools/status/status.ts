@@ -128,7 +128,8 @@ function linesOf({ error, deployments, cluster }: Status): string[] {
   return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [spelled(error)]
 }
 
-function describe({ name, primary, replicas, sentinels, quorum, quorumWrites, problems }: Judged): string[] {
+function describe(judged: Judged): string[] {
+  const { name, primary, replicas, sentinels, quorum, problems } = judged
   const rows = [
     serverCells('primary', primary),
     ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
@@ -139,7 +140,7 @@ function describe({ name, primary, replicas, sentinels, quorum, quorumWrites, pr
     ...table(rows).map(line => `  ${line}`),
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
-    ...describeMode(quorumWrites).map(line => `  ${line}`),
+    ...describeMode(judged.quorumWrites, judged.quorumWritesKnown).map(line => `  ${line}`),
     ...describeProblems(problems),
   ]
 }

@@ -196,6 +196,19 @@ test('passwords for servers and sentinels come from URLs, flags and the environm
   expect(said.join()).not.toContain('hunter2')
 })
 
+test('-h is help alone, and else a host or a mistake', async () => {
+  const [help, ...said] = await Promise.all([
+    holdfast('status', '-h'),
+    mistake('-h', '127.0.0.1', '-p', server.port, 'ping'),
+    mistake('cluster', 'check', '-h', '127.0.0.1', '-p', server.port),
+    mistake('status', '-p', server.port, '-h'),
+  ])
+  expect(help).toMatchObject({ code: 0, out: expect.stringContaining('Usage: holdfast status') })
+  expect(said).toEqual(
+    ['after the subcommand', 'host:port', 'missing'].map(part => expect.stringContaining(part)),
+  )
+})
+
 test('an address before the command is the target; a byte order mark is no part of a command', async () => {
   await ask(server, 'SET where here')
   for (const target of [at(server), `localhost:${server.port}`, server.port, socket]) {

@@ -28,6 +28,16 @@ test('a new appliance gets the password, and a later run finds the one that was 
   expect((await holdfast('cli', '-p', port, 'ping')).out).toContain('NOAUTH')
   expect((await holdfast('cli', ...DATA, 'set', 'greeting', 'hello')).out).toBe('OK\n')
   expect((await holdfast('backup', 'mine.rdb', ...DATA)).code).toBe(0)
+  const blind = await holdfast(
+    'status',
+    '-h',
+    '127.0.0.1',
+    '-p',
+    sentinelPort,
+    '--sentinel-password',
+    PASSWORD,
+  )
+  expect(blind).toMatchObject({ code: 2, out: expect.stringContaining('quorum writes unknown') })
 
   // The copy has the same pid files.
   cpSync(join(directory, 'mine'), join(directory, 'copy'), { recursive: true })

@@ -64,7 +64,16 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   ).toBe('111222')
   expect(output).toContain('Quorum writes (receipt)')
   // The key is of the second shard.
-  await expect.poll(async () => (await holdfast('cli', '-c', 'set', 'a', 'hello')).out, PATIENCE).toBe('OK\n')
+  await expect.poll(async () => (await holdfast('cli', 'set', 'a', 'hello')).out, PATIENCE).toBe('OK\n')
+  await expect.poll(async () => (await holdfast('cli', 'set', 'b', 'hello')).out, PATIENCE).toBe('OK\n')
+  const [all, some, moved] = await Promise.all([
+    holdfast('cli', '-p', port, '-c', '--scan'),
+    holdfast('cli', '-p', port, '--scan'),
+    holdfast('cli', '-p', port, 'get', 'a'),
+  ])
+  expect(all).toEqual({ code: 0, out: 'b\na\n', err: '' })
+  expect(some.err).toContain('only the keys of the shard')
+  expect(moved).toMatchObject({ code: 1, err: expect.stringContaining('add -c') })
 
   const browser = await openBrowser()
   onTestFinished(() => browser.close())
