@@ -52,6 +52,7 @@ function aimed(words: string[]): string[] {
   if (subcommand === 'up' || subcommand === 'down') return [...words, ...data]
   const flags = [...data, ...quoted(...aim.flags)]
   if (subcommand === 'cluster') {
+    if (operation === 'quorum-writes' && rest.length === 1) return [...words, ...quoted(aim.node), ...flags]
     const lacksNode = WITH_NODE.includes(operation) && !ADDRESS.test(rest[0] ?? '')
     return [subcommand, operation, ...quoted(lacksNode ? aim.node : undefined), ...rest, ...flags]
   }

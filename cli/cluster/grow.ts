@@ -7,7 +7,7 @@ import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
 import { evenSlots } from './plan.ts'
-import { lackOfLeader, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
+import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
 import {
   type Answer,
   type ClusterView,
@@ -124,6 +124,7 @@ export async function addReplica(cluster: LiveCluster, address: Address, memberI
   const primary = shardOf(view, memberId)?.primary
   if (primary === undefined) throw new Mistake(`No shard of the cluster has the node ${memberId}.`)
   refuseOutsider(node, view, [node])
+  refuseForeignReplica(node, primary)
   const own = view.shards.find(shard => shard.primary.id === node.id && shard.primary !== primary)
   if (own !== undefined && own.slots.length + own.replicas.length > 0) {
     throw new Mistake(`${node.where} is the primary of another shard; remove it first.`)

@@ -26,6 +26,13 @@ export function refuseMixedModes(nodes: readonly NodeView[]): void {
   throw new Mistake(`${on.where} has "quorum-writes ${modeOf(on)}" and ${off.where} has not; ${remedy}.`)
 }
 
+/** The primary would refuse it for ever. */
+export function refuseForeignReplica(node: NodeView, primary: NodeView): void {
+  if (!hasQuorumWrites(primary) || heardFrom(node)?.info.quorum_mode !== undefined) return
+  const what = `${node.where} is Redis, Valkey or an earlier Holdfast, and the shard has quorum writes`
+  throw new Mistake(`${what}; "holdfast cluster quorum-writes no ${primary.where}" switches them off.`)
+}
+
 /** @param size the nodes that the shard of `primary` would have */
 export async function refuseSmallShard(cluster: LiveCluster, primary: NodeView, size: number): Promise<void> {
   if (!hasQuorumWrites(primary)) return
@@ -33,7 +40,8 @@ export async function refuseSmallShard(cluster: LiveCluster, primary: NodeView, 
   const least = Number(parsePairs(reply)['quorum-min-servers'] ?? MIN_SERVERS)
   if (size >= least) return
   const needs = `quorum writes need ${least} (quorum-min-servers)`
-  throw new Mistake(`The shard of ${primary.where} would have ${count(size, 'node')}, but ${needs}.`)
+  const what = `The shard of ${primary.where} would have ${count(size, 'node')}, but ${needs}`
+  throw new Mistake(`${what}; give it more nodes, or switch quorum writes off.`)
 }
 
 /** Null if the primary has no quorum writes, or leads a sync set. */

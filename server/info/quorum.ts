@@ -56,7 +56,10 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     const { quorum } = s.context.node
     return { mode: modeOf(quorum), state: quorum.state }
   }),
-  field('quorum_trouble', ofQuorum(troubleOf)),
+  field(
+    'quorum_trouble',
+    ofQuorum(quorum => troubleOf(quorum) ?? quorum.refused.trouble),
+  ),
   field(
     'quorum_absent_servers',
     ofQuorum(({ parts }) => absentServers(parts) || null),

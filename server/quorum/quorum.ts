@@ -18,6 +18,7 @@ import type { Leader } from './leader.ts'
 import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
 import type { Parts } from './parts.ts'
+import { RefusedReplicas } from './refused-replicas.ts'
 import { Rivals } from './rivals.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
@@ -42,6 +43,7 @@ export class Quorum {
   readonly leadership: Leadership
   readonly stream: QuorumStream
   readonly rivals: Rivals
+  readonly refused: RefusedReplicas
   state: QuorumState = 'off'
   private readonly files: Files
   /** What this server has loaded as a primary, until its data counts or it follows another. */
@@ -67,6 +69,7 @@ export class Quorum {
       after: (ms, work) => world.after(ms, () => server.outsideScript(work)),
       changed: () => this.refresh(),
     }
+    this.refused = new RefusedReplicas(this.parts)
     this.follower = new Follower(this.parts, () => this.leadership.withdraw())
     this.leadership = new Leadership(this.parts, this.follower)
     this.stream = new QuorumStream(this.parts, this.follower, this.leadership)

@@ -49,7 +49,7 @@ export async function switchServers(
   const { address, where, answer: info } = servers[0]!
   if (info instanceof Mistake) throw new Mistake(`The primary does not answer. ${info.message}`)
   if (info.role !== 'master') throw new Mistake(`${where} has just become a replica; try again.`)
-  if (info.quorum_mode === undefined) {
+  if (info.quorum_mode === undefined && mode !== 'no') {
     throw new Mistake(
       `The primary ${where} is Redis, Valkey or an earlier Holdfast: it has no quorum writes.`,
     )
@@ -60,11 +60,11 @@ export async function switchServers(
     if (reason !== undefined)
       throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
   }
-  await Session.with(address, 'server', target, setMode)
+  if (info.quorum_mode !== undefined) await Session.with(address, 'server', target, setMode)
   const obstacle = await awaitLook(look, seconds, now => obstacleTo(mode, now))
   if (obstacle !== null) throw new Mistake(sentence(`${where} has taken the mode ${mode}, but ${obstacle}`))
   let complete = true
-  for (const server of servers) {
+  for (const server of servers.filter(each => !lacksMode(each))) {
     const saved = await attempt(
       Session.with(server.address, 'server', target, async session => {
         if (server.where !== where) await setMode(session)
@@ -78,11 +78,17 @@ export async function switchServers(
   return complete
 }
 
+/** Redis and Valkey have no such directive, and would not start with it. */
+function lacksMode(server: Servers[number]): boolean {
+  const info = answerOf(server)
+  return info !== null && info.quorum_mode === undefined
+}
+
 /** Null when the primary keeps the mode, and its members that answer have heard of it. */
 function obstacleTo(mode: string, servers: Servers): string | null {
   const primary = answerOf(servers[0]!)
   if (primary === null) return 'the primary does not answer'
-  if (primary.quorum_mode !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {
+  if ((primary.quorum_mode ?? 'no') !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {
     return primary.quorum_trouble || `the primary has the mode ${primary.quorum_mode}`
   }
   const behind = servers.find(server => {

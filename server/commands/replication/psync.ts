@@ -100,7 +100,7 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     return false
   }
   if (quorum.enforced && isForeign(ReplicaPeer.of(ctx.client))) {
-    ctx.reply.error('ERR quorum writes are on, and this replica could not keep their promise (quorum-writes)')
+    ctx.reply.error(quorum.refused.refuse(ReplicaPeer.of(ctx.client).name))
     return false
   }
   // A candidate copies the data of the member that has most.

@@ -76,6 +76,14 @@ test('the mode is refused beside a replica that cannot keep it, and saved everyw
     expect(readFileSync(configPath, 'utf8')).toContain('quorum-writes receipt')
 })
 
+test('a replica that is refused is told the way, and so is the operator', async () => {
+  const foreign = await startServer('redis', { args: ['--replicaof', '127.0.0.1', `${servers[0].port}`] })
+  const { problems } = await until('sync-set-trouble')
+  await foreign.kill9()
+  expect(problems[0].message).toContain(`${at(foreign)} is Redis, Valkey`)
+  expect(problems[0].message).toContain(`"holdfast quorum-writes no ${target}" lets it in`)
+})
+
 test('status and the API show the sync set', async () => {
   await ask(servers[0], 'SET kept 1')
   await expect

@@ -148,7 +148,7 @@ describe('the mode', () => {
     replica.close()
     it.world.run(100)
     expect(switchOn()).toBe('+OK')
-    expect(foreignReplica()[1]).toMatch(/^-ERR quorum writes are on/)
+    expect(foreignReplica()[1]).toMatch(/^-NOMASTERLINK .* "holdfast quorum-writes no" lets it in/)
   })
 })
 
