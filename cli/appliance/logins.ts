@@ -16,15 +16,18 @@ export interface LoginFlags
 }
 
 const KINDS = ['server', 'sentinel'] as const
-const VARIABLES = { server: 'HOLDFAST', sentinel: 'HOLDFAST_SENTINEL' } as const
+const VARIABLES = {
+  server: { user: 'HOLDFAST_USER', password: 'HOLDFAST_PASSWORD' },
+  sentinel: { user: 'HOLDFAST_SENTINEL_USER', password: 'HOLDFAST_SENTINEL_PASSWORD' },
+} as const
 
 function loginFor(kind: Node['kind'], flags: LoginFlags): Login & { readonly isFlag: boolean } {
   const [user, password] =
     kind === 'server' ? [flags.user, flags.password] : [flags.sentinelUser, flags.sentinelPassword]
-  const name = user ?? process.env[`${VARIABLES[kind]}_USER`] ?? ''
+  const name = user ?? process.env[VARIABLES[kind].user] ?? ''
   return {
     user: name === 'default' ? '' : name,
-    password: password ?? process.env[`${VARIABLES[kind]}_PASSWORD`] ?? '',
+    password: password ?? process.env[VARIABLES[kind].password] ?? '',
     isFlag: password !== undefined,
   }
 }
@@ -92,11 +95,11 @@ export function describePasswords(nodes: readonly Node[]): string[] {
 }
 
 export function explainLock({ kind, name }: Node, settings: Settings, words: Words): string {
-  const variable = VARIABLES[kind]
+  const { user, password } = VARIABLES[kind]
   return [
     `${name} demands a login, and none that was given or that its files hold may ask it for its state.`,
     'Nothing was changed. Give that of an administrator:',
     '',
-    `  ${variable}_USER=... ${variable}_PASSWORD=... ${commandFor(words, 'up', settings)}`,
+    `  ${user}=... ${password}=... ${commandFor(words, 'up', settings)}`,
   ].join('\n')
 }

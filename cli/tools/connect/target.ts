@@ -66,12 +66,12 @@ export function isGuess({ addresses, appliance }: Target): boolean {
 /** Like `readTarget`, for a tool that changes something. */
 export function readCertainTarget(...given: Parameters<typeof readTarget>): Target {
   const target = readTarget(...given)
-  if (!isGuess(target)) return target
-  throw noTarget(given[2] === 'sentinel' ? SENTINEL_PORT : SERVER_PORT)
+  if (isGuess(target)) throw noTarget(given[2])
+  return target
 }
 
-export function noTarget(usualPort: number): Mistake {
-  const ways = `name one (as with -p ${usualPort}), or the directory of an appliance with --data`
+export function noTarget(expected: 'server' | 'sentinel'): Mistake {
+  const ways = `name a ${expected} with -h and -p, or the directory of an appliance with --data`
   return new Mistake(`Nothing was changed, because there is no target and no appliance in ./data; ${ways}.`)
 }
 

@@ -8,7 +8,7 @@ import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { printable } from '../../../shared/bytes/printable.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Address, parsePort, SERVER_PORT } from '../connect/address.ts'
+import { type Address, parsePort } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { logIn, NoPassword } from '../connect/log-in.ts'
 import { isGuess, noTarget, type Target } from '../connect/target.ts'
@@ -103,7 +103,7 @@ export class Client {
         .join(' '),
     )
     if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backup" to get a snapshot.')
-    if (FLUSH.test(command) && isGuess(this.target) && !this.options.hasPrompt) throw noTarget(SERVER_PORT)
+    if (FLUSH.test(command) && isGuess(this.target) && !this.options.hasPrompt) throw noTarget('server')
     wire.send(words)
     if (!this.expectsReply(command)) return true
     const reply = await attempt(this.answer(wire, ENDLESS.test(command) || UNSUBSCRIBE.test(command)))
