@@ -24,6 +24,8 @@ const WITH_TARGET = ['status', 'failover', 'quorum-writes', 'backup', 'restore']
 /** The subcommands of `cluster` whose first argument is a node of the cluster. */
 const WITH_NODE = ['check', 'fix', 'rebalance', 'add-shard', 'add-replica', 'remove-shard', 'remove-node']
 const ADDRESS = /:\d+(,|$)/
+/** Flags whose value is not the target. */
+const TAKES_ADDRESS = ['--to', '--servers', '--primary']
 
 let aim: Aim = { flags: [] }
 let program: string | undefined
@@ -51,13 +53,14 @@ function aimed(words: string[]): string[] {
   const data = aim.data === undefined || isImplied ? [] : quoted('--data', aim.data)
   if (subcommand === 'up' || subcommand === 'down') return [...words, ...data]
   const flags = [...data, ...quoted(...aim.flags)]
+  if (subcommand === 'cli') return [subcommand, ...flags, ...words.slice(1)]
   if (subcommand === 'cluster') {
     if (operation === 'quorum-writes' && rest.length === 1) return [...words, ...quoted(aim.node), ...flags]
     const lacksNode = WITH_NODE.includes(operation) && !ADDRESS.test(rest[0] ?? '')
     return [subcommand, operation, ...quoted(lacksNode ? aim.node : undefined), ...rest, ...flags]
   }
   if (!WITH_TARGET.includes(subcommand) || words.includes('[target]')) return words
-  const isNamed = words.some((word, at) => ADDRESS.test(word) && words[at - 1] !== '--to')
+  const isNamed = words.some((word, at) => ADDRESS.test(word) && !TAKES_ADDRESS.includes(words[at - 1]!))
   const name = aim.name === undefined ? [] : quoted('--name', aim.name)
   return [...words, ...quoted(isNamed ? undefined : aim.addresses), ...name, ...flags]
 }

@@ -6,7 +6,14 @@ import type { Fields } from '../tools/connect/fields.ts'
 import { count, table } from '../tools/output.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
 import type { Problem } from '../tools/status/problem.ts'
-import { type ReplicaRow, replicaRow, type Seen, type ServerRow, serverRow } from '../tools/status/report.ts'
+import {
+  isModeKnown,
+  type ReplicaRow,
+  replicaRow,
+  type Seen,
+  type ServerRow,
+  serverRow,
+} from '../tools/status/report.ts'
 import { type Asked, answerOf } from '../tools/status/survey.ts'
 import {
   type ClusterView,
@@ -29,7 +36,8 @@ interface ShardRow {
 }
 
 export interface ClusterReport {
-  readonly shards: readonly ShardRow[]
+  /** Their `quorumWrites` are also null if they are not known. */
+  readonly shards: readonly (ShardRow & { readonly quorumWritesKnown: boolean })[]
   readonly problems: readonly Problem[]
 }
 
@@ -64,7 +72,12 @@ export function shardRow(view: ClusterView, shard: Shard): ShardRow {
 }
 
 export function clusterReport(view: ClusterView, problems: readonly Problem[]): ClusterReport {
-  return { shards: view.shards.map(shard => shardRow(view, shard)), problems }
+  const shards = view.shards.map(shard => {
+    const row = shardRow(view, shard)
+    const quorumWritesKnown = isModeKnown(row.quorumWrites, [row.primary, ...row.replicas])
+    return { ...row, quorumWrites: quorumWritesKnown ? row.quorumWrites : null, quorumWritesKnown }
+  })
+  return { shards, problems }
 }
 
 export function describeCluster({ shards, problems }: ClusterReport): string[] {
@@ -75,16 +88,15 @@ export function describeCluster({ shards, problems }: ClusterReport): string[] {
       ...replicas.map(row => [...cells('replica', row), replication(row)]),
     ]),
   )
-  const isOff = shards.every(({ quorumWrites }) => quorumWrites === null)
+  const isOff = shards.every(
+    ({ quorumWrites, quorumWritesKnown }) => quorumWritesKnown && quorumWrites === null,
+  )
   return [
     headline('cluster', problems),
-    ...shards.flatMap(({ slots, slotCount, primary, replicas, quorumWrites }) => [
+    ...shards.flatMap(({ slots, slotCount, replicas, quorumWrites, quorumWritesKnown }) => [
       `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
       ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
-      // Only its own nodes know the mode of a shard.
-      ...(isOff || [primary, ...replicas].every(({ version }) => version === null)
-        ? []
-        : describeMode(quorumWrites).map(line => `    ${line}`)),
+      ...(isOff ? [] : describeMode(quorumWrites, quorumWritesKnown).map(line => `    ${line}`)),
     ]),
     ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
     ...describeProblems(problems),

@@ -121,9 +121,9 @@ function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalApplia
   if (data === undefined) return addresses.length === 0 ? LocalAppliance.in(USUAL.data) : undefined
   const appliance = LocalAppliance.in(data)
   if (appliance === undefined) throw new Mistake(`${data} is not the directory of an appliance.`)
-  const stranger = addresses.find(address => appliance.nodeAt(address) === undefined)
-  if (stranger === undefined) return appliance
-  throw new Mistake(`${addressText(stranger)} is no node of the appliance in ${data}; leave out one of them.`)
+  if (addresses.length === 0 || addresses.some(address => appliance.nodeAt(address))) return appliance
+  const where = addressText(addresses[0]!)
+  throw new Mistake(`${where} is no node of the appliance in ${data}; leave out one of them.`)
 }
 
 function aimHints({ addresses, appliance, name, logins, tls }: Target, flags: TargetFlags): void {

@@ -1,5 +1,6 @@
 /** What is wrong with quorum writes, and what to do about it. */
 import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+import { Refused } from '../failure.ts'
 import { critical, type Problems, warning } from './problem.ts'
 import { answerOf, type Survey } from './survey.ts'
 
@@ -21,6 +22,8 @@ export function* ofQuorumWrites(
   const { where } = servers[0]!
   const primary = answerOf(servers[0]!)
   const named = (wanted: string) => members.filter(each => each.state === wanted).map(each => each.address)
+  // A server that refuses to be asked may be the leader.
+  if (state !== 'serving' && servers.some(({ answer }) => answer instanceof Refused)) return
   if (state === 'serving') yield* whileServing(servers, set)
   else if (state === 'pending') {
     yield warning('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)

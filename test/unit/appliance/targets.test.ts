@@ -60,6 +60,8 @@ test.each([
   ['a:1', { password: 'secret' }, 'failover --to b:2', 'failover --to b:2 a:1'],
   ['a:1', {}, 'cluster remove-node b:2 c:3', 'cluster remove-node b:2 c:3'],
   ['a:1', { insecure: true }, 'cluster fix', 'cluster fix a:1 --insecure'],
+  ['a:1', { user: 'ann' }, 'cli b:2 quorum leave', 'cli --user ann b:2 quorum leave'],
+  ['a:1', {}, 'cluster quorum-writes no', 'cluster quorum-writes no a:1'],
   ['a:1', {}, 'cluster --help', 'cluster --help'],
 ])('with the target %j and %j, the hint %j is %j', (argument, flags, hint, command) => {
   writeAppliance('data')
