@@ -73,6 +73,7 @@ export class CommandLog {
   private slowest: number
   /** Dropped blocks, the oldest first, with the offset of their end. */
   private readonly spare: { block: Uint8Array; end: number }[]
+  private spareMax: number
   /** Blocks that a reader may still be sending after it has left; they become garbage. */
   private readonly lent: WeakSet<Uint8Array>
 
@@ -94,6 +95,7 @@ export class CommandLog {
     this.base = 0
     this.readers = new Set()
     this.spare = []
+    this.spareMax = SPARE_MAX
     this.lent = new WeakSet()
     this.slowest = Number.POSITIVE_INFINITY
   }
@@ -199,9 +201,14 @@ export class CommandLog {
     return this.spare.length > count && this.spare[0]!.end < this.slowest
   }
 
+  /** A reader moves on by so many bytes at a time: the blocks that it leaves will be needed again soon. */
+  expectSpare(bytes: number): void {
+    this.spareMax = SPARE_MAX + Math.max(0, Math.floor((2 * bytes) / BLOCK))
+  }
+
   /** Returns one of the blocks that a slow reader needed to the system; false when none is left. */
   release(): boolean {
-    if (!this.hasSpare(SPARE_MAX)) return false
+    if (!this.hasSpare(this.spareMax)) return false
     this.letGo(this.spare.shift()!.block.buffer as ArrayBuffer)
     return true
   }

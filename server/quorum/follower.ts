@@ -154,6 +154,7 @@ export class Follower {
     if (this.parts.replication.history.id === beat.replid) {
       const { commit } = server.confirmation
       commit.advance(beat.commit)
+      if (governs(set)) this.parts.retention.keepFrom(beat.needed ?? beat.commit)
       commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
     }
     if (file.failure !== null) return false

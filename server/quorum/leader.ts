@@ -65,6 +65,8 @@ export class Leader {
   private readonly progress = new Progress()
   /** The commit offset that `tellAll` has sent last. */
   private toldAll = -1
+  /** See `Heartbeat.needed`. */
+  private needed = -1
   /** Versions with a new record that no majority has saved yet, and the end of the log before each. */
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
   /** The offset after the entry that goes with the last record. */
@@ -123,9 +125,25 @@ export class Leader {
   // Heartbeats ----------------------------------------------------------------------------------------------
 
   tick(): void {
+    this.retain()
     this.sendHeartbeats(false)
     this.renew()
     this.reconfigure()
+  }
+
+  /** Finds what the members have that take the stream; after an election they need a moment to connect. */
+  private retain(): void {
+    const { parts, set } = this
+    const { commit } = parts.server.confirmation
+    if (set.founding) return
+    const isEarly = parts.now() - this.since < set.leaseMs
+    const offsets = set.members.map(({ id }) => {
+      if (id === parts.file.state.id) return commit.offset
+      const { peer, confirmed } = this.contact(id)
+      return isEarly || parts.replication.primary.peers.has(peer!) ? confirmed : commit.offset
+    })
+    this.needed = Math.min(...offsets)
+    parts.retention.keepFrom(this.needed)
   }
 
   /** `anyway`: also where an earlier one is unanswered. */
@@ -162,6 +180,7 @@ export class Leader {
       mark,
       commit,
       end: replicationLog.committed,
+      needed: this.needed,
       stalledMs: Math.ceil(confirmation.commit.stalledMs),
     }
     const sentAt = parts.now()

@@ -47,8 +47,12 @@ export interface Heartbeat {
   readonly mark: number
   readonly commit: number
   readonly end: number
-  /** For how long nothing has advanced towards the next commit. Earlier releases do not say. */
+  /**
+   * For how long nothing has advanced towards the next commit, and the earliest offset that a member may
+   * still ask for. Earlier releases say neither.
+   */
   readonly stalledMs?: number
+  readonly needed?: number
 }
 
 /** From a leader that has resigned: the receiver should stand for election. */
@@ -111,6 +115,7 @@ const HEARTBEAT = record({
   commit: count,
   end: count,
   stalledMs: optional(count),
+  needed: optional(count),
 })
 
 const RECEIPT_FIELDS = { id, accepted: flag, setId: id, epoch: count, backs: id, waiting: flag, seen: word }

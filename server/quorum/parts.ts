@@ -6,6 +6,7 @@ import type { Callers } from './callers.ts'
 import type { Census } from './census.ts'
 import type { Durability } from './durability.ts'
 import type { MemberLinks } from './member-links.ts'
+import type { Retention } from './retention.ts'
 import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
 import type { Member } from './sync-set.ts'
@@ -18,6 +19,7 @@ export interface Parts {
   readonly links: MemberLinks
   readonly callers: Callers
   readonly census: Census
+  readonly retention: Retention
   /** Null without a cluster. */
   shard: Shard | null
   /** The host that another member has first seen our requests come from; '' before that. */

@@ -19,6 +19,7 @@ import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
 import type { Parts } from './parts.ts'
 import { RefusedReplicas } from './refused-replicas.ts'
+import { Retention } from './retention.ts'
 import { Rivals } from './rivals.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
@@ -62,6 +63,7 @@ export class Quorum {
       durability: new Durability(server, history, file, world.bootId),
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
+      retention: new Retention(server),
       census: new Census(server, now),
       shard: null,
       seenAs: '',
@@ -215,6 +217,7 @@ export class Quorum {
     pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
     if (this.enforced) confirmation.commit.begin(admission)
     else confirmation.commit.end()
+    if (!this.governs) parts.retention.end()
     parts.shard?.changed()
     admission.turn()
     confirmation.commit.release()

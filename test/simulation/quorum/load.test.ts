@@ -83,6 +83,21 @@ test('the deadline runs while members receive a trickle of writes and confirm no
   expect(writer.isClosed).toBe(true)
 })
 
+test.each([1, 2])('after a failover to replica %i, one that is behind needs no full sync', elected => {
+  const it = new Trio('quorum-writes receipt\nrepl-backlog-size 16kb')
+  const [a, b, c] = it.servers
+  c.pause(700)
+  for (let i = 0; i < 3; i++) it.ask(a, `SET key${i} ${'x'.repeat(MB)}`)
+  it.world.run(300)
+  a.kill()
+  it.world.run(500)
+  it.ask(it.servers[elected], 'REPLICAOF NO ONE')
+  it.until(it.servers[elected], 'members_online', '2')
+  expect([it.ask(c, 'DBSIZE'), b.node.server.stats.syncFull]).toEqual([':3', 0])
+  it.world.run(2000)
+  expect(b.node.server.replicationLog.length()).toBeLessThan(MB)
+})
+
 test('a client whose requests wait is not read without end', () => {
   const it = new Trio('quorum-writes receipt\nclient-query-buffer-limit 17mb')
   const [a] = it.servers

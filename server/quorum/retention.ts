@@ -1,0 +1,38 @@
+/**
+ * Every member keeps the part of the log that another may still lack, however small the backlog. Under load
+ * the members are megabytes apart, and after a failover the one that is behind would need a full sync, during
+ * which a set of three confirms nothing.
+ */
+
+import type { Server } from '../engine/server.ts'
+import type { LogReader } from '../log/command-log.ts'
+
+export class Retention implements LogReader {
+  /** -1 while nothing is kept. */
+  offset = -1
+  private readonly server: Server
+
+  constructor(server: Server) {
+    this.server = server
+  }
+
+  /** Nothing before that offset is needed any more. No more is kept than a replica may be behind. */
+  keepFrom(needed: number): void {
+    const { replicationLog: log, settings } = this.server
+    const { hardBytes } = settings.replicaLimit
+    const earliest = hardBytes === 0 ? 0 : log.end - hardBytes - settings.protoMaxBulkLen
+    const before = this.offset
+    this.offset = Math.min(log.end, Math.max(before, needed, earliest, log.start))
+    if (before < 0) log.addReader(this)
+    else log.expectSpare(this.offset - before)
+    log.trim()
+  }
+
+  end(): void {
+    const { replicationLog } = this.server
+    if (this.offset < 0) return
+    replicationLog.removeReader(this, this.offset)
+    replicationLog.expectSpare(0)
+    this.offset = -1
+  }
+}
