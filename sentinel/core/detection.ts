@@ -21,6 +21,8 @@ const ASK_EAGER_MS = 150
 const ASK_BACK_PENDING_MAX = 8
 /** A peer's reply "down" is valid for this many ask periods. */
 const DOWN_REPLY_VALID_PERIODS = 5
+/** The longest that a server can ask us to wait for it, ms. */
+const SLOW_WORK_MAX_MS = 30_000
 
 export function pingPeriod(step: Step, master: Master): number {
   return Math.min(step.state.periods.ping, Math.max(PING_MIN_MS, Math.floor(master.downAfter / 10)))
@@ -50,10 +52,15 @@ export function isError(reply: Reply): reply is { error: string } {
   return typeof reply === 'object' && reply !== null && !Array.isArray(reply)
 }
 
+/** A server is about to work on a very large value. Only a Holdfast server says so itself. */
+export function noteSlowWork({ now }: Step, inst: Instance, ms: number): void {
+  if (ms > 0 && inst.info.includes('holdfast_version:')) inst.slowUntil = now + Math.min(ms, SLOW_WORK_MAX_MS)
+}
+
 /** How long the peer has not given an acceptable reply, ms. */
 function silence(inst: Instance, now: number): number {
-  if (inst.actPingTime !== 0) return now - inst.actPingTime
-  return inst.command.connected ? 0 : now - inst.lastAvailTime
+  if (inst.actPingTime !== 0) return now - Math.max(inst.actPingTime, inst.slowUntil)
+  return inst.command.connected ? 0 : now - Math.max(inst.lastAvailTime, inst.slowUntil)
 }
 
 /** Whether the peer is down by any rule but that of a crash. */

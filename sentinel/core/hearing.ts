@@ -8,10 +8,11 @@
  *
  * Departs from Redis, which believes every hello.
  */
-import { ROLE_CHANGED, SHUTTING_DOWN } from '../../shared/replication/hello.ts'
+import { ROLE_CHANGED, SHUTTING_DOWN, SLOW_WORK } from '../../shared/replication/hello.ts'
 import { followHearsay, followPeer, raiseEpoch } from './configuration.ts'
 import type { Step } from './context.ts'
 import { noteShutdown } from './crash.ts'
+import { noteSlowWork } from './detection.ts'
 import { leaderGreeted } from './election.ts'
 import type { LinkId } from './events.ts'
 import { type Hello, parseHello } from './hello.ts'
@@ -51,6 +52,7 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   if (text.length > MESSAGE_MAX) return
   if (text === ROLE_CHANGED) roleChanged(step, master, instance)
   else if (text === SHUTTING_DOWN) noteShutdown(step, instance)
+  else if (text.startsWith(SLOW_WORK)) noteSlowWork(step, instance, Number(text.slice(SLOW_WORK.length)))
   else if (text.startsWith(CHALLENGE)) answerChallenge(step, master, instance, text)
   else if (text.startsWith(PROOF)) {
     const hello = provenHello(step, master, text)

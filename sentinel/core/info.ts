@@ -89,6 +89,7 @@ function noteRunId(step: Step, master: Master, inst: Instance, runId: string): v
   if (inst.runId !== '' && inst.runId !== runId) {
     step.event('notice', '+reboot', master, inst)
     inst.shutdownAt = 0
+    inst.slowUntil = 0
     if (inst === master.promoted) promotedRebooted(step, master, inst)
     if (inst.kind === 'master' && master.masterRebootDownAfterPeriod !== 0) inst.rebootSince = step.now
     if (inst.kind === 'master') {

@@ -96,6 +96,7 @@ export function createInstance(
     refusedSince: 0,
     crash: null,
     shutdownAt: 0,
+    slowUntil: 0,
     sdown: false,
     sdownSince: 0,
     scriptKillSent: false,

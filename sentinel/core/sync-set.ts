@@ -109,7 +109,9 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
   const { quorum, infoRefresh } = primary
   if (quorum === null || quorum.state === 'forming') return isShunned(state, master)
   if (quorum.unledSince === 0) return quorum.state === 'outsider'
-  return infoRefresh - quorum.unledSince >= Math.max(UNLED_MIN_MS, master.downAfter)
+  const since =
+    quorum.state === 'isolated' ? Math.max(quorum.unledSince, primary.slowUntil) : quorum.unledSince
+  return infoRefresh - since >= Math.max(UNLED_MIN_MS, master.downAfter)
 }
 
 /**

@@ -75,6 +75,8 @@ export interface Instance {
   crash: Crash | null
   /** When its process announced a shutdown. */
   shutdownAt: number
+  /** Until when it has said that it may not answer, nor have a lease. */
+  slowUntil: number
 
   sdown: boolean
   sdownSince: number

@@ -123,8 +123,13 @@ export class Engine<Parts extends object = object> {
     const held = client.parser.heldBytes()
     if (client.parser.exceeds(server.settings.clientQueryBufferLimitBytes)) this.closing.dropForInput(client)
     if (held !== heldBefore) server.buffers.weigh(client)
-    if (held > heldBefore) this.postponed.grown(client)
+    if (held > heldBefore) this.inputGrown(client, held)
     if (server.settings.maxmemoryClientsBytes > 0) this.clientEviction.grown(client)
+  }
+
+  private inputGrown(client: Client, held: number): void {
+    if (client.has(postponed)) this.postponed.grown(client)
+    else if (!client.has(blocked)) this.server.slowWork.receives(held)
   }
 
   /**

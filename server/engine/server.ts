@@ -34,6 +34,7 @@ import type { FunctionLibraries } from './function-libraries.ts'
 import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
 import { Rates } from './rates.ts'
+import { SlowWork } from './slow-work.ts'
 import { Stats, type ThreadFigures } from './stats.ts'
 import { hasPopped } from './waiting/consumers.ts'
 import { Watches } from './watches.ts'
@@ -86,6 +87,7 @@ export class Server implements ReplySink {
   readonly clients: Clients
   readonly buffers: ClientBuffers
   readonly pubsub: PubSub
+  readonly slowWork: SlowWork
   readonly watches: Watches
   readonly notifications: Notifications
   readonly tracking: Tracking
@@ -173,6 +175,7 @@ export class Server implements ReplySink {
     this.pubsub = new PubSub(this.clients)
     const { keyspace } = this
     const { state } = keyspace
+    this.slowWork = new SlowWork(this.pubsub, state)
     this.watches = new Watches(state.events, (db, key) => keyspace.databases[db]!.presence(key))
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)

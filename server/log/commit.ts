@@ -19,6 +19,11 @@ export const EVERYTHING: number = Number.POSITIVE_INFINITY
 
 const UNFINISHED = clientState.blocked | clientState.replying
 
+/** How long a busy server may take to copy, store and sync so many bytes, without a sign of progress; ms. */
+export function workMs(bytes: number): number {
+  return (20 * bytes) / 2 ** 20
+}
+
 /** What the replies depend on besides the offset; set by server/quorum. */
 export interface CommitRule {
   /** Whether the data that this client is shown from now on has to be committed. */
@@ -71,6 +76,8 @@ export class Commit {
   waitedMs = 0
   givenUp = 0
   private hasAdvanced = false
+  /** For how long nothing has advanced, ms. */
+  private idleMs = 0
   private isWatched = false
   /** By their offsets, and those of one connection in their order. */
   private readonly pieces: Piece[] = []
@@ -195,7 +202,12 @@ export class Commit {
     }
   }
 
-  /** `elapsedMs` since the last call. Returns whether anything has advanced meanwhile. */
+  /** For how much longer the members may be silent, because they have much to work on; ms. */
+  get graceMs(): number {
+    return this.offset < 0 ? 0 : Math.max(0, workMs(this.log.end - this.offset) - this.idleMs)
+  }
+
+  /** `elapsedMs` since the last call. Returns whether anything has advanced meanwhile, or may be about to. */
   tick(elapsedMs: number): boolean {
     const { hasAdvanced, offset, recentOffset } = this
     const hasCaughtUp = offset >= 0 && offset >= Math.min(this.target, this.log.end)
@@ -203,8 +215,11 @@ export class Commit {
     this.recentOffset = offset
     this.hasAdvanced = false
     if (hasCaughtUp || this.target < 0) this.target = this.log.end
-    this.stalledMs = hasCaughtUp || hasAdvanced ? 0 : this.stalledMs + elapsedMs
-    return hasAdvanced
+    this.idleMs = hasCaughtUp || hasAdvanced ? 0 : this.idleMs + elapsedMs
+    const isWorking = hasAdvanced || this.graceMs > elapsedMs
+    if (hasCaughtUp || hasAdvanced) this.stalledMs = 0
+    else if (!isWorking) this.stalledMs += elapsedMs
+    return isWorking
   }
 
   /** Nobody knows whether these writes will be committed: closes their connections, and returns how many. */

@@ -308,6 +308,7 @@ export class Leader {
       return { received: peer?.received ?? 0, confirmed: this.confirmedBy(id) }
     })
     if (advances) commit.progressed()
+    server.slowWork.announce(commit.graceMs)
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {

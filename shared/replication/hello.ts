@@ -10,6 +10,9 @@ export const ROLE_CHANGED = 'role-changed'
 /** Published there by a server that begins an orderly shutdown, so that its end is not taken for a crash. */
 export const SHUTTING_DOWN = 'shutting-down'
 
+/** Published there, with a time in ms, by a server that may not answer for so long (a very large value). */
+export const SLOW_WORK = 'slow-work '
+
 /** Published there, with a number, by a sentinel on a primary that is about to found a sync set. */
 export const KNOWN_SERVERS = 'known-servers '
 

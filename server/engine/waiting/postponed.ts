@@ -38,9 +38,9 @@ export class Postponed {
     if (throttles) this.stopReading(client)
   }
 
-  /** More bytes of that client wait. */
+  /** More bytes wait behind the request of that client. */
   grown(client: Client): void {
-    if (client.has(clientState.postponed) && client.parser.heldBytes() > INPUT_MAX) this.stopReading(client)
+    if (client.parser.heldBytes() > INPUT_MAX) this.stopReading(client)
   }
 
   private stopReading(client: Client): void {

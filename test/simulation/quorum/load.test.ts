@@ -1,5 +1,6 @@
 /* Load slows quorum writes down, and does not break them; on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { Trio } from './trio.ts'
 
 const KB = 1024
@@ -96,6 +97,31 @@ test.each([1, 2])('after a failover to replica %i, one that is behind needs no f
   expect([it.ask(c, 'DBSIZE'), b.node.server.stats.syncFull]).toEqual([':3', 0])
   it.world.run(2000)
   expect(b.node.server.replicationLog.length()).toBeLessThan(MB)
+})
+
+test('sentinels and the deadline wait for servers that work on a very large value', () => {
+  const it = new Trio(IMPATIENT)
+  const [a, b, c] = it.servers
+  const config = `sentinel monitor m ${a.host} 6379 1\nsentinel down-after-milliseconds m 200\n`
+  new SentinelMachine(it.world, '10.0.2.1', config).boot()
+  it.world.run(500)
+  const writer = it.connect(a)
+  const value = 'x'.repeat(MB)
+  writer.write(`*3\r\n$3\r\nSET\r\n$3\r\nbig\r\n$${100 * MB}\r\n`)
+  for (let i = 0; i < 100; i++) {
+    writer.write(value)
+    it.world.run(30)
+  }
+  a.pause(1500)
+  writer.write('\r\n')
+  it.world.runUntil(() => b.node.replication.link.received > 99 * MB)
+  for (const replica of [b, c]) replica.pause(2200)
+  it.world.run(4000)
+  expect([writer.replies, it.info(a, 'state')]).toEqual([['+OK'], 'leader'])
+  expect(it.world.trace.filter(line => line.includes('+sdown master'))).toEqual([])
+  a.pause(10_000)
+  it.world.run(3000)
+  expect([b, c].map(server => it.info(server, 'state'))).toContain('leader')
 })
 
 test('a client whose requests wait is not read without end', () => {

@@ -33,6 +33,11 @@ export class VirtualClient {
     this.socket.send(bytes, 0, bytes.length)
   }
 
+  /** Sends a part of a request. */
+  write(text: string): void {
+    this.socket.send(Buffer.from(text, 'latin1'), 0, text.length)
+  }
+
   /** Sends a few requests so that they arrive in one read. */
   sendAtOnce(lines: readonly string[]): void {
     const { network } = this.world
