@@ -60,12 +60,5 @@ soak-snapshot: $(INSTALLED) ## save again and again while everything changes: ma
 peer-tests: dist ## run Valkey's own tests against ours: make peer-tests [UNITS="unit/multi unit/acl"]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/peer-tests.ts "$(UNITS)"
 
-# What npm says is kept for the case that it fails: then its first error is told. It writes this file last, so an
-# interrupted installation starts again.
 $(INSTALLED): package.json package-lock.json
-	@echo 'Installing the dependencies ...'
-	@if said=$$(npm ci --ignore-scripts --no-audit --no-fund --loglevel=error 2>&1 && npm run --silent link-node 2>&1 && touch $@ 2>&1); \
-	then :; else \
-	  why=$$(printf '%s\n' "$$said" | sed -En 's/^npm (ERR!|error) //; /^(code|errno|syscall|path|dest) /d; /./{p;q;}'); \
-	  echo "The dependencies could not be installed: $$why (npm ci says more)." >&2; exit 1; \
-	fi
+	@sh bundle/dependencies.sh

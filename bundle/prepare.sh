@@ -4,7 +4,7 @@
 set -e
 if [ ! -d node_modules/rolldown ]; then
   echo 'Holdfast cannot be built without its devDependencies: run "npm ci" in a checkout, or, to install it' \
-    'globally from git, run "npm pack <git URL>" and then "npm install --global <the tarball>".' >&2
+    'globally from git, clone it and run "./install.sh --global".' >&2
   exit 1
 fi
 npm run --silent link-node

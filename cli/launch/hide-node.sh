@@ -1,5 +1,6 @@
 #!/bin/sh
-# npm's `postinstall`, run in the package's directory: keeps our Node out of the user's scripts.
+# Keeps our Node out of the user's scripts. It runs in the package's directory, as npm's `postinstall`, and
+# from launcher.sh where npm has skipped that. install.sh needs neither.
 #
 # npm links the programs of all hoisted packages into the project's node_modules/.bin, which is first on the
 # PATH of every npm script. If the link were only removed, the next `npm install` would make it again. So a

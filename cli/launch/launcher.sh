@@ -5,6 +5,10 @@
 # in the package's node_modules, or in one that the package is in.
 holdfast_folder=$(command -p readlink -f -- "$0" 2>/dev/null || readlink -f -- "$0")
 holdfast_folder=${holdfast_folder%/dist/cli/?*}
+# npm may have linked that Node for the project's scripts, and skipped the script that undoes it.
+if [ -L "$holdfast_folder/../.bin/node" ]; then
+  (cd "$holdfast_folder" && sh dist/cli/launch/hide-node.sh) >/dev/null 2>&1 </dev/null
+fi
 while :; do
   for holdfast_node in "$holdfast_folder"/node_modules/node-*64/bin/node; do
     case $("$holdfast_node" -v 2>/dev/null </dev/null) in

@@ -1,20 +1,22 @@
 /*
- * The package as a new user gets it: installed outside the checkout with the host's Node and npm, from a
- * tarball and from git. It needs the registry, or npm's cache.
+ * The package as a new user gets it: installed outside the checkout by the README's first command with each
+ * version of npm, and from git. It needs the registry, or npm's cache.
  */
 import {
   copyFileSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { delimiter, join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import { ask, eventually, outputOf, root, start, usersEnv } from './processes.ts'
@@ -26,15 +28,53 @@ afterAll(() => rmSync(top, { recursive: true }))
 const INSTALL_MS = 6 * 60_000
 const env = { ...usersEnv, npm_config_prefer_offline: 'true', npm_config_update_notifier: 'false' }
 
-/** @returns a new project, and a function that runs a program in it */
-async function install(name, ...args) {
+const NPMS = { 10: '10.9.11', 11: '11.19.1', 12: '12.2.3' }
+const npms = join(top, 'npms')
+
+beforeAll(async () => {
+  const wanted = Object.entries(NPMS).map(([major, version]) => `npm${major}@npm:npm@${version}`)
+  await outputOf('npm', ['install', '--prefix', npms, '--no-audit', '--no-bin-links', ...wanted], { env })
+  for (const major of Object.keys(NPMS)) {
+    mkdirSync(join(npms, major))
+    for (const name of ['npm', 'npx']) {
+      symlinkSync(join(npms, `node_modules/npm${major}/bin/${name}-cli.js`), join(npms, major, name))
+    }
+  }
+  // npm 12 does not run on Node 20.
+  symlinkSync(node, join(npms, '12/node'))
+}, INSTALL_MS)
+
+/** @returns a new project whose user has that npm, and a function that runs a program in it */
+function project(name, major, settings = {}) {
   const cwd = join(top, name)
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }')
-  const here = (program, ...words) => outputOf(program, words, { cwd, env })
-  await here('npm', 'install', '--no-audit', '--no-fund', ...args)
-  const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
-  expect(packages).toEqual(['holdfast', expect.stringMatching(/^node-.*64$/)])
+  const PATH = [join(npms, String(major)), env.PATH].join(delimiter)
+  const options = { cwd, env: { ...env, ...settings, PATH } }
+  return { cwd, options, here: (program, ...words) => outputOf(program, words, options) }
+}
+
+/** Runs the README's first command, with install scripts switched off. */
+async function installAsTold(major) {
+  const settings = { npm_config_ignore_scripts: 'true', npm_config_audit: 'false', CLONE: root }
+  const { cwd, here } = project(`as told with npm ${major}`, major, settings)
+  const changedMs = name => statSync(join(root, name)).mtimeMs
+  // Otherwise the command would replace the node_modules of the running tests.
+  expect(changedMs('node_modules/.package-lock.json'), 'run make').toBeGreaterThan(
+    changedMs('package-lock.json'),
+  )
+  expect(await here('npm', '--version')).toBe(NPMS[major])
+  const [, command] = /```sh\n(.*)/.exec(readFileSync(join(root, 'README.md'), 'utf8'))
+  await here('sh', '-c', command.replace('/path/to/holdfast', '"$CLONE"'))
+  // No link to our Node is among them.
+  expect(readdirSync(join(cwd, 'node_modules/.bin'))).toEqual([
+    'holdfast',
+    'holdfast-sentinel',
+    'holdfast-server',
+  ])
+  expect(readdirSync(join(cwd, 'node_modules/holdfast/node_modules'))).toContainEqual(
+    expect.stringMatching(/^node-.*64$/),
+  )
   expect(await here('npx', '--no', '--', 'holdfast', '--version')).toMatch(/^holdfast \d/)
   return { cwd, here }
 }
@@ -62,7 +102,12 @@ async function repository() {
 test.concurrent(
   'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
   async ({ onTestFinished }) => {
-    const { cwd, here } = await install('from-git', `git+file://${await repository()}`)
+    const { cwd, options, here } = project('from-git', 11)
+    await here('npm', 'install', '--no-audit', '--no-fund', `git+file://${await repository()}`)
+    const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
+    expect(packages).toEqual(['holdfast', expect.stringMatching(/^node-.*64$/)])
+    const files = readdirSync(join(cwd, 'node_modules/holdfast'))
+    expect(files).toEqual(['LICENSE', 'README.md', 'dist', 'package.json'])
     // The project's scripts keep their Node, also after npm has looked for missing links.
     const nodeOfScripts = () => here('npm', 'exec', '--no', '-c', 'node -p process.execPath')
     const usersNode = await here('node', '-p', 'process.execPath')
@@ -73,7 +118,7 @@ test.concurrent(
     onTestFinished(() => here(holdfast, 'down'))
     const [port, sentinelPort] = [await freePorts(3), await freePorts(3)]
     const ports = ['--port', String(port), '--sentinel-port', String(sentinelPort)]
-    const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], { cwd, env })
+    const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], options)
     onTestFinished(up.end)
     await up.says(/elsewhere, stops everything/)
     expect(up.said.stdout).toContain(`npx holdfast down --data ${join(cwd, 'data')} elsewhere`)
@@ -97,7 +142,7 @@ test.concurrent(
     expect(await outputOf(holdfast, ['down', '--data', join(cwd, 'data')], { cwd: '/' })).toBe('Stopped.')
     expect(await up.ended).toMatchObject({ code: 0 })
 
-    const again = start(holdfast, ['up'], { cwd, env })
+    const again = start(holdfast, ['up'], options)
     onTestFinished(again.end)
     await again.says(/elsewhere, stops everything/)
     // The killed primary stands for election too, and may win after it has caught up.
@@ -110,15 +155,22 @@ test.concurrent(
   INSTALL_MS,
 )
 
+test.concurrent.each([10, 11])(
+  "the README's first command works with npm %i",
+  async major => {
+    await installAsTold(major)
+  },
+  INSTALL_MS,
+)
+
 test.concurrent(
-  'from a tarball, without scripts: the library fails over, and the example has its types and passes',
+  'so it does with npm 12: the library fails over, and the example has its types and passes',
   async () => {
-    const packed = await outputOf('npm', ['pack', '--silent', '--pack-destination', top], { cwd: root, env })
-    const files = (await outputOf('tar', ['tzf', join(top, packed)])).split('\n')
+    const { cwd, here } = await installAsTold(12)
+    const files = (await here('sh', '-c', 'tar tzf holdfast-*.tgz')).split('\n')
     expect(
       files.filter(file => !file.startsWith('package/dist/') || file.includes('node_modules')).sort(),
     ).toEqual(['LICENSE', 'README.md', 'package.json'].map(file => `package/${file}`))
-    const { cwd, here } = await install('from-tarball', '--ignore-scripts', join(top, packed))
     expect(await here('npx', '--no', '--', 'holdfast-server', '-v')).toMatch(/^Redis server v=/)
     expect(await here('npx', '--no', '--', 'holdfast-sentinel', '-v')).toMatch(/^Redis \w+ v=/)
 

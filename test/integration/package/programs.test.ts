@@ -163,6 +163,16 @@ test.each([
   expect(await outputOf(unfit, [...flags, program, 'server', '-v'], nothing)).toMatch(/^Redis server v=/)
 })
 
+test("a run keeps the package's Node from the project's scripts, if no install script has", async () => {
+  const program = installed('node_modules/holdfast', 'node_modules')
+  const project = join(program, '../..')
+  cpSync(join(root, 'package.json'), join(project, 'node_modules/holdfast/package.json'))
+  writeFileSync(join(project, 'package.json'), '{}')
+  const linked = link(`../${nodePackage.split('/').at(-1)}/bin/node`, join(project, 'node_modules/.bin/node'))
+  expect(await outputOf(program, ['-v'])).toMatch(/^holdfast \d/)
+  expect(readFileSync(linked, 'latin1').slice(0, 24)).toBe('Holdfast keeps npm from ')
+})
+
 test('without a Node of its own, one on the PATH serves, or one sentence says what is missing', async () => {
   const program = installed('node_modules/holdfast')
   const [unfit, ...flags] = unfitNode({ execve: true })
