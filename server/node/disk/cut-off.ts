@@ -16,7 +16,8 @@ export function cutOff(files: Files, path: string, length: number): string | Fil
   const size = readFrom(files, path, length, (bytes, n) => crc.update(bytes, 0, n))
   const kept = `${path}.cut-${length}-${crc.text()}`
   const copy = new AtomicFile(files, `${path}.cut.tmp`, kept)
-  copy.error ??= failureOf(() => readFrom(files, path, length, (bytes, n) => copy.write(bytes, n)))
+  const unread = failureOf(() => readFrom(files, path, length, (bytes, n) => copy.write(bytes, n)))
+  copy.error ??= unread
   copy.commit(() => {})
   if (copy.error !== null) {
     return new FileError(

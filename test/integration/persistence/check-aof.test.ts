@@ -82,3 +82,13 @@ test.each<[what: string, harm: (at: string) => void, argv: string[], answer: str
   })
   expect(ours).toEqual(theirs)
 })
+
+test('nothing is cut off if the disk takes only a part of it', () => {
+  const at = mkdtempSync(join(directory, 'full-'))
+  const text = command('SET', 'a', '1') + 'x'.repeat(5000)
+  writeFileSync(join(at, LAST), text)
+  const limited = ['-c', 'trap "" XFSZ; ulimit -f 2; exec "$@"', 'sh', node, named, '--fix', LAST]
+  const { status, stdout } = spawnSync('sh', limited, { cwd: at, input: 'y\n', encoding: 'utf8' })
+  expect(stdout).toContain(`Can't keep the last 5000 bytes of ${LAST} beside it: File too large`)
+  expect([status, readdirSync(at), readFileSync(join(at, LAST), 'latin1')]).toEqual([1, [LAST], text])
+})
