@@ -97,8 +97,8 @@ export function addMembers(
 
 /** The option at argument i; 0 when it is not an option. */
 function optionAt(args: Args, i: number): number {
-  // Scores begin with a digit, a sign or a dot, or are longer than any option except INCR.
-  if (args.len[i]! > 4 || args.buf[args.off[i]!]! < 0x41) return 0
+  // Nearly all scores begin with a digit, a sign or a dot.
+  if (args.buf[args.off[i]!]! < 0x41) return 0
   if (args.is(i, 'NX')) return NX
   if (args.is(i, 'XX')) return XX
   if (args.is(i, 'CH')) return CH
