@@ -201,8 +201,9 @@ export class CommandLog {
     return this.spare.length > count && this.spare[0]!.end < this.slowest
   }
 
-  /** A reader moves on by so many bytes at a time: the blocks that it leaves will be needed again soon. */
-  expectSpare(bytes: number): void {
+  /** A reader that moves in steps has made one: as many blocks as it has left will be needed again soon. */
+  readerStepped(bytes: number): void {
+    this.trim()
     this.spareMax = SPARE_MAX + Math.max(0, Math.floor((2 * bytes) / BLOCK))
   }
 
