@@ -55,6 +55,7 @@ export class Engine<Parts extends object = object> {
   readonly time: TurnTime
   readonly propagation: Propagation
   readonly waiting: Waiting
+  readonly postponed: Postponed
   readonly keyWaits: KeyWaits
   readonly largeReplies: LargeReplies
   readonly clientEviction: ClientEviction
@@ -64,7 +65,6 @@ export class Engine<Parts extends object = object> {
   private readonly gates: Gates
   private readonly router: Router | null
   private readonly reply: ReplyWriter
-  private readonly postponed: Postponed
   /** Number of commands that had run when the turn began. */
   private commandsBefore: number
 

@@ -43,7 +43,8 @@ export class Postponed {
     if (client.parser.heldBytes() > INPUT_MAX) this.stopReading(client)
   }
 
-  private stopReading(client: Client): void {
+  /** Until the end of a turn at which the client has no postponed request. */
+  stopReading(client: Client): void {
     if (this.unread.has(client)) return
     this.unread.add(client)
     client.transport.pause(true)
@@ -53,16 +54,26 @@ export class Postponed {
   work(): void {
     const { pauses } = this.server
     if (pauses.until > 0) this.watchPause()
-    if (this.requests.size === 0 || pauses.until > 0) return
+    if (this.requests.size > 0 && pauses.until === 0) this.retryAll()
+    if (this.unread.size > 0) this.readOn()
+  }
+
+  private retryAll(): void {
     for (const [client, args] of [...this.requests]) {
       this.requests.delete(client)
-      if (!client.has(clientState.closed | clientState.closeAfterReply)) {
-        client.clear(clientState.postponed)
-        this.retried = args
-        this.retry(client, args)
-        this.retried = null
-      }
-      if (!this.requests.has(client) && this.unread.delete(client)) client.transport.pause(false)
+      if (client.has(clientState.closed | clientState.closeAfterReply)) continue
+      client.clear(clientState.postponed)
+      this.retried = args
+      this.retry(client, args)
+      this.retried = null
+    }
+  }
+
+  private readOn(): void {
+    for (const client of this.unread) {
+      if (this.requests.has(client)) continue
+      this.unread.delete(client)
+      client.transport.pause(false)
     }
   }
 

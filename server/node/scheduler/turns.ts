@@ -13,6 +13,10 @@ import { type Task, waitFor } from './task.ts'
 
 /** Under load, the time between two rounds is shorter than this, microseconds. */
 const SILENCE_US = 20
+/** After a read of this many bytes, more are probably waiting. */
+const BULK_READ = 16 * 1024
+/** When such reads have taken this long in one round, their sockets wait for the next, microseconds. */
+const BULK_US = 10_000
 
 export class Turns {
   readonly clock: Clock
@@ -21,6 +25,8 @@ export class Turns {
   onSent: (() => void) | null
   private readonly engine: Engine
   private open: boolean
+  /** When the first bulk read of this round had been served, or -1. */
+  private bulkSinceUs: number
   /** What to run when the turn has ended. */
   private next: (() => void) | null
   /** Called after each turn, for the tasks in `until`. */
@@ -32,6 +38,7 @@ export class Turns {
     this.onSent = null
     this.engine = engine
     this.open = false
+    this.bulkSinceUs = -1
     this.next = null
     this.watchers = []
   }
@@ -45,13 +52,37 @@ export class Turns {
 
   /** Passes on `chunk[0, n)` from a client. */
   receive(client: Client, chunk: Uint8Array, n: number): void {
+    if (this.open) this.engine.receive(client, chunk, n)
+    else this.receiveFirst(client, chunk, n)
+    if (n >= BULK_READ) this.limitBulk(client)
+  }
+
+  private receiveFirst(client: Client, chunk: Uint8Array, n: number): void {
     const { engine } = this
-    if (this.open) return engine.receive(client, chunk, n)
     this.start()
     const alone = engine.timer.silence > SILENCE_US
     if (!alone) this.timers.soon(this.end)
     engine.receive(client, chunk, n)
     if (alone) this.end()
+  }
+
+  /**
+   * Node reads one socket up to 32 times before it looks at the others. During a snapshot on a busy machine,
+   * those 2 MB of writes can take a second, in which heartbeats and sentinels would get no answer.
+   */
+  private limitBulk(client: Client): void {
+    const now = this.clock.monotonicUs()
+    if (this.bulkSinceUs < 0) {
+      this.bulkSinceUs = now
+      this.timers.soon(this.endBulk)
+    } else if (now - this.bulkSinceUs > BULK_US) {
+      this.engine.postponed.stopReading(client)
+      this.begin()
+    }
+  }
+
+  private readonly endBulk = (): void => {
+    this.bulkSinceUs = -1
   }
 
   private start(): void {
