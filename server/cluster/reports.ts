@@ -38,9 +38,27 @@ export function clusterInfo(state: ClusterState, bus: Bus): string {
     ['unguarded_nodes', bus.guard.isOn ? bus.guard.unguardedCount : 0],
     ...messages('sent'),
     ...messages('received'),
+    ...displaced(state),
   ]
   const lines = fields.map(([name, value]) => `cluster_${name}:${value}\r\n`)
   return `${lines.join('')}total_cluster_links_buffer_limit_exceeded:${bus.overflows}\r\n`
+}
+
+/**
+ * Only Holdfast has these lines. CLUSTER NODES has no address for such a node, and `holdfast cluster fix`
+ * looks there for its empty successor.
+ */
+function displaced(state: ClusterState): Field[] {
+  const voters = state.voters()
+  return state
+    .peers()
+    .filter(node => node.displacedFrom !== null && node.has(NodeFlag.noAddress))
+    .map(({ id, shardId, primary, displacedFrom }, at) => {
+      const { ip, tcpPort, tlsPort } = displacedFrom!
+      const owner = voters.find(node => node.shardId === shardId) ?? primary
+      const ports = `port=${tcpPort},tls-port=${tlsPort}`
+      return [`displaced_node${at}`, `id=${id},ip=${ip},${ports},primary=${owner?.id ?? id}`]
+    })
 }
 
 export function clusterNodes(

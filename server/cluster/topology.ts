@@ -20,6 +20,8 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   myself: Node
   /** False while `cluster_state` is `fail`. */
   isUp = false
+  /** What ends an outage that has lasted, in sentences; otherwise ''. */
+  advice = ''
   endpointType: EndpointType = 'ip'
   /** Slots that are moving away from us, with their targets. Changed only through `setMigrating`. */
   readonly migrating = new Map<number, Node>()

@@ -42,10 +42,8 @@ export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null 
   if (servers < least) return `${servers} of ${least} servers (quorum-min-servers) are in sync`
   const absent = absentServers(parts)
   if (absent > 0) {
-    return (
-      `${absent} of the ${servers + absent} known servers are missing, and may have data that this one has ` +
-      'lost: start them, or run holdfast failover --accept-loss'
-    )
+    const missing = `${absent} of the ${servers + absent} known servers are missing`
+    return `${missing}, and may have data that this one has lost`
   }
   if (parts.shard === null && parts.census.listens)
     return 'it waits a moment for sentinels and earlier members'

@@ -19,6 +19,7 @@ import { Leadership } from './leadership.ts'
 import { MemberLinks } from './member-links.ts'
 import type { Parts } from './parts.ts'
 import { RefusedReplicas } from './refused-replicas.ts'
+import { Remedy } from './remedy.ts'
 import { Retention } from './retention.ts'
 import { Rivals } from './rivals.ts'
 import type { Shard } from './shard.ts'
@@ -49,6 +50,7 @@ export class Quorum {
   private readonly files: Files
   /** What this server has loaded as a primary, until its data counts or it follows another. */
   private unvouched: UnvouchedData | null = null
+  private readonly remedy: Remedy
   private started = false
   private ticking = false
 
@@ -77,11 +79,12 @@ export class Quorum {
     this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
     this.rivals = new Rivals(this.parts, this.follower)
     this.files = world.files
+    this.remedy = new Remedy(this.parts)
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
       isJoining: () => this.isJoining || file.state.rival !== undefined,
       tellCommit: () => this.leader?.tellAll(),
-      trouble: () => troubleOf(this) ?? 'the members have not confirmed the last writes',
+      trouble: () => this.remedy.explain(this) ?? 'the members have not confirmed the last writes',
     })
     wiring.consensus = this.stream
     wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
@@ -268,6 +271,7 @@ export class Quorum {
       this.refresh()
       this.leader?.watchProgress()
       if (this.enforced || this.isJoining) this.admission.tick(ms)
+      this.remedy.tick(this, ms)
       if (this.state !== 'off') this.act()
       this.keepTicking()
     })

@@ -8,6 +8,8 @@ export interface Shard {
   obstacle(): string | null
   /** Of this primary's shard: the nodes that a new sync set has to wait for, with this one. */
   knownServers(): number
+  /** The command that lets this shard go on with the data that is left. */
+  givingUp(): string
   /** The record of this primary as it is now. */
   describe(): ShardRecord
   /** The first record of this server as the successor of the leader that made `last`. */

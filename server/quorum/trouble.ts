@@ -19,7 +19,7 @@ export type QuorumState =
   | 'candidate'
   | 'follower'
 
-interface Condition {
+export interface Condition {
   readonly state: QuorumState
   readonly parts: Parts
   readonly follower: Follower
@@ -68,7 +68,7 @@ function troubleOfLeader(parts: Parts, leader: Leader, set: SyncSet): string | n
 }
 
 /** An error that another server has answered, in brackets; or ''. */
-function failedLink({ links }: Parts): string {
+export function failedLink({ links }: Parts): string {
   const link = links.all().find(({ failure }) => failure?.startsWith('-'))
   if (link === undefined) return ''
   const hint = /^-NO(AUTH|PERM)/.test(link.failure!) ? ' See masteruser and masterauth on this server.' : ''

@@ -4,12 +4,10 @@ import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
 import { close } from './links.ts'
 import { changed } from './saving.ts'
-import { type ClusterState, Member } from './state.ts'
+import { type ClusterState, Member, type Place } from './state.ts'
 
 /** No packet makes the table grow beyond this. */
 export const MEMBERS_MAX = 4096
-
-export type Place = Pick<Member, 'ip' | 'tcpPort' | 'tlsPort' | 'busPort'>
 
 /** The ports are those of a header or of gossip. */
 export function placeOf(
@@ -72,6 +70,7 @@ export function moveMember(state: ClusterState, node: Member, place: Place, isVe
   if (!hasMoved && node.tcpPort === place.tcpPort && node.tlsPort === place.tlsPort) return
   Object.assign(node, place)
   node.flags &= ~NodeFlag.noAddress
+  node.displacedFrom = null
   if (hasMoved && !isVerified) close(state, node.outbound)
   state.log.notice(`Address updated for node ${node.title}, now ${node.ip}:${node.tcpPort || node.tlsPort}`)
   changed(state)

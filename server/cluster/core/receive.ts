@@ -90,6 +90,7 @@ function loseAddress(state: ClusterState, link: Link, node: Member, otherId: str
   close(state, link)
   if (link.isByName) return
   state.log.notice(`Node ${node.title} is no longer at ${node.ip}:${node.busPort}, where ${otherId} answers.`)
+  node.displacedFrom = { ip: node.ip, tcpPort: node.tcpPort, tlsPort: node.tlsPort, busPort: node.busPort }
   node.flags |= NodeFlag.noAddress
   node.isGone = true
   node.eagerDials = 0
@@ -156,6 +157,7 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
     const isNew = wasUnsure && sender.readsExtensions && header.holdfastFlags !== null
     if (isNew && !link.isInbound) sendHeartbeat(state, link, 'ping')
   } else if (type === 'meet' && header.sender !== state.myself.id) startHandshake(state, place, 0)
+  else if (type === 'ping' && state.currentEpoch === 0n && state.members.size === 1) state.caller ??= place
   if (type !== 'pong') sendHeartbeat(state, link, 'pong')
 }
 

@@ -14,6 +14,8 @@ export const NEVER: number = Number.NEGATIVE_INFINITY
 /** The time that a candidate has to win, and to tell us. */
 const CHALLENGE_MS = 2000
 
+export type Place = Pick<ClusterNode, 'ip' | 'tcpPort' | 'tlsPort' | 'busPort'>
+
 /** A node, with what the bus knows of it. */
 export class Member extends ClusterNode {
   declare primary: Member | null
@@ -47,6 +49,8 @@ export class Member extends ClusterNode {
   isGone = false
   /** When it first answered after `isGone`. */
   returnedAt = NEVER
+  /** Where it was until another node answered there. */
+  displacedFrom: Place | null = null
   failedAt = NEVER
   /** The primaries that say that it is down, and when they last did. */
   readonly reports = new Map<Member, number>()
@@ -251,6 +255,10 @@ export class ClusterState {
   obstacle: string | null = null
   /** The last reason logged why the cluster is down. */
   outage: string | null = null
+  /** Since when there is advice to give; see `advice.ts`. */
+  stoppedAt: number | null = null
+  /** A node that has taken us for a member, though we have never been in a cluster. */
+  caller: Place | null = null
   /** Every node is to get a PONG at the end of this step. */
   hasNews = false
   /** After a restart, until we first serve: when the data was last seen to be loading. */

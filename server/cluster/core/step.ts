@@ -6,6 +6,7 @@
  */
 import type { Packet } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
+import { advise } from './advice.ts'
 import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
@@ -97,6 +98,7 @@ function tick(state: ClusterState): void {
   repeatMeetings(state)
   pingPeers(state)
   migrateIfNeeded(state)
+  advise(state)
 }
 
 /** Takes over what we announce of ourselves. */

@@ -72,7 +72,7 @@ export class Router {
       if (own === NO_SLOT || own === slot) continue
       if (slot !== NO_SLOT) return clusterErrors.crossSlot
       slot = own === CROSS_SLOT ? firstSlot(request) : own
-      if (topology.owner(slot) === null) return clusterErrors.notServed
+      if (topology.owner(slot) === null) return this.advised(clusterErrors.notServed)
       if (own === CROSS_SLOT) return clusterErrors.crossSlot
     }
     if (slot === NO_SLOT) return null
@@ -81,7 +81,7 @@ export class Router {
     const channels = requests.some(request => hasShardChannels(request.entry))
     const writes = (flags & flagBit.write) !== 0
     const down = topology.isUp ? null : this.whileDown(channels, writes)
-    if (down !== null) return down
+    if (down !== null) return this.advised(down)
 
     const owner = topology.owner(slot)!
     const mayRead = (channels || client.has(readsReplica)) && !writes
@@ -114,6 +114,12 @@ export class Router {
     const mayRead = client.has(readsReplica) && (entry.flags & flagBit.write) === 0
     if (mayRead && topology.isOfOurShard(slot)) return null
     return owner === null ? clusterErrors.notServed : this.redirect('MOVED', slot, owner, client)
+  }
+
+  /** Clients know an error by its beginning. */
+  private advised(error: string): string {
+    const { advice } = this.topology
+    return advice === '' ? error : `${error}: ${advice}`
   }
 
   private whileDown(channels: boolean, writes: boolean): string | null {

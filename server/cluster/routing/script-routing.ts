@@ -39,7 +39,8 @@ export function routeCall(
 }
 
 function inScript(error: string, { name }: CommandEntry): string {
-  switch (error) {
+  // Without the advice.
+  switch (error.split(':')[0]) {
     case clusterErrors.down:
       return 'Script attempted to execute a command while the cluster is down'
     case clusterErrors.downForWrites:

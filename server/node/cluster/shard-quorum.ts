@@ -7,8 +7,10 @@
  */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { giveUpShards } from '../../../shared/replication/remedies.ts'
 import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
+import { whereIs } from '../../cluster/core/advice.ts'
 import { bumpEpoch } from '../../cluster/core/claims.ts'
 import { follow } from '../../cluster/core/members.ts'
 import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
@@ -146,6 +148,11 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const mayHaveData = (node: Member): boolean => node.hasSyncSet || (isEmpty && node.claim === null)
     const others = this.state.peers().filter(node => node.shardId === myself.shardId)
     return others.some(mayHaveData) ? 1 + others.length : 1
+  }
+
+  givingUp(): string {
+    const { myself } = this.state
+    return giveUpShards(whereIs(myself), [(myself.primary ?? myself).id])
   }
 
   describe(): ShardRecord {

@@ -1,6 +1,6 @@
-/* A node that has lost its data and kept its nodes.conf finds its place without an operator. */
+/* Nodes that have lost their data: one that has kept its nodes.conf finds its place without an operator. */
 import { expect, test } from 'vitest'
-import { clusterOf, idOf } from '../cluster/shards.ts'
+import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
 import { KEY, ONE, Scene, SLOT } from './scene.ts'
 
 test('a replica that has synced through the former primary turns to the leader, and counts', () => {
@@ -45,4 +45,20 @@ test('a replica does not follow the slots that its shard has given away', () => 
   it.world.run(500)
   it.heal()
   expect(clusterOf(c).topology.myself.primary?.id).toBe(idOf(a))
+})
+
+test('a shard that is gone is named, with the command that gives it up, once the stop has lasted', () => {
+  const it = new Scene(3)
+  const [other] = it.b
+  const command = `"holdfast cluster fix ${other.host}:${PORT} --accept-loss ${idOf(it.a[0]).slice(0, 10)}"`
+  for (const server of it.a) server.kill()
+  it.until(() => !clusterOf(other).topology.isUp)
+  expect(it.ask(other, `GET ${KEY}`)).toBe('-CLUSTERDOWN The cluster is down')
+  it.world.run(5000)
+  expect(it.ask(other, `GET ${KEY}`)).toMatch(/^-CLUSTERDOWN The cluster is down: /)
+  expect(it.ask(other, `GET ${KEY}`)).toContain(command)
+  expect(it.world.trace.filter(line => line.includes(command))).toHaveLength(1)
+  it.heal()
+  it.world.run(100)
+  expect(clusterOf(other).topology.advice).toBe('')
 })

@@ -29,7 +29,7 @@ describe('the mode', () => {
     const running = new Scene(1, [], 2)
     expect(running.ask(running.a[0], 'CONFIG SET quorum-writes receipt')).toContain(reason)
     const started = new Scene(1, ['quorum-writes receipt'], 2)
-    expect(started.ask(started.a[0], `SET ${KEY} 1`)).toBe(`-NOREPLICAS No quorum: ${reason}`)
+    expect(started.ask(started.a[0], `SET ${KEY} 1`)).toMatch(`-NOREPLICAS No quorum: ${reason}. `)
   })
 
   test('must be on at both ends of an atomic migration', () => {

@@ -6,7 +6,9 @@ import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.t
 import { PROCESS } from '../world/host.ts'
 import { Trio } from './trio.ts'
 
-const NO_QUORUM = '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed'
+const NO_QUORUM =
+  '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members with their data; ' +
+  'if that is impossible, run "holdfast cli 10.0.1.1:6379 quorum accept-loss".'
 
 describe('without a quorum', () => {
   test('an applied write ends with a closed connection, later ones are refused, and INFO answers', () => {
@@ -204,7 +206,7 @@ describe('promotion', () => {
     for (const server of it.servers) server.losePower()
     for (const server of it.servers) server.boot()
     it.world.run(5000)
-    expect(it.ask(a, 'SET a 1')).toMatch(/^-NOREPLICAS .* may have lost writes$/)
+    expect(it.ask(a, 'SET a 1')).toMatch(/^-NOREPLICAS .* may have lost writes\. .* quorum accept-loss"/)
     expect([it.ask(b, 'QUORUM ACCEPT-LOSS'), it.ask(b, 'SET a 1')]).toEqual(['+OK', '+OK'])
     it.until(b, 'members_online', '3')
     expect(it.info(a, 'generation')).toBe('2')

@@ -1,0 +1,89 @@
+/** What ends a stop of the writes that does not end by itself, for the log and for NOREPLICAS. */
+import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
+import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
+import { absentServers, FOREIGN } from './founding.ts'
+import { type Parts, self } from './parts.ts'
+import { type Condition, failedLink, type QuorumState, troubleOf } from './trouble.ts'
+
+/** Followers hear no leader in every failover, and every deployment begins with a primary that is forming. */
+const PATIENCE_MS: Partial<Record<QuorumState, number>> = { follower: 10_000, forming: 30_000 }
+
+export class Remedy {
+  private readonly sentinels: () => KnownSentinel[]
+  /** For how long writes have been stopped, ms. */
+  private stoppedMs = 0
+  /** The sentinel stays the same during a stop, so that the log does not repeat itself. */
+  private sentinel: KnownSentinel | undefined
+  private logged = ''
+
+  constructor({ server, now }: Parts) {
+    this.sentinels = watchSentinels(server.pubsub, now)
+  }
+
+  /** The trouble, and what to do about it. The log gets that once. */
+  explain(condition: Condition): string | null {
+    const trouble = troubleOf(condition)
+    const remedy = trouble === null ? null : this.remedyOf(condition, trouble)
+    if (remedy === null) return trouble
+    if (remedy !== this.logged)
+      condition.parts.server.logger.warning(`Quorum: writes have stopped: ${trouble}. ${remedy}`)
+    this.logged = remedy
+    return `${trouble}. ${remedy}`
+  }
+
+  /** Logs a stop that has lasted, also if no request was refused. */
+  tick(condition: Condition, elapsedMs: number): void {
+    const { settings } = condition.parts.server
+    this.stoppedMs = isStopped(condition) ? this.stoppedMs + elapsedMs : 0
+    if (this.stoppedMs === 0) this.logged = ''
+    const patience = Math.max(PATIENCE_MS[condition.state] ?? 0, settings.quorumTimeoutMillis)
+    if (this.stoppedMs >= patience) this.explain(condition)
+  }
+
+  private remedyOf(condition: Condition, trouble: string): string | null {
+    const { parts, state } = condition
+    const { file, shard } = parts
+    if (!isStopped(condition) || file.failure !== null) return null
+    // That member runs, so nothing has to be given up.
+    const refusal = failedLink(parts)
+    if (refusal !== '') return trouble.includes(refusal) ? null : `A member refuses this server${refusal}.`
+    const me = self(parts)
+    const listed = file.state.set?.members.find(({ id }) => id === me.id)
+    const cli = `holdfast cli ${hostAndPort(me.host || listed?.host || '127.0.0.1', me.port)}`
+    const acceptHere = `${cli} quorum accept-loss`
+    if (condition.rivals.other !== null) return `If that is this one, run "${acceptHere}".`
+    const known = this.sentinels()
+    this.sentinel = known.find(each => isSame(each, this.sentinel)) ?? known[0]
+    const { sentinel } = this
+    if (state === 'forming' && trouble.endsWith(FOREIGN))
+      return `Upgrade or remove it, or run "${cli} config set quorum-writes no".`
+    const accept = shard?.givingUp() ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
+    if (state === 'forming' && absentServers(parts) > 0)
+      return `Start the missing servers; if they are gone for good, run "${accept ?? acceptHere}".`
+    if (state === 'forming') {
+      if (!trouble.includes('quorum-min-servers') || shard?.describe().slots === '') return null
+      const command = accept ?? `${cli} config set quorum-min-servers 1`
+      return `Start the other servers; if there are none, run "${command}".`
+    }
+    const start = 'Start the missing members with their data'
+    const hasMoved = listed !== undefined && listed.port !== me.port
+    // The bus finds the members again, or says what to do.
+    if (hasMoved && shard !== null && state !== 'isolated') return null
+    if (accept !== undefined) return `${start}; if that is impossible, run "${accept}".`
+    const moved = `If all servers have new addresses, run "holdfast ${RELOCATE} <a sentinel>".`
+    if (hasMoved) return moved
+    if (state === 'follower') return `No sentinel calls an election; "${cli} replicaof no one" does.`
+    const byHand = `${start}; if that is impossible, run "${acceptHere}"`
+    return state === 'isolated' ? `${byHand}.` : `${byHand}, or that on a member with later data. ${moved}`
+  }
+}
+
+function isSame({ host, port }: KnownSentinel, other: KnownSentinel | undefined): boolean {
+  return host === other?.host && port === other.port
+}
+
+function isStopped({ follower, parts, rivals, state }: Condition): boolean {
+  if (rivals.other !== null) return true
+  if (parts.server.loading || state === 'off' || state === 'pending' || state === 'leader') return false
+  return state !== 'follower' || follower.leader === null
+}

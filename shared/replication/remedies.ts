@@ -1,0 +1,33 @@
+/** The commands that end a stop, as logs, errors and `holdfast status` name them. */
+
+/** Enough of a node's ID to tell it from the others, and at least what the tools ask for. */
+const ID_SHOWN = 10
+
+export function hostAndPort(host: string, port: number): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+}
+
+/** @param ids of a node of each shard, or `unassigned` */
+export function giveUpShards(cluster: string, ids: readonly string[]): string {
+  return `holdfast cluster fix ${cluster} --accept-loss ${ids.map(id => id.slice(0, ID_SHOWN)).join(',')}`
+}
+
+/** A sentinel, and the name under which it monitors the servers. */
+export interface Watcher {
+  readonly host: string
+  readonly port: number
+  readonly masterName: string
+}
+
+/** A name that a shell would not take as one word is left out; the tool asks for it if it has to. */
+export function atSentinel(command: string, { host, port, masterName }: Watcher): string {
+  const name = /^\w[\w.:-]{0,99}$/.test(masterName) ? ` --name ${masterName}` : ''
+  return `holdfast ${command} ${/^[\w.:%-]+$/.test(host) ? hostAndPort(host, port) : port}${name}`
+}
+
+export const RELOCATE = 'relocate --servers <their addresses>'
+
+/** For sentinels that name a replica, and do not know its primary. */
+export function relocateTo(primary: string, known: readonly string[]): string {
+  return `relocate --servers ${[primary, ...known].join(',')}`
+}
