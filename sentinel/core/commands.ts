@@ -12,6 +12,7 @@ import { advanceFailover, startFailover } from './failover.ts'
 import { globText } from './glob-text.ts'
 import { planHandover } from './handover.ts'
 import { closeLinks } from './links.ts'
+import { relocate } from './relocate.ts'
 import { askForReset } from './reset.ts'
 import { NOT_SAVED } from './saving.ts'
 import { selectReplica } from './selection.ts'
@@ -20,6 +21,7 @@ import { addMaster, allInstances, findReplica, sameAddress } from './state.ts'
 import type { Master } from './types.ts'
 
 const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
+const INVALID_HOST: Answer = { error: 'ERR Invalid IP address or hostname specified' }
 const NOT_AN_INTEGER: Answer = { error: 'ERR value is not an integer or out of range' }
 
 type Handler = (step: Step, args: readonly string[]) => Answer
@@ -34,6 +36,7 @@ const HANDLERS: Record<CoreCommand, Handler> = {
   },
   'is-master-down-by-addr': isMasterDown,
   monitor,
+  relocate: relocatePrimary,
   remove,
   reset,
   set: setMaster,
@@ -41,7 +44,7 @@ const HANDLERS: Record<CoreCommand, Handler> = {
 }
 
 /** Commands whose +OK promises that the file was written. */
-const SAVING = new Set<CoreCommand>(['config-set', 'flushconfig', 'monitor', 'remove', 'set'])
+const SAVING = new Set<CoreCommand>(['config-set', 'flushconfig', 'monitor', 'relocate', 'remove', 'set'])
 
 export function runCommand(step: Step, client: number, name: CoreCommand, args: readonly string[]): void {
   const reply = HANDLERS[name](step, args)
@@ -87,13 +90,25 @@ function monitor(step: Step, args: readonly string[]): Answer {
   if (quorum === null) return { error: 'ERR Invalid quorum' }
   const port = integer(portText)
   if (port === null) return { error: 'ERR Invalid port' }
-  if (!state.environment.canResolve(host, state.resolveHostnames)) {
-    return { error: 'ERR Invalid IP address or hostname specified' }
-  }
+  if (!state.environment.canResolve(host, state.resolveHostnames)) return INVALID_HOST
   const reason = addMaster(step.state, name, host, port, quorum, step.now)
   if (typeof reason === 'string') return { error: `ERR ${reason}` }
   step.persist()
   step.event('warning', '+monitor', reason, reason.primary, `quorum ${quorum}`)
+  return OK
+}
+
+function relocatePrimary(step: Step, args: readonly string[]): Answer {
+  const { state } = step
+  const [name, host, portText, ...options] = args as [string, string, string]
+  const master = state.masters.get(name)
+  if (master === undefined) return NO_SUCH_MASTER
+  const forgets = options.length > 0
+  if (forgets && lowerCase(options.join(' ')) !== 'forget') return { error: 'ERR syntax error' }
+  const port = integer(portText)
+  if (port === null || port < 1 || port > 65_535) return { error: 'ERR Invalid port' }
+  if (!state.environment.canResolve(host, state.resolveHostnames)) return INVALID_HOST
+  relocate(step, master, host, port, forgets)
   return OK
 }
 

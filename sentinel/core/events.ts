@@ -125,6 +125,7 @@ export type CoreCommand =
   | 'flushconfig'
   | 'is-master-down-by-addr' // args: ip port current-epoch runid|*
   | 'monitor' // args: name ip port quorum
+  | 'relocate' // args: name ip port [FORGET]
   | 'remove' // args: name
   | 'reset' // args: pattern
   | 'set' // args: name option value [option value ...]

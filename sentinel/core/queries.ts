@@ -54,7 +54,7 @@ interface QuorumCheck {
   majorityReachable: boolean
 }
 
-function checkQuorum(found: Master): QuorumCheck {
+export function checkQuorum(found: Master): QuorumCheck {
   let usable = 1
   for (const peer of found.sentinels.values()) if (!peer.sdown) usable++
   const voters = found.sentinels.size + 1

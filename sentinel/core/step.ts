@@ -1,5 +1,6 @@
 /* The sentinel as a function: takes an event and a time, returns actions, and changes the state in place. */
 
+import { advise } from './advice.ts'
 import { runCommand } from './commands.ts'
 import { followPeersAgain } from './configuration.ts'
 import { Step } from './context.ts'
@@ -156,6 +157,7 @@ function act(step: Step, master: Master): void {
   }
   judge(step, master)
   repairReplicas(step, master)
+  advise(step, master)
 }
 
 /** Draws the consequences of any news about the primary at once, not at the next tick. */

@@ -19,6 +19,7 @@ import { sentinelMyid } from './myid.ts'
 import { sentinelPendingScripts } from './pending-scripts.ts'
 import { sentinelPrimaries } from './primaries.ts'
 import { sentinelPrimary } from './primary.ts'
+import { sentinelRelocate } from './relocate.ts'
 import { sentinelRemove } from './remove.ts'
 import { sentinelReplicas } from './replicas.ts'
 import { sentinelReset } from './reset.ts'
@@ -54,6 +55,7 @@ export const sentinel = command<SentinelContext>({
     sentinelPendingScripts,
     sentinelPrimaries,
     sentinelPrimary,
+    sentinelRelocate,
     sentinelRemove,
     sentinelReplicas,
     sentinelReset,

@@ -26,6 +26,10 @@ describe('errors are Redis’s', () => {
     ['monitor m2 127.0.0.1 x 1', 'ERR Invalid port'],
     ['monitor m2 127.0.0.1 7300 x', 'ERR Invalid quorum'],
     ['monitor m2 nowhere 7300 1', 'ERR Invalid IP address or hostname specified'],
+    ['relocate nosuch 10.0.0.9 7300', 'ERR No such master with that name'],
+    ['relocate m 10.0.0.9 0', 'ERR Invalid port'],
+    ['relocate m nowhere 7300', 'ERR Invalid IP address or hostname specified'],
+    ['relocate m 10.0.0.9 7300 keep', 'ERR syntax error'],
     ['remove nosuch', 'ERR No such master with that name'],
     ['failover nosuch', 'ERR No such master with that name'],
     ['failover m', 'NOGOODSLAVE No suitable replica to promote'],
@@ -100,6 +104,16 @@ test('RESET forgets replicas and sentinels of the masters that match', () => {
   expect(ask(core, 'reset *')).toBe(1)
   expect(core.told()).toEqual(['+reset-master master m 10.0.0.1 6379'])
   expect([core.master.replicas.size, core.master.sentinels.size]).toEqual([0, 0])
+})
+
+test('RELOCATE names another primary in a new epoch, once, and keeps the peers', () => {
+  const core = new Core()
+  const { master, state } = core
+  const [epoch, peers] = [state.currentEpoch + 1, master.sentinels.size]
+  for (let times = 0; times < 2; times++) expect(ask(core, 'relocate m 10.0.0.9 7300')).toEqual(OK)
+  expect(master.primary).toMatchObject({ host: '10.0.0.9', port: 7300 })
+  expect([master.configEpoch, master.sentinels.size]).toEqual([epoch, peers])
+  expect([...master.replicas.keys()]).toContain('10.0.0.1:6379')
 })
 
 test('CONFIG SET takes several parameters and sets none if one is unknown', () => {
