@@ -5,9 +5,11 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { addReplica, create } from '../cluster/grow.ts'
 import { LiveCluster } from '../cluster/live-cluster.ts'
+import { replaceShard } from '../cluster/lost-slots.ts'
 import { clusterProblems } from '../cluster/problems.ts'
 import { acceptShardLoss, switchClusterMode } from '../cluster/quorum-writes.ts'
 import { shardRow, suspectersOf } from '../cluster/report.ts'
@@ -19,6 +21,7 @@ import {
   type NodeView,
   type Shard,
   shardOf,
+  slotsText,
 } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
@@ -109,15 +112,20 @@ export class ClusterObserver implements Observer {
     const view = await cluster.read()
     const isOurs = ({ line }: NodeView) => [0, ...this.nodes.map(({ port }) => port)].includes(line.tcpPort)
     const ghosts = view.nodes.filter(node => node.answer instanceof Mistake && isOurs(node))
-    if (ghosts.length === 0) return true
-    const lost = view.shards.find(
-      ({ primary, replicas, slots }) =>
-        slots.length > 0 && [primary, ...replicas].every(node => ghosts.includes(node)),
+    const lost = view.shards.filter(
+      shard => shard.slots.length > 0 && membersOf(shard).every(node => ghosts.includes(node)),
     )
-    if (lost !== undefined) {
-      const what = `All nodes of the shard with slot ${lost.slots[0]} have lost their files`
-      throw new Mistake(`${what}; put a copy back, or remove the data directory to start afresh.`)
+    const isAllLost = view.unassigned.length === SLOT_COUNT
+    if (isAllLost || lost.length > 0) {
+      const slots = isAllLost ? view.unassigned : lost.flatMap(shard => shard.slots).sort((a, b) => a - b)
+      this.tell(
+        `All nodes with the slots ${slotsText(slots)} have lost their files; going on leaves these empty`,
+      )
+      if (!acceptsLoss) return false
+      await (isAllLost ? this.formAgain(cluster) : this.replace(cluster, view, lost))
+      return this.rejoin(cluster, acceptsLoss)
     }
+    if (ghosts.length === 0) return true
     const emptied = this.nodes.filter(node => existsSync(newNodeMark(node)))
     // A ghost that these do not explain was reset by hand, and any blank node may be its successor.
     const joining = (emptied.length < ghosts.length ? this.nodes : emptied).flatMap(node => {
@@ -139,6 +147,21 @@ export class ClusterObserver implements Observer {
       ghosts.map(({ id }) => id),
     )
     return true
+  }
+
+  private formAgain(cluster: LiveCluster): Promise<void> {
+    rmSync(this.formedPath)
+    return this.form(cluster)
+  }
+
+  /** The addresses of ghosts are forgotten, so each shard gets the next group of which no node is in use. */
+  private async replace(cluster: LiveCluster, view: ClusterView, lost: readonly Shard[]): Promise<void> {
+    const isNew = (nodes: Node[]): boolean => nodes.some(node => existsSync(newNodeMark(node)))
+    const groups = [...Map.groupBy(this.nodes, ({ shard }) => shard).values()]
+      .filter(nodes => nodes.every(node => !this.shardIn(view, node)?.slots.length))
+      .sort((a, b) => Number(isNew(b)) - Number(isNew(a)))
+    for (const [at, shard] of lost.entries())
+      await replaceShard(cluster, shard, groups[at]?.map(addressOf) ?? [])
   }
 
   /**

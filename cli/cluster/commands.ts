@@ -11,10 +11,12 @@ import { addReplica, addShard, create } from './grow.ts'
 import { LiveCluster } from './live-cluster.ts'
 import { placeNodes, placeReplica, type Site } from './plan.ts'
 import { clusterProblems } from './problems.ts'
-import { acceptShardLoss, switchClusterMode } from './quorum-writes.ts'
+import { switchClusterMode } from './quorum-writes.ts'
+import { recover } from './recover.ts'
 import { clusterReport, describeCluster } from './report.ts'
-import { planOf, rebalance, reshard } from './reshard.ts'
+import { planOf, rebalance } from './reshard.ts'
 import { failOver, removeNodes } from './shrink.ts'
+import { isStopped, UNASSIGNED } from './stops.ts'
 import {
   type Answer,
   type ClusterView,
@@ -254,9 +256,16 @@ export function promote(argument: string, flags: Flags & { acceptLoss?: boolean 
   return operate(argument, flags, async cluster => {
     const [address, ...more] = cluster.target.addresses as [Address]
     if (more.length > 0) throw new Mistake('Name one replica.')
-    await cluster.readServing()
+    const view = await cluster.readServing()
     const id = await cluster.ask<string>({ address }, 'CLUSTER', 'MYID')
-    await (flags.acceptLoss ? acceptShardLoss : failOver)(cluster, id)
+    if (!flags.acceptLoss) return failOver(cluster, id)
+    const shard = shardOf(view, id)
+    if (shard !== undefined && !isStopped(view, shard)) {
+      throw new Mistake(
+        `${shard.primary.where} serves, and there is no loss to accept, so nothing was changed.`,
+      )
+    }
+    await recover(cluster, [id])
   })
 }
 
@@ -268,9 +277,13 @@ export async function quorumWrites(mode: string, argument: string, flags: Flags)
   return isSaved ? exitCodes.ok : exitCodes.problems
 }
 
-export function fix(argument: string, flags: Flags): Promise<undefined> {
+export function fix(argument: string, flags: Flags & { acceptLoss?: string }): Promise<undefined> {
   return operate(argument, flags, async cluster => {
-    await cluster.readServing()
-    await reshard(cluster, new Map(), () => [])
+    const view = await cluster.readServing()
+    const accepted: string[] = []
+    for (const name of flags.acceptLoss?.split(',') ?? []) {
+      accepted.push(name === UNASSIGNED ? name : (await resolveShard(cluster, view, name)).primary.id)
+    }
+    await recover(cluster, accepted)
   })
 }

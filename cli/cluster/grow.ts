@@ -134,6 +134,30 @@ export async function addReplica(cluster: LiveCluster, address: Address, memberI
   await untilJoined(cluster, [node], false)
 }
 
+/**
+ * Makes blank nodes a shard without slots, or replicas of `primary`, also while the cluster is down. Returns
+ * the ID of their primary.
+ */
+export async function enlist(
+  cluster: LiveCluster,
+  addresses: readonly Address[],
+  primary?: NodeView,
+): Promise<string> {
+  const view = await cluster.read()
+  const nodes = await questionAll(cluster, addresses)
+  for (const node of nodes) refuseOutsider(node, view, nodes)
+  const first = primary ?? nodes.find(({ id }) => nodes.some(({ line }) => line.primary === id)) ?? nodes[0]!
+  await join(cluster, view, nodes)
+  await Promise.all(nodes.map(node => follow(cluster, node, first)))
+  await cluster.untilView(now => {
+    const stray = nodes.find(({ id }) => shardOf(now, id)?.primary.id !== first.id)
+    const [dissenter] = dissentersOnMembers(now)
+    if (stray !== undefined) return unmet(stray, first)
+    return dissenter === undefined ? null : { lacks: `${dissenter.where} does not see all nodes as they are` }
+  })
+  return first.id
+}
+
 async function questionAll(cluster: LiveCluster, addresses: readonly Address[]): Promise<Named[]> {
   const nodes = await Promise.all(
     addresses.map(async (address): Promise<Named> => {

@@ -51,17 +51,18 @@ export function addCluster(program: Command): void {
     .action((target, flags) => run(async () => (await commands()).rebalanceCluster(target, flags)))
   change('failover', 'make a replica the primary of its shard, without losing writes')
     .argument('<replica>', 'host:port or a URL')
-    .option(
-      '--accept-loss',
-      'when quorum writes of its shard have stopped: go on with the latest data that is left',
-    )
+    .option('--accept-loss', 'when its shard has stopped: go on with the latest data that is left')
     .action((target, flags) => run(async () => (await commands()).promote(target, flags)))
   change('quorum-writes', 'switch quorum writes on or off in every shard, while it serves')
     .addArgument(new Argument('<mode>', 'the value of quorum-writes').choices(QUORUM_MODES))
     .argument('<cluster>', CLUSTER)
     .action((mode, target, flags) => run(async () => (await commands()).quorumWrites(mode, target, flags)))
-  change('fix', 'finish the moves of slots that an interrupted reshard has left open')
+  change('fix', 'bring back nodes that have moved or come back empty, and finish the moves of open slots')
     .argument('<cluster>', CLUSTER)
+    .option(
+      '--accept-loss <shards>',
+      'let these stopped shards go on with the data that is left, or empty: a node of each, or "unassigned"',
+    )
     .action((target, flags) => run(async () => (await commands()).fix(target, flags)))
   for (const command of cluster.commands) addLoginFlags(command)
 }

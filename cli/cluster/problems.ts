@@ -1,5 +1,7 @@
 /** What is wrong with a cluster. */
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
 import {
   critical,
   criticalFirst,
@@ -13,6 +15,15 @@ import { ofReplica, ofServer } from '../tools/status/problems.ts'
 import { ofQuorumWrites } from '../tools/status/quorum-problems.ts'
 import { openSlots } from './legacy-move.ts'
 import { infoOf, shardRow, suspectersOf } from './report.ts'
+import {
+  displacements,
+  entryOf,
+  givingUp,
+  ifAllMoved,
+  lastResort,
+  stoppedShards,
+  strangers,
+} from './stops.ts'
 import { hasQuorumWrites } from './sync-sets.ts'
 import {
   type ClusterView,
@@ -47,9 +58,14 @@ function* ofSlots(view: ClusterView): Problems {
   const { nodes, shards, unassigned } = view
   const down = nodes.filter(node => heardFrom(node)?.clusterInfo.cluster_state === 'fail')
   if (unassigned.length > 0) {
-    yield critical('slots-unassigned', null, `No node has the slots ${slotsText(unassigned)}.`)
+    const remedy =
+      unassigned.length === SLOT_COUNT
+        ? ' Name a node of the cluster, or run "holdfast cluster create <nodes>".'
+        : ` Bring their owner back. ${lastResort(view)}`
+    yield critical('slots-unassigned', null, `No node has the slots ${slotsText(unassigned)}.${remedy}`)
   }
-  if (down.length > 0) yield critical('cluster-down', null, `Requests get CLUSTERDOWN from ${listed(down)}.`)
+  if (down.length > 0)
+    yield critical('cluster-down', null, `Requests get CLUSTERDOWN from ${listed(down)}.${ifAllMoved(view)}`)
   const open = openSlots(view).map(({ slot }) => slot)
   if (open.length > 0) {
     const remedy = 'If no reshard is running, "holdfast cluster fix" finishes their move'
@@ -73,9 +89,13 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
   const grave = slots.length > 0 ? critical : warning
   if (answer instanceof Mistake) {
     if (row.primary.state === 'unknown') yield warning('unreachable', where, answer.message)
-    else if (slots.length > 0)
-      yield critical('primary-down', where, `The primary ${where} is down. ${answer.message}`)
-    else {
+    else if (slots.length > 0) {
+      const what = `The primary ${where} is down. ${answer.message}`
+      const remedy = replicas.some(heardFrom)
+        ? 'If no replica takes over, start it with its data.'
+        : 'No node of its shard answers: start one with its data.'
+      yield critical('primary-down', where, `${what} ${remedy} ${lastResort(view)}`)
+    } else if (!displacements(view).some(({ id }) => id === primary.id)) {
       const remedy = 'If a replica has taken over, start it again, or use "holdfast cluster remove-node"'
       yield warning('primary-down', where, `${where} is down, and has no slots. ${answer.message} ${remedy}.`)
     }
@@ -89,9 +109,7 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
     yield critical('nobody-promotable', where, `The primary ${where} ${why}, so a failover would fail.`)
   }
   if (slots.length > 0) {
-    const alive = membersOf(shard).find(heardFrom) ?? primary
-    const accept = `holdfast cluster failover --accept-loss ${alive.where}`
-    yield* ofQuorumWrites({ servers: membersOf(shard).map(infoOf) }, row.quorumWrites, accept)
+    yield* ofQuorumWrites({ servers: membersOf(shard).map(infoOf) }, row.quorumWrites, givingUp(view))
   }
   yield* ofServer(infoOf(primary), grave)
   for (const [at, replica] of replicas.entries()) {
@@ -104,6 +122,21 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
 }
 
 function* ofMembers(view: ClusterView): Problems {
+  // The command for a shard that has stopped sees to them too.
+  for (const { id, address } of stoppedShards(view).length > 0 ? [] : displacements(view)) {
+    const where = addressText(address)
+    const remedy = `If it is empty, "holdfast cluster fix ${entryOf(view)}" puts it in that place`
+    yield warning(
+      'node-replaced',
+      where,
+      `Another node than ${id.slice(0, 8)} answers at ${where}. ${remedy}.`,
+    )
+  }
+  if (strangers(view).length > 0) {
+    const all = view.nodes.filter(heardFrom).map(({ where }) => where)
+    const what = 'Nodes have old addresses of each other'
+    yield warning('nodes-moved', null, `${what}; "holdfast cluster fix ${all.join(',')}" introduces them.`)
+  }
   for (const node of view.nodes) {
     const { id, where } = node
     const suspecters = heardFrom(node) === null ? [] : suspectersOf(view, node)

@@ -11,6 +11,7 @@ import { Cancelled, moveAtomically, pendingMigration } from './atomic-move.ts'
 import { closeSlot, moveByKeys, openSlots } from './legacy-move.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
 import { type Holding, type Move, planBalance } from './plan.ts'
+import { lastResort } from './stops.ts'
 import {
   type ClusterView,
   dissentersOnSlots,
@@ -138,8 +139,8 @@ function untilAtRest(cluster: LiveCluster, byNode: Weights): Promise<ClusterView
     const dissenter = dissentersOnSlots(view).find(node => primaries.includes(node))
     if (dissenter !== undefined) return { lacks: `${dissenter.where} disagrees about the slots' owners` }
     if (view.unassigned.length > 0) {
-      const remedy = 'Finish "holdfast cluster create", or run "redis-cli --cluster fix"'
-      throw new Mistake(`No node has the slots ${slotsText(view.unassigned)}. ${remedy}.`)
+      const remedy = `Finish "holdfast cluster create", or bring their owner back. ${lastResort(view)}`
+      throw new Mistake(`No node has the slots ${slotsText(view.unassigned)}. ${remedy}`)
     }
     const down = primaries.find(node => heardFrom(node)!.clusterInfo.cluster_state !== 'ok')
     return down === undefined ? null : { lacks: `${down.where} says that the cluster is down` }

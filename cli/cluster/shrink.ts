@@ -6,6 +6,7 @@ import { openSlots } from './legacy-move.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { planDrain } from './plan.ts'
 import { reshard } from './reshard.ts'
+import { lastResort } from './stops.ts'
 import { refuseSmallShard, untilSpared } from './sync-sets.ts'
 import {
   type ClusterView,
@@ -36,7 +37,7 @@ export async function failOver(cluster: LiveCluster, id: string): Promise<void> 
     }
     if (shard.slots.length === 0) throw new Mistake(`The shard of ${node.where} has no slots to take over.`)
     if (shard.primary.answer instanceof Mistake) {
-      const remedy = `CLUSTER FAILOVER FORCE on ${node.where} promotes it, and may lose writes`
+      const remedy = `If no replica takes over, run "holdfast cluster failover --accept-loss ${node.where}"`
       throw new Mistake(`${shard.primary.answer.message} ${remedy}.`)
     }
     const { info } = node.answer
@@ -111,7 +112,9 @@ function refuseRemoval(view: ClusterView, headless: Shard[], leaves: (node: Node
   }
   for (const { primary, replicas, slots } of headless) {
     if (slots.length > 0 && primary.answer instanceof Mistake) {
-      throw new Mistake(`${primary.answer.message} It has slots: start it, or let a replica take over.`)
+      throw new Mistake(
+        `${primary.answer.message} It has slots: start it, or let a replica take over. ${lastResort(view)}`,
+      )
     }
     const staying = replicas.find(node => !leaves(node))
     if (slots.length === 0 && staying !== undefined) {
@@ -144,19 +147,27 @@ async function dismiss(cluster: LiveCluster, leaves: (node: NodeView) => boolean
       await untilSpared(cluster, primary.id, alive.slice(0, at + 1))
     await cluster.ask(node, 'CLUSTER', 'RESET', 'SOFT')
   }
-  await cluster.untilView(async ({ nodes }) => {
-    const knowing = nodes.filter(node => !leaves(node) && heardFrom(node) !== null)
-    const asked = knowing.flatMap(node =>
-      leaving
-        .filter(({ id }) => heardFrom(node)!.lines.some(line => line.id === id))
-        .map(({ id }) => attempt(cluster.ask(node, 'CLUSTER', 'FORGET', id))),
-    )
-    const refusal = (await Promise.all(asked)).find(reply => reply instanceof Mistake)
-    return asked.length === 0 ? null : { lacks: refusal?.message ?? 'the nodes are still known' }
-  })
+  await forget(
+    cluster,
+    leaving.map(({ id }) => id),
+  )
   for (const node of alive) await cluster.ask(node, 'CLUSTER', 'RESET', 'HARD')
   for (const node of leaving) {
     const state = alive.includes(node) ? 'is blank, and can be stopped' : 'must not start with its nodes.conf'
     cluster.tell(`${node.where} has left the cluster. It ${state}.`)
   }
+}
+
+/** Returns when no other node that answers knows these. */
+export async function forget(cluster: LiveCluster, ids: readonly string[]): Promise<void> {
+  await cluster.untilView(async ({ nodes }) => {
+    const knowing = nodes.filter(node => !ids.includes(node.id) && heardFrom(node) !== null)
+    const asked = knowing.flatMap(node =>
+      ids
+        .filter(id => heardFrom(node)!.lines.some(line => line.id === id))
+        .map(id => attempt(cluster.ask(node, 'CLUSTER', 'FORGET', id))),
+    )
+    const refusal = (await Promise.all(asked)).find(reply => reply instanceof Mistake)
+    return asked.length === 0 ? null : { lacks: refusal?.message ?? 'the nodes are still known' }
+  })
 }

@@ -8,6 +8,7 @@ export function addTools(program: Command): void {
   const tools = [
     addStatus,
     addFailover,
+    addRelocate,
     addQuorumWrites,
     addBackup,
     addRestore,
@@ -35,12 +36,23 @@ function addFailover(program: Command): void {
     .addOption(
       new Option(
         '--accept-loss',
-        'when quorum writes have stopped: go on with the latest data that is left',
+        'when writes have stopped for good: go on with the latest data that is left',
       ).conflicts('coordinated'),
     )
     .option('--wait <seconds>', 'how long to wait for its end', seconds, 60)
     .option('--json', 'print the result as JSON')
     .action((target, flags) => run(async () => (await import('./failover.ts')).failover(target, flags)))
+  addTargetFlags(command)
+}
+
+function addRelocate(program: Command): void {
+  const summary = 'tell the servers and sentinels the new addresses, after all servers have moved'
+  const command = tool(program, 'relocate', summary, '0 there is a primary again, 1 otherwise')
+    .argument('[sentinels]', 'the target: one or more sentinels')
+    .requiredOption('--servers <addresses>', 'host:port of each server, with commas, as the others reach it')
+    .option('--primary <address>', 'the server whose data counts (default: the one with the latest)')
+    .option('--wait <seconds>', 'how long to wait for a primary', seconds, 60)
+    .action((target, flags) => run(async () => (await import('./relocate.ts')).relocate(target, flags)))
   addTargetFlags(command)
 }
 

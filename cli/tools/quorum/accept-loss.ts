@@ -1,6 +1,6 @@
 /**
- * `holdfast failover --accept-loss`: makes the server with the latest data the primary of a sync set that can
- * elect none. It refuses whenever waiting would lose less.
+ * `holdfast failover --accept-loss`: makes the server with the latest data the primary, where neither a sync
+ * set nor the sentinels can choose one. It refuses whenever waiting would lose less.
  */
 import {
   byLatestData,
@@ -8,19 +8,33 @@ import {
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../../mistake.ts'
+import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from '../appoint.ts'
+import { type Fields, keyCount } from '../connect/fields.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
-import { sentence } from '../failure.ts'
-import { warn } from '../output.ts'
+import { attempt, sentence } from '../failure.ts'
+import { count, warn } from '../output.ts'
+import { disputeIn } from '../status/quorum-problems.ts'
 import { reportOf, type ServerRow } from '../status/report.ts'
-import { answerOf, infosOf, isSameServer } from '../status/survey.ts'
-import { awaitLook, surveyOne } from './deployment.ts'
+import { type Asked, answerOf, infosOf, type Survey, unknownPrimary } from '../status/survey.ts'
+import { awaitLook, obstacleToServing, surveyOne } from './deployment.ts'
+import { foundWith } from './found.ts'
 
 interface Choice {
   /** host:port */
   readonly where: string
   /** What may be lost, in sentences. */
   readonly losses: readonly string[]
+}
+
+const refusal = (why: string) => new Mistake(`${why}, so nothing was changed.`)
+
+/** @throws Mistake if a server runs whose data cannot be judged */
+export function refuseUnseen(rows: readonly ServerRow[]): void {
+  const unseen = rows.find(({ state }) => state === 'unknown')
+  if (unseen) throw refusal(`${unseen.address} answers others but not this tool, and may have later data`)
+  const loading = rows.find(({ state }) => state === 'loading')
+  if (loading) throw refusal(`${loading.address} is still loading its data`)
 }
 
 /**
@@ -36,14 +50,20 @@ export function chooseSurvivor(
 ): Choice {
   const set = summarizeSyncSet(servers)
   const ranked = byLatestData(servers)
-  const refusal = (why: string) => new Mistake(`${why}, so nothing was changed.`)
   if (set === null || ranked.length === 0) throw refusal(`No server of ${name} that answers has a sync set`)
+  const dispute = disputeIn(servers)
+  if (dispute !== null && wanted === null) throw new Mistake(`${dispute} Nothing was changed.`)
+  if (dispute !== null) {
+    if (!ranked.some(({ address }) => address === wanted))
+      throw refusal(`${wanted} is down or has no sync set`)
+    return {
+      where: wanted!,
+      losses: [`Going on with the data of ${wanted}. That of the other sync set is lost.`],
+    }
+  }
   if (set.leader !== null) throw refusal(`${set.leader} leads the sync set, and there is no loss to accept`)
   const named = (wanted: string) => set.members.filter(({ state }) => state === wanted).map(m => m.address)
-  const unseen = rows.find(({ state }) => state === 'unknown')
-  if (unseen) throw refusal(`${unseen.address} answers others but not this tool, and may have later data`)
-  const loading = ranked.find(({ info }) => info!.loading === '1')
-  if (loading) throw refusal(`${loading.address} is still loading its data`)
+  refuseUnseen(rows)
   if (named('intact').length >= set.needed) {
     throw refusal(`${named('intact').join(', ')} are intact, and elect a leader if they reach each other`)
   }
@@ -65,25 +85,86 @@ export function chooseSurvivor(
   return { where: chosen.address, losses }
 }
 
+/**
+ * A replica that an intact majority would elect, if the primary is gone and nobody has asked one to stand:
+ * for lack of sentinels, or because all have the priority 0.
+ * @param servers the primary comes first
+ */
+export function electableIn(servers: readonly ServerInfo[]): string | undefined {
+  const set = summarizeSyncSet(servers)
+  if (disputeIn(servers) !== null) return undefined
+  const intact = set?.members.filter(({ state }) => state === 'intact') ?? []
+  if (set === null || intact.length < set.needed || Number(servers[0]!.info?.quorum_generation) > 0) return
+  return byLatestData(servers).find(({ info }) => info!.role !== 'master')?.address
+}
+
 /** Returns the new primary when the sentinels name it. */
 export async function acceptLoss(target: Target, wanted: string | null, seconds: number): Promise<string> {
   const survey = await surveyOne(target)
-  const { name, primary, replicas } = reportOf(survey)
-  const { where, losses } = chooseSurvivor(name, infosOf(survey), [primary, ...replicas], wanted)
-  const { address } = survey.servers.find(server => server.where === where)!
-  await Session.with(address, 'server', target, session => session.ask('QUORUM', 'ACCEPT-LOSS'))
-  for (const line of losses) warn(line)
-  const obstacle = await awaitLook(
-    () => surveyOne(target),
-    seconds,
-    ({ servers, sentinels, newest }) => {
-      if (servers[0]!.where !== where) return `the sentinels still name ${servers[0]!.where}`
-      const info = answerOf(servers[0]!)
-      if (info?.quorum_state !== 'leader') return `it does not lead: ${info?.quorum_trouble ?? 'it is down'}`
-      const behind = sentinels.find(each => !isSameServer((answerOf(each) ?? newest).primary, newest.primary))
-      return behind === undefined ? null : `the sentinel ${behind.where} names another primary`
-    },
+  const hasSet = byLatestData(infosOf(survey)).length > 0
+  const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted)
+  const untilServing = (urge = async () => {}) =>
+    awaitLook(
+      () => urge().then(() => surveyOne(target)),
+      seconds,
+      now => obstacleToServing(now, now.servers[0]!.where === where),
+    )
+  const obstacle = await Session.with(address, 'server', target, async session =>
+    (await session.info('quorum')).quorum_state === 'forming' && !hasSet
+      ? foundWith(session, survey.servers.filter(answerOf).length, untilServing)
+      : untilServing(),
   )
   if (obstacle !== null) throw new Mistake(sentence(`${where} has accepted the loss, but ${obstacle}`))
   return where
+}
+
+async function continueSet(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {
+  const { name, primary, replicas, quorum } = reportOf(survey)
+  const electable = electableIn(infosOf(survey))
+  const { where, losses } =
+    electable === undefined
+      ? chooseSurvivor(name, infosOf(survey), [primary, ...replicas], wanted)
+      : {
+          where: wanted ?? electable,
+          losses: ['A majority is intact and elects a primary: nothing is lost.'],
+        }
+  const words = electable === undefined ? ['QUORUM', 'ACCEPT-LOSS'] : ['REPLICAOF', 'NO', 'ONE']
+  const survivor = survey.servers.find(server => server.where === where)!
+  await Session.with(survivor.address, 'server', target, session => session.ask(...words))
+  for (const line of losses) warn(line)
+  // Too few sentinels cannot agree on it by themselves.
+  if (!quorum.reachable) await attempt(tellSentinels(survivor, survey, target))
+  return survivor
+}
+
+/** Where no server that answers has a sync set. */
+async function promoteLast(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {
+  const { name, primary, replicas } = reportOf(survey)
+  const named = answerOf(survey.servers[0]!)
+  if (named?.role === 'master' && named.quorum_state !== 'forming')
+    throw refusal(`${primary.address} is the primary of ${name}, and there is no loss to accept`)
+  refuseUnseen([primary, ...replicas])
+  const real = unknownPrimary(survey)
+  if (real !== undefined) throw refusal(`The servers follow ${real} (see "holdfast status")`)
+  const ranked = survey.servers.filter(answerOf).sort((a, b) => byMostData(answerOf(a)!, answerOf(b)!))
+  const chosen = wanted === null ? ranked[0] : ranked.find(({ where }) => where === wanted)
+  if (chosen === undefined)
+    throw refusal(wanted === null ? `No server of ${name} answers` : `${wanted} is down`)
+  const isNamed = chosen === survey.servers[0]
+  if (!isNamed) await refuseUnfitSentinels(survey, target)
+  await Session.with(chosen.address, 'server', target, session =>
+    evenIfDiverged(session, answerOf(chosen)!, () => appointAmong(ranked, chosen, survey, target)),
+  )
+  if (!isNamed) await tellSentinels(chosen, survey, target)
+  const keys = count(keyCount(answerOf(chosen)!), 'key')
+  warn(`Going on with the data of ${chosen.where} (${keys}). Writes that it had not received are lost.`)
+  return chosen
+}
+
+/** Runs `promote`, for which a replica that has failed to apply a command needs leave. */
+export async function evenIfDiverged(server: Session, info: Fields, promote: () => Promise<unknown>) {
+  if (info.master_diverged !== '1') return void (await promote())
+  const allow = (value: string) => server.ask('CONFIG', 'SET', 'replica-promote-diverged', value)
+  await allow('yes')
+  await promote().finally(() => allow('no'))
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../../mistake.ts'
 import type { Target } from '../connect/target.ts'
-import { type Survey, surveyAll } from '../status/survey.ts'
+import { answerOf, isSameServer, type Survey, surveyAll } from '../status/survey.ts'
 
 const POLL_MS = 100
 
@@ -26,4 +26,17 @@ export async function awaitLook<Seen>(
     if (obstacle === null || performance.now() > deadline) return obstacle
     await sleep(POLL_MS)
   }
+}
+
+/**
+ * Null when the wanted server takes writes, and every sentinel that answers names it.
+ * @param isWanted whether the survey's primary is that server
+ */
+export function obstacleToServing({ servers, sentinels, newest }: Survey, isWanted: boolean): string | null {
+  if (!isWanted) return `the sentinels still name ${servers[0]!.where}`
+  const info = answerOf(servers[0]!)
+  if (info?.role !== 'master' || !['leader', 'pending', undefined].includes(info.quorum_state))
+    return `it does not lead: ${info?.quorum_trouble ?? 'it is down'}`
+  const behind = sentinels.find(each => !isSameServer((answerOf(each) ?? newest).primary, newest.primary))
+  return behind === undefined ? null : `the sentinel ${behind.where} names another primary`
 }

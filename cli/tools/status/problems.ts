@@ -1,4 +1,5 @@
 /** What is wrong with a deployment. */
+import { RELOCATE, relocateTo } from '../../../shared/replication/remedies.ts'
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs } from '../connect/fields.ts'
@@ -6,7 +7,7 @@ import { count, size } from '../output.ts'
 import { critical, criticalFirst, type LagLimits, type Problem, type Problems, warning } from './problem.ts'
 import { ofQuorumWrites } from './quorum-problems.ts'
 import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
-import { type Asked, answerOf, isSameServer, type Survey } from './survey.ts'
+import { type Asked, answerOf, isSameServer, type Survey, unknownPrimary } from './survey.ts'
 
 /** The critical ones come first. */
 export function problemsOf(survey: Survey, report: Report, limits: LagLimits): Problem[] {
@@ -20,19 +21,40 @@ export function problemsOf(survey: Survey, report: Report, limits: LagLimits): P
   ])
 }
 
-function* ofPrimary({ servers, sentinels }: Survey, { primary, replicas }: Report): Problems {
+/** What ends the lack of a primary, if the sentinels will not; with a space before it. */
+function remedyOf(survey: Survey, { replicas, quorum, quorumWrites }: Report): string {
+  const { servers } = survey
+  const real = unknownPrimary(survey)
+  const known = servers.filter(answerOf).map(({ where }) => where)
+  if (real !== undefined) return ` If ${real} is the primary, run "holdfast ${relocateTo(real, known)}".`
+  if (!servers.some(answerOf))
+    return ` No server answers. Start them; if they have new addresses, run "holdfast ${RELOCATE}".`
+  // A sync set without a majority has a problem of its own.
+  const intact = quorumWrites?.members.filter(({ state }) => state === 'intact').length ?? 0
+  const hasSet = (quorumWrites?.generation ?? 0) > 0
+  if (hasSet && quorumWrites!.leader === null && intact < quorumWrites!.needed) return ''
+  const lastResort = 'start it with its data; if that is impossible, run "holdfast failover --accept-loss".'
+  if (!quorum.reachable && replicas.some(({ promotable }) => promotable))
+    return ' Too few sentinels are left to replace it. Start them, or run "holdfast failover".'
+  return ` If no replica takes over, ${lastResort}`
+}
+
+function* ofPrimary(survey: Survey, report: Report): Problems {
+  const { servers, sentinels } = survey
+  const { primary, replicas } = report
+  const remedy = remedyOf(survey, report)
   const { where, answer } = servers[0]!
   const views = sentinels.map(answerOf).filter(view => view !== null)
   const seeing = (flag: string) => views.filter(view => hasFlag(view.primary, flag)).length
   if (answer instanceof Mistake) {
     if (primary.state === 'unknown') yield warning('unreachable', where, answer.message)
-    else yield critical('primary-down', where, `The primary is down. ${answer.message}`)
+    else yield critical('primary-down', where, `The primary is down. ${answer.message}${remedy}`)
   } else if (primary.role === 'replica') {
     const follows = `${answer.master_host}:${answer.master_port}`
     yield critical(
       'primary-is-replica',
       where,
-      `The sentinels name ${where}, but it is a replica of ${follows}.`,
+      `The sentinels name ${where}, but it is a replica of ${follows}.${remedy}`,
     )
   } else if (seeing('s_down') + seeing('disconnected') > 0) {
     const who = `${Math.max(seeing('s_down'), seeing('disconnected'))} of ${views.length} sentinels`
@@ -99,12 +121,21 @@ export function* ofReplica(
 /** @param problem how bad it is on this server */
 export function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeof critical): Problems {
   if (info instanceof Mistake) return
+  const cli = (command: string) => `"holdfast cli ${where} ${command}"`
   const fails = (field: string) => info[field] !== undefined && info[field] !== 'ok'
   if (info.loading === '1') yield problem('loading', where, `${where} is loading its data.`)
   if (fails('rdb_last_bgsave_status'))
-    yield problem('save-failed', where, `The last save of ${where} failed.`)
+    yield problem(
+      'save-failed',
+      where,
+      `The last save of ${where} failed. Repair its disk, and run ${cli('bgsave')}.`,
+    )
   if (fails('aof_last_write_status')) {
-    yield problem('aof-failed', where, `${where} cannot write its append only file.`)
+    yield problem(
+      'aof-failed',
+      where,
+      `${where} cannot write its append only file, until its disk is repaired.`,
+    )
   }
   if (fails('aof_last_bgrewrite_status')) {
     yield warning('aof-failed', where, `The last rewrite of the append only file of ${where} failed.`)
@@ -112,10 +143,16 @@ export function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeo
   if (info.role !== 'master') return
   const limit = Number(info.maxmemory)
   if (limit > 0 && Number(info.used_memory) > limit && info.maxmemory_policy === 'noeviction') {
-    yield problem('out-of-memory', where, `${where} is above its maxmemory of ${size(limit)}.`)
+    const remedy = `Delete keys, or run ${cli('config set maxmemory <more>')}`
+    yield problem('out-of-memory', where, `${where} is above its maxmemory of ${size(limit)}. ${remedy}.`)
   }
   if (info.min_slaves_good_slaves === '0') {
-    yield problem('too-few-replicas', where, `${where} refuses writes because of min-replicas-to-write.`)
+    const remedy = `Start a replica, or run ${cli('config set min-replicas-to-write 0')}`
+    yield problem(
+      'too-few-replicas',
+      where,
+      `${where} refuses writes because of min-replicas-to-write. ${remedy}.`,
+    )
   }
 }
 

@@ -1,6 +1,13 @@
 /** What is wrong with quorum writes, and what to do about it. */
-import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+
+import {
+  byLatestData,
+  type ServerInfo,
+  type SyncSetSummary,
+} from '../../../shared/replication/sync-set-summary.ts'
+import { keyCount } from '../connect/fields.ts'
 import { Refused } from '../failure.ts'
+import { count } from '../output.ts'
 import { critical, type Problems, warning } from './problem.ts'
 import { answerOf, type Survey } from './survey.ts'
 
@@ -10,6 +17,18 @@ const ABSENCES = new Map([
   ['syncing', 'is catching up'],
   ['left', 'has left the sync set or lost its state, and the leader has not dropped it yet'],
 ])
+
+/** Null unless two sync sets have confirmed writes; no tool can know whose count. */
+export function disputeIn(servers: readonly ServerInfo[]): string | null {
+  const parties = byLatestData(servers).filter(({ info }) => info!.quorum_rival_members !== undefined)
+  if (parties.length === 0) return null
+  const choices = [...Map.groupBy(parties, ({ info }) => info!.quorum_rival_members).values()].map(side => {
+    const { address, info } = side.find(each => each.info!.quorum_state === 'leader') ?? side[0]!
+    return `"holdfast cli ${address} quorum accept-loss" (${count(keyCount(info!), 'key')})`
+  })
+  const what = 'Two sync sets have confirmed writes, and the data of one must be discarded'
+  return `${what}. Keep that of one server with ${choices.join(' or ')}.`
+}
 
 /** @param accept the command that accepts a loss */
 export function* ofQuorumWrites(
@@ -24,14 +43,21 @@ export function* ofQuorumWrites(
   const named = (wanted: string) => members.filter(each => each.state === wanted).map(each => each.address)
   // A server that refuses to be asked may be the leader.
   if (state !== 'serving' && servers.some(({ answer }) => answer instanceof Refused)) return
-  if (state === 'serving') yield* whileServing(servers, set)
+  const dispute = disputeIn(servers.map(server => ({ address: server.where, info: answerOf(server) })))
+  if (dispute !== null) yield critical('rival-sync-sets', null, dispute)
+  else if (state === 'serving') yield* whileServing(servers, set)
   else if (state === 'pending') {
     yield warning('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)
   } else if (state === 'forming') {
-    yield critical('sync-set-forming', where, `Writes are refused until there is a sync set: ${trouble}.`)
+    const what = `Writes are refused until there is a sync set: ${trouble}`
+    const isSmall = trouble?.includes('quorum-min-servers') || primary?.quorum_absent_servers
+    const remedy = isSmall ? ` Start the other servers; if there are none, run "${accept}".` : ''
+    yield critical('sync-set-forming', where, `${what}.${remedy}`)
   } else if (primary?.role === 'master' && primary.quorum_state === undefined) {
     const what = `The primary ${where} has quorum writes off, but other servers have a sync set`
-    const remedy = 'If the primary has the right data, send them QUORUM LEAVE'
+    const holders = servers.filter(server => Number(answerOf(server)?.quorum_generation) > 0)
+    const commands = holders.map(server => `"holdfast cli ${server.where} quorum leave"`)
+    const remedy = `If the primary has the right data, run ${commands.join(' and ')}`
     yield critical('stale-sync-set', where, `${what}, and do not follow it. ${remedy}.`)
   } else if (state === 'halted') {
     const what = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes`

@@ -45,6 +45,16 @@ export function infosOf({ servers }: Survey): ServerInfo[] {
   return servers.map(server => ({ address: server.where, info: answerOf(server) }))
 }
 
+/** A primary that the sentinels do not know, though a server that they know has its stream. */
+export function unknownPrimary({ servers }: Survey): string | undefined {
+  const infos = servers.map(answerOf).filter(info => info !== null)
+  const linked = infos.filter(info => info.master_link_status === 'up')
+  if (infos.some(info => info.role === 'master')) return undefined
+  return linked
+    .map(info => addressText(addressIn({ ip: info.master_host, port: info.master_port })))
+    .find(address => !servers.some(({ where }) => where === address))
+}
+
 export async function surveyAll(target: Target): Promise<Survey[]> {
   const { found, missing } = await findSentinels(target)
   const names = namesOf(found, target)

@@ -1,0 +1,77 @@
+/** What in a cluster does not heal by itself, and the command for it. */
+import { NodeFlag } from '../../server/cluster/cluster-node.ts'
+import { giveUpShards } from '../../shared/replication/remedies.ts'
+import { Mistake } from '../mistake.ts'
+import { linesOf } from '../tools/connect/fields.ts'
+import { Refused } from '../tools/failure.ts'
+import { shardRow } from './report.ts'
+import { type ClusterView, has, heardFrom, type NodeView, type Shard } from './view.ts'
+
+/** Stands for the slots without an owner, where a shard is named. */
+export const UNASSIGNED = 'unassigned'
+
+/** A member at whose address another node answers. */
+interface Displacement {
+  readonly id: string
+  readonly address: { readonly host: string; readonly port: number }
+  /** A node of its shard. */
+  readonly sibling: string
+}
+
+/** Also for a moment in a failover. */
+export function isStopped(view: ClusterView, shard: Shard): boolean {
+  if (shard.slots.length === 0 || shard.primary.answer instanceof Refused) return false
+  const state = shardRow(view, shard).quorumWrites?.state ?? 'pending'
+  return state === 'pending' ? shard.primary.answer instanceof Mistake : state !== 'serving'
+}
+
+export function stoppedShards(view: ClusterView): Shard[] {
+  return view.shards.filter(shard => isStopped(view, shard))
+}
+
+export function entryOf({ nodes }: ClusterView): string {
+  return (nodes.find(heardFrom) ?? nodes[0]!).where
+}
+
+/** The command that accepts the loss in all that has stopped. */
+export function givingUp(view: ClusterView): string {
+  const ids = stoppedShards(view).map(({ primary }) => primary.id)
+  return giveUpShards(entryOf(view), view.unassigned.length > 0 ? [...ids, UNASSIGNED] : ids)
+}
+
+export function lastResort(view: ClusterView): string {
+  return `If that is impossible, run "${givingUp(view)}".`
+}
+
+/** With a space before it; '' unless a single node answers, which may be for new addresses of all. */
+export function ifAllMoved(view: ClusterView): string {
+  if (view.nodes.length === 1 || view.nodes.filter(heardFrom).length !== 1) return ''
+  const command = `holdfast cluster fix ${entryOf(view)},<their addresses>`
+  return ` No other node answers. If they have new addresses, run "${command}".`
+}
+
+/** Only nodes of Holdfast remember them, and only until they restart. */
+export function displacements({ nodes }: ClusterView, usesTls = false): Displacement[] {
+  const silent = new Set(nodes.filter(({ answer }) => answer instanceof Mistake).map(({ id }) => id))
+  const found = nodes
+    .flatMap(node => linesOf(heardFrom(node)?.clusterInfo ?? {}, /^cluster_displaced_node(\d+)$/))
+    .map(([, { id = '', ip = '', port, 'tls-port': tlsPort, primary = '' }]) => {
+      const ports = (usesTls ? [tlsPort, port] : [port, tlsPort]).map(Number)
+      return { id, address: { host: ip, port: ports.find(Boolean) ?? 0 }, sibling: primary }
+    })
+  return [...new Map(found.map(each => [each.id, each])).values()].filter(({ id }) => silent.has(id))
+}
+
+/** Pairs of nodes that answer, of which the first looks for the second at an old address. */
+export function strangers({ nodes }: ClusterView): [NodeView, NodeView][] {
+  const heard = new Map(nodes.filter(heardFrom).map(node => [node.id, node]))
+  return [...heard.values()].flatMap(node =>
+    heardFrom(node)!.lines.flatMap((line): [NodeView, NodeView][] => {
+      const other = heard.get(line.id)
+      if (other === undefined || other === node || line.isConnected) return []
+      const ip = 'host' in other.address ? other.address.host : line.ip
+      const isOld = line.busPort !== other.line.busPort || ![line.ip, line.hostname].includes(ip)
+      return isOld || has(line, NodeFlag.noAddress) ? [[node, other]] : []
+    }),
+  )
+}

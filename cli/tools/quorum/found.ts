@@ -1,0 +1,29 @@
+/** Lets a primary that has lost its replicas for good found a sync set without them. */
+import { parsePairs } from '../connect/fields.ts'
+import type { Session } from '../connect/session.ts'
+
+const LEAST = 'quorum-min-servers'
+
+/**
+ * Lowers `quorum-min-servers` to the servers that are left while `untilLed` runs. The set grows again when
+ * replicas are added.
+ * @param untilLed calls `urge` before each look: the primary may hear of the missing servers only later
+ */
+export async function foundWith<T>(
+  primary: Session,
+  size: number,
+  untilLed: (urge: () => Promise<void>) => Promise<T>,
+): Promise<T> {
+  const urge = async (): Promise<void> => {
+    const { quorum_state, quorum_absent_servers } = await primary.info('quorum')
+    if (quorum_state === 'forming' && quorum_absent_servers) await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
+  }
+  const least = parsePairs(await primary.ask('CONFIG', 'GET', LEAST))[LEAST]!
+  if (size >= Number(least)) return untilLed(urge)
+  await primary.ask('CONFIG', 'SET', LEAST, String(size))
+  try {
+    return await untilLed(urge)
+  } finally {
+    await primary.ask('CONFIG', 'SET', LEAST, least)
+  }
+}
