@@ -368,4 +368,5 @@ export const ourCommands = [
   'sentinel|is-primary-down-by-addr',
   'sentinel|primaries',
   'sentinel|primary',
+  'sentinel|relocate',
 ]
