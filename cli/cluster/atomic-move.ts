@@ -27,7 +27,7 @@ function pendingAt({ where }: NodeView, { state = '', slot_ranges, target_node }
   if (!HANDOVER.includes(state)) return { lacks: `${where} is still migrating slots`, isBusy: true }
   const lacks = `the handover of the slots ${slot_ranges} is still ${state} at ${where}`
   if (state !== 'committing') return { lacks: `${lacks}; "holdfast cluster check" names missing nodes` }
-  const remedy = 'start it, or remove it and its replicas with "holdfast cluster remove-node"'
+  const remedy = `start it, or run "holdfast cluster remove-node ${target_node}" with its replicas added`
   return { lacks: `${lacks}. If the target ${target_node} is down, ${remedy}` }
 }
 

@@ -195,7 +195,8 @@ export function removeShard(argument: string, name: string, flags: Flags): Promi
     const shard = view.shards.find(({ primary }) => primary === node)
     if (shard === undefined) {
       const of = shardOf(view, node.id)?.primary.where ?? 'an unknown primary'
-      throw new Mistake(`${node.where} is a replica of ${of}; name a primary, or use "remove-node".`)
+      const remedy = `name a primary, or run "holdfast cluster remove-node ${node.id}"`
+      throw new Mistake(`${node.where} is a replica of ${of}; ${remedy}.`)
     }
     // An earlier run has reset these, so they no longer say whose replicas they were.
     const reset = view.nodes.filter(

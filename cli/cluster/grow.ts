@@ -51,7 +51,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
     const shard = primaries.indexOf(node)
     if (own.length === 0) refuseKeys(node)
     else if (shard < 0 || !(isDivided || String(own) === String(planned[shard]))) {
-      const remedy = '"holdfast cluster add-shard" and "add-replica" extend a cluster'
+      const remedy = `"holdfast cluster add-shard ${node.where} <nodes>" extends its cluster`
       throw new Mistake(`${node.where} has the slots ${slotsText(own)} already; ${remedy}.`)
     }
   }
@@ -96,7 +96,7 @@ export async function addShard(cluster: LiveCluster, addresses: readonly Address
   const isNew = primary.line.slots.length === 0
   // An earlier run has given it slots only after all its nodes had joined.
   if (!isNew && nodes.some(({ id }) => shardOf(view, id)?.primary.id !== primary.id)) {
-    const remedy = 'name only empty nodes, or use "holdfast cluster add-replica"'
+    const remedy = `name only empty nodes, or use "holdfast cluster add-replica <node> --of ${primary.where}"`
     throw new Mistake(`${primary.where} is the primary of a shard already; ${remedy}.`)
   }
   const model =
@@ -198,7 +198,8 @@ function refuseKeys({ where, line, answer }: Named): void {
 function refuseRegrouping({ where, line, answer }: Named, group: readonly Named[]): void {
   if (line.primary === null || keyCount(answer.info) === 0 || group.some(({ id }) => id === line.primary))
     return
-  throw new Mistake(`${where} is a replica with data already; "holdfast cluster add-replica --of" moves one.`)
+  const remedy = `"holdfast cluster add-replica ${where} ${where} --of <primary>" moves it`
+  throw new Mistake(`${where} is a replica with data already; ${remedy}.`)
 }
 
 /** A node that is no member yet must be blank, or know only the members and its companions. */

@@ -125,7 +125,7 @@ export class LiveCluster {
   async readServing(): Promise<ClusterView> {
     const view = await this.read()
     if (view.unassigned.length < SLOT_COUNT) return view
-    const remedy = 'name a node of one, or run "holdfast cluster create"'
+    const remedy = 'name a node of one, or run "holdfast cluster create <nodes>"'
     throw new Mistake(`${view.nodes[0]!.where} is in no cluster with slots; ${remedy}.`)
   }
 

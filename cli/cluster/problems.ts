@@ -96,15 +96,17 @@ function* ofShard(view: ClusterView, shard: Shard, limits: LagLimits): Problems 
         : 'No node of its shard answers: start one with its data.'
       yield critical('primary-down', where, `${what} ${remedy} ${lastResort(view)}`)
     } else if (!displacements(view).some(({ id }) => id === primary.id)) {
-      const remedy = 'If a replica has taken over, start it again, or use "holdfast cluster remove-node"'
+      const remove = `holdfast cluster remove-node ${entryOf(view)} ${primary.id}`
+      const remedy = `If a replica has taken over, start it again, or run "${remove}"`
       yield warning('primary-down', where, `${where} is down, and has no slots. ${answer.message} ${remedy}.`)
     }
   }
   if (slots.length === 0) {
-    const remedy = '"holdfast cluster add-shard" gives it some, and "remove-shard" removes it'
+    const command = (name: string) => `"holdfast cluster ${name} ${entryOf(view)} ${where}"`
+    const remedy = `${command('add-shard')} gives it some, and ${command('remove-shard')} removes it`
     if (!(answer instanceof Mistake))
       yield warning('no-slots', where, `The primary ${where} has no slots; ${remedy}.`)
-  } else if (!row.replicas.some(({ promotable }) => promotable)) {
+  } else if (!row.replicas.some(({ promotable, state }) => promotable || state === 'unknown')) {
     const why = replicas.length === 0 ? 'has no replica' : 'has no replica that can be promoted'
     yield critical('nobody-promotable', where, `The primary ${where} ${why}, so a failover would fail.`)
   }

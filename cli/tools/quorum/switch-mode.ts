@@ -47,7 +47,7 @@ export async function switchServers(
 ): Promise<boolean> {
   const servers = await look()
   const { address, where, answer: info } = servers[0]!
-  if (info instanceof Mistake) throw new Mistake(`The primary does not answer. ${info.message}`)
+  if (info instanceof Mistake) throw new Mistake(`The primary cannot be asked. ${info.message}`)
   if (info.role !== 'master') throw new Mistake(`${where} has just become a replica; try again.`)
   if (info.quorum_mode === undefined && mode !== 'no') {
     throw new Mistake(

@@ -49,6 +49,14 @@ function* ofPrimary(survey: Survey, report: Report): Problems {
   if (answer instanceof Mistake) {
     if (primary.state === 'unknown') yield warning('unreachable', where, answer.message)
     else yield critical('primary-down', where, `The primary is down. ${answer.message}${remedy}`)
+    if (primary.state === 'unknown' && seeing('s_down') > 0) {
+      const who = `${seeing('s_down')} of ${views.length} sentinels`
+      yield critical(
+        'primary-down',
+        where,
+        `${who} count the primary ${where} as down; check their auth-pass.`,
+      )
+    }
   } else if (primary.role === 'replica') {
     const follows = `${answer.master_host}:${answer.master_port}`
     yield critical(
