@@ -65,7 +65,9 @@ test('a new appliance gets the password, and a later run finds the one that was 
 test("a stranger on a node's port is not taken for the node", async () => {
   const pidOf = (file: string) => Number(readFileSync(join(directory, 'mine', file), 'utf8'))
   process.kill(pidOf('appliance.pid'), 'SIGKILL')
-  process.kill(pidOf('server-1/pid'), 'SIGKILL')
+  // The sentinels would make the stranger a replica, and close its connections.
+  for (const name of ['sentinel-1', 'sentinel-2', 'sentinel-3', 'server-1'])
+    process.kill(pidOf(`${name}/pid`), 'SIGKILL')
   await expect.poll(async () => (await holdfast('cli', '-p', port, 'ping')).err).toContain('Cannot connect')
   const stranger = await startServer('holdfast', { port })
   await ask(stranger, 'SET own 1')
