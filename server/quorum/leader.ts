@@ -423,8 +423,8 @@ export class Leader {
   private change(changes: Partial<SyncSet>): void {
     const { file, server } = this.parts
     const set = { ...this.set, ...changes, version: this.set.version + 1 }
-    const isWhole = !set.founding && set.members.length >= server.store.number('quorum-min-servers')
-    if (isWhole) set.founders ??= set.members.map(nameOf)
+    const isGrowing = (set.founders?.length ?? 0) < server.store.number('quorum-min-servers')
+    if (isGrowing && !set.founding) set.founders = set.members.map(nameOf)
     file.save({ set })
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`

@@ -18,7 +18,7 @@ const HEARD_MS = 60_000
 
 interface Heard {
   readonly set: SyncSet
-  readonly until: number
+  readonly at: number
 }
 
 export class Rivals {
@@ -36,9 +36,14 @@ export class Rivals {
   /** The set that disputes the deployment with ours, whichever of them is older; or null. */
   get other(): SyncSet | null {
     const { challenger, parts } = this
-    const isCalling = challenger !== null && parts.now() < challenger.until
+    const isCalling = challenger !== null && parts.now() - challenger.at < CALLER_MS
     const isOver = challenger?.set.origin === parts.file.state.set?.absorbed
     return parts.file.state.rival ?? (isCalling && !isOver ? challenger.set : null)
+  }
+
+  /** Whether a member of a set that is not ours has just called. */
+  get isCalled(): boolean {
+    return this.stranger !== null && this.parts.now() - this.stranger.at < CALLER_MS
   }
 
   /** Before a request is answered. */
@@ -51,9 +56,9 @@ export class Rivals {
     if (set.id === ours?.id) {
       if (rival !== undefined) this.meet(rival)
     } else if (rival !== undefined && rival.origin === ours?.origin) {
-      this.challenger = { set, until: parts.now() + CALLER_MS }
+      this.challenger = { set, at: parts.now() }
     } else if (set.origin !== ours?.origin) {
-      this.stranger = { set, until: parts.now() + HEARD_MS }
+      this.stranger = { set, at: parts.now() }
       this.review()
     }
   }
@@ -64,7 +69,7 @@ export class Rivals {
     const { set } = parts.file.state
     if (stranger === null || !governs(set) || !isFoundedOn(set, stranger.set)) return
     this.stranger = null
-    if (parts.now() < stranger.until) this.meet(stranger.set)
+    if (parts.now() - stranger.at < HEARD_MS) this.meet(stranger.set)
   }
 
   /** A member with a rival tells both sets, and so hears of the generation that ends the dispute. */

@@ -23,8 +23,9 @@ const acceptLoss = command<NodeContext>({
     const rival = quorum.rivals.other
     if (quorum.state === 'leader' && rival === null)
       return reply.error('ERR this server has a quorum: there is no loss to accept')
+    const isLast = absentServers(quorum.parts) > 0 && !quorum.rivals.isCalled
     // Its members would take the new set for that of another deployment.
-    if (!quorum.governs && quorum.state !== 'outsider' && absentServers(quorum.parts) === 0) {
+    if (!quorum.governs && quorum.state !== 'outsider' && !isLast) {
       return reply.error(
         'ERR this server knows no sync set: run this on a member, or lower quorum-min-servers',
       )

@@ -65,6 +65,26 @@ test('an operator can go on without the servers that a sentinel knows', () => {
   it.until(a, 'members_online', '3')
 })
 
+test('of three servers, two that are empty do not go on beside the one with the data', () => {
+  const it = new Trio()
+  const [a, b, c] = it.servers
+  new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`).boot()
+  it.ask(a, 'SET kept 1')
+  it.world.run(1500)
+  for (const server of it.servers) server.kill()
+  for (const server of [a, b]) {
+    it.wipe(server)
+    server.boot()
+  }
+  it.world.run(3000)
+  expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])
+  c.boot()
+  it.world.run(3000)
+  expect(it.ask(a, 'SET more 1')).toMatch(/second sync set/)
+  expect(it.ask(c, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+  expectUnited(it, c, 'kept')
+})
+
 describe.each([5, 7])('of %i servers, a second set that has confirmed writes', size => {
   test.each(['kept', 'new'])('stops, also after restarts, until the data with %s is chosen', key => {
     const { it, a, survivor, comeBack } = afterLoss(size)
