@@ -9,7 +9,7 @@ import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { choosePrimary, findSentinels } from './connect/locate.ts'
 import { Session } from './connect/session.ts'
-import { readCertainTarget, type Target } from './connect/target.ts'
+import { readCertainTarget, readTarget, type Target } from './connect/target.ts'
 import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print, printJson, warn } from './output.ts'
@@ -45,7 +45,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 export async function failover(argument: string | undefined, flags: FailoverFlags): Promise<number> {
   const wanted = flags.to === undefined ? null : parseAddress(flags.to, SERVER_PORT)
-  const plan = await makePlan(readCertainTarget(argument, flags, 'sentinel'))
+  const read = flags.acceptLoss ? readCertainTarget : readTarget
+  const plan = await makePlan(read(argument, flags, 'sentinel'))
   const { name, before } = plan
   const former = whereIs(before.primary)
   const tell = (primary: string, coordinated: boolean, line: string) => {

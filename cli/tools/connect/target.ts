@@ -63,7 +63,7 @@ export function isGuess({ addresses, appliance }: Target): boolean {
   return addresses.length === 0 && appliance === undefined
 }
 
-/** Like `readTarget`, for a tool that changes something. */
+/** Like `readTarget`, for a tool that may destroy data. */
 export function readCertainTarget(...given: Parameters<typeof readTarget>): Target {
   const target = readTarget(...given)
   if (isGuess(target)) throw noTarget(given[2])

@@ -4,7 +4,7 @@
  */
 import { Mistake } from '../../mistake.ts'
 import { Session } from '../connect/session.ts'
-import { readCertainTarget, type Target } from '../connect/target.ts'
+import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes, sentence } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { print, warn } from '../output.ts'
@@ -19,11 +19,8 @@ interface SwitchFlags extends TargetFlags {
 }
 
 export async function quorumWrites(mode: string, argument: string | undefined, flags: SwitchFlags) {
-  const { name, complete } = await switchMode(
-    readCertainTarget(argument, flags, 'sentinel'),
-    mode,
-    flags.wait,
-  )
+  const read = mode === 'no' || mode === 'optional' ? readCertainTarget : readTarget
+  const { name, complete } = await switchMode(read(argument, flags, 'sentinel'), mode, flags.wait)
   print(`Quorum writes of ${name} are ${mode === 'no' ? 'off' : `on: ${mode}`}.`)
   return complete ? exitCodes.ok : exitCodes.problems
 }

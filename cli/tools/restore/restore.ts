@@ -11,7 +11,7 @@ import { typeOf } from '../../../server/values/type-numbers.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
 import { locate } from '../connect/locate.ts'
-import { readCertainTarget, type Target } from '../connect/target.ts'
+import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { openInput } from '../input-file.ts'
@@ -52,7 +52,8 @@ export async function restore(
   flags: RestoreFlags,
 ): Promise<number> {
   if (path.includes('://')) throw new Mistake('The file comes first: "holdfast restore <file> [target]".')
-  const target = readCertainTarget(argument, flags, 'server')
+  const read = flags.replace || flags.merge ? readCertainTarget : readTarget
+  const target = read(argument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
   using file = await openInput(path)
   const { address, through } = await locate(target)

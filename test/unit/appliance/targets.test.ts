@@ -28,7 +28,7 @@ function writeAppliance(data: string): void {
   writeFirstConfigs(layout({ ...USUAL, port: 7001, sentinelPort: 27001 }, join(top, data)))
 }
 
-test('a tool that changes something has no target without an appliance', () => {
+test('a tool that may destroy data has no target without an appliance', () => {
   mkdirSync('data/images', { recursive: true })
   expect(() => readCertainTarget(undefined, {}, 'server')).toThrow('there is no target')
   expect(() => readCertainTarget(undefined, { name: 'shop' }, 'sentinel')).toThrow('there is no target')
