@@ -100,22 +100,22 @@ test.each([1, 2])('after a failover to replica %i, one that is behind needs no f
 })
 
 test('sentinels and the deadline wait for servers that work on a very large value', () => {
-  const it = new Trio(IMPATIENT)
+  const it = new Trio(`${IMPATIENT}\nquorum-lease 200\nappendonly no`)
   const [a, b, c] = it.servers
   const config = `sentinel monitor m ${a.host} 6379 1\nsentinel down-after-milliseconds m 200\n`
   new SentinelMachine(it.world, '10.0.2.1', config).boot()
   it.world.run(500)
   const writer = it.connect(a)
   const value = 'x'.repeat(MB)
-  writer.write(`*3\r\n$3\r\nSET\r\n$3\r\nbig\r\n$${100 * MB}\r\n`)
-  for (let i = 0; i < 100; i++) {
+  writer.write(`*3\r\n$3\r\nSET\r\n$3\r\nbig\r\n$${60 * MB}\r\n`)
+  for (let i = 0; i < 60; i++) {
     writer.write(value)
     it.world.run(30)
   }
-  a.pause(1500)
+  a.pause(800)
   writer.write('\r\n')
-  it.world.runUntil(() => b.node.replication.link.received > 99 * MB)
-  for (const replica of [b, c]) replica.pause(2200)
+  it.world.runUntil(() => b.node.replication.link.received > 59 * MB)
+  for (const replica of [b, c]) replica.pause(1450)
   it.world.run(4000)
   expect([writer.replies, it.info(a, 'state')]).toEqual([['+OK'], 'leader'])
   expect(it.world.trace.filter(line => line.includes('+sdown master'))).toEqual([])

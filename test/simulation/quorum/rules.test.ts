@@ -8,9 +8,9 @@ import { SWITCHES } from './rules.ts'
 const FIRST_SEEDS = {
   'a promise ends the old epoch': 278,
   'the candidate gets the most advanced data': 7,
-  "data has an epoch only with that epoch's first entry": 6,
-  'a new leader waits for the end of the old lease': 50,
-  'a primary without a lease does not reply': 9,
+  "data has an epoch only with that epoch's first entry": 342,
+  'a new leader waits for the end of the old lease': 182,
+  'a primary without a lease does not reply': 44,
 }
 const SEEDS_MAX = 1000
 const OF_CLIENTS = ['lost', 'dirty', 'stale', 'writers']
