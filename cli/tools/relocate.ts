@@ -14,7 +14,7 @@ import type { TargetFlags } from './flags.ts'
 import { print } from './output.ts'
 import { awaitLook, obstacleToServing, surveyOne } from './quorum/deployment.ts'
 import { isDown } from './status/report.ts'
-import { type Asked, answerOf, type Survey } from './status/survey.ts'
+import { type Asked, answerOf } from './status/survey.ts'
 
 interface RelocateFlags extends TargetFlags {
   readonly servers: string
@@ -34,10 +34,24 @@ export async function relocate(argument: string | undefined, flags: RelocateFlag
   const survey = await surveyOne(given)
   const target = { ...given, name: survey.name }
   await refuseUnfitSentinels(survey, target)
-  const servers = await Promise.all(flags.servers.split(',').map(text => question(text, survey, target)))
+  const ids = await Promise.all(
+    survey.sentinels
+      .filter(answerOf)
+      .map(({ address }) =>
+        Session.with(address, 'sentinel', target, each => each.ask<string>('SENTINEL', 'MYID')),
+      ),
+  )
+  const servers = await Promise.all(flags.servers.split(',').map(text => question(text, ids, target)))
   const isNamed = ({ run_id }: Fields): boolean => servers.some(({ answer }) => answer.run_id === run_id)
   const twin = servers.find(one => servers.find(({ answer }) => answer.run_id === one.answer.run_id) !== one)
   if (twin !== undefined) throw refusal(`${twin.where} is named twice`)
+  const feeds = servers
+    .filter(({ answer }) => answer.role === 'master')
+    .map(({ answer }) => answer.master_replid)
+  const fed = servers.find(
+    ({ answer }) => answer.master_link_status === 'up' && !feeds.includes(answer.master_replid),
+  )
+  if (fed !== undefined) throw refusal(`The primary of ${fed.where} is not among the servers`)
   const left = survey.servers.find(server => answerOf(server) !== null && !isNamed(answerOf(server)!))
   if (left !== undefined) throw refusal(`${left.where} still answers, and is not among the servers`)
   if (answerOf(survey.servers[0]!) === null && !isDown(survey.newest.primary))
@@ -67,7 +81,8 @@ export async function relocate(argument: string | undefined, flags: RelocateFlag
   return exitCodes.ok
 }
 
-function question(text: string, { sentinels }: Survey, target: Target): Promise<Server> {
+/** @param ours the IDs of the sentinels */
+function question(text: string, ours: readonly string[], target: Target): Promise<Server> {
   const address = parseAddress(text, SERVER_PORT)
   return Session.with(address, 'server', target, async session => {
     const { where } = session
@@ -75,10 +90,9 @@ function question(text: string, { sentinels }: Survey, target: Target): Promise<
     if (isSentinel(answer) || answer.cluster_enabled === '1')
       throw refusal(`${where} is a sentinel or a node of a cluster`)
     if (answer.loading === '1') throw refusal(`${where} is still loading its data`)
-    const ours = sentinels.map(sentinel => answerOf(sentinel)?.info.run_id?.slice(0, 8))
     const clients = String(await attempt(session.ask('CLIENT', 'LIST')))
     const watchers = [...clients.matchAll(/ name=sentinel-(\w{8})-cmd /g)].map(([, id]) => id)
-    if (watchers.length > 0 && !watchers.some(id => ours.includes(id)))
+    if (watchers.length > 0 && !watchers.some(id => ours.some(own => own.startsWith(id!))))
       throw refusal(`Other sentinels watch ${where}`)
     return { address, where, answer }
   })

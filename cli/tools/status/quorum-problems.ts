@@ -26,6 +26,12 @@ export function disputeIn(servers: readonly ServerInfo[]): string | null {
     const { address, info } = side.find(each => each.info!.quorum_state === 'leader') ?? side[0]!
     return `"holdfast cli ${address} quorum accept-loss" (${count(keyCount(info!), 'key')})`
   })
+  // The sentinels may know only one side.
+  const unseen = parties[0]!
+    .info!.quorum_rival_members!.split(',')
+    .filter(each => !parties.some(({ address }) => address === each))
+  if (choices.length === 1 && unseen.length > 0)
+    choices.push(`the same on a member of the other set (${unseen.join(', ')})`)
   const what = 'Two sync sets have confirmed writes, and the data of one must be discarded'
   return `${what}. Keep that of one server with ${choices.join(' or ')}.`
 }

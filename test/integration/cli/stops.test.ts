@@ -71,6 +71,11 @@ test.concurrent('all servers come back on other ports; then none can be promoted
   const known = async () => String(await ask(sentinel, 'SENTINEL REPLICAS shop')).match(/127\.0\.0\.1:\d+/g)
   await expect.poll(known, PATIENCE).toEqual([at(moved[0])])
 
+  expect(await mistake('relocate', at(sentinel), '--servers', at(moved[0]))).toContain(
+    'not among the servers',
+  )
+  expect((await holdfast(...relocate)).code).toBe(0)
+
   await moved[1].kill9()
   const accept = await named(() => sentinel.output, 'failover --accept-loss')
   expect(await holdfast(...accept)).toMatchObject({ code: 0, out: expect.stringContaining(at(moved[0])) })
