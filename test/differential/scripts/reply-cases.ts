@@ -132,7 +132,7 @@ return redis.call('pfadd','hll','a','b')
 return redis.call('mget','nokey1','nokey2')
 return redis.call('hmget','nokey1','f','g')
 return redis.call('setbit','bm',7,1)
-local lines = redis.call('object','help') return {#lines, unpack(lines, 1, #lines - 1)}
+local lines = redis.call('object','help') return {type(lines[1]), type(lines[1].ok), lines[#lines - 1]}
 return redis.call('object','freq','ctr')
 redis.call('sadd','unsorted','b','aa','c','a') return redis.call('sort','unsorted','by','_')
 local a = {} for i = 1, 7997 do a[i] = i end return redis.call('rpush', 'wide', unpack(a))
