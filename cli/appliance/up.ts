@@ -1,13 +1,14 @@
 /* `holdfast up`: checks ports and directory, then supervises the appliance until it is told to stop. */
 import { existsSync } from 'node:fs'
-import { relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { aimHintsAt, programWords, shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
-import { count } from '../tools/output.ts'
+import { count, warn } from '../tools/output.ts'
+import { replacedBackup } from '../tools/status/quorum-problems.ts'
 import { busyPorts } from './busy-ports.ts'
 import {
   becomeSupervisor,
@@ -180,6 +181,10 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   console.log(`\n${describeMode(supervisor.mode, words)}`)
   for (const line of describePasswords(plan.nodes)) console.log(line)
+  for (const { name, configPath } of plan.nodes) {
+    const kept = join(dirname(configPath), 'dump.rdb.replaced')
+    if (existsSync(kept)) warn(replacedBackup(name, kept))
+  }
   console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
   const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
   console.log(`Or ask: ${tool('status')}`)

@@ -69,6 +69,10 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
   ),
   field(
+    'quorum_replaced_backup',
+    ofQuorum(({ displaced }) => displaced.backup),
+  ),
+  field(
     'quorum_member_id',
     ofQuorum(({ parts }) => parts.file.state.id),
   ),

@@ -5,24 +5,65 @@
  */
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import type { Server } from '../engine/server.ts'
+import type { Parts } from './parts.ts'
 
-export interface UnvouchedData {
+interface Loaded {
   readonly keys: number
-  /** Whether it is from `dbfilename`, and not from an append only file. */
+  /** Whether they are from `dbfilename`, and not from an append only file. */
   readonly isSnapshot: boolean
 }
 
-/** This server is about to follow another. */
-export function displace({ logger, store }: Server, files: Files, { keys, isSnapshot }: UnvouchedData): void {
-  const name = store.path('dbfilename')
-  const kept = `${name}.replaced`
-  const failure = isSnapshot ? failureOf(() => files.renameNow(name, kept)) : null
-  if (failure !== null) logger.warning(`Quorum: can't keep ${name} as ${kept}: ${failure}`)
-  const isKept = isSnapshot && failure === null
-  logger.warning(
-    `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, ` +
-      `who have the confirmed writes. ${isKept ? `${name} is kept as ${kept}. ` : ''}If it is a backup ` +
-      `for all of them, run holdfast restore ${isKept ? files.resolve(kept) : '<file>'} --replace.`,
-  )
+export class DisplacedData {
+  /** What this server has loaded as a primary, until its data counts or it follows another. */
+  private loaded: Loaded | null = null
+  private keptPath: string | null = null
+  private readonly parts: Parts
+  private readonly files: Files
+
+  constructor(parts: Parts, files: Files) {
+    this.parts = parts
+    this.files = files
+  }
+
+  /**
+   * The file that was set aside, until it is removed. Without an append only file it is most likely the
+   * server's own, from before a crash, and only the log tells of it.
+   */
+  get backup(): string | null {
+    const { files, keptPath, parts } = this
+    return keptPath !== null && parts.server.store.bool('appendonly') && files.existsNow(keptPath)
+      ? keptPath
+      : null
+  }
+
+  started(isSnapshot: boolean): void {
+    const { replication, server } = this.parts
+    const keys = server.keyspace.keys()
+    if (!replication.isReplica() && keys > 0) this.loaded = { keys, isSnapshot }
+  }
+
+  /** After each change of the role or the state. */
+  review(isOff: boolean): void {
+    const { loaded, parts } = this
+    if (loaded === null) return
+    const counts = parts.file.state.intact || isOff
+    if (!counts && !parts.replication.isReplica()) return
+    this.loaded = null
+    if (!counts) this.displace(loaded)
+  }
+
+  private displace({ keys, isSnapshot }: Loaded): void {
+    const { logger, store } = this.parts.server
+    const name = store.path('dbfilename')
+    const path = this.files.resolve(`${name}.replaced`)
+    const failure = isSnapshot ? failureOf(() => this.files.renameNow(name, path)) : null
+    if (failure !== null) logger.warning(`Quorum: can't keep ${name} as ${path}: ${failure}`)
+    else if (isSnapshot) this.keptPath = path
+    const kept = this.keptPath === null ? '' : ` ${name} is kept as ${path}.`
+    logger.warning(
+      `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, ` +
+        `who have the confirmed writes.${kept} If it is a backup for all of them, run "holdfast restore ` +
+        `${this.keptPath ?? '<file>'} <a sentinel, or the primary> --replace".`,
+    )
+  }
 }

@@ -10,7 +10,7 @@ import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
 import { Callers } from './callers.ts'
 import { Census } from './census.ts'
-import { displace, type UnvouchedData } from './displaced-data.ts'
+import { DisplacedData } from './displaced-data.ts'
 import { Durability } from './durability.ts'
 import { Follower } from './follower.ts'
 import { foundingObstacle } from './founding.ts'
@@ -45,11 +45,9 @@ export class Quorum {
   readonly leadership: Leadership
   readonly stream: QuorumStream
   readonly rivals: Rivals
+  readonly displaced: DisplacedData
   readonly refused: RefusedReplicas
   state: QuorumState = 'off'
-  private readonly files: Files
-  /** What this server has loaded as a primary, until its data counts or it follows another. */
-  private unvouched: UnvouchedData | null = null
   private readonly remedy: Remedy
   private started = false
   private ticking = false
@@ -78,7 +76,7 @@ export class Quorum {
     this.leadership = new Leadership(this.parts, this.follower)
     this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
     this.rivals = new Rivals(this.parts, this.follower)
-    this.files = world.files
+    this.displaced = new DisplacedData(this.parts, world.files)
     this.remedy = new Remedy(this.parts)
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
@@ -141,8 +139,7 @@ export class Quorum {
     const { census, durability, replication, server } = this.parts
     this.started = true
     durability.restore(this.governs && !replication.isReplica(), isSnapshot)
-    const keys = server.keyspace.keys()
-    if (!replication.isReplica() && keys > 0) this.unvouched = { keys, isSnapshot }
+    this.displaced.started(isSnapshot)
     if (this.state === 'forming') census.begin()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.refresh()
@@ -212,7 +209,7 @@ export class Quorum {
     this.state = this.currentState()
     if (this.state !== 'forming' && this.state !== 'outsider') parts.census.end()
     else if (before === 'pending' && this.leader === null) parts.census.begin()
-    if (this.unvouched !== null) this.reviewData(this.unvouched)
+    this.displaced.review(this.state === 'off')
     const mode = governs(set) ? set.mode : server.settings.quorumWrites
     admission.byDefault = mode !== 'optional'
     confirmation.quorumSyncs = set?.mode === 'fsync'
@@ -233,14 +230,6 @@ export class Quorum {
     replication.wake()
     if (this.state !== before) this.tell(before)
     this.keepTicking()
-  }
-
-  private reviewData(data: UnvouchedData): void {
-    const { file, replication, server } = this.parts
-    const counts = file.state.intact || this.state === 'off'
-    if (!counts && !replication.isReplica()) return
-    this.unvouched = null
-    if (!counts) displace(server, this.files, data)
   }
 
   private tell(before: QuorumState): void {

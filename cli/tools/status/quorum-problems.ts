@@ -5,6 +5,7 @@ import {
   type ServerInfo,
   type SyncSetSummary,
 } from '../../../shared/replication/sync-set-summary.ts'
+import { shellWord } from '../../hints.ts'
 import { keyCount } from '../connect/fields.ts'
 import { Refused } from '../failure.ts'
 import { count } from '../output.ts'
@@ -34,6 +35,14 @@ export function disputeIn(servers: readonly ServerInfo[]): string | null {
     choices.push(`the same on a member of the other set (${unseen.join(', ')})`)
   const what = 'Two sync sets have confirmed writes, and the data of one must be discarded'
   return `${what}. Keep that of one server with ${choices.join(' or ')}.`
+}
+
+/** For a server that has started from the RDB file at `path`, and got the data of its sync set instead. */
+export function replacedBackup(server: string, path: string): string {
+  return (
+    `${server} has started from a backup, but got the data of the other members instead. To give it to ` +
+    `all, run "holdfast restore ${shellWord(path)} --replace". Removing that file ends this warning.`
+  )
 }
 
 /** @param accept the command that accepts a loss */
@@ -92,6 +101,8 @@ function* whileServing(servers: Survey['servers'], set: SyncSetSummary): Problem
   for (const server of servers) {
     const info = answerOf(server)
     const { where } = server
+    if (info?.quorum_replaced_backup)
+      yield warning('backup-replaced', where, replacedBackup(where, info.quorum_replaced_backup))
     if (info?.quorum_state !== 'follower' || info.loading === '1') continue
     if (info.quorum_trouble)
       yield warning('sync-set-trouble', where, `${where} says: ${info.quorum_trouble}.`)

@@ -144,6 +144,7 @@ describe('a backup on the primary alone', () => {
     it.until(a, 'intact', '1')
     expect(it.ask(a, 'GET kept')).toBe(ONE)
     expect(a.disk.text('dump.rdb.replaced')).toBe(backup)
-    expect(it.world.trace.join('\n')).toContain('run holdfast restore /dump.rdb.replaced --replace')
+    expect(it.world.trace.join('\n')).toContain('run "holdfast restore /dump.rdb.replaced ')
+    expect(it.info(a, 'replaced_backup')).toBe('/dump.rdb.replaced')
   })
 })
