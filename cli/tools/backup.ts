@@ -155,7 +155,7 @@ async function readHeader(wire: Wire): Promise<{ total: number | null; mark: Buf
   const text = line.toString()
   if (/^\$EOF:.{40}$/.test(text)) return { total: null, mark: line.subarray('$EOF:'.length) }
   if (/^\$\d{1,15}$/.test(text)) return { total: Number(text.slice(1)), mark: line }
-  throw new Mistake(sentence(`${wire.where} sends no snapshot: ${text.slice(1, 300)}`))
+  throw new Mistake(sentence(`${wire.where} sends no snapshot: ${text.slice(1, 1000)}`))
 }
 
 async function* counted(wire: Wire, total: number): AsyncGenerator<Buffer> {

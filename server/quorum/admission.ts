@@ -30,7 +30,8 @@ interface Standing {
   leaseUntil(): number
   /** Whether this replica cannot know yet what is committed. */
   isJoining(): boolean
-  /** What is wrong, for an error message. */
+  /** What is wrong, for an error message: alone, and with what an operator can do. */
+  cause(): string
   trouble(): string
   /** Tells the members the commit offset, if this is the leader and they lack it. */
   tellCommit(): void
@@ -120,8 +121,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     const isCommitted = this.commit.covers(this.parts.server.replicationLog.end)
     if (!this.standing.isJoining() && (isCommitted || !this.timedOut(true))) return null
     return (
-      `${this.error()}. A copy may have writes that will be undone; to take it anyway, run holdfast backup ` +
-      '--uncommitted, or send CLIENT QUORUM OFF first'
+      `NOREPLICAS No quorum: ${this.standing.cause()}. A copy may have writes that will be undone; to take ` +
+      'it anyway, add --uncommitted to holdfast backup, or send CLIENT QUORUM OFF first'
     )
   }
 

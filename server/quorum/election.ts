@@ -12,6 +12,7 @@ import type { Follower } from './follower.ts'
 import type { MemberLink } from './member-links.ts'
 import { type Report, type Request, readReport } from './messages.ts'
 import { isSelf, type Parts, self } from './parts.ts'
+import { compareData } from './survivors.ts'
 import {
   type Address,
   governs,
@@ -122,6 +123,7 @@ export class Election {
   private hear(answer: Answer): void {
     const { report } = answer
     this.parts.seenAs ||= report.seen
+    this.parts.survivors.note(answer.link!.address, report)
     this.follower.learn(report.set)
     if (report.set?.id !== this.set.id) return
     const earlier = this.answers.get(report.id)
@@ -250,6 +252,5 @@ export class Election {
 
 /** The one with the later data; `a` if they are equal. */
 function moreAdvanced(a: Answer, b: Answer): Answer {
-  const order = b.report.dataEpoch - a.report.dataEpoch || b.report.offset - a.report.offset
-  return order > 0 ? b : a
+  return compareData(b.report, a.report) > 0 ? b : a
 }

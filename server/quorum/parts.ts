@@ -9,7 +9,8 @@ import type { MemberLinks } from './member-links.ts'
 import type { Retention } from './retention.ts'
 import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
-import type { Member } from './sync-set.ts'
+import type { Survivors } from './survivors.ts'
+import type { Address, Member } from './sync-set.ts'
 
 export interface Parts {
   readonly server: Server
@@ -19,6 +20,7 @@ export interface Parts {
   readonly links: MemberLinks
   readonly callers: Callers
   readonly census: Census
+  readonly survivors: Survivors
   readonly retention: Retention
   /** Null without a cluster. */
   shard: Shard | null
@@ -36,6 +38,12 @@ export interface Parts {
 export function self({ file, replication, server }: Parts): Member {
   const host = server.store.text('replica-announce-ip')
   return { id: file.state.id, host, port: replication.wiring.ownPort() }
+}
+
+/** The member that is known to have the latest data, unless that is this server. */
+export function memberAhead({ file, server, survivors }: Parts): Address | null {
+  const { set, dataEpoch } = file.state
+  return survivors.ahead(set, { dataEpoch, offset: server.replicationLog.committed })
 }
 
 /** Whether that is our entry in the set, as far as we can tell. */

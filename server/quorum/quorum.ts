@@ -25,6 +25,7 @@ import { Rivals } from './rivals.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
 import { QuorumStream } from './stream.ts'
+import { Survivors } from './survivors.ts'
 import { governs, type SyncSet } from './sync-set.ts'
 import { type QuorumState, troubleOf } from './trouble.ts'
 
@@ -35,6 +36,7 @@ interface QuorumWorld {
   after(ms: number, work: () => void): void
 }
 
+const UNCONFIRMED = 'the members have not confirmed the last writes'
 const TICKS_PER_LEASE = 8
 const TICK_MAX_MS = 250
 
@@ -64,6 +66,7 @@ export class Quorum {
       links: new MemberLinks(wiring, link => this.leader?.lost(link)),
       callers: new Callers(now),
       retention: new Retention(server),
+      survivors: new Survivors(now),
       census: new Census(server, now),
       shard: null,
       seenAs: '',
@@ -80,9 +83,10 @@ export class Quorum {
     this.remedy = new Remedy(this.parts)
     this.admission = new QuorumAdmission(this.parts, {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
+      cause: () => troubleOf(this) ?? UNCONFIRMED,
       isJoining: () => this.isJoining || file.state.rival !== undefined,
       tellCommit: () => this.leader?.tellAll(),
-      trouble: () => this.remedy.explain(this) ?? 'the members have not confirmed the last writes',
+      trouble: () => this.remedy.explain(this) ?? UNCONFIRMED,
     })
     wiring.consensus = this.stream
     wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
@@ -271,6 +275,7 @@ export class Quorum {
     this.keepTicking()
     if (this.parts.replication.isReplica() && leadership.election === null) this.stream.tick()
     else leadership.tick()
+    if (this.state === 'outsider') this.stream.askCallers()
     this.rivals.tick()
     this.foundIfDue()
     this.work()

@@ -2,7 +2,7 @@
 import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
 import { absentServers, FOREIGN } from './founding.ts'
-import { type Parts, self } from './parts.ts'
+import { memberAhead, type Parts, self } from './parts.ts'
 import { type Condition, failedLink, type QuorumState, troubleOf } from './trouble.ts'
 
 /** Followers hear no leader in every failover, and every deployment begins with a primary that is forming. */
@@ -72,9 +72,14 @@ export class Remedy {
     if (accept !== undefined) return `${start}; if that is impossible, run "${accept}".`
     const moved = `If all servers have new addresses, run "holdfast ${RELOCATE} <a sentinel>".`
     if (hasMoved) return moved
-    if (state === 'follower') return `No sentinel calls an election; "${cli} replicaof no one" does.`
-    const byHand = `${start}; if that is impossible, run "${acceptHere}"`
-    return state === 'isolated' ? `${byHand}.` : `${byHand}, or that on a member with later data. ${moved}`
+    const own = parts.durability.intact ? me.id : null
+    if (state === 'follower' && parts.survivors.canElect(file.state.set!, own))
+      return `No sentinel calls an election; "${cli} replicaof no one" does.`
+    const ahead = memberAhead(parts)
+    const there =
+      ahead === null ? acceptHere : `holdfast cli ${hostAndPort(ahead.host, ahead.port)} quorum accept-loss`
+    const byHand = `${start}; if that is impossible, run "${there}".`
+    return state === 'isolated' || ahead !== null ? byHand : `${byHand} ${moved}`
   }
 }
 

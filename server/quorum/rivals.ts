@@ -11,7 +11,7 @@ import { CALLER_MS } from './callers.ts'
 import type { Follower } from './follower.ts'
 import { type Request, readReport } from './messages.ts'
 import { type Parts, self } from './parts.ts'
-import { governs, majority, nameOf, type SyncSet } from './sync-set.ts'
+import { governs, majority, nameOf, replaces, type SyncSet } from './sync-set.ts'
 
 /** For how long a set of another origin that has called us is remembered, ms. */
 const HEARD_MS = 60_000
@@ -57,10 +57,23 @@ export class Rivals {
       if (rival !== undefined) this.meet(rival)
     } else if (rival !== undefined && rival.origin === ours?.origin) {
       this.challenger = { set, at: parts.now() }
+    } else if (request.kind === 'heartbeat' && this.isInvitedTo(set)) {
+      this.stranger = null
+      this.follower.adopt(set)
     } else if (set.origin !== ours?.origin) {
       this.stranger = { set, at: parts.now() }
       this.review()
     }
+  }
+
+  /**
+   * Whether the members that have called this outsider go on after an accepted loss. It joins them, or it would
+   * found a set of its own as soon as they stop calling. In a cluster the bus tells it whom to follow.
+   */
+  private isInvitedTo(set: SyncSet): boolean {
+    const { census, file, shard } = this.parts
+    if (!census.isOpen || governs(file.state.set) || shard !== null || !this.isCalled) return false
+    return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
   }
 
   /** After each change of our set, so that a new one is stopped before it has confirmed anything. */

@@ -67,6 +67,19 @@ export class QuorumStream implements Consensus {
     })
   }
 
+  /** On an outsider: finds out what the members have that call it. */
+  askCallers(): void {
+    const { callers, links, survivors } = this.parts
+    for (const { member, set } of callers.list()) {
+      const link = links.to(member)
+      if (!governs(set) || !link.idle) continue
+      link.ask({ kind: 'probe', from: self(this.parts), set: null }, text => {
+        const report = text === null ? null : readReport(text)
+        if (report !== null) survivors.note(link.address, report)
+      })
+    }
+  }
+
   /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */
   private join(address: Address): void {
     const { parts } = this
@@ -75,6 +88,7 @@ export class QuorumStream implements Consensus {
     if (!link.idle) return
     link.ask({ kind: 'join', from: self(parts), set: file.state.set }, text => {
       const report = text === null ? null : readReport(text)
+      if (report !== null) parts.survivors.note(link.address, report)
       if (!replication.isReplica()) return
       parts.seenAs ||= report?.seen ?? ''
       this.follower.learn(report?.set ?? null)

@@ -5,6 +5,7 @@ import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { absentServers } from '../../quorum/founding.ts'
+import { memberAhead } from '../../quorum/parts.ts'
 import { nameOf } from '../../quorum/sync-set.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
@@ -36,6 +37,9 @@ const acceptLoss = command<NodeContext>({
         `ERR the sync set has a leader, ${nameOf(leader)}: if that has no quorum, run this there`,
       )
     }
+    const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead(quorum.parts) : null
+    if (ahead !== null)
+      return reply.error(`ERR this server is empty, and ${nameOf(ahead)} has later data: run this there`)
     const refusal = server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
     quorum.leadership.acceptLoss(rival)

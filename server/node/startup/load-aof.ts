@@ -191,7 +191,7 @@ export class AofLoad {
 function unexpectedEnd(name: string): string {
   return (
     `Unexpected end of file reading the append only file ${name}. You can: ` +
-    '1) Make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>. ' +
+    '1) Make a backup of your AOF file, then use holdfast check-aof --fix <filename.manifest>. ' +
     "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
     'the server.'
   )

@@ -182,7 +182,7 @@ describe('a backup', () => {
     const [late, careless] = [ask(it, a, []), ask(it, a, ['CLIENT QUORUM OFF'])]
     it.world.run(500)
     expect([early.isClosed, early.received.trim()]).toEqual([true, ''])
-    expect(late.received).toMatch(/^-NOREPLICAS .*holdfast backup --uncommitted/)
+    expect(late.received).toMatch(/^-NOREPLICAS .*--uncommitted/)
     expect(careless.received).toContain('dirty')
   })
 

@@ -59,6 +59,36 @@ describe.each([4, 5])('of %i servers, three lose their disks and start first', s
   })
 })
 
+test.each([
+  [3, 1000],
+  [5, 1000],
+  [5, 0],
+])('of %i servers, started %i ms apart without sentinels, hints name the latest data', (size, apartMs) => {
+  const it = new Trio('quorum-writes receipt', size)
+  const [a] = it.servers
+  const last = it.servers.at(-1)!
+  it.until(a, 'members_online', String(size))
+  if (size === 5) it.isolate(it.servers[3])
+  it.ask(a, 'SET kept 1')
+  it.world.run(1500)
+  for (const server of it.servers) server.kill()
+  it.world.network.heal()
+  for (const server of it.servers.slice(0, (size + 1) / 2)) it.wipe(server)
+  for (const server of it.servers) {
+    server.boot()
+    it.world.run(apartMs)
+  }
+  it.world.run(3000)
+  const command = `"holdfast cli ${last.host}:6379 quorum accept-loss"`
+  for (const server of [a, ...it.servers.slice((size + 1) / 2)])
+    expect(it.ask(server, 'GET kept')).toContain(command)
+  expect(it.ask(a, 'QUORUM ACCEPT-LOSS')).toMatch(
+    `-ERR this server is empty, and ${last.host}:6379 has later`,
+  )
+  expect(it.ask(last, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+  expectUnited(it, last, 'kept')
+})
+
 test('an operator can go on without the servers that a sentinel knows', () => {
   const { it, a } = afterLoss(5, true)
   expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])
