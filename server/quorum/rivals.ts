@@ -67,8 +67,8 @@ export class Rivals {
   }
 
   /**
-   * Whether the members that have called this outsider go on after an accepted loss. It joins them, or it would
-   * found a set of its own as soon as they stop calling. In a cluster the bus tells it whom to follow.
+   * Whether the members that have called this outsider go on after an accepted loss. It joins them, or it
+   * would found a set of its own as soon as they stop calling. In a cluster the bus tells it whom to follow.
    */
   private isInvitedTo(set: SyncSet): boolean {
     const { census, file, shard } = this.parts
