@@ -3,10 +3,10 @@
  * find it in `ctx.node`.
  */
 import type { Cluster } from './cluster/cluster.ts'
+import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { Migrations } from './migration/migrations.ts'
-import type { SlotMigrations } from './migration/slots/slot-migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'

@@ -1,8 +1,8 @@
 /**
  * One node of a cluster: runs the core, carries out its actions, and is what commands see of both.
  *
- * A server without `cluster-enabled` never loads this file, so everything outside this folder and
- * server/node/cluster imports only its type.
+ * A server without `cluster-enabled` never loads this file, so everything outside this folder imports only
+ * its type.
  */
 import type { Accepted } from '../../shared/ports/network.ts'
 import { Bus } from './bus/bus.ts'

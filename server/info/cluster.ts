@@ -12,8 +12,8 @@ import {
   rows,
 } from '../../shared/info/field.ts'
 import type { PacketType } from '../cluster/bus/packet.ts'
+import type { Job, Outcome } from '../cluster/migration/job.ts'
 import type { Topology } from '../cluster/topology.ts'
-import type { Job, Outcome } from '../migration/slots/job.ts'
 import type { Subject } from './subject.ts'
 
 const GAUGES = {

@@ -8,11 +8,11 @@ import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
+import type { ClusterMode } from '../cluster/node/cluster-mode.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
 import type { NodeContext } from '../subsystems.ts'
-import type { ClusterMode } from './cluster/cluster-mode.ts'
 
 const DUPLICATE_USER = 'Duplicate user found. A user can only be defined once in config files'
 

@@ -1,4 +1,4 @@
-/** What a sync set needs of the cluster whose shard it is; implemented in server/node/cluster. */
+/** What a sync set needs of the cluster whose shard it is; implemented in server/cluster/node. */
 import type { ShardRecord } from './sync-set.ts'
 
 export interface Shard {

@@ -6,7 +6,7 @@ import type { Source, Violation } from './source.ts'
 
 /**
  * The floors of each part, the lowest first, by directory; directories on one line share a floor. A file may
- * import from its own floor and those below.
+ * import from its own floor and those below. A subdirectory may have a floor of its own.
  */
 const floors: Record<string, string[][]> = {
   shared: [
@@ -26,13 +26,13 @@ const floors: Record<string, string[][]> = {
     ['keyspace', 'log', 'config'],
     ['observability'],
     ['engine', 'cluster'],
-    ['scripting', 'migration'],
+    ['scripting', 'migration', 'cluster/migration'],
     ['persistence'],
     ['replication'],
     ['quorum'],
     ['info'],
     ['commands'],
-    ['node'],
+    ['node', 'cluster/node'],
     ['control', 'warm-up'],
     ['io'],
   ],
@@ -44,7 +44,9 @@ function floorOf(path: string): { part: string; floor: number } | undefined {
   const [part = '', directory = '', file] = path.split('/')
   const storeys = floors[part]
   if (storeys === undefined || file === undefined) return undefined
-  return { part, floor: storeys.findIndex(storey => storey.includes(directory)) }
+  const floor = (name: string): number => storeys.findIndex(storey => storey.includes(name))
+  const own = floor(`${directory}/${file}`)
+  return { part, floor: own === -1 ? floor(directory) : own }
 }
 
 /** The floors that contain the data, the lowest first. */

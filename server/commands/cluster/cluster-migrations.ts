@@ -1,12 +1,12 @@
-/** The subcommands of atomic slot migration, under Valkey's names; see `server/migration/slots`. */
+/** The subcommands of atomic slot migration, under Valkey's names; see `server/cluster/migration`. */
 import { clientState } from '../../../shared/client/client.ts'
 import type { Command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import type { SourceRequest } from '../../migration/slots/slot-migrations.ts'
-import { formatRanges, parseRanges } from '../../migration/slots/slot-ranges.ts'
+import type { SourceRequest } from '../../cluster/migration/slot-migrations.ts'
+import { formatRanges, parseRanges } from '../../cluster/migration/slot-ranges.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
 import { CHANGES, readId, subcommand } from './subcommand.ts'

@@ -5,8 +5,8 @@
 
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import type { ClusterMode } from '../../cluster/node/cluster-mode.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
-import type { ClusterMode } from '../cluster/cluster-mode.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Sessions } from '../sessions.ts'

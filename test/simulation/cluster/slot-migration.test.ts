@@ -1,7 +1,7 @@
 /* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
 import { describe, expect, test } from 'vitest'
 import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
-import { markerKey } from '../../../server/migration/slots/marker.ts'
+import { markerKey } from '../../../server/cluster/migration/marker.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { VirtualClient } from '../world/client.ts'

@@ -1,7 +1,8 @@
 /* A host with a disk, on which one real node runs at a time. */
+
+import { ClusterMode } from '../../../server/cluster/node/cluster-mode.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
-import { ClusterMode } from '../../../server/node/cluster/cluster-mode.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'

@@ -2,10 +2,10 @@
 import { withView } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import { MORE, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
-import { CROSS_SLOT, slotOfRequest } from '../../cluster/routing/request-keys.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { LOGGED_BULK_MAX, type LogReader } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
+import { CROSS_SLOT, slotOfRequest } from '../routing/request-keys.ts'
 import type { CommandStream } from './job.ts'
 
 const STEP_BYTES = 16 * 1024

@@ -4,12 +4,12 @@
  */
 
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { noteImport } from '../../cluster/core/imports.ts'
-import { assignSlot, closeOpenSlots, makePrimary, releaseSlots } from '../../cluster/core/members.ts'
-import { changed, claimed } from '../../cluster/core/saving.ts'
-import type { ClusterState, Member } from '../../cluster/core/state.ts'
-import { formatRanges, parseRanges } from '../../migration/slots/slot-ranges.ts'
 import type { ShardRecord, SlotsByNode } from '../../quorum/sync-set.ts'
+import { noteImport } from '../core/imports.ts'
+import { assignSlot, closeOpenSlots, makePrimary, releaseSlots } from '../core/members.ts'
+import { changed, claimed } from '../core/saving.ts'
+import type { ClusterState, Member } from '../core/state.ts'
+import { formatRanges, parseRanges } from '../migration/slot-ranges.ts'
 
 export function recordOf({ myself, topology, imported }: ClusterState): ShardRecord {
   const slots: number[] = []

@@ -4,8 +4,8 @@
  * heard of the claim may outbid it; the keys are then hidden, and the slots claimed again. Any primary of
  * the shard that finds the marker goes on from here.
  */
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import type { Canvass } from '../../cluster/core/canvass.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import type { Canvass } from '../core/canvass.ts'
 import { Job, type MigrationParts } from './job.ts'
 import type { Handover } from './marker.ts'
 

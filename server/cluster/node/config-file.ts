@@ -3,7 +3,7 @@ import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { directoryOf, orMissing } from '../../../shared/disk/attempt.ts'
 import type { Done, FileError, Files, OpenFile } from '../../../shared/ports/files.ts'
-import { runTask, type Task, waitFor } from '../scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../node/scheduler/task.ts'
 
 export class ClusterConfigFile {
   /** Absolute, because `dir` may change. */

@@ -1,7 +1,7 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Client } from '../../../shared/client/client.ts'
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import type { ClusterNode } from '../cluster-node.ts'
 import { SlotClaim } from './claim.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'

@@ -3,7 +3,7 @@
  * may take the slots at any time now, so their requests wait until it has answered. Any primary of the shard
  * that finds the marker goes on from here, with the present primary of the target's shard.
  */
-import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
+import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
 import { Job, type MigrationParts } from './job.ts'
 import type { Handover } from './marker.ts'
 import { type Answered, TargetLink } from './target-link.ts'

@@ -2,10 +2,11 @@
  * Deletes, in slices, what migrations leave behind on a primary: the keys of the slots that it has given
  * away or has failed to import, which are hidden meanwhile, and last their marker.
  */
-import type { Cluster } from '../../cluster/cluster.ts'
-import { dropSlot } from '../../cluster/routing/drop-slot.ts'
-import type { Topology } from '../../cluster/topology.ts'
+
 import type { Engine } from '../../engine/engine.ts'
+import type { Cluster } from '../cluster.ts'
+import { dropSlot } from '../routing/drop-slot.ts'
+import type { Topology } from '../topology.ts'
 import { markerKey, readMarker, removeMarker } from './marker.ts'
 
 const KEYS_PER_STEP = 128

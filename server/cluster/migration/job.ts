@@ -1,12 +1,12 @@
 /** What both ends of an atomic slot migration have: its slots, its state, and the parts that it uses. */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
-import type { Cluster } from '../../cluster/cluster.ts'
-import type { Canvass } from '../../cluster/core/canvass.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { SlotTable } from '../../keyspace/slot-table.ts'
 import type { ImageForm, ImageSink } from '../../rdb/image.ts'
+import type { Cluster } from '../cluster.ts'
+import type { Canvass } from '../core/canvass.ts'
 import type { Leftovers } from './leftovers.ts'
 
 /** The log of this node's shard, in which the markers decide a handover. */

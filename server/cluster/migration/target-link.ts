@@ -1,7 +1,7 @@
 /** The source's connection to a target: an ordinary client, which logs in as a replica would. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import { Target, type TargetUser } from '../target.ts'
+import { Target, type TargetUser } from '../../migration/target.ts'
+import type { ClusterNode } from '../cluster-node.ts'
 import type { MigrationParts } from './job.ts'
 
 /** What the target has answered; `isError` if it has refused. */

@@ -8,10 +8,10 @@
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
-import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { type } from '../../values/type-numbers.ts'
+import type { ClusterNode } from '../cluster-node.ts'
 import { formatRanges, parseRanges } from './slot-ranges.ts'
 
 /** The last step of a migration, as one end has recorded it. */

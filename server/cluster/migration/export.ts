@@ -5,8 +5,8 @@
  * nothing here. `import.ts` has the protocol.
  */
 import { copyOf } from '../../../shared/bytes/text.ts'
-import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import { Snapshot } from '../../keyspace/snapshot.ts'
+import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { CommandStream, MigrationParts } from './job.ts'
 import { LogFilter } from './log-filter.ts'
 import { handoverWith, writeMarker } from './marker.ts'
