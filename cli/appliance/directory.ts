@@ -214,14 +214,23 @@ export function orphans(nodes: Node[]): Node[] {
  * must be `directory`.
  */
 function runningPid(path: string, marks: readonly string[], directory?: string): number | undefined {
-  if (!existsSync(path)) return undefined
-  const pid = Number.parseInt(readFileSync(path, 'utf8'), 10)
+  const pid = readPid(path)
   if (!(pid > 1)) return undefined
   const line = commandLine(pid)
   const ours =
     marks.some(mark => line.includes(mark)) ||
     (directory !== undefined && processLink(pid, 'cwd') === (realPath(directory) ?? directory))
   return ours ? pid : undefined
+}
+
+/** NaN without the file, which its process may remove at any moment. */
+function readPid(path: string): number {
+  try {
+    return Number.parseInt(readFileSync(path, 'utf8'), 10)
+  } catch (error) {
+    if (existsSync(path)) throw error
+    return Number.NaN
+  }
 }
 
 function commandLine(pid: number): string {
