@@ -95,7 +95,7 @@ async function run(given: Given, build: Build): Promise<void> {
   const control = store.number('control-port') > 0 ? await import('./io/net/control-plane.ts') : null
   const events = control === null ? null : new control.EventLog(log)
   const metrics = control?.createServerMetrics(() => settings.maxmemoryPolicy)
-  const cluster = store.bool('cluster-enabled') ? await import('./cluster/node/cluster-mode.ts') : null
+  const cluster = store.bool('cluster-enabled') ? await import('./cluster/node/cluster-code.ts') : null
   role = () => 'M'
   const descriptors = makeClientRoom(store, log)
   announceMode(log, {
@@ -110,7 +110,7 @@ async function run(given: Given, build: Build): Promise<void> {
     log.warning('Failed to configure TLS. Check logs for more info.')
     process.exit(1)
   }
-  const configured = cluster === null ? config : { ...config, ClusterMode: cluster.ClusterMode }
+  const configured = { ...config, clusterCode: cluster?.clusterCode }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
   const node = createNode(configured, {

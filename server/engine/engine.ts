@@ -19,7 +19,7 @@ import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
-import { nextRequest, type Router } from '../cluster/routing/router.ts'
+import { nextRequest, type Router } from './router.ts'
 import type { Gates } from './admission/gates.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
@@ -83,7 +83,7 @@ export class Engine<Parts extends object = object> {
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
     this.nested = new Nested(this)
     this.gates = gates
-    this.router = gates.checks.router
+    this.router = server.router
     this.lookahead = new Lookahead(server.keyspace.arena)
     this.reply = server.reply
     this.clientEviction = new ClientEviction(server)

@@ -33,7 +33,7 @@ export class ServerHost implements CommandHost {
   private readonly gates: Gates
 
   constructor(server: Server, engine: HostEngine, gates: Gates, users: Users) {
-    this.mode = server.topology === null ? 'standalone' : 'cluster'
+    this.mode = server.inCluster ? 'cluster' : 'standalone'
     this.databases = server.keyspace.databases.length
     this.server = server
     this.engine = engine

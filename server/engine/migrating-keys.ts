@@ -13,7 +13,7 @@ import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { declaredSlot, NO_SLOT, slotOfRequest } from '../cluster/routing/request-keys.ts'
+import { declaredSlot, NO_SLOT, slotOfRequest } from './request-slot.ts'
 
 const found = new FoundKeys()
 

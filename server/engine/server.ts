@@ -18,7 +18,7 @@ import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
 import { Tracking } from '../../shared/tracking/tracking.ts'
-import type { Topology } from '../cluster/topology.ts'
+import type { Router } from './router.ts'
 import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
@@ -99,8 +99,10 @@ export class Server implements ReplySink {
   readonly callLogs: CallLogs
   readonly hotKeys: HotKeys
   readonly latency: LatencyMonitor
-  /** Null unless `cluster-enabled`. Set by `createNode`, before the engine is created. */
-  topology: Topology | null = null
+  /** `cluster-enabled`. */
+  readonly inCluster: boolean
+  /** Null without a cluster. Set by `createNode`, before the engine is created. */
+  router: Router | null = null
   /** Sends a message of pub/sub to the other nodes of the cluster; null without a bus. */
   broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
   /** The threads that serve connections. Set by the network. */
@@ -165,6 +167,7 @@ export class Server implements ReplySink {
     this.random = parts.random
     this.logger = parts.log
     const inCluster = parts.store.bool('cluster-enabled')
+    this.inCluster = inCluster
     const databases = inCluster ? 1 : parts.store.number('databases')
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.replicationLog = new CommandLog()

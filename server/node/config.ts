@@ -8,7 +8,7 @@ import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import type { ClusterMode } from '../cluster/node/cluster-mode.ts'
+import type { ClusterCode } from '../cluster/node/cluster-code.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
@@ -23,8 +23,8 @@ export interface NodeConfig {
   readonly users: Users
   /** Size of the arena's chunks, in whole MiB. Only a node without `threads` may have another than 33. */
   readonly chunkMib?: number
-  /** The code of the cluster bus, which is loaded only for `cluster-enabled`. Without it there is no bus. */
-  readonly ClusterMode?: typeof ClusterMode
+  /** Needed for `cluster-enabled`, and not used without. */
+  readonly clusterCode?: ClusterCode
 }
 
 /** The defaults. */

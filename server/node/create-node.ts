@@ -8,9 +8,6 @@
 
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
-import { ClusterNode, NodeFlag } from '../cluster/cluster-node.ts'
-import { Routing } from '../cluster/routing/routing.ts'
-import { Topology } from '../cluster/topology.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
@@ -59,14 +56,13 @@ export interface Node extends Subsystems {
 
 /** Until `start`, the node is an empty primary that serves only the clients that are added to it directly. */
 export function createNode(
-  { store, settings, commands, users, chunkMib, ClusterMode }: NodeConfig,
+  { store, settings, commands, users, chunkMib, clusterCode }: NodeConfig,
   ports: NodePorts,
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
   const server = new Server({ store, settings, clock, random, log, observe, world: worldOf(ports) })
-  if (store.bool('cluster-enabled')) {
-    server.topology = new Topology(new ClusterNode(random.hex(40), NodeFlag.primary | NodeFlag.myself))
-  }
+  const routing = store.bool('cluster-enabled') ? new clusterCode!.Routing(server) : null
+  server.router = routing?.router ?? null
   if (chunkMib !== undefined) server.keyspace.arena.pool.setChunkSize(chunkMib)
   const replication = new Replication(server)
   const upkeep = new Upkeep(server)
@@ -84,8 +80,7 @@ export function createNode(
   server.onBusy = links.pause
   server.passOn = () => replication.primary.feedAhead()
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
-  const { router } = gates.checks
-  const routing = router === null ? null : new Routing(engine, router)
+  routing?.attach(engine)
   const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
   const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
   const { aof } = persistence
@@ -112,7 +107,8 @@ export function createNode(
     cron,
     dial: links.forMigrations,
   }
-  const clusterMode = server.topology && ClusterMode ? new ClusterMode(clusterParts, ports) : null
+  const ClusterMode = clusterCode?.ClusterMode
+  const clusterMode = routing && ClusterMode ? new ClusterMode(clusterParts, routing.router, ports) : null
   const cluster = clusterMode?.cluster ?? null
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)

@@ -136,8 +136,8 @@ const REPORT = record({
 })
 
 /** In bytes. The record of a shard may list every slot, and as open too. */
-export function messageMax({ topology }: Server): number {
-  return (topology === null ? 16 : 1024) * 1024
+export function messageMax({ inCluster }: Server): number {
+  return (inCluster ? 1024 : 16) * 1024
 }
 
 export function readRequest(text: string): Request | null {

@@ -193,7 +193,7 @@ export class Replication {
     // What a primary could not commit may be undone by the next one.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
     // The clients of a cluster are redirected instead.
-    if (!this.isReplica() && server.confirmation.commit.isEnforced && server.topology === null)
+    if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster)
       handover.depose()
     handover.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))

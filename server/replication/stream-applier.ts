@@ -66,7 +66,7 @@ export class StreamApplier {
     const { parser } = client
     const bytes = off === 0 ? chunk : chunk.subarray(off)
     const n = end - off
-    const isChecked = !server.settings.replicaIgnoreMaxmemory || gates.checks.router?.stats.enabled === true
+    const isChecked = !server.settings.replicaIgnoreMaxmemory || server.router?.stats.enabled === true
     let wrong: string | null = null
     let applied = server.replicationLog.end
     this.fed += n

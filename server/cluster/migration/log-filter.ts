@@ -5,7 +5,7 @@ import { MORE, REQUEST, RequestParser } from '../../../shared/resp/request-parse
 import type { Engine } from '../../engine/engine.ts'
 import { LOGGED_BULK_MAX, type LogReader } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
-import { CROSS_SLOT, slotOfRequest } from '../routing/request-keys.ts'
+import { CROSS_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 import type { CommandStream } from './job.ts'
 
 const STEP_BYTES = 16 * 1024

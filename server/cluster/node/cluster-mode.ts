@@ -1,4 +1,4 @@
-/** Cluster mode as a part of a node. `boot.ts` loads this file only with `cluster-enabled yes`. */
+/** Cluster mode as a part of a node. */
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
@@ -14,7 +14,7 @@ import { accountForKeys, load } from '../core/load.ts'
 import { configure, TICK_MS } from '../core/step.ts'
 import type { SlotMigrations } from '../migration/slot-migrations.ts'
 import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../nodes-file.ts'
-import type { SlotStats } from '../routing/slot-stats.ts'
+import type { SlotRouter } from '../routing/router.ts'
 import type { EndpointType } from '../topology.ts'
 import type { ClusterWorld } from '../world.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
@@ -34,18 +34,18 @@ export class ClusterMode implements BusPort {
   private readonly turns: Turns
   private readonly ports: NodePorts
   private readonly role: Role
-  private readonly stats: SlotStats
+  private readonly router: SlotRouter
   private readonly shard: ShardQuorum
   private readonly file: ClusterConfigFile
 
-  constructor(parts: SlotMigrationParts & { readonly quorum: Quorum }, ports: NodePorts) {
+  constructor(parts: SlotMigrationParts & { readonly quorum: Quorum }, router: SlotRouter, ports: NodePorts) {
     const { engine, replication, turns } = parts
     const { server } = engine
     const { store } = server
     this.server = server
     this.turns = turns
     this.ports = ports
-    this.stats = parts.gates.checks.router!.stats
+    this.router = router
     this.port = busPortOf(store)
     this.file = new ClusterConfigFile(ports.files, store.path('cluster-config-file'))
     this.shard = new ShardQuorum(engine, parts.quorum, turns)
@@ -62,7 +62,7 @@ export class ClusterMode implements BusPort {
       return leave(options, abandoned)
     }
     server.broadcast = (sharded, channel, message) => {
-      if (sharded) this.stats.published(channel, message)
+      if (sharded) this.router.stats.published(channel, message)
       cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
     }
     server.onResetStats.push(() => cluster.bus.resetStats())
@@ -156,7 +156,7 @@ export class ClusterMode implements BusPort {
     let sendLimit = store.number('cluster-link-sendbuf-limit')
     store.onCommit(() => (sendLimit = store.number('cluster-link-sendbuf-limit')))
     return {
-      topology: server.topology!,
+      topology: this.router.topology,
       facts: role,
       timers,
       random,
@@ -194,7 +194,7 @@ export class ClusterMode implements BusPort {
     this.turns.outsideScript(() => {
       if (type === 'publish') return void pubsub.publish(name, text)
       pubsub.spublish(name, text)
-      this.stats.published(name, text)
+      this.router.stats.published(name, text)
     })
   }
 }

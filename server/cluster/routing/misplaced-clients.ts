@@ -2,14 +2,14 @@
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Engine } from '../../engine/engine.ts'
-import type { Router } from './router.ts'
+import type { SlotRouter } from './router.ts'
 
 function slotOfName(name: string): number {
   return keySlot(latin1Bytes(name), 0, name.length)
 }
 
 /** Blocked clients get MOVED or CLUSTERDOWN, and the subscriptions to shard channels end. */
-export function redirectMisplaced({ server, keyWaits }: Engine, router: Router): void {
+export function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): void {
   const { pubsub, clients } = server
   const { topology } = router
   keyWaits.refuse((client, entry, key) => router.routeBlocked(client, entry, slotOfName(key)))

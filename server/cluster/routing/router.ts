@@ -5,21 +5,23 @@
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import type { RoutedScript, Router } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
 import { usesIpv6, usesTls } from '../client-network.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { Topology } from '../topology.ts'
 import {
   CROSS_SLOT,
+  declaredSlot,
   hasShardChannels,
   NO_SLOT,
   routedArguments,
   slotOfArgument,
   slotOfRequest,
-} from './request-keys.ts'
+} from '../../engine/request-slot.ts'
 import { SlotStats } from './slot-stats.ts'
 
-export const clusterErrors = {
+const clusterErrors = {
   crossSlot: "CROSSSLOT Keys in request don't hash to the same slot",
   tryAgain: 'TRYAGAIN Multiple keys request during rehashing of slot',
   down: 'CLUSTERDOWN The cluster is down',
@@ -27,21 +29,13 @@ export const clusterErrors = {
   notServed: 'CLUSTERDOWN Hash slot not served',
 } as const
 
-const { asking, asked, master, multi, readsReplica } = clientState
+const { asked, master, readsReplica } = clientState
 
-/** A client's next request begins. ASKING counts for one request, or for the transaction that this opens. */
-export function nextRequest(client: Client): void {
-  if (client.has(multi)) return
-  if (client.has(asking)) client.set(asked)
-  else client.clear(asked)
-  client.clear(asking)
-}
-
-export class Router {
+export class SlotRouter implements Router {
   readonly topology: Topology
   readonly stats: SlotStats
   /** The slot of the request that `route` has looked at last, or `NO_SLOT`. */
-  slot: number
+  private slot: number
   private readonly server: Server
 
   constructor(server: Server, topology: Topology) {
@@ -51,7 +45,6 @@ export class Router {
     this.slot = NO_SLOT
   }
 
-  /** Whether a request needs no further look: it has no keys, or their slot is ours and at rest. */
   serves(entry: CommandEntry, args: Args): boolean {
     const slot = slotOfRequest(entry, args)
     if (slot < 0) return slot === NO_SLOT
@@ -60,7 +53,6 @@ export class Router {
     return topology.settled[slot] === 1 && topology.isUp && server.migratingKeys.pausedSlots.size === 0
   }
 
-  /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
   route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
     this.slot = NO_SLOT
     if (client.has(master)) return null
@@ -92,17 +84,34 @@ export class Router {
     // MIGRATE moves what is here, and can move keys back.
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
     if (target !== undefined) {
-      const { present, missing } = this.census(requests)
+      const { present, missing } = this.presence(requests)
       if (!missing) return null
       // With quorum writes the reply waits, as a read does: the keys' deletion could be undone.
       this.server.confirmation.commit.showsAll(client)
       return present ? clusterErrors.tryAgain : this.redirect('ASK', slot, target, client)
     }
     if (importing && (client.has(asked) || (flags & flagBit.asking) !== 0)) {
-      const { missing, several } = this.census(requests)
+      const { missing, several } = this.presence(requests)
       return missing && several ? clusterErrors.tryAgain : null
     }
     return here ? null : this.redirect('MOVED', slot, owner, client)
+  }
+
+  /**
+   * The script itself was routed by its declared keys, and cannot follow a redirection: a command that this
+   * node does not serve is an error.
+   */
+  routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null {
+    if (client.has(master)) return null
+    const error = this.route(client, entry, args, entry.flags)
+    if (error !== null) return inScript(error, entry)
+    if (!script.oneSlot || this.slot === NO_SLOT) return null
+    if (script.slot === NO_SLOT) script.slot = declaredSlot(script.request)
+    if (script.slot === NO_SLOT) script.slot = this.slot
+    this.stats.bind(script.slot)
+    return script.slot === this.slot
+      ? null
+      : 'Script attempted to access keys that do not hash to the same slot'
   }
 
   /** The error for a client that is blocked on a key of this slot, or null if it may go on waiting. */
@@ -137,9 +146,9 @@ export class Router {
    * Whether any of the keys are here, any are not, and any differ. A key that MIGRATE is sending counts as
    * here even if it has expired since: its copy would overwrite what a client writes at the target.
    */
-  private census(requests: readonly Queued[]): { present: boolean; missing: boolean; several: boolean } {
+  private presence(requests: readonly Queued[]): { present: boolean; missing: boolean; several: boolean } {
     const { keyspace, migratingKeys } = this.server
-    const census = { present: false, missing: false, several: false }
+    const found = { present: false, missing: false, several: false }
     let first: string | null = null
     for (const { entry, args } of requests) {
       if (hasShardChannels(entry)) continue
@@ -147,15 +156,29 @@ export class Router {
       for (let i = 0; i < count; i++) {
         const name = args.text(at[i]!)
         first ??= name
-        census.several ||= name !== first
+        found.several ||= name !== first
         const live = keyspace.databases[0]!.presence(args.view(at[i]!)) === 'live'
-        census[live || migratingKeys.has(name) ? 'present' : 'missing'] = true
+        found[live || migratingKeys.has(name) ? 'present' : 'missing'] = true
       }
     }
-    return census
+    return found
   }
 }
 
 function firstSlot({ entry, args }: Queued): number {
   return slotOfArgument(args, routedArguments(entry, args).at[0]!)
+}
+
+function inScript(error: string, { name }: CommandEntry): string {
+  // Without the advice.
+  switch (error.split(':')[0]) {
+    case clusterErrors.down:
+      return 'Script attempted to execute a command while the cluster is down'
+    case clusterErrors.downForWrites:
+      return 'Script attempted to execute a write command while the cluster is down and readonly'
+    case clusterErrors.crossSlot:
+      return `Command '${name}' in script attempted to access keys that don't hash to the same slot`
+    default:
+      return 'Script attempted to access a non local key in a cluster node'
+  }
 }

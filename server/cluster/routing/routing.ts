@@ -1,16 +1,24 @@
-/** The data side of a cluster node, as its commands see it. */
+/** The data side of a cluster node. It exists before the engine, which is handed its router. */
 import type { Engine } from '../../engine/engine.ts'
+import type { Server } from '../../engine/server.ts'
+import { ClusterNode, NodeFlag } from '../cluster-node.ts'
+import { Topology } from '../topology.ts'
 import { dropSlot } from './drop-slot.ts'
 import { redirectMisplaced } from './misplaced-clients.ts'
-import type { Router } from './router.ts'
+import { SlotRouter } from './router.ts'
 
 export class Routing {
-  readonly router: Router
-  private readonly engine: Engine
+  readonly router: SlotRouter
+  private engine!: Engine
 
-  constructor(engine: Engine, router: Router) {
+  constructor(server: Server) {
+    const myself = new ClusterNode(server.random.hex(40), NodeFlag.primary | NodeFlag.myself)
+    this.router = new SlotRouter(server, new Topology(myself))
+  }
+
+  attach(engine: Engine): void {
+    const { router } = this
     this.engine = engine
-    this.router = router
     router.topology.onChange.push(() => redirectMisplaced(engine, router))
   }
 

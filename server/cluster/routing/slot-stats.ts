@@ -11,10 +11,9 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { bulkSize, encodedSize, headSize } from '../../../shared/resp/sizes.ts'
-import type { CallTimer } from '../../engine/call-timer.ts'
-import type { LargeReplies } from '../../engine/replies/large-replies.ts'
+import type { MeasuredEngine, SlotMeter } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
-import { NO_SLOT, slotOfRequest } from './request-keys.ts'
+import { NO_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 
 const DIRECTIVE = 'cluster-slot-stats-enabled'
 /** The metrics, each with the word of the directive that selects it. */
@@ -24,13 +23,6 @@ const SELECT_BYTES = headSize(2) + bulkSize('SELECT'.length) + bulkSize(1)
 /** A message of a shard channel, without the channel and the text. */
 const MESSAGE_BYTES = headSize(3) + bulkSize('smessage'.length)
 
-/** The engine, as far as measuring needs it. */
-interface MeasuredEngine {
-  readonly timer: CallTimer
-  readonly largeReplies: LargeReplies
-  call(client: Client, entry: CommandEntry, args: Args): void
-}
-
 /** What a request has used so far. */
 interface Usage {
   slot: number
@@ -39,9 +31,8 @@ interface Usage {
   bytesOut: number
 }
 
-export class SlotStats {
+export class SlotStats implements SlotMeter {
   enabled = false
-  /** Called when `enabled` may have changed. */
   onSwitched: () => void = () => {}
   /** The measured figures by their names, each with a number per slot. */
   readonly metrics = new Map<string, Float64Array>()
@@ -74,7 +65,6 @@ export class SlotStats {
       logger.warning(`'${DIRECTIVE} mem' has no effect: memory is not counted by slot`)
   }
 
-  /** Runs a request and counts it for its slot, if it has one. `again`: it has blocked before. */
   call(engine: MeasuredEngine, client: Client, entry: CommandEntry, args: Args, again: boolean): void {
     const { reply, replicationLog, confirmation } = this.server
     const usage = (again ? this.waiting.get(client) : undefined) ?? usageOf(client, entry, args)
@@ -104,13 +94,11 @@ export class SlotStats {
     if (this.running?.slot === NO_SLOT) this.running.slot = slot
   }
 
-  /** A blocked client gets a reply of this size, without its command running again. */
   answered(client: Client, bytes: number): void {
     const usage = this.waiting.get(client)
     if (usage !== undefined) usage.bytesOut += bytes
   }
 
-  /** Its request has ended so, after `usec` more of work. */
   ended(client: Client, usec: number): void {
     const usage = this.waiting.get(client)
     if (usage === undefined) return

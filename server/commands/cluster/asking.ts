@@ -13,7 +13,7 @@ export const asking = command<ServerContext>({
   flags: ['fast'],
   categories: ['@connection'],
   run(ctx) {
-    if (ctx.server.topology === null) return clusterDisabled(ctx)
+    if (!ctx.server.inCluster) return clusterDisabled(ctx)
     if (!ctx.inTransaction) ctx.client.set(clientState.asking)
     ctx.reply.ok()
   },

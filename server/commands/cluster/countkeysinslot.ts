@@ -15,7 +15,7 @@ export const countkeysinslot = command<ServerContext>({
   flags: ['stale'],
   run(ctx, args) {
     const { reply, server } = ctx
-    if (server.topology === null) return clusterDisabled(ctx)
+    if (!server.inCluster) return clusterDisabled(ctx)
     const slot = args.int64(2)
     server.confirmation.commit.showsAll(ctx.client)
     if (slot === null) reply.error(errors.notInteger)

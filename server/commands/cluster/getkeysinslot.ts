@@ -17,7 +17,7 @@ export const getkeysinslot = command<ServerContext>({
   tips: ['nondeterministic_output'],
   run(ctx, args) {
     const { reply, server } = ctx
-    if (server.topology === null) return clusterDisabled(ctx)
+    if (!server.inCluster) return clusterDisabled(ctx)
     const slot = args.int64(2)
     const count = args.int64(3)
     if (slot === null || count === null) return reply.error(errors.notInteger)

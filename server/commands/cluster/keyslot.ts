@@ -1,5 +1,5 @@
 import { command } from '../../../shared/command/command.ts'
-import { slotOfArgument } from '../../cluster/routing/request-keys.ts'
+import { slotOfArgument } from '../../engine/request-slot.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { clusterDisabled } from './disabled.ts'
 
@@ -13,7 +13,7 @@ export const keyslot = command<ServerContext>({
   syntax: 'key:string',
   flags: ['stale'],
   run(ctx, args) {
-    if (ctx.server.topology === null) return clusterDisabled(ctx)
+    if (!ctx.server.inCluster) return clusterDisabled(ctx)
     ctx.reply.integer(slotOfArgument(args, 2))
   },
 })

@@ -8,7 +8,7 @@ import { clusterDisabled } from './disabled.ts'
 
 export function readReplica(ctx: ServerContext, on: boolean): void {
   const { client, reply } = ctx
-  if (ctx.server.topology === null && !client.has(clientState.redirects)) return clusterDisabled(ctx)
+  if (!ctx.server.inCluster && !client.has(clientState.redirects)) return clusterDisabled(ctx)
   if (on) client.set(clientState.readsReplica)
   else client.clear(clientState.readsReplica)
   reply.ok()

@@ -16,7 +16,7 @@ export const select = command<ServerContext>({
     const index = args.integer(1)
     if (Number.isNaN(index)) reply.error(errors.notInteger)
     else if (Math.abs(index) > INT_MAX) reply.error(NO_INT)
-    else if (index !== 0 && server.topology !== null) reply.error('ERR SELECT is not allowed in cluster mode')
+    else if (index !== 0 && server.inCluster) reply.error('ERR SELECT is not allowed in cluster mode')
     else if (index < 0 || index >= server.keyspace.databases.length) reply.error(errors.dbIndex)
     else {
       client.db = index

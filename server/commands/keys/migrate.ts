@@ -67,7 +67,7 @@ export const migrate = command<NodeContext>({
       host: args.text(1),
       // Parsed like C's atoi, and cut to the 16 bits of a port.
       port: (Number.parseInt(args.text(2), 10) || 0) & 0xffff,
-      asking: ctx.server.topology !== null,
+      asking: ctx.server.inCluster,
       db: db.index,
       targetDb: Number(targetDb),
       timeoutMs: timeout <= 0n ? DEFAULT_TIMEOUT_MS : Number(timeout),

@@ -16,7 +16,7 @@ export const move = command<ServerContext>({
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
     const { db, reply } = ctx
-    if (ctx.server.topology !== null) return reply.error('ERR MOVE is not allowed in cluster mode')
+    if (ctx.server.inCluster) return reply.error('ERR MOVE is not allowed in cluster mode')
     const target = databaseArgument(ctx, args, 2)
     if (target === null) return
     if (target === db) return reply.error(errors.sameObject)

@@ -5,7 +5,7 @@
 import { clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { slotOfArgument } from '../../cluster/routing/request-keys.ts'
+import { slotOfArgument } from '../../engine/request-slot.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { SortPattern } from './sort-pattern.ts'
 
@@ -72,7 +72,7 @@ function readsAllKeys({ client, server }: ServerContext, args: Args): boolean {
 
 /** In a cluster a pattern must stay in the slot of the sorted key. A file may be from a standalone server. */
 function leavesSlot({ server }: ServerContext, args: Args, pattern: SortPattern): boolean {
-  return server.topology !== null && !server.loading && !pattern.staysIn(slotOfArgument(args, 1))
+  return server.inCluster && !server.loading && !pattern.staysIn(slotOfArgument(args, 1))
 }
 
 function notInCluster(option: string): string {

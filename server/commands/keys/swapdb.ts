@@ -15,7 +15,7 @@ export const swapdb = command<ServerContext>({
   categories: ['@keyspace', '@dangerous'],
   run(ctx, args) {
     const { keyspace } = ctx.server
-    if (ctx.server.topology !== null) return ctx.reply.error('ERR SWAPDB is not allowed in cluster mode')
+    if (ctx.server.inCluster) return ctx.reply.error('ERR SWAPDB is not allowed in cluster mode')
     const first = readIndex(ctx, args, 1, 'ERR invalid first DB index')
     if (Number.isNaN(first)) return
     const second = readIndex(ctx, args, 2, 'ERR invalid second DB index')

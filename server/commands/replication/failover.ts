@@ -19,7 +19,7 @@ export const failover = command<NodeContext>({
   flags: ['admin', 'noscript', 'stale'],
   run(ctx, args) {
     const { replication } = ctx.node
-    if (ctx.server.topology !== null) {
+    if (ctx.server.inCluster) {
       return ctx.reply.error(
         'ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.',
       )

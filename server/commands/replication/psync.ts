@@ -69,7 +69,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error("ERR PSYNC FAILOVER can't be sent to a master.")
     return false
   }
-  if (server.topology !== null) {
+  if (server.inCluster) {
     reply.error("ERR PSYNC FAILOVER can't be sent to a node of a cluster.")
     return false
   }

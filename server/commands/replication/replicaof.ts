@@ -36,7 +36,7 @@ export const slaveof = command<NodeContext>({
 function run(replication: Replication, ctx: NodeContext, args: Args): void {
   const { client, reply, server } = ctx
   const { logger } = server
-  if (server.topology !== null) return reply.error('ERR REPLICAOF not allowed in cluster mode.')
+  if (server.inCluster) return reply.error('ERR REPLICAOF not allowed in cluster mode.')
   if (replication.failover.running) {
     reply.error('ERR REPLICAOF not allowed while failing over.')
     return

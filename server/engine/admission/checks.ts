@@ -13,7 +13,6 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { Router } from '../../cluster/routing/router.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 
@@ -23,14 +22,11 @@ export class Checks {
    * began.
    */
   full: boolean
-  /** Null without a cluster. */
-  readonly router: Router | null
   private readonly server: Server
   private readonly admission: AdmissionState
 
   constructor(server: Server, admission: AdmissionState) {
     this.full = false
-    this.router = server.topology === null ? null : new Router(server, server.topology)
     this.server = server
     this.admission = admission
   }
@@ -65,7 +61,7 @@ export class Checks {
 
   /** In a cluster: this node serves the slot of the request's keys. */
   slot(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
-    return this.router === null ? null : this.router.route(client, entry, args, flags)
+    return this.server.router?.route(client, entry, args, flags) ?? null
   }
 
   /**
@@ -73,7 +69,7 @@ export class Checks {
    * unless the client has said READONLY.
    */
   redirect(client: Client, flags: number): string | null {
-    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.router !== null) return null
+    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.server.inCluster) return null
     const here = client.has(clientState.readsReplica) ? 0 : flagBit.readonly
     return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.admission.primary()}`
   }

@@ -64,7 +64,7 @@ export class Gates {
     this.admission = admission
     this.quorum = null
     server.pauses.changed = () => this.refresh()
-    if (this.checks.router !== null) this.checks.router.stats.onSwitched = () => this.refresh()
+    if (server.router !== null) server.router.stats.onSwitched = () => this.refresh()
   }
 
   /** Recomputes `closed`; called after every change that a check depends on. */
@@ -81,7 +81,7 @@ export class Gates {
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
     if (admission.isReplica() || server.pauses.deferring) closed |= -1
     if (this.quorum !== null) closed |= this.quorum.flags
-    if (server.busy !== null || this.checks.router?.stats.enabled) closed |= -1
+    if (server.busy !== null || server.router?.stats.enabled) closed |= -1
     if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
     this.closed = closed
   }

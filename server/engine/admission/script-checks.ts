@@ -6,7 +6,7 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { type RoutedScript, routeCall } from '../../cluster/routing/script-routing.ts'
+import type { RoutedScript } from '../router.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import type { Checks } from './checks.ts'
@@ -51,7 +51,7 @@ export class ScriptChecks {
       return claims === null ? errors.masterDown : errors.masterDown.replace(/\.$/, why)
     }
     if (claims === null) return null
-    if (claims.noCluster && checks.router !== null) {
+    if (claims.noCluster && this.server.inCluster) {
       return "ERR Can not run script on cluster, 'no-cluster' flag is set."
     }
     if (!claims.noWrites) {
@@ -94,7 +94,7 @@ export class ScriptChecks {
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0
     if (full && !obeyed) return `-${errors.oom}`
-    const misplaced = this.checks.router === null ? null : this.slot(client, entry, args, terms)
+    const misplaced = this.server.inCluster ? this.slot(client, entry, args, terms) : null
     if (misplaced !== null) return misplaced
     if ((flags & flagBit.write) !== 0) terms.wrote = true
     return null
@@ -104,7 +104,7 @@ export class ScriptChecks {
   private slot(client: Client, entry: CommandEntry, args: Args, terms: ScriptTerms): string | null {
     const { checks, server } = this
     if (server.loading) return null
-    const error = routeCall(checks.router!, client, entry, args, terms)
+    const error = server.router!.routeCall(client, entry, args, terms)
     if (error !== null || !checks.awaitsKeys(client, entry, args)) return error
     return '-TRYAGAIN Script attempted to access an undeclared key that is being migrated'
   }

@@ -1,6 +1,6 @@
 /* A host with a disk, on which one real node runs at a time. */
 
-import { ClusterMode } from '../../../server/cluster/node/cluster-mode.ts'
+import { clusterCode } from '../../../server/cluster/node/cluster-code.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
@@ -57,7 +57,7 @@ export class Machine extends Host {
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
-    const config = { ...defaultConfig(this.commands), chunkMib: 1, ClusterMode }
+    const config = { ...defaultConfig(this.commands), chunkMib: 1, clusterCode }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     this.node = createNode(config, ports)
     this.onCreate(this.node)

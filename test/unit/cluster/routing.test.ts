@@ -11,7 +11,7 @@ import { ServerRoom } from '../commands/server-room.ts'
 const [A, B, C] = [15495, 3300, 7365]
 
 class Room extends ServerRoom {
-  readonly topology = this.server.topology!
+  readonly topology = this.node.routing!.router.topology
   readonly other = Object.assign(new ClusterNode('f'.repeat(40), NodeFlag.primary), {
     ip: '10.0.0.2',
     tcpPort: 7002,

@@ -4,6 +4,7 @@
  * form: `+OK`, `:1`, `"text"`, `(nil)`, `[1 2]`.
  */
 
+import { Routing } from '../../../server/cluster/routing/routing.ts'
 import { connectionCommands } from '../../../server/commands/connection/index.ts'
 import { hashCommands } from '../../../server/commands/hash/index.ts'
 import { keysCommands } from '../../../server/commands/keys/index.ts'
@@ -91,7 +92,7 @@ export class ServerRoom {
       random: { below: bound => this.below(bound), hex: count => '0'.repeat(count) },
     })
     ports.observe.evicted = (policy, keys) => this.evicted.push([policy, keys])
-    this.node = createNode(config, ports)
+    this.node = createNode({ ...config, clusterCode: { Routing } }, ports)
     this.node.turns.soon = step => this.scriptSteps.push(step)
     this.server = this.node.server
     this.engine = this.node.engine

@@ -31,7 +31,7 @@ export const hotkeysStart = command<ServerContext>({
     if (server.hotKeys.current(now)?.active) {
       return reply.error('ERR hotkey tracking session already in progress')
     }
-    const options = readOptions(args, ctx.server.topology !== null)
+    const options = readOptions(args, ctx.server.inCluster)
     if (typeof options === 'string') return reply.error(options)
     const { cpuUser, cpuSystem } = server.parts.world.process()
     server.hotKeys.start(new HotKeysSession(options, now, cpuUser, cpuSystem))

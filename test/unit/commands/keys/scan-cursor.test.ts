@@ -12,7 +12,7 @@ test.each([
   const room = new ServerRoom({ 'cluster-enabled': inCluster })
   const names = Array.from({ length: COUNT }, (_, i) => (i % 6 === 0 ? `key${i}` : `{tag}key${i}`))
   // Past the routing: this node has no slots.
-  Object.assign(room.gates.checks.router ?? {}, { serves: () => true })
+  Object.assign(room.server.router ?? {}, { serves: () => true })
   if (words === 'SCAN') room.raw(['MSET', ...names.flatMap(name => [name, ''])])
   else room.raw(['SADD', 'set', ...names])
   const found: string[] = []

@@ -1,8 +1,8 @@
 /** What decides the slot of a request: its keys, or its shard channels. */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
-import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
-import { FoundKeys } from '../../../shared/command/found-keys.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
+import { FoundKeys } from '../../shared/command/found-keys.ts'
+import type { Args } from '../../shared/resp/args.ts'
 
 /** In place of a slot: there are no keys; they are in several slots. */
 export const NO_SLOT = -1

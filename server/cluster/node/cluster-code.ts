@@ -1,0 +1,11 @@
+/** What a node needs for `cluster-enabled yes`. Only then does `boot.ts` load this file. */
+import { Routing } from '../routing/routing.ts'
+import { ClusterMode } from './cluster-mode.ts'
+
+export interface ClusterCode {
+  readonly Routing: typeof Routing
+  /** Without it the node has no bus. */
+  readonly ClusterMode?: typeof ClusterMode
+}
+
+export const clusterCode: ClusterCode = { Routing, ClusterMode }

@@ -1,0 +1,59 @@
+/**
+ * What the engine needs of a cluster. `server/cluster/routing` has the only implementation, so each call here
+ * has one target, and a standalone server, whose router is null, never loads it.
+ */
+import { type Client, clientState } from '../../shared/client/client.ts'
+import type { CommandEntry } from '../../shared/command/entry.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import type { CallTimer } from './call-timer.ts'
+import type { LargeReplies } from './replies/large-replies.ts'
+
+export interface Router {
+  readonly stats: SlotMeter
+  /** For the short path: the request has no keys, or their slot is ours and at rest. */
+  serves(entry: CommandEntry, args: Args): boolean
+  /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
+  route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null
+  /** The error for a command that a script calls, without its code; or null. */
+  routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
+}
+
+/** A running script, as far as routing needs it. */
+export interface RoutedScript {
+  /** EVAL, FCALL or one of their relatives. */
+  readonly request: Args
+  /** It has a first line, or is a function, without the flag allow-cross-slot-keys. */
+  readonly oneSlot: boolean
+  /** The slot that it is bound to, once it has called a command with keys; -1 before. */
+  slot: number
+}
+
+/** Counts time and traffic by slot. While it is enabled, all requests take the long path. */
+export interface SlotMeter {
+  readonly enabled: boolean
+  /** Called when `enabled` may have changed. */
+  onSwitched: () => void
+  /** Runs a request and counts it for its slot, if it has one. `again`: it has blocked before. */
+  call(engine: MeasuredEngine, client: Client, entry: CommandEntry, args: Args, again: boolean): void
+  /** A blocked client gets a reply of this size, without its command running again. */
+  answered(client: Client, bytes: number): void
+  /** Its request has ended so, after `usec` more of work. */
+  ended(client: Client, usec: number): void
+}
+
+/** The engine, as far as measuring needs it. */
+export interface MeasuredEngine {
+  readonly timer: CallTimer
+  readonly largeReplies: LargeReplies
+  call(client: Client, entry: CommandEntry, args: Args): void
+}
+
+const { asking, asked, multi } = clientState
+
+/** A client's next request begins. ASKING counts for one request, or for the transaction that this opens. */
+export function nextRequest(client: Client): void {
+  if (client.has(multi)) return
+  if (client.has(asking)) client.set(asked)
+  else client.clear(asked)
+  client.clear(asking)
+}
