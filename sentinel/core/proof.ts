@@ -11,7 +11,7 @@
  * proves nothing. Redis's sentinels ignore both messages, because they do not have eight fields.
  */
 import { helloCommand, type Step } from './context.ts'
-import { holdsWrites } from './handover.ts'
+import { holdsWrites } from './planned-failover.ts'
 import { formatHello, type Hello, parseHello } from './hello.ts'
 import { randomBelow } from './random.ts'
 import { peerPassword } from './state.ts'

@@ -5,7 +5,7 @@
 
 import type { Step } from './context.ts'
 import { slaveofTransaction } from './context.ts'
-import { clientsHaveMoved } from './handover.ts'
+import { clientsHaveMoved } from './planned-failover.ts'
 import { sameAddress } from './state.ts'
 import { switchMaster } from './switch.ts'
 import { lacksLease, rivalLeader } from './sync-set.ts'

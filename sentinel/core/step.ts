@@ -15,7 +15,7 @@ import {
 } from './detection.ts'
 import type { Action, Event, LinkId, Reply, RequestId } from './events.ts'
 import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
-import { rewriteConfig } from './handover.ts'
+import { rewriteConfig } from './planned-failover.ts'
 import { hearOnPort, hearOnServer } from './hearing.ts'
 import { receiveInfo, receiveRole, roleChanged } from './info.ts'
 import { linkDown, linkUp } from './links.ts'

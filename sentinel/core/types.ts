@@ -160,8 +160,8 @@ export type FailoverState =
   | 'reconf_slaves'
 
 /**
- * Whether the primary itself hands over in a failover (handover.ts). `preferred`: if it refuses, the replica
- * is promoted without it.
+ * Whether the primary itself hands over in a failover (planned-failover.ts). `preferred`: if it refuses, the
+ * replica is promoted without it.
  */
 export type Handover = 'no' | 'preferred' | 'demanded'
 

@@ -77,7 +77,7 @@ interface KeyTracking {
 /** Clients that wait for keys. */
 export interface KeyWaiters {
   /** A wanted event happened to the key `buf[off, off + len)`, which is valid during the call only. */
-  stirred(db: number, buf: Uint8Array, off: number, len: number): void
+  signalReady(db: number, buf: Uint8Array, off: number, len: number): void
   /** A database has new contents. */
   replaced(db: number): void
 }
@@ -160,7 +160,7 @@ export class KeyEvents {
   created(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
     const { wanted } = this
     if ((wanted & NEW) !== 0) this.notices!.publish('new', db, copyOf(buf, off, len))
-    if ((wanted & (1 << (SHIFTS.created + typeNumber))) !== 0) this.waiters!.stirred(db, buf, off, len)
+    if ((wanted & (1 << (SHIFTS.created + typeNumber))) !== 0) this.waiters!.signalReady(db, buf, off, len)
   }
 
   /** Whether anything listens to `grew`. */
@@ -170,7 +170,7 @@ export class KeyEvents {
 
   /** The value of a key grew in place. */
   grew(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
-    if ((this.wanted & (1 << (SHIFTS.grew + typeNumber))) !== 0) this.waiters!.stirred(db, buf, off, len)
+    if ((this.wanted & (1 << (SHIFTS.grew + typeNumber))) !== 0) this.waiters!.signalReady(db, buf, off, len)
   }
 
   /** Whether anything listens to `lost`. */
@@ -180,7 +180,7 @@ export class KeyEvents {
 
   /** A value of this type, or a part of it that clients depend on, was removed from the key. */
   lost(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
-    if ((this.wanted & (1 << (SHIFTS.lost + typeNumber))) !== 0) this.waiters!.stirred(db, buf, off, len)
+    if ((this.wanted & (1 << (SHIFTS.lost + typeNumber))) !== 0) this.waiters!.signalReady(db, buf, off, len)
   }
 
   /** A read found nothing under the key. */

@@ -34,7 +34,7 @@ import { Sessions } from './sessions.ts'
 import { awaitRewrites } from './shutdown/await-rewrites.ts'
 import { finalSave } from './shutdown/final-save.ts'
 import { awaitFirstBase, flushAof } from './shutdown/flush-aof.ts'
-import { handOver } from './shutdown/hand-over.ts'
+import { finalFailover } from './shutdown/final-failover.ts'
 import { Shutdown } from './shutdown/shutdown.ts'
 import { waitForReplicas } from './shutdown/wait-for-replicas.ts'
 import { type StartHooks, startUp } from './startup/startup.ts'
@@ -113,7 +113,7 @@ export function createNode(
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
-    clusterMode?.shutdownStep ?? handOver(replication, turns, listeners, network),
+    clusterMode?.shutdownStep ?? finalFailover(replication, turns, listeners, network),
     waitForReplicas(replication, turns),
     awaitRewrites(configFile, turns),
     awaitFirstBase(aof, turns, log),

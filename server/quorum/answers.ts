@@ -26,7 +26,7 @@ export function answer(quorum: Quorum, sent: Request, client: Client): Receipt |
     parts.callers.add(from, set, CALLER_MS)
   if (kind === 'join') leadership.leader?.invite(from)
   if (kind === 'take-over' && set?.id === quorum.set?.id && stream.governs) leadership.stand(true)
-  return reportOf(quorum, request.kind === 'fence' && follower.fence(request), seen)
+  return reportOf(quorum, request.kind === 'fence' && follower.vote(request), seen)
 }
 
 function reportOf(quorum: Quorum, accepted: boolean, seen: string): Report {

@@ -9,8 +9,8 @@ import type { Server } from '../engine/server.ts'
 import type { History } from '../replication/history.ts'
 import { Level, type MemberState, type StateFile } from './state-file.ts'
 
-/** The stream of one epoch. */
-export interface Tenure {
+/** One leader's time: its epoch, and its stream. */
+export interface Term {
   readonly epoch: number
   readonly replid: string
   /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
@@ -101,19 +101,19 @@ export class Durability {
   }
 
   /** Saves what has to be saved before `confirm` can go on. Not to be called while a command runs. */
-  settle(tenure: Tenure): void {
+  settle(term: Term): void {
     const { file } = this
-    if (!this.follows(tenure) || file.failure !== null) return
+    if (!this.follows(term) || file.failure !== null) return
     const level = this.wanted()
     const held = this.offsetAt(level)
     const { state } = file
-    const counts = state.intact && state.dataEpoch === tenure.epoch
-    if (!counts && held >= tenure.from) {
+    const counts = state.intact && state.dataEpoch === term.epoch
+    if (!counts && held >= term.from) {
       file.save({
         intact: true,
-        dataEpoch: tenure.epoch,
-        replid: tenure.replid,
-        dataOffset: tenure.from,
+        dataEpoch: term.epoch,
+        replid: term.replid,
+        dataOffset: term.from,
         level,
       })
     } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
@@ -122,16 +122,16 @@ export class Durability {
   }
 
   /** The offset up to which we have that stream, at `level`; -1 while we do not count. */
-  confirm(tenure: Tenure): number {
+  confirm(term: Term): number {
     const { state, failure } = this.file
-    if (!this.follows(tenure) || failure !== null) return -1
-    if (!state.intact || state.dataEpoch !== tenure.epoch) return -1
+    if (!this.follows(term) || failure !== null) return -1
+    if (!state.intact || state.dataEpoch !== term.epoch) return -1
     const offset = this.offsetAt(this.level)
     this.confirmed = Math.max(this.confirmed, offset)
     return offset
   }
 
-  private follows({ epoch, replid }: Tenure): boolean {
+  private follows({ epoch, replid }: Term): boolean {
     const { history } = this
     return !this.closed && this.file.state.epoch === epoch && history.known && history.id === replid
   }

@@ -1,10 +1,11 @@
 /**
  * One attempt of this server to become the leader.
  *
- *   probe   Asks the members for their state. Nothing changes unless a majority can answer for their data.
- *   fence   They promise a new epoch, cut the old stream, and report what they have. Any majority contains a
- *           member with every committed write, and it is the one with the greatest epoch and offset.
- *   pull    If that is another server, this one copies its data.
+ *   PreVote      Asks the members for their state. Nothing changes unless a majority can answer for their
+ *                data.
+ *   RequestVote  They promise a new epoch, cut the old stream, and report what they have. Any majority
+ *                contains a member with every committed write: the one with the greatest epoch and offset.
+ *   catch up     If that is another server, this one copies its data.
  *
  * It has won when it has that data, and the lease of the old leader has surely ended.
  */
@@ -29,7 +30,7 @@ interface ElectionEvents {
   found(leader: Address): void
 }
 
-interface Terms {
+interface ElectionOptions {
   readonly ordered: boolean
   /** An epoch that some server has promised already. */
   readonly after: number
@@ -52,7 +53,7 @@ export class Election {
   donor: Answer | null = null
   /** Why it has not won yet. */
   obstacle = 'asking the members'
-  /** 0 while probing. */
+  /** 0 during the PreVote. */
   private epoch = 0
   private readonly after: number
   private notBefore = 0
@@ -63,7 +64,7 @@ export class Election {
   private readonly follower: Follower
   private readonly events: ElectionEvents
 
-  constructor(parts: Parts, follower: Follower, { ordered, after }: Terms, events: ElectionEvents) {
+  constructor(parts: Parts, follower: Follower, { ordered, after }: ElectionOptions, events: ElectionEvents) {
     this.parts = parts
     this.follower = follower
     this.ordered = ordered
@@ -75,8 +76,8 @@ export class Election {
     return this.parts.file.state.set!
   }
 
-  /** Whether members have been asked for their promise. */
-  get fencing(): boolean {
+  /** Whether the PreVote is over, and the members have been asked for their votes. */
+  get isCandidate(): boolean {
     return this.epoch > 0
   }
 
@@ -95,7 +96,7 @@ export class Election {
     const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
     if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.restart()
     if (now < this.notBefore) return
-    if (this.fencing) this.follower.back(parts.file.state.id)
+    if (this.isCandidate) this.follower.back(parts.file.state.id)
     else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
     for (const link of this.links()) if (link.idle) this.ask(link)
     this.decide()
@@ -111,7 +112,7 @@ export class Election {
   private ask(link: MemberLink): void {
     const { answers, epoch, parts, set } = this
     const from = self(parts)
-    const request: Request = this.fencing ? { kind: 'fence', from, set, epoch } : { kind: 'probe', from, set }
+    const request: Request = this.isCandidate ? { kind: 'fence', from, set, epoch } : { kind: 'probe', from, set }
     link.ask(request, text => {
       if (this.over || answers !== this.answers) return
       const report = text === null ? null : readReport(text)
@@ -129,7 +130,7 @@ export class Election {
     const earlier = this.answers.get(report.id)
     // A promise stays valid, but the data of a server that has restarted or gone on may be gone.
     const changed = earlier?.report.accepted && (!report.accepted || report.replid !== earlier.report.replid)
-    const outbid = this.fencing && report.epoch > this.epoch
+    const outbid = this.isCandidate && report.epoch > this.epoch
     if (changed || outbid) this.restart()
     else this.answers.set(report.id, answer)
   }
@@ -144,8 +145,8 @@ export class Election {
   /** Goes on as far as possible. */
   decide(): void {
     if (this.over || !governs(this.set) || this.parts.now() < this.notBefore) return
-    if (!this.fencing && this.mayStand()) this.fence()
-    if (!this.fencing || this.over) return
+    if (!this.isCandidate && this.mayStand()) this.requestVotes()
+    if (!this.isCandidate || this.over) return
     const promised = [...this.answers.values()].filter(({ report }) => report.accepted)
     const voters = this.intactMembers(promised)
     if (voters.length >= majority(this.set)) {
@@ -197,7 +198,7 @@ export class Election {
     return { report: this.follower.report(accepted, ''), link: null, at: this.parts.now() }
   }
 
-  private fence(): void {
+  private requestVotes(): void {
     const { file, server } = this.parts
     this.epoch = 1 + Math.max(this.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
     this.answers = new Map()

@@ -5,15 +5,15 @@
 
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { QuorumMode } from '../config/settings.ts'
-import type { Tenure } from './durability.ts'
-import type { Fence, Heartbeat, Receipt, Report } from './messages.ts'
+import type { Term } from './durability.ts'
+import type { RequestVote, Heartbeat, Receipt, Report } from './messages.ts'
 import type { Parts } from './parts.ts'
 import { BLANK } from './state-file.ts'
 import { type Address, governs, nameOf, replaces, type SyncSet, sameAddress } from './sync-set.ts'
 
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
-  tenure: (Tenure & { readonly leader: Address }) | null = null
+  term: (Term & { readonly leader: Address }) | null = null
   /** The leader or candidate that we last heard from, and until when that counts. */
   private backed = { id: '', until: 0 }
   /** Who has our promise for the current epoch; '' if we do not remember. */
@@ -45,13 +45,13 @@ export class Follower {
 
   /** The leader, if it was heard within the lease time. */
   get leader(): Address | null {
-    return this.backs === '' ? null : (this.tenure?.leader ?? null)
+    return this.backs === '' ? null : (this.term?.leader ?? null)
   }
 
   /** The link has a new target. If it is not the leader, the next heartbeat corrects that. */
   pointedAt(address: Address): void {
     this.left = ''
-    if (this.tenure !== null && !sameAddress(this.tenure.leader, address)) this.tenure = null
+    if (this.term !== null && !sameAddress(this.term.leader, address)) this.term = null
   }
 
   /** Whether the last server to which we granted the lease has closed its connection. */
@@ -61,7 +61,7 @@ export class Follower {
 
   /** Whether a candidate that has our promise is at work. */
   get backsCandidate(): boolean {
-    return this.backs !== '' && this.tenure === null
+    return this.backs !== '' && this.term === null
   }
 
   /** Takes a version of the set that replaces ours. */
@@ -98,7 +98,7 @@ export class Follower {
 
   /** We neither back nor follow anybody. */
   release(): void {
-    this.tenure = null
+    this.term = null
     this.promisedTo = ''
     this.backed = { id: '', until: 0 }
     this.superseded()
@@ -106,12 +106,12 @@ export class Follower {
 
   // Elections -----------------------------------------------------------------------------------------------
 
-  /** Returns whether the candidate has our promise. */
-  fence({ from, set, epoch }: Fence): boolean {
+  /** Returns whether the candidate has our vote. */
+  vote({ from, set, epoch }: RequestVote): boolean {
     const { file, server } = this.parts
     if (!governs(file.state.set) || set.id !== file.state.set.id) return false
     if (epoch > file.state.epoch) {
-      server.logger.notice(`Quorum: fenced by ${nameOf(from)}, candidate for epoch ${epoch}.`)
+      server.logger.notice(`Quorum: voting for ${nameOf(from)}, the candidate for epoch ${epoch}.`)
       this.superseded()
       this.promise(epoch, from.id)
     }
@@ -122,7 +122,7 @@ export class Follower {
 
   /** Cuts the stream and saves the promise, so that what we report afterwards stays true. */
   promise(epoch: number, candidate: string): void {
-    this.tenure = null
+    this.term = null
     this.promisedTo = candidate
     this.parts.replication.link.suspend()
     this.parts.file.save({ epoch })
@@ -145,7 +145,7 @@ export class Follower {
     }
     if (server.loading || from.id === file.state.id || !this.accepts(beat)) return false
     const ours = file.state.set
-    const fresh = ours?.id !== set.id || this.tenure?.replid !== beat.replid
+    const fresh = ours?.id !== set.id || this.term?.replid !== beat.replid
     if (fresh) this.superseded()
     if (ours?.id !== set.id || replaces(set, ours) || set.epoch > file.state.epoch) this.adopt(set, set.epoch)
     if (fresh) this.enter(beat)
@@ -179,7 +179,7 @@ export class Follower {
   /** The first heartbeat of a leader, or the first since REPLICAOF. */
   private enter({ from, set, replid, mark, end }: Heartbeat): void {
     const { file, replication, server } = this.parts
-    this.tenure = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
+    this.term = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
     if (set.shard !== undefined && !replication.isReplica()) this.parts.shard?.deposed(set.shard)

@@ -45,7 +45,7 @@ export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null 
     const missing = `${absent} of the ${servers + absent} known servers are missing`
     return `${missing}, and may have data that this one has lost`
   }
-  if (parts.shard === null && parts.census.listens)
+  if (parts.shard === null && parts.serverCount.listens)
     return 'it waits a moment for sentinels and earlier members'
   return foreignSentinel(parts)
 }
@@ -57,6 +57,6 @@ function serversInSync({ replication }: Parts): number {
 
 /** On a primary that has started without a sync set: the servers of its deployment that do not follow it. */
 export function absentServers(parts: Parts): number {
-  const { census, shard } = parts
-  return census.isOpen ? Math.max(0, (shard?.knownServers() ?? census.known) - serversInSync(parts)) : 0
+  const { serverCount, shard } = parts
+  return serverCount.isOpen ? Math.max(0, (shard?.knownServers() ?? serverCount.known) - serversInSync(parts)) : 0
 }

@@ -6,7 +6,7 @@
 import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
-import type { Tenure } from './durability.ts'
+import type { Term } from './durability.ts'
 import type { MemberLink } from './member-links.ts'
 import { nextMembers, type Standing } from './membership.ts'
 import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
@@ -52,7 +52,7 @@ interface Contact {
 }
 
 export class Leader {
-  readonly tenure: Tenure
+  readonly term: Term
   readonly contacts = new Map<string, Contact>()
   /** Monotonic ms. */
   leaseUntil = 0
@@ -83,7 +83,7 @@ export class Leader {
     // What earlier leaders left uncommitted is committed with this entry, and never by counting its copies:
     // a member with data of a later epoch could still be elected without it (Raft, section 5.4.2).
     this.logEntry()
-    this.tenure = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
+    this.term = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
     this.recordedAt = replicationLog.end
   }
 
@@ -167,10 +167,10 @@ export class Leader {
   }
 
   private beat(link: MemberLink): void {
-    const { parts, set, tenure } = this
+    const { parts, set, term } = this
     const { confirmation, replicationLog } = parts.server
     const commit = confirmation.commit.offset
-    const { replid, from: mark } = tenure
+    const { replid, from: mark } = term
     const from = self(parts)
     const beat: Heartbeat = {
       kind: 'heartbeat',
@@ -272,7 +272,7 @@ export class Leader {
   confirmedBy(id: string): number {
     const { file, durability } = this.parts
     const needed = this.set.mode === 'fsync' ? Level.synced : Level.memory
-    if (id === file.state.id) return durability.level >= needed ? durability.confirm(this.tenure) : -1
+    if (id === file.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
   }
@@ -284,7 +284,7 @@ export class Leader {
     while (unsaved.length > 0 && this.isSaved(unsaved[0]!.version)) unsaved.shift()
     const confirmed = reachedByMajority(this.set, id => this.confirmedBy(id))
     const offset = Math.min(confirmed, unsaved[0]?.offset ?? confirmed)
-    if (offset <= commit.offset || offset < this.tenure.from || this.set.founding) return
+    if (offset <= commit.offset || offset < this.term.from || this.set.founding) return
     commit.advance(offset)
     for (const contact of this.contacts.values()) this.tellCommit(contact)
     this.parts.shard?.committed()
@@ -394,7 +394,7 @@ export class Leader {
   private mayChangeMembers(): boolean {
     const { offset } = this.parts.server.confirmation.commit
     const hasAll = (id: string): boolean => this.confirmedBy(id) >= offset
-    return offset >= this.tenure.from && this.isSaved() && mostMembers(this.set, hasAll)
+    return offset >= this.term.from && this.isSaved() && mostMembers(this.set, hasAll)
   }
 
   private standings(): Standing[] {
@@ -404,7 +404,7 @@ export class Leader {
     const host = me.host || parts.seenAs || (listed(me.id)?.host ?? '')
     const { commit } = parts.server.confirmation
     // A replica under load is always a moment behind.
-    const target = Math.max(this.tenure.from, commit.recentOffset)
+    const target = Math.max(this.term.from, commit.recentOffset)
     const standings = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
     for (const id of new Set([...set.members.map(member => member.id), ...this.contacts.keys()])) {
       if (id === me.id) continue

@@ -36,7 +36,7 @@ export class Leadership {
     const { election, follower, leader, parts } = this
     const { file, replication, server } = parts
     if (leader !== null) {
-      if (replication.history.id === leader.tenure.replid) leader.tick()
+      if (replication.history.id === leader.term.replid) leader.tick()
       else this.withdraw()
     } else if (election !== null) {
       const copies = replication.linkUp() || replication.link.phase === 'transfer'
@@ -54,7 +54,7 @@ export class Leadership {
   stand(ordered: boolean, after = 0): void {
     const { parts } = this
     this.candidacyEnds = parts.now() + CANDIDACY_MS
-    if (this.leader !== null || this.election?.ordered || this.election?.fencing) return
+    if (this.leader !== null || this.election?.ordered || this.election?.isCandidate) return
     this.withdraw()
     // A sentinel sends CONFIG REWRITE together with its order.
     parts.server.store.put('replicaof', [])
@@ -96,7 +96,7 @@ export class Leadership {
   }
 
   /** Resigns, and asks that member to stand for election. */
-  handOver(successor: Address): void {
+  transferLeadership(successor: Address): void {
     const { parts } = this
     this.quietUntil = parts.now() + CANDIDACY_MS
     this.withdraw()

@@ -19,8 +19,8 @@ import {
 } from './shapes.ts'
 import type { Address, Member, SyncSet } from './sync-set.ts'
 
-/** Asks for the server's state. A `join` also asks a primary to contact the sender. */
-export interface Probe {
+/** Asks for the server's state, and binds it to nothing. A `join` also asks a primary to contact the sender. */
+export interface PreVote {
   readonly kind: 'probe' | 'join'
   /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */
   readonly from: Member
@@ -30,7 +30,7 @@ export interface Probe {
 }
 
 /** Asks for the promise to take no stream and grant no lease of an earlier epoch. */
-export interface Fence {
+export interface RequestVote {
   readonly kind: 'fence'
   readonly from: Member
   readonly set: SyncSet
@@ -62,7 +62,7 @@ interface TakeOver {
   readonly set: SyncSet
 }
 
-export type Request = Probe | Fence | Heartbeat | TakeOver
+export type Request = PreVote | RequestVote | Heartbeat | TakeOver
 
 /** The answer to a heartbeat. */
 export interface Receipt {
@@ -98,13 +98,13 @@ export interface Report extends Receipt {
   readonly holderGone: boolean
 }
 
-const PROBE = record({
+const PRE_VOTE = record({
   kind: oneOf(['probe', 'join']),
   from: member,
   set: orNull(syncSet),
   rival: optional(syncSet),
 })
-const FENCE = record({ kind: oneOf(['fence']), from: member, set: syncSet, epoch: count })
+const REQUEST_VOTE = record({ kind: oneOf(['fence']), from: member, set: syncSet, epoch: count })
 const TAKE_OVER = record({ kind: oneOf(['take-over']), from: member, set: syncSet })
 const HEARTBEAT = record({
   kind: oneOf(['heartbeat']),
@@ -141,7 +141,7 @@ export function messageMax({ inCluster }: Server): number {
 }
 
 export function readRequest(text: string): Request | null {
-  return parsed(text, value => HEARTBEAT(value) || PROBE(value) || FENCE(value) || TAKE_OVER(value))
+  return parsed(text, value => HEARTBEAT(value) || PRE_VOTE(value) || REQUEST_VOTE(value) || TAKE_OVER(value))
 }
 
 export function readReceipt(text: string): Receipt | null {

@@ -3,7 +3,7 @@
 import type { Server } from '../engine/server.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Callers } from './callers.ts'
-import type { Census } from './census.ts'
+import type { ServerCount } from './server-count.ts'
 import type { Durability } from './durability.ts'
 import type { MemberLinks } from './member-links.ts'
 import type { Retention } from './retention.ts'
@@ -19,7 +19,7 @@ export interface Parts {
   readonly durability: Durability
   readonly links: MemberLinks
   readonly callers: Callers
-  readonly census: Census
+  readonly serverCount: ServerCount
   readonly survivors: Survivors
   readonly retention: Retention
   /** Null without a cluster. */

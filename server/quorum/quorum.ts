@@ -9,7 +9,7 @@ import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
 import { Callers } from './callers.ts'
-import { Census } from './census.ts'
+import { ServerCount } from './server-count.ts'
 import { DisplacedData } from './displaced-data.ts'
 import { Durability } from './durability.ts'
 import { Follower } from './follower.ts'
@@ -67,7 +67,7 @@ export class Quorum {
       callers: new Callers(now),
       retention: new Retention(server),
       survivors: new Survivors(now),
-      census: new Census(server, now),
+      serverCount: new ServerCount(server, now),
       shard: null,
       seenAs: '',
       now,
@@ -140,11 +140,11 @@ export class Quorum {
 
   /** The data is loaded; from the RDB file if `isSnapshot`. */
   start(isSnapshot: boolean): void {
-    const { census, durability, replication, server } = this.parts
+    const { serverCount, durability, replication, server } = this.parts
     this.started = true
     durability.restore(this.governs && !replication.isReplica(), isSnapshot)
     this.displaced.started(isSnapshot)
-    if (this.state === 'forming') census.begin()
+    if (this.state === 'forming') serverCount.begin()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.refresh()
     if (this.state !== 'off') this.act()
@@ -211,8 +211,8 @@ export class Quorum {
     if (set?.mode === 'no') this.leadership.withdraw()
     const before = this.state
     this.state = this.currentState()
-    if (this.state !== 'forming' && this.state !== 'outsider') parts.census.end()
-    else if (before === 'pending' && this.leader === null) parts.census.begin()
+    if (this.state !== 'forming' && this.state !== 'outsider') parts.serverCount.end()
+    else if (before === 'pending' && this.leader === null) parts.serverCount.begin()
     this.displaced.review(this.state === 'off')
     const mode = governs(set) ? set.mode : server.settings.quorumWrites
     admission.byDefault = mode !== 'optional'
@@ -294,8 +294,8 @@ export class Quorum {
   private work(): void {
     const { durability, server } = this.parts
     if (server.busy !== null) return
-    const tenure = this.leader?.tenure ?? this.follower.tenure
-    if (tenure !== null) durability.settle(tenure)
+    const term = this.leader?.term ?? this.follower.term
+    if (term !== null) durability.settle(term)
     server.confirmation.commit.settle()
     this.stream.progressed()
     const { election } = this.leadership

@@ -71,8 +71,8 @@ export class Rivals {
    * would found a set of its own as soon as they stop calling. In a cluster the bus tells it whom to follow.
    */
   private isInvitedTo(set: SyncSet): boolean {
-    const { census, file, shard } = this.parts
-    if (!census.isOpen || governs(file.state.set) || shard !== null || !this.isCalled) return false
+    const { serverCount, file, shard } = this.parts
+    if (!serverCount.isOpen || governs(file.state.set) || shard !== null || !this.isCalled) return false
     return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
   }
 

@@ -53,17 +53,17 @@ export class QuorumStream implements Consensus {
   private leaveChain(): void {
     const { follower, parts } = this
     const { file, replication } = parts
-    const { tenure } = follower
+    const { term } = follower
     const { client } = replication.link
-    if (tenure === null || !replication.linkUp() || client === this.direct) return
-    if (sameAddress(replication.link, tenure.leader)) return
+    if (term === null || !replication.linkUp() || client === this.direct) return
+    if (sameAddress(replication.link, term.leader)) return
     const link = parts.links.to(replication.link)
     if (!link.idle) return
     link.ask({ kind: 'join', from: self(parts), set: file.state.set }, text => {
       const report = text === null ? null : readReport(text)
-      if (report === null || follower.tenure !== tenure || replication.link.client !== client) return
+      if (report === null || follower.term !== term || replication.link.client !== client) return
       if (report.leading) this.direct = client
-      else replication.follow(tenure.leader.host, tenure.leader.port)
+      else replication.follow(term.leader.host, term.leader.port)
     })
   }
 
@@ -104,11 +104,11 @@ export class QuorumStream implements Consensus {
   /** More of the log may be ours to confirm. */
   progressed(): void {
     const { leader } = this.leadership
-    const { tenure } = this.follower
+    const { term } = this.follower
     const { durability, replication } = this.parts
     if (leader !== null) leader.advance()
-    else if (tenure !== null) {
-      const hasMore = durability.confirm(tenure) > this.acknowledged
+    else if (term !== null) {
+      const hasMore = durability.confirm(term) > this.acknowledged
       if (hasMore || replication.link.received - this.reported >= REPORT_BYTES) replication.link.acknowledge()
     }
   }
@@ -119,7 +119,7 @@ export class QuorumStream implements Consensus {
 
   /** The replication ID of the leader, or of the member whose data we copy as a candidate. */
   private get expected(): string | undefined {
-    return this.leadership.election?.donor?.report.replid ?? this.follower.tenure?.replid
+    return this.leadership.election?.donor?.report.replid ?? this.follower.term?.replid
   }
 
   accepts(replid: string): boolean {
@@ -132,14 +132,14 @@ export class QuorumStream implements Consensus {
 
   confirmation(): string[] {
     const { file, durability, replication, server } = this.parts
-    const { tenure } = this.follower
-    this.acknowledged = tenure === null ? -1 : durability.confirm(tenure)
+    const { term } = this.follower
+    this.acknowledged = term === null ? -1 : durability.confirm(term)
     this.reported = replication.link.received
-    if (tenure === null) return []
+    if (term === null) return []
     const received = ['RECEIVED', String(this.reported)]
     if (this.acknowledged < 0) return received
     const waiting = server.confirmation.commit.waiting > 0 ? '1' : '0'
-    const position = [tenure.epoch, this.acknowledged, durability.level].map(String)
+    const position = [term.epoch, this.acknowledged, durability.level].map(String)
     return [...received, 'QUORUM', file.state.id, ...position, waiting]
   }
 
@@ -168,8 +168,8 @@ export class QuorumStream implements Consensus {
     return !this.governs || [...contacts].some(contact => contact.peer === peer)
   }
 
-  handOver(successor: Address): void {
-    this.leadership.handOver(successor)
+  transferLeadership(successor: Address): void {
+    this.leadership.transferLeadership(successor)
   }
 
   stand(): void {

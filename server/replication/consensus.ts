@@ -16,7 +16,7 @@ export interface Consensus {
   /** Whether that replica can take over. */
   maySucceed(peer: ReplicaPeer): boolean
   /** Resigns, and asks that replica to stand for election. */
-  handOver(successor: { host: string; port: number }): void
+  transferLeadership(successor: { host: string; port: number }): void
   /** Stands for election. */
   stand(): void
 }
@@ -29,6 +29,6 @@ export const NO_CONSENSUS: Consensus = {
   roleChanged() {},
   dataReplaced() {},
   maySucceed: () => true,
-  handOver() {},
+  transferLeadership() {},
   stand() {},
 }

@@ -1,10 +1,10 @@
 /**
  * FAILOVER: a planned change of roles without data loss. Writes are paused until a replica has everything;
  * then PSYNC ... FAILOVER tells it to take over, and this server becomes its replica. Every step can be
- * undone. What clients see of it depends on whether it is part of a `Handover`.
+ * undone. What clients see of it depends on whether they are drained first (`Draining`).
  */
 
-import type { Handover } from './handover.ts'
+import type { Draining } from './draining.ts'
 import type { Primary } from './primary.ts'
 import type { PrimaryLink } from './primary-link.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
@@ -21,7 +21,7 @@ export class Failover {
   private readonly wiring: Wiring
   private readonly primary: Primary
   private readonly link: PrimaryLink
-  private readonly handover: Handover
+  private readonly draining: Draining
   /** Makes this server a replica of a host and port. */
   private readonly stepDown: (host: string, port: number) => void
   /** Makes this server a primary again. */
@@ -37,7 +37,7 @@ export class Failover {
     wiring: Wiring,
     primary: Primary,
     link: PrimaryLink,
-    handover: Handover,
+    draining: Draining,
     stepDown: (host: string, port: number) => void,
     stepUp: () => void,
   ) {
@@ -45,7 +45,7 @@ export class Failover {
     this.wiring = wiring
     this.primary = primary
     this.link = link
-    this.handover = handover
+    this.draining = draining
     this.stepDown = stepDown
     this.stepUp = stepUp
     this.target = null
@@ -88,7 +88,7 @@ export class Failover {
 
   /** Called at the end of a turn. */
   work(): void {
-    if (this.state === 'no-failover' || this.handover.draining) return
+    if (this.state === 'no-failover' || this.draining.awaitsConsumers) return
     if (!this.asked) this.primary.requestAcks()
     this.asked = true
     const { wiring } = this
@@ -122,7 +122,7 @@ export class Failover {
 
   private handOver({ host, port }: { host: string; port: number }): void {
     this.state = 'failover-in-progress'
-    if (this.wiring.consensus.governs) return this.wiring.consensus.handOver({ host, port })
+    if (this.wiring.consensus.governs) return this.wiring.consensus.transferLeadership({ host, port })
     this.link.failover = true
     this.stepDown(host, port)
   }
@@ -148,7 +148,7 @@ export class Failover {
     const inProgress = this.state === 'failover-in-progress'
     this.link.failover = false
     this.end()
-    this.handover.end()
+    this.draining.end()
     if (inProgress && this.wiring.consensus.governs) this.wiring.consensus.stand()
     else if (inProgress) this.stepUp()
   }

@@ -24,7 +24,7 @@ import type { Server } from '../engine/server.ts'
 import type { CommandLog } from '../log/command-log.ts'
 import type { StreamPlace } from '../persistence/rdb-start.ts'
 import { Failover } from './failover.ts'
-import { Handover } from './handover.ts'
+import { Draining } from './draining.ts'
 import type { History } from './history.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
@@ -38,7 +38,7 @@ export class Replication {
   readonly primary: Primary
   readonly link: PrimaryLink
   readonly failover: Failover
-  readonly handover: Handover
+  readonly draining: Draining
   /** Called whenever this server has become a primary or a replica; `isReplica()` returns which. */
   readonly onRole: (() => void)[]
   private secondAt: number
@@ -54,14 +54,14 @@ export class Replication {
       historyChanged: () => this.primary.dropAll(),
       failoverAnswered: taken => this.failover.answered(taken),
       // The pause of a handover is meant for the old primary's clients only.
-      paused: () => server.pauses.has('client') && !this.handover.running,
+      paused: () => server.pauses.has('client') && !this.draining.running,
     })
     this.primary = new Primary(wiring, {
       isReplica: () => this.isReplica(),
       streamDb: () => this.streamDb(),
       acknowledged: () => wiring.wake(),
     })
-    this.handover = new Handover(wiring, {
+    this.draining = new Draining(wiring, {
       isReplica: () => this.isReplica(),
       changing: () => this.failover.running,
     })
@@ -69,7 +69,7 @@ export class Replication {
       wiring,
       this.primary,
       this.link,
-      this.handover,
+      this.draining,
       (host, port) => this.follow(host, port),
       () => this.promote(),
     )
@@ -189,14 +189,14 @@ export class Replication {
 
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
-    const { handover, replicationLog, server } = this
+    const { draining, replicationLog, server } = this
     // What a primary could not commit may be undone by the next one.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
     // The clients of a cluster are redirected instead.
     if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster)
-      handover.depose()
-    handover.demoted()
-    this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => handover.spares(client))
+      draining.depose()
+    draining.demoted()
+    this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => draining.spares(client))
     if (!this.isReplica()) {
       this.link.streamDb = Math.max(0, replicationLog.selected)
       server.logger.notice(
@@ -227,7 +227,7 @@ export class Replication {
     const hasLog = history.known
     this.link.leave()
     server.divergence.end()
-    this.handover.end()
+    this.draining.end()
     if (hasLog) server.logger.notice('Discarding previously cached master state.')
     if (hasLog) {
       history.branch(replicationLog.end)
@@ -286,7 +286,7 @@ export class Replication {
   /** The work that may change the role, add to the log or begin a snapshot. */
   private advance(): void {
     this.link.work()
-    this.handover.work()
+    this.draining.work()
     this.failover.work()
     this.primary.work()
   }
@@ -297,7 +297,7 @@ export class Replication {
     this.link.work()
     // A full sync may have been waiting for a delay that is over now.
     if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()
-    if (this.failover.running || this.handover.running) this.wiring.wake()
+    if (this.failover.running || this.draining.running) this.wiring.wake()
     if (now - this.secondAt < 1000) return
     this.secondAt = now
     this.link.second(now)

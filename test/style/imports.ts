@@ -86,7 +86,7 @@ const directions = [
  * `redis-server --sentinel` is a sentinel: the entry point loads it, and no other file of the server knows
  * it.
  */
-const handover = { from: 'server/main.ts', to: 'sentinel/boot.ts' }
+const sentinelEntry = { from: 'server/main.ts', to: 'sentinel/boot.ts' }
 
 export function importDirection(source: Source): Violation[] {
   const found: Violation[] = []
@@ -95,7 +95,7 @@ export function importDirection(source: Source): Violation[] {
     found.push({ where: source.path, what: 'its directory has no floor in test/style/imports.ts' })
   for (const { target, line } of source.imports) {
     if (target === undefined) continue
-    if (source.path === handover.from && target === handover.to) continue
+    if (source.path === sentinelEntry.from && target === sentinelEntry.to) continue
     const other = floorOf(target)
     const climbs = own !== undefined && other?.part === own.part && other.floor > own.floor
     const strays = directions.some(

@@ -97,7 +97,7 @@ export class ClusterMode implements BusPort {
 
   /** When the data is loaded, in a turn. */
   start(): void {
-    // The slots of a member are not known before it takes office.
+    // The slots of a member are not known before it is established as the leader.
     if (!this.shard.governs) {
       this.migrations.recover()
       accountForKeys(this.cluster.state)

@@ -2,7 +2,7 @@
  * Quorum writes in a shard (docs/internals/quorum.md). The sync set decides who leads and what replication
  * follows; the bus only nominates candidates, and publishes the outcome.
  *
- * A leader takes *office* when its first entry is committed: it becomes the primary on the bus, with the
+ * A leader is *established* when its first entry is committed: it becomes the primary on the bus, with the
  * slots of the set's record. From then on it writes each change of them to that record.
  */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
@@ -27,15 +27,15 @@ import { adopt, keptSlots, recordOf, redirectOpenSlots, succeed } from './shard-
 export class ShardQuorum implements Shard, SyncSetFacts {
   /** Set when the core exists. */
   cluster!: Cluster
-  /** Called before this server serves, in office or after the end of its set; and when it has left office. */
-  onOffice: (isHeld: boolean) => void = () => {}
+  /** Called before this server serves, once established or after the end of its set; and when it steps down. */
+  onEstablished: (isHeld: boolean) => void = () => {}
   /** Called when `isInCharge` may have become true. */
   onRecorded: () => void = () => {}
   private readonly engine: Engine
   private readonly quorum: Quorum
   private readonly turns: Turns
-  /** The leadership under which we took office. */
-  private office: Leader | null = null
+  /** The leadership under which we were established. */
+  private established: Leader | null = null
   /** The last change of nodes.conf that the record was compared with. */
   private comparedAt = -1
   private isScheduled = false
@@ -58,20 +58,20 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.cluster.state
   }
 
-  get isInOffice(): boolean {
-    return this.office !== null && this.office === this.quorum.leader
+  get isEstablished(): boolean {
+    return this.established !== null && this.established === this.quorum.leader
   }
 
   /** Whether what we log or claim now rests on a record that every later leader will have. */
   get isInCharge(): boolean {
-    return !this.governs || (this.mayTakeEpoch() && this.office!.isRecorded && !this.isUnrecorded)
+    return !this.governs || (this.mayTakeEpoch() && this.established!.isRecorded && !this.isUnrecorded)
   }
 
   private get isUnrecorded(): boolean {
     return this.state.saving.latest !== this.comparedAt
   }
 
-  /** Calls `done` when everything logged so far is committed; never, if we leave office before. */
+  /** Calls `done` when everything logged so far is committed; never, if we step down before. */
   whenCommitted(done: () => void): void {
     this.awaiting.push({ offset: this.engine.server.replicationLog.end, done })
     this.wake()
@@ -88,7 +88,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   mayTakeEpoch(): boolean {
-    return !this.governs || (this.isInOffice && this.office!.hasLease)
+    return !this.governs || (this.isEstablished && this.established!.hasLease)
   }
 
   isChangingLeader(): boolean {
@@ -96,7 +96,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const { election, leader } = leadership
     if (!this.governs) return false
     if (this.isNominated || leadership.takingOver || leader !== null) return true
-    if (election?.ordered || election?.fencing) return true
+    if (election?.ordered || election?.isCandidate) return true
     return (
       follower.backsCandidate || (follower.leader !== null && this.leaderNode !== this.state.myself.primary)
     )
@@ -112,11 +112,11 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     this.wake()
   }
 
-  /** Claims have taken these slots. If one of them had no right to, we take office again. */
+  /** Claims have taken these slots. If one of them had no right to, we are established anew. */
   lose(slots: readonly number[]): void {
-    if (!this.governs || !this.isInOffice) return
+    if (!this.governs || !this.isEstablished) return
     const kept = new Set(keptSlots(this.state, this.quorum.set!.shard ?? this.describe()))
-    if (slots.some(slot => kept.has(slot))) this.leaveOffice()
+    if (slots.some(slot => kept.has(slot))) this.stepDown()
   }
 
   /** After each step of the core. The reply to a command that has changed the slots waits for the record. */
@@ -126,7 +126,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
       return
     }
     const { ctx, server } = this.engine
-    if (this.isInOffice && !ctx.inTransaction && !ctx.inScript && server.busy === null) this.keepRecord()
+    if (this.isEstablished && !ctx.inTransaction && !ctx.inScript && server.busy === null) this.keepRecord()
     if (this.isDue) this.wake()
   }
 
@@ -134,7 +134,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   get isSettled(): boolean {
     if (!this.governs) return true
-    return this.quorum.parts.replication.isReplica() ? !this.state.myself.isPrimary : this.isInOffice
+    return this.quorum.parts.replication.isReplica() ? !this.state.myself.isPrimary : this.isEstablished
   }
 
   obstacle(): string | null {
@@ -178,21 +178,21 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   changed(): void {
     const { leader, set } = this.quorum
     // A founder is the primary already.
-    if (leader !== null && set!.founding) this.office = leader
-    else if (this.office !== null && !this.isInOffice) this.leaveOffice()
+    if (leader !== null && set!.founding) this.established = leader
+    else if (this.established !== null && !this.isEstablished) this.stepDown()
     if (!this.engine.server.loading && (this.governs || this.isAnnounced)) this.wake()
   }
 
   committed(): void {
     const isAwaited = this.awaiting.length > 0 || this.state.manual !== null
-    if (isAwaited || this.isRecording || !this.isInOffice) this.wake()
+    if (isAwaited || this.isRecording || !this.isEstablished) this.wake()
   }
 
   // Following the sync set ----------------------------------------------------------------------------------
 
   private get leaderNode(): Member | undefined {
     const { follower, set } = this.quorum
-    return follower.tenure === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
+    return follower.term === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
   }
 
   /**
@@ -210,7 +210,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
       .find(node => node.shardId === myself.shardId && isLater(node))
   }
 
-  /** The leader, if it has taken office and the bus does not have us as its replica. */
+  /** The leader, if it is established and the bus does not have us as its replica. */
   private get unfollowed(): Member | null {
     const node = this.governs ? this.leaderNode : this.successor
     const { myself } = this.state
@@ -218,7 +218,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   private get isDue(): boolean {
-    return this.isInOffice ? this.isRecordDue : this.unfollowed !== null
+    return this.isEstablished ? this.isRecordDue : this.unfollowed !== null
   }
 
   /** In a shutdown, the final save has the last word on the log. */
@@ -238,7 +238,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (this.isAnnounced !== this.governs) {
       this.isAnnounced = this.governs
       state.hasNews = true
-      if (!this.governs) this.onOffice(true)
+      if (!this.governs) this.onEstablished(true)
       cluster.handle({ kind: 'review' })
     }
     if (this.isNominated && this.governs) quorum.leadership.stand(true)
@@ -256,9 +256,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   private lead(leader: Leader): void {
     const { cluster, state } = this
-    if (this.isInOffice && !state.myself.isPrimary) this.leaveOffice()
-    if (!this.isInOffice && leader.hasLease && leader.isRecorded) this.takeOffice(leader)
-    if (!this.isInOffice) return
+    if (this.isEstablished && !state.myself.isPrimary) this.stepDown()
+    if (!this.isEstablished && leader.hasLease && leader.isRecorded) this.establish(leader)
+    if (!this.isEstablished) return
     const { myself } = state
     // A node of our shard with a newer claim has no sync set, or has lost it.
     const isRival = (node: Member): boolean =>
@@ -272,23 +272,23 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     this.onRecorded()
   }
 
-  private takeOffice(leader: Leader): void {
+  private establish(leader: Leader): void {
     const { state } = this
     adopt(state, this.quorum.set!.shard ?? this.describe())
-    this.office = leader
+    this.established = leader
     const { slotCount, configEpoch } = state.myself
     state.log.notice(`Quorum: taking over the shard's ${slotCount} slots with configEpoch ${configEpoch}.`)
-    this.onOffice(true)
+    this.onEstablished(true)
     this.cluster.handle({ kind: 'review' })
   }
 
-  private leaveOffice(): void {
-    this.office = null
+  private stepDown(): void {
+    this.established = null
     // The set was dissolved, or never came about.
     if (!this.governs && !this.quorum.parts.replication.isReplica()) return this.wake()
     this.awaiting = []
     this.quorum.admission.turn()
-    this.turns.outsideScript(() => this.onOffice(false))
+    this.turns.outsideScript(() => this.onEstablished(false))
     this.wake()
   }
 
@@ -300,7 +300,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (JSON.stringify(record) === JSON.stringify(this.quorum.set!.shard)) return
     this.turns.begin()
     this.isRecording = true
-    this.office!.record(record)
+    this.established!.record(record)
   }
 
   private release(committed: number): void {

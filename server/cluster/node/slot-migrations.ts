@@ -58,7 +58,7 @@ export function createSlotMigrations(
       turns.outsideScript(() => engine.server.pauses.until === 0 && accountForKeys(cluster.state, false)),
     )
   })
-  shard.onOffice = isHeld => (isHeld ? migrations.recover() : migrations.forget())
+  shard.onEstablished = isHeld => (isHeld ? migrations.recover() : migrations.forget())
   shard.onRecorded = wake
   cluster.state.handovers = migrations
   return migrations

@@ -80,7 +80,7 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   const at = args.argc - 6
   if (leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return
   const [confirmed, level] = [args.integer(at + 3), args.integer(at + 4) as Level]
-  if (args.integer(at + 2) !== leader.tenure.epoch || !(confirmed >= 0)) return
+  if (args.integer(at + 2) !== leader.term.epoch || !(confirmed >= 0)) return
   leader.confirmed(args.text(at + 1, 40), peer, confirmed, level, args.is(at + 5, '1'))
 }
 

@@ -1,7 +1,7 @@
 /**
  * The clients that got an element from a blocking pop and have not asked for the next one yet. The element
  * then exists only in that client, which usually records it with a write: Celery adds the job to `unacked`,
- * and drops it if that fails. A handover waits for these clients (server/replication/handover.ts).
+ * and drops it if that fails. A handover waits for these clients (server/replication/draining.ts).
  */
 import type { Client } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'

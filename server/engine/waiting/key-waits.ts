@@ -198,7 +198,7 @@ export class KeyWaits implements KeyWaiters {
   }
 
   /** See `KeyWaiters`. */
-  stirred(db: number, buf: Uint8Array, off: number, len: number): void {
+  signalReady(db: number, buf: Uint8Array, off: number, len: number): void {
     this.look(`${db}:${latin1(buf, off, len)}`)
   }
 

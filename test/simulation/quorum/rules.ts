@@ -50,8 +50,8 @@ export const SWITCHES: Record<string, () => () => void> = {
         Durability,
         'follows',
         real =>
-          function (tenure) {
-            return real.call(this, { ...tenure, epoch: this.file.state.epoch })
+          function (term) {
+            return real.call(this, { ...term, epoch: this.file.state.epoch })
           },
       ),
     ]

@@ -35,7 +35,7 @@ interface Role {
   changing(): boolean
 }
 
-export class Handover {
+export class Draining {
   private phase: 'none' | 'draining' | 'switching' | 'settling'
   private readonly wiring: Wiring
   private readonly role: Role
@@ -65,7 +65,7 @@ export class Handover {
     return this.phase !== 'none'
   }
 
-  get draining(): boolean {
+  get awaitsConsumers(): boolean {
     return this.phase === 'draining'
   }
 

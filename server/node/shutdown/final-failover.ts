@@ -9,7 +9,7 @@
  * no sentinel is known, the server hands over by itself, like FAILOVER. If no replica takes over within
  * shutdown-timeout, the process ends as without the option.
  *
- * What clients see meanwhile is the business of server/replication/handover.ts.
+ * What clients see meanwhile is the business of server/replication/draining.ts.
  *
  * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
  */
@@ -30,7 +30,7 @@ const ASK_AGAIN_MS = 500
 /** How long to wait for one sentinel's failover before asking the next. */
 const ONE_SENTINEL_MS = 6000
 
-export function handOver(
+export function finalFailover(
   replication: Replication,
   turns: Turns,
   listeners: Listeners,
@@ -53,7 +53,7 @@ export function handOver(
     yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
     yield* turns.scriptEnded()
     if (replication.isReplica()) {
-      replication.handover.leave()
+      replication.draining.leave()
       const { host, port } = replication.link
       server.logger.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
       // A sentinel that does not know of the failover yet would send clients here, where they would get
@@ -63,7 +63,7 @@ export function handOver(
       yield* turns.until(() => dismissals.size === 0)
       turns.begin()
     } else {
-      if (!replication.failover.running) replication.handover.end()
+      if (!replication.failover.running) replication.draining.end()
       server.logger.warning('Nobody took over before the timeout.')
     }
     // The pause lasts until the process ends, unless the process goes on or has become a replica.
@@ -113,11 +113,11 @@ class Attempt {
 
   /** Like FAILOVER, hands over to the first replica that is ready. */
   *alone(): Task {
-    const { failover, handover } = this.replication
+    const { failover, draining } = this.replication
     const timeout = this.leftMs
     this.turns.begin()
     if (!failover.running) failover.begin(null, timeout, false)
-    handover.begin(timeout)
+    draining.begin(timeout)
     yield* this.turns.until(() => !failover.running, this.deadline)
   }
 
@@ -179,8 +179,8 @@ class Attempt {
     const { replication, turns } = this
     turns.begin()
     replication.server.pauses.begin('shutdown', this.leftMs + PAUSE_MARGIN_MS, false)
-    replication.handover.begin(this.leftMs)
-    yield* this.until(() => !replication.handover.draining)
+    replication.draining.begin(this.leftMs)
+    yield* this.until(() => !replication.draining.awaitsConsumers)
     yield* turns.scriptEnded()
     yield* this.caughtUp()
     const current = yield* link.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName)

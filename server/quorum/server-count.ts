@@ -11,7 +11,7 @@ import type { Server } from '../engine/server.ts'
 const LISTEN_MS = 1250
 const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})$`)
 
-export class Census {
+export class ServerCount {
   /** The most that a sentinel has reported; 0 before the first. */
   known = 0
   private listensUntil = 0
