@@ -110,7 +110,7 @@ async function run(given: Given, build: Build): Promise<void> {
     log.warning('Failed to configure TLS. Check logs for more info.')
     process.exit(1)
   }
-  const configured = { ...config, clusterCode: cluster?.clusterCode }
+  const configured = cluster === null ? config : { ...config, clusterCode: cluster.clusterCode }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
   const node = createNode(configured, {

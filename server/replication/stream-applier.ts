@@ -61,7 +61,7 @@ export class StreamApplier {
   }
 
   private apply(chunk: Uint8Array, off: number, end: number): void {
-    const { server, gates } = this.wiring
+    const { server } = this.wiring
     const { client } = this
     const { parser } = client
     const bytes = off === 0 ? chunk : chunk.subarray(off)

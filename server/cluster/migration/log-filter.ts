@@ -3,9 +3,9 @@ import { withView } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import { MORE, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 import type { Engine } from '../../engine/engine.ts'
+import { CROSS_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX, type LogReader } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
-import { CROSS_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 import type { CommandStream } from './job.ts'
 
 const STEP_BYTES = 16 * 1024

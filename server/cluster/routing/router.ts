@@ -5,11 +5,6 @@
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { RoutedScript, Router } from '../../engine/router.ts'
-import type { Server } from '../../engine/server.ts'
-import { usesIpv6, usesTls } from '../client-network.ts'
-import type { ClusterNode } from '../cluster-node.ts'
-import type { Topology } from '../topology.ts'
 import {
   CROSS_SLOT,
   declaredSlot,
@@ -19,6 +14,11 @@ import {
   slotOfArgument,
   slotOfRequest,
 } from '../../engine/request-slot.ts'
+import type { RoutedScript, Router } from '../../engine/router.ts'
+import type { Server } from '../../engine/server.ts'
+import { usesIpv6, usesTls } from '../client-network.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import type { Topology } from '../topology.ts'
 import { SlotStats } from './slot-stats.ts'
 
 const clusterErrors = {

@@ -11,9 +11,9 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { bulkSize, encodedSize, headSize } from '../../../shared/resp/sizes.ts'
+import { NO_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 import type { MeasuredEngine, SlotMeter } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
-import { NO_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
 
 const DIRECTIVE = 'cluster-slot-stats-enabled'
 /** The metrics, each with the word of the directive that selects it. */

@@ -1,6 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
-import { slotOfArgument } from '../../engine/request-slot.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { slotOfArgument } from '../../engine/request-slot.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const keyslot = command<ServerContext>({

@@ -5,8 +5,8 @@
 import { clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { slotOfArgument } from '../../engine/request-slot.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { slotOfArgument } from '../../engine/request-slot.ts'
 import { SortPattern } from './sort-pattern.ts'
 
 export type SortOptions = {

@@ -69,7 +69,8 @@ export class Checks {
    * unless the client has said READONLY.
    */
   redirect(client: Client, flags: number): string | null {
-    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.server.inCluster) return null
+    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.server.inCluster)
+      return null
     const here = client.has(clientState.readsReplica) ? 0 : flagBit.readonly
     return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.admission.primary()}`
   }
