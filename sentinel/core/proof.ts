@@ -11,8 +11,8 @@
  * proves nothing. Redis's sentinels ignore both messages, because they do not have eight fields.
  */
 import { helloCommand, type Step } from './context.ts'
-import { holdsWrites } from './planned-failover.ts'
 import { formatHello, type Hello, parseHello } from './hello.ts'
+import { holdsWrites } from './planned-failover.ts'
 import { randomBelow } from './random.ts'
 import { peerPassword } from './state.ts'
 import type { Instance, Master, SentinelState } from './types.ts'

@@ -112,7 +112,9 @@ export class Election {
   private ask(link: MemberLink): void {
     const { answers, epoch, parts, set } = this
     const from = self(parts)
-    const request: Request = this.isCandidate ? { kind: 'fence', from, set, epoch } : { kind: 'probe', from, set }
+    const request: Request = this.isCandidate
+      ? { kind: 'fence', from, set, epoch }
+      : { kind: 'probe', from, set }
     link.ask(request, text => {
       if (this.over || answers !== this.answers) return
       const report = text === null ? null : readReport(text)

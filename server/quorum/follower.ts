@@ -6,7 +6,7 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Term } from './durability.ts'
-import type { RequestVote, Heartbeat, Receipt, Report } from './messages.ts'
+import type { Heartbeat, Receipt, Report, RequestVote } from './messages.ts'
 import type { Parts } from './parts.ts'
 import { BLANK } from './state-file.ts'
 import { type Address, governs, nameOf, replaces, type SyncSet, sameAddress } from './sync-set.ts'

@@ -58,5 +58,7 @@ function serversInSync({ replication }: Parts): number {
 /** On a primary that has started without a sync set: the servers of its deployment that do not follow it. */
 export function absentServers(parts: Parts): number {
   const { serverCount, shard } = parts
-  return serverCount.isOpen ? Math.max(0, (shard?.knownServers() ?? serverCount.known) - serversInSync(parts)) : 0
+  return serverCount.isOpen
+    ? Math.max(0, (shard?.knownServers() ?? serverCount.known) - serversInSync(parts))
+    : 0
 }

@@ -23,8 +23,8 @@ import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import type { CommandLog } from '../log/command-log.ts'
 import type { StreamPlace } from '../persistence/rdb-start.ts'
-import { Failover } from './failover.ts'
 import { Draining } from './draining.ts'
+import { Failover } from './failover.ts'
 import type { History } from './history.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
@@ -193,8 +193,7 @@ export class Replication {
     // What a primary could not commit may be undone by the next one.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
     // The clients of a cluster are redirected instead.
-    if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster)
-      draining.depose()
+    if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster) draining.depose()
     draining.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => draining.spares(client))
     if (!this.isReplica()) {

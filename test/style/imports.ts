@@ -67,14 +67,7 @@ const directions = [
   { from: 'server/observability/', only: ['server/config/', 'server/observability/', 'shared/'] },
   {
     from: 'server/engine/',
-    only: [
-      ...data,
-      'server/log/',
-      'server/config/',
-      'server/observability/',
-      'server/engine/',
-      'shared/',
-    ],
+    only: [...data, 'server/log/', 'server/config/', 'server/observability/', 'server/engine/', 'shared/'],
   },
   {
     from: 'sentinel/core/',
