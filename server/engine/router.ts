@@ -6,7 +6,6 @@ import { type Client, clientState } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { CallTimer } from './call-timer.ts'
-import type { LargeReplies } from './replies/large-replies.ts'
 
 export interface Router {
   readonly stats: SlotMeter
@@ -44,7 +43,7 @@ export interface SlotMeter {
 /** The engine, as far as measuring needs it. */
 export interface MeasuredEngine {
   readonly timer: CallTimer
-  readonly largeReplies: LargeReplies
+  readonly largeReplies: { follow(client: Client, sent: (bytes: number) => void): void }
   call(client: Client, entry: CommandEntry, args: Args): void
 }
 
