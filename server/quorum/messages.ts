@@ -19,7 +19,7 @@ import {
 } from './shapes.ts'
 import type { Address, Member, SyncSet } from './sync-set.ts'
 
-/** Asks for the server's state, and binds it to nothing. A `join` also asks a primary to contact the sender. */
+/** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
 export interface PreVote {
   readonly kind: 'probe' | 'join'
   /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */

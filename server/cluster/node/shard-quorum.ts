@@ -27,7 +27,7 @@ import { adopt, keptSlots, recordOf, redirectOpenSlots, succeed } from './shard-
 export class ShardQuorum implements Shard, SyncSetFacts {
   /** Set when the core exists. */
   cluster!: Cluster
-  /** Called before this server serves, once established or after the end of its set; and when it steps down. */
+  /** Called before this server serves, as leader or after the end of its set; and when it steps down. */
   onEstablished: (isHeld: boolean) => void = () => {}
   /** Called when `isInCharge` may have become true. */
   onRecorded: () => void = () => {}
