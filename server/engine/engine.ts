@@ -28,6 +28,7 @@ import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
 import { ServerHost } from './host.ts'
 import { Lookahead } from './lookahead.ts'
+import { connectMetadata } from './metadata/host.ts'
 import { Nested } from './nested.ts'
 import { Propagation } from './propagation.ts'
 import { LargeReplies } from './replies/large-replies.ts'
@@ -93,6 +94,7 @@ export class Engine<Parts extends object = object> {
     this.timer.onSlow = (entry, usec, client, args) =>
       this.observer.slow(entry, usec, client, args, this.time.last)
     server.keyspace.state.events.log = this.propagation
+    connectMetadata(server, this.propagation)
   }
 
   /**

@@ -30,6 +30,7 @@ import { Pauses } from './admission/pauses.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Divergence } from './divergence.ts'
 import type { FunctionLibraries } from './function-libraries.ts'
+import { Metadata } from './metadata/metadata.ts'
 import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
 import { Rates } from './rates.ts'
@@ -81,6 +82,7 @@ export class Server implements ReplySink {
   readonly random: Random
   readonly logger: Log
   readonly keyspace: Keyspace
+  readonly metadata: Metadata
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter
@@ -170,6 +172,7 @@ export class Server implements ReplySink {
     this.inCluster = inCluster
     const databases = inCluster ? 1 : parts.store.number('databases')
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
+    this.metadata = new Metadata()
     this.replicationLog = new CommandLog()
     this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log)
     this.reply = new ReplyWriter(this)
@@ -330,7 +333,10 @@ export class Server implements ReplySink {
    * `MemoryUse` defines how this relates to the other figures.
    */
   usedMemory(): number {
-    return STARTUP_MEMORY + this.keyspace.arena.used + this.replicationLog.memory() + this.scriptMemory()
+    const { keyspace, metadata, replicationLog } = this
+    return (
+      STARTUP_MEMORY + keyspace.arena.used + metadata.bytes + replicationLog.memory() + this.scriptMemory()
+    )
   }
 
   /** used_memory: `usedMemory` plus the memory of connections. */

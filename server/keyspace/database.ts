@@ -278,6 +278,7 @@ export class Database implements ValueOwner {
 
   private tellNew(): void {
     const { events } = this.state
+    if (this.keyLen === events.nameLength) events.nameWatch!(this.keyBuf, this.keyOff)
     if (events.wanted === 0) return
     events.created(this.index, typeOf(this.records.meta), this.keyBuf, this.keyOff, this.keyLen)
   }

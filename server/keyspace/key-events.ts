@@ -67,6 +67,9 @@ export interface KeyNotices {
 /** Sets the clock of a key that a command has changed. */
 type Stamp = (db: number, buf: Uint8Array, off: number, len: number) => void
 
+/** Hears of a new key, whose name is at `buf[off]`. */
+type NameWatch = (buf: Uint8Array, off: number) => void
+
 /** Client-side caching; keys are latin1. */
 interface KeyTracking {
   touch(key: string, byCommand: boolean): void
@@ -94,6 +97,9 @@ export class KeyEvents {
   notices: KeyNotices | null
   waiters: KeyWaiters | null
   tracking: KeyTracking | null
+  /** See `watchNames`; -1 for none. */
+  nameLength: number
+  nameWatch: NameWatch | null
   private stamp: Stamp | null
   /** Number of waiting clients for each bit of `wanted`. */
   private readonly counts: Int32Array
@@ -109,6 +115,8 @@ export class KeyEvents {
     this.notices = null
     this.waiters = null
     this.tracking = null
+    this.nameLength = -1
+    this.nameWatch = null
     this.stamp = null
     this.counts = new Int32Array(SHIFTS.lost + 8)
     this.merging = false
@@ -138,6 +146,12 @@ export class KeyEvents {
   setStamp(stamp: Stamp | null): void {
     this.stamp = stamp
     this.want(STAMPED, stamp !== null)
+  }
+
+  /** Sets the function that hears of each new key whose name has this length, before it is logged. */
+  watchNames(length: number, watch: NameWatch): void {
+    this.nameLength = length
+    this.nameWatch = watch
   }
 
   /** Sets whether any class of notifications is enabled, and any channel that names fields. */

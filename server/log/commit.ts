@@ -110,6 +110,13 @@ export class Commit {
     if (client.awaited !== NOTHING) client.awaited = EVERYTHING
   }
 
+  /** Something that is no key has changed, maybe by a command of that client. */
+  changedAll(client: Client | null): void {
+    if (this.changes === null) return
+    this.changes.addAll()
+    if (client !== null && client.awaited !== NOTHING) client.awaited = EVERYTHING
+  }
+
   /** The server itself has removed these keys or fields of them, maybe because that client has looked. */
   removed(client: Client | null, keys: readonly Uint8Array[]): void {
     if (this.changes === null) return

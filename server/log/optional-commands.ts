@@ -32,7 +32,7 @@ export const NACK_IDS_MAX = 1024
 /** EVAL, the script, and the number of keys. */
 const WRAPPING = 3
 
-/** Begins the argument of such a PING. Each word follows as its length, a colon, and its bytes. */
+/** Begins the argument of such a PING. */
 const PACKED = 'holdfast '
 const COLON = 58
 /** The most digits of a length. */
@@ -41,11 +41,13 @@ const DIGITS_MAX = 10
 /** The request that carries a command: an EVAL of `script`, or without one a PING. */
 export function wrapOptional(script: string | null, command: readonly Word[]): Word[] {
   if (script !== null) return ['EVAL', script, '0', ...command]
-  const pieces = [PACKED, ...command.flatMap(word => [`${word.length}:`, word])]
-  return [
-    'PING',
-    Buffer.concat(pieces.map(each => (typeof each === 'string' ? Buffer.from(each, 'latin1') : each))),
-  ]
+  return ['PING', packWords(PACKED, command)]
+}
+
+/** `prefix`, and then each word as its length, a colon, and its bytes. */
+export function packWords(prefix: string, words: readonly Word[]): Buffer {
+  const pieces = [prefix, ...words.flatMap(word => [`${word.length}:`, word])]
+  return Buffer.concat(pieces.map(each => (typeof each === 'string' ? Buffer.from(each, 'latin1') : each)))
 }
 
 /** The command inside a request of the log that has one of these forms; otherwise the request itself. */
@@ -62,8 +64,13 @@ export function unwrapOptional(args: Args): Args {
 /** Null if the bytes are no packed command. */
 function unpack(bytes: Uint8Array): Args | null {
   if (bytes.length <= PACKED.length || latin1(bytes, 0, PACKED.length) !== PACKED) return null
+  return unpackWords(bytes, PACKED.length)
+}
+
+/** The words of `packWords`, which begin at `from`; null if they are malformed. */
+export function unpackWords(bytes: Uint8Array, from: number): Args | null {
   const words: Uint8Array[] = []
-  for (let at = PACKED.length; at < bytes.length; ) {
+  for (let at = from; at < bytes.length; ) {
     const digits = bytes.subarray(at, at + DIGITS_MAX + 1).indexOf(COLON)
     const length = digits > 0 ? latin1(bytes, at, digits) : ''
     const start = at + digits + 1

@@ -1,4 +1,5 @@
 /** Writes the beginning and the end of an image file, in either form; see `ImageFile`. */
+import { requestOf } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { mayLogEval } from '../log/renamed-commands.ts'
 import type { ImageSink } from '../rdb/image.ts'
@@ -109,6 +110,11 @@ function commandImage(server: Server): Opening {
     const writer = new CommandWriter(sink, mayLogEval(server.store))
     const { now } = server.keyspace.state
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
+    for (const entry of server.metadata.all()) {
+      const request = requestOf({ does: 'SET', ...entry })
+      writer.request(2, 'PING')
+      writer.bytes(request.buf, request.off[1]!, request.len[1]!)
+    }
     for (const code of server.functions.codes()) {
       writer.request(3, 'FUNCTION')
       writer.text('LOAD')

@@ -199,6 +199,7 @@ export class Persistence {
       }
       this.loaded(loader)
       if (replaces) replaceData(server, databases)
+      server.metadata.replace([...(replaces ? [] : server.metadata.all()), ...loader.metadata])
       return true
     } catch (error) {
       if (!(error instanceof RdbError)) throw error

@@ -5,6 +5,7 @@
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { FunctionLibraries } from '../engine/function-libraries.ts'
+import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { DetachedRecord } from '../keyspace/detached-record.ts'
@@ -52,6 +53,8 @@ export class RdbLoader implements RdbHandler {
   readonly ignored: Set<string>
   /** Auxiliary fields, by name. */
   readonly auxiliary: Map<string, string>
+  /** The entries of the metadata, which replace the server's together with the keys. */
+  readonly metadata: Entry[]
   private readonly server: Server
   private readonly databases: readonly Database[]
   private readonly options: RdbLoaderOptions
@@ -80,6 +83,7 @@ export class RdbLoader implements RdbHandler {
     this.skipped = new SkippedKeys(server.logger)
     this.ignored = new Set()
     this.auxiliary = new Map()
+    this.metadata = []
     this.server = server
     this.databases = databases
     this.options = options
@@ -171,10 +175,17 @@ export class RdbLoader implements RdbHandler {
   }
 
   aux(name: string, value: string): void {
+    if (name === METADATA_FIELD) return this.entry(value)
     this.auxiliary.set(name, value)
     this.drops = this.options.dropExpired && this.place() === null
     const maker = MAKERS[name]
     if (maker !== undefined) this.server.logger.notice(`Loading RDB produced by ${maker}version ${value}`)
+  }
+
+  private entry(field: string): void {
+    const entry = readField(field)
+    if (entry === null) throw new RdbError(MALFORMED, this.reader.offset, 'corrupt')
+    this.metadata.push(entry)
   }
 
   selectDb(db: number): void {

@@ -4,6 +4,7 @@
  * for that is measured: it is what Redis reports as fork time. The walk then continues slice by slice.
  */
 import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { fieldOf, METADATA_FIELD } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { Snapshot } from '../keyspace/snapshot.ts'
 import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
@@ -67,6 +68,7 @@ export function openRdb(
   if (server.divergence.command !== null && !aofBase) writer.aux('repl-diverged', server.divergence.command)
   if (keepsValkeyDialect(server)) writer.aux(KEPT_DIALECT.name, KEPT_DIALECT.value)
   writer.aux('aof-base', aofBase ? '1' : '0')
+  for (const entry of server.metadata.all()) writer.aux(METADATA_FIELD, fieldOf(entry))
   for (const code of server.functions.codes()) writer.functionLibrary(code)
   return writer
 }

@@ -10,6 +10,7 @@ import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
+import { type Change, isMetadata, MALFORMED, readRequest } from '../engine/metadata/format.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
 import { shown } from './handshake.ts'
 import type { Wiring } from './wiring.ts'
@@ -26,6 +27,8 @@ export class StreamApplier {
   private readonly client: Client
   /** Bytes after the log's end that have arrived: an incomplete command, or an open transaction. */
   private tail: Uint8Array[]
+  /** The changes of the metadata that wait for the end of their transaction. */
+  private readonly changes: Change[]
 
   constructor(wiring: Wiring, client: Client) {
     this.deferredBytes = 0
@@ -34,6 +37,7 @@ export class StreamApplier {
     this.wiring = wiring
     this.client = client
     this.tail = []
+    this.changes = []
   }
 
   /** Log offset after the last byte that arrived. */
@@ -86,9 +90,12 @@ export class StreamApplier {
         wrong = `an inline command, '${parser.args.text(0, 64)}'`
         break
       }
-      this.run(unwrapOptional(parser.args), isChecked)
-      if (server.divergence.command !== null) break
-      if (!client.has(clientState.multi)) applied = this.fed - parser.unparsed()
+      if (isMetadata(parser.args)) wrong = this.note(readRequest(parser.args))
+      else this.run(unwrapOptional(parser.args), isChecked)
+      if (wrong !== null || server.divergence.command !== null) break
+      if (client.has(clientState.multi)) continue
+      if (this.changes.length > 0) server.metadata.apply(this.changes.splice(0))
+      applied = this.fed - parser.unparsed()
     }
     parser.retain()
     server.clients.current = null
@@ -98,6 +105,13 @@ export class StreamApplier {
     server.logger.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
     // Earlier bytes may be wrong as well.
     server.divergence.begin('protocol-error')
+  }
+
+  /** Returns what is wrong, or null. */
+  private note(change: Change | null): string | null {
+    if (change === null) return MALFORMED
+    this.changes.push(change)
+    return null
   }
 
   /** Runs one command: directly in the usual case, otherwise through all checks, which may evict keys. */

@@ -81,6 +81,7 @@ export class SyncLoader {
     }
     if (this.flushed) server.setLoading(false)
     replaceData(server, this.fresh)
+    server.metadata.replace(this.loader.metadata)
   }
 
   /** Abandons the load and frees what was built. */
@@ -118,6 +119,7 @@ export class SyncLoader {
     // A running snapshot would keep the old data in memory. `onFlush` ends those of rewrites and replicas.
     server.onEmptying('a full sync')
     server.keyspace.state.events.asOneFlush(() => server.keyspace.flushAll())
+    server.metadata.forgetShard()
     this.onFlush()
   }
 }

@@ -189,7 +189,7 @@ export class SlotExport extends SlotOffer {
     if (!this.send() || this.link.pending > 0 || !shardLog.mayLog()) return false
     this.stopStream()
     this.handover = { ...handoverWith(this.node, 'offered', this.name), peerShard: this.shardId }
-    writeMarker(engine, { slots: this.slots, handover: this.handover })
+    writeMarker(engine.server.metadata, { slots: this.slots, handover: this.handover })
     this.enter('offering')
     return true
   }

@@ -45,7 +45,7 @@ export class SlotImport extends SlotClaim {
     this.applier.set(clientState.master)
     this.applier.parser.maxBulk = LOGGED_BULK_MAX
     for (const slot of slots) parts.engine.server.keyspace.slots.setHidden(slot, true)
-    writeMarker(parts.engine, { slots, handover: null })
+    writeMarker(parts.engine.server.metadata, { slots, handover: null })
     this.enter('receiving')
   }
 
@@ -116,7 +116,8 @@ export class SlotImport extends SlotClaim {
     this.review()
     if (this.applier.parser.heldBytes() > 0) this.end('failed', 'The stream ends inside a command')
     if (this.isOver) return
-    writeMarker(engine, { slots: this.slots, handover: handoverWith(source, 'taken', this.name) })
+    const handover = handoverWith(source, 'taken', this.name)
+    writeMarker(engine.server.metadata, { slots: this.slots, handover })
     this.commit()
   }
 

@@ -7,12 +7,12 @@ import type { Engine } from '../../engine/engine.ts'
 import type { Cluster } from '../cluster.ts'
 import { dropSlot } from '../routing/drop-slot.ts'
 import type { Topology } from '../topology.ts'
-import { markerKey, readMarker, removeMarker } from './marker.ts'
+import { readMarker, removeMarker } from './marker.ts'
 
 const KEYS_PER_STEP = 128
 
 interface Leftover {
-  /** The slot of the marker. */
+  /** The slot that names the marker. */
   readonly first: number
   /** The slots that are still to be emptied. */
   readonly slots: number[]
@@ -74,7 +74,7 @@ export class Leftovers {
     }
   }
 
-  /** Whether the marker in this slot is still to be deleted. */
+  /** Whether the marker with this first slot is still to be deleted. */
   has(slot: number): boolean {
     return this.queue.some(({ first }) => first === slot)
   }
@@ -112,14 +112,12 @@ export class Leftovers {
     const { first, slots, done } = queue[0]!
     const slot = slots.at(-1)
     if (slot === undefined) {
-      removeMarker(engine, first)
+      removeMarker(engine.server.metadata, first)
       queue.shift()
       done()
       return
     }
-    const except = slot === first ? table.peek(markerKey(slot)) : 0
-    if (dropSlot(engine, slot, { most: KEYS_PER_STEP, except }) > 0) return
-    if (slot === first) removeMarker(engine, first)
+    if (dropSlot(engine, slot, { most: KEYS_PER_STEP }) > 0) return
     table.setHidden(slots.pop()!, false)
   }
 
@@ -129,10 +127,10 @@ export class Leftovers {
     this.undecided.delete(first)
   }
 
-  /** Takes on the marker in a slot, if it has one that belongs to no job. */
+  /** Takes on the marker with this first slot, if there is one that belongs to no job. */
   inspect(first: number): void {
-    const { keyspace, logger } = this.engine.server
-    const slots = this.isMoving(first) || this.has(first) ? undefined : readMarker(keyspace, first)?.slots
+    const { keyspace, logger, metadata } = this.engine.server
+    const slots = this.isMoving(first) || this.has(first) ? undefined : readMarker(metadata, first)?.slots
     this.decide(first)
     if (slots === undefined) return
     // Ours may be the only copy, until the operator gives the slots an owner.

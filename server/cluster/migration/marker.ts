@@ -1,16 +1,12 @@
 /**
- * The marker of a migration is a key in its first slot, whose value lists its slots. It says that their keys
- * may stay only if this shard owns them. As a key it reaches the replicas and the files together with the
+ * The marker of a migration is an entry of the metadata, named by its first slot. It says that the keys of
+ * its slots may stay only if this shard owns them. It reaches the replicas and the files together with the
  * data that it speaks of, so whoever is the primary after a crash can finish the migration or its rollback.
  *
  *   ranges[;offered|taken name peer-id peer-shard peer-epoch]
  */
-import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
-import { Args } from '../../../shared/resp/args.ts'
-import type { Engine } from '../../engine/engine.ts'
-import type { Keyspace } from '../../keyspace/keyspace.ts'
-import { type } from '../../values/type-numbers.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
+import type { Metadata } from '../../engine/metadata/metadata.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { formatRanges, parseRanges } from './slot-ranges.ts'
 
@@ -34,63 +30,34 @@ export function handoverWith(peer: ClusterNode, state: Handover['state'], name: 
 }
 
 const HANDOVER = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (\d{1,19})$/
-const PREFIX = 'holdfast:slot-migration:'
-const DIGITS = 14
 
-/** For each slot, the number whose binary digits end the name of its marker. */
-let numbers: Uint16Array | null = null
-
-function nameOf(n: number): Uint8Array {
-  return latin1Bytes(PREFIX + n.toString(2).padStart(DIGITS, '0'))
-}
-
-/** The CRC is linear, so 15 of them give the slots of all names; and each name has a slot of its own. */
-function findNumbers(): Uint16Array {
-  const slotOf = (n: number): number => keySlot(nameOf(n), 0, PREFIX.length + DIGITS)
-  const slots = new Uint16Array(SLOT_COUNT).fill(slotOf(0))
-  const found = new Uint16Array(SLOT_COUNT)
-  for (let bit = 1; bit < SLOT_COUNT; bit *= 2) {
-    const flip = slotOf(bit) ^ slots[0]!
-    for (let n = bit; n < 2 * bit; n++) found[(slots[n] = slots[n - bit]! ^ flip)] = n
-  }
-  return found
-}
-
-export function markerKey(slot: number): Uint8Array {
-  numbers ??= findNumbers()
-  return nameOf(numbers[slot]!)
-}
-
-export function writeMarker({ server, propagation }: Engine, { slots, handover: h }: Marker): void {
-  const db = server.keyspace.databases[0]!
-  const key = markerKey(slots[0]!)
+export function writeMarker(metadata: Metadata, { slots, handover: h }: Marker): void {
   const more = h === null ? '' : `;${h.state} ${h.name} ${h.peerId} ${h.peerShard} ${h.peerEpoch}`
-  const value = latin1Bytes(formatRanges(slots) + more)
-  db.writeKey(key, 0, key.length)
-  db.set(value, 0, value.length, -1)
-  server.dirty++
-  server.confirmation.commit.changes?.addAll()
-  propagation.write(0, Args.of('SET', key, value))
+  const refusal = metadata.set('migration', String(slots[0]), formatRanges(slots) + more)
+  assert(refusal === null, 'markers fit into the metadata')
 }
 
-export function removeMarker({ server, propagation }: Engine, slot: number): void {
-  const db = server.keyspace.databases[0]!
-  const key = markerKey(slot)
-  if (db.writeKey(key, 0, key.length) === 0) return
-  db.remove()
-  server.dirty++
-  server.confirmation.commit.changes?.addAll()
-  propagation.deleted(0, [key], false)
+export function removeMarker(metadata: Metadata, first: number): void {
+  metadata.delete('migration', String(first))
 }
 
-/** The marker in a slot; null if there is none. */
-export function readMarker({ slots: table, records }: Keyspace, slot: number): Marker | null {
-  const ref = table.peek(markerKey(slot))
-  if (ref === 0 || records.type(ref) !== type.string) return null
-  records.load(ref)
-  const [ranges, more = ''] = latin1(records.valueBytes, records.valueAt, records.valueLength).split(';')
+/** The marker whose first slot this is; null if there is none. */
+export function readMarker(metadata: Metadata, first: number): Marker | null {
+  const text = metadata.get('migration', String(first))
+  return text === undefined ? null : parseMarker(text, first)
+}
+
+/** By their first slots. */
+export function listMarkers(metadata: Metadata): Marker[] {
+  const markers = metadata.entries('migration').flatMap(([first, text]) => parseMarker(text, +first) ?? [])
+  return markers.sort((a, b) => a.slots[0]! - b.slots[0]!)
+}
+
+/** Null unless the text is that of a marker with this first slot. */
+export function parseMarker(text: string, first: number): Marker | null {
+  const [ranges, more = ''] = text.split(';')
   const slots = parseRanges(ranges!)
-  if (slots?.[0] !== slot) return null
+  if (slots?.[0] !== first) return null
   const fields = HANDOVER.exec(more) as [string, Handover['state'], string, string, string, string] | null
   if (fields === null) return { slots, handover: null }
   const [, state, name, peerId, peerShard, epoch] = fields

@@ -1,5 +1,4 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { SlotClaim } from './claim.ts'
@@ -7,7 +6,8 @@ import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
 import type { Job, MigrationParts } from './job.ts'
 import { Leftovers } from './leftovers.ts'
-import { readMarker } from './marker.ts'
+import { listMarkers, readMarker } from './marker.ts'
+import { convertMarkerKeys } from './marker-keys.ts'
 import { SlotOffer } from './offer.ts'
 
 /** What BEGIN and COMMIT have in common; see `import.ts`. */
@@ -51,13 +51,12 @@ export class SlotMigrations {
   /** When a primary has its data, before it serves a request: takes on the markers that it finds. */
   recover(): void {
     const { cluster, engine, leftovers } = this.parts
-    const { keyspace } = engine.server
+    const { keyspace, metadata } = engine.server
     if (!cluster.topology.myself.isPrimary || keyspace.state.isReplica) return
-    const { counts } = keyspace.slots
-    for (let slot = counts.next(0); slot < SLOT_COUNT; slot = counts.next(slot + 1)) {
-      const marker = readMarker(keyspace, slot)
-      if (marker === null || leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
-      const { slots, handover } = marker
+    convertMarkerKeys(engine)
+    for (const { slots, handover } of listMarkers(metadata)) {
+      const slot = slots[0]!
+      if (leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
       if (handover === null) leftovers.inspect(slot)
       else
         this.add((handover.state === 'offered' ? SlotOffer : SlotClaim).resume(this.parts, slots, handover))
@@ -70,6 +69,13 @@ export class SlotMigrations {
     this.isRecovered = false
     for (const job of this.running) job.end('failed', 'This node has been replaced')
     this.parts.leftovers.forget()
+  }
+
+  /** After CLUSTER RESET or REPLICATE NO ONE: the markers speak of a shard that this node has left. */
+  leaveShard(): void {
+    this.forget()
+    this.parts.engine.server.metadata.forgetShard()
+    this.recover()
   }
 
   get isOffering(): boolean {
@@ -166,6 +172,8 @@ export class SlotMigrations {
     // They may be the only copies, from a migration by MIGRATE that was interrupted.
     const used = slots.find(slot => engine.server.keyspace.keysInSlot(slot) > 0)
     if (used !== undefined) return `ERR The target has keys of slot ${used}: run redis-cli --cluster fix.`
+    const marked = slots.find(slot => readMarker(engine.server.metadata, slot) !== null)
+    if (marked !== undefined) return 'TRYAGAIN An earlier migration of these slots has not ended'
     const job = new SlotImport(this.parts, client, sourceId, name, slots)
     this.imports.set(client, job)
     this.add(job)

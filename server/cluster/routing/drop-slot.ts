@@ -8,8 +8,6 @@ const BATCH = 128
 interface DropOptions {
   /** The most keys to delete. */
   readonly most?: number
-  /** A record to keep. */
-  readonly except?: number
   /** Publish `del` for each key. Keys that live on at another node have no notification. */
   readonly notifies?: boolean
 }
@@ -21,11 +19,11 @@ interface DropOptions {
 export function dropSlot(
   { server, propagation }: Engine,
   slot: number,
-  { most = Number.POSITIVE_INFINITY, except = 0, notifies = false }: DropOptions = {},
+  { most = Number.POSITIVE_INFINITY, notifies = false }: DropOptions = {},
 ): number {
   const { databases, records, slots, state } = server.keyspace
   const db = databases[0]!
-  const refs = slots.recordsOf(slot, most).filter(ref => ref !== except)
+  const refs = slots.recordsOf(slot, most)
   const logs = server.replicationLog.active && !state.applying && !state.loading
   const needsNames = logs || state.events.changesWanted
   for (let from = 0; from < refs.length; from += BATCH) {

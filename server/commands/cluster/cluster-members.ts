@@ -179,5 +179,6 @@ function leave(ctx: NodeContext, cluster: Cluster, wanted: Change): void {
     server.replicationLog.reset(0)
     server.onReplaced('CLUSTER RESET')
   }
+  ctx.node.slotMigrations!.leaveShard()
   replyWhenSaved(ctx, cluster)
 }

@@ -35,6 +35,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     const unkept = loader.skipped.count > 0 ? persistence.keepSkipped(name) : null
     if (unkept !== null) throw fatal(unkept)
     persistence.loaded(loader)
+    server.metadata.replace(loader.metadata)
     persistence.load = null
     persistence.startedFromSnapshot = true
     server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)

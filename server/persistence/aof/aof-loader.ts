@@ -14,6 +14,7 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
+import { type Change, isMetadata, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
 import { lackedTypeOf } from '../../engine/skipped-commands.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
@@ -73,6 +74,8 @@ export class AofLoader implements EntryTaker {
   /** Seconds since 1970. */
   private readonly until: number
   private queue: Queued[] | null
+  /** The changes of the metadata that wait for the end of their transaction. */
+  private readonly changes: Change[]
   private commandsTaken: number
   /** The position in the last line, if that was not a command. */
   private place: StreamPlace | null
@@ -95,6 +98,7 @@ export class AofLoader implements EntryTaker {
     this.reader = new AofReader(this)
     this.valid = 0
     this.queue = null
+    this.changes = []
     this.commandsTaken = 0
     this.place = null
     this.origin = undefined
@@ -188,6 +192,7 @@ export class AofLoader implements EntryTaker {
     if (image.done) {
       this.valid = this.reader.at
       image.takeLibraries()
+      this.engine.server.metadata.replace(image.metadata)
     }
     return taken
   }
@@ -215,7 +220,10 @@ export class AofLoader implements EntryTaker {
   }
 
   takeCommand(args: Args, end: number): void {
-    this.take(unwrapOptional(args))
+    if (isMetadata(args)) this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
+    else this.take(unwrapOptional(args))
+    if (this.changes.length > 0 && this.queue === null)
+      this.engine.server.metadata.apply(this.changes.splice(0))
     this.place = null
     this.diverged = null
     this.offset += end - this.reader.at

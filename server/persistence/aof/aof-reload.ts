@@ -49,6 +49,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   engine.server.setLoading(true)
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
   engine.server.functions.adopt(null)
+  engine.server.metadata.replace([])
   let loader: AofLoader | null = null
   let name = ''
   try {

@@ -216,13 +216,15 @@ export class ClusterRun {
     )
     const slots = shards.keys.map(slotOf)
     for (const server of shards.servers) {
-      const { keyspace } = server.node.server
+      const { keyspace, metadata } = server.node.server
       const own = slots.filter(slot => clusterOf(server).topology.isOfOurShard(slot) || ledger.torn.has(slot))
       const names = shards.keys
         .filter(tag => own.includes(slotOf(tag)))
         .flatMap(tag => ['0', '1', 'old'].map(name => `{${tag}}${name}`))
       const others =
-        keyspace.keys() - names.filter(name => keyspace.slots.peek(Buffer.from(name)) !== 0).length
+        metadata.entries('migration').length +
+        keyspace.keys() -
+        names.filter(name => keyspace.slots.peek(Buffer.from(name)) !== 0).length
       demand(
         others === 0,
         'foreign data',

@@ -1,7 +1,7 @@
 /* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
 import { describe, expect, test } from 'vitest'
 import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
-import { markerKey } from '../../../server/cluster/migration/marker.ts'
+import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -12,7 +12,7 @@ import { Writer } from './writer.ts'
 
 const dataOf = (server: Machine): string => contents(server.node.server.keyspace)
 
-test('every slot has a marker', () => {
+test('every slot has a name for the marker key of release 9e966a09', () => {
   const slots = times(SLOT_COUNT, slot => keySlot(markerKey(slot), 0, markerKey(slot).length))
   expect(slots.findIndex((slot, n) => slot !== n)).toBe(-1)
 })
@@ -72,7 +72,7 @@ test('the target neither shows, expires nor evicts what it imports', () => {
   scene.begin()
   scene.reach(source, 'waiting-for-replicas')
   world.network.cut(target.host, source.host)
-  scene.until(() => scene.keysOf(target) === 4)
+  scene.until(() => scene.keysOf(target) === 3)
   scene.load(source, ['PERSIST {b}soon', 'HPERSIST {b}hash FIELDS 1 soon'])
   const seen = ['DBSIZE', 'KEYS *', 'SCAN 0 COUNT 100', 'RANDOMKEY'].map(line => scene.ask(target, line))
   expect(
@@ -89,7 +89,7 @@ test('the target neither shows, expires nor evicts what it imports', () => {
   world.run(500)
   scene.demand(target, 'CONFIG SET maxmemory 0')
   world.run(2500)
-  expect(scene.keysOf(target)).toBe(3)
+  expect(scene.keysOf(target)).toBe(2)
   world.network.heal()
   scene.reach(source, 'success')
   expect([scene.ask(target, 'TTL {b}soon'), scene.ask(target, 'HLEN {b}hash')]).toEqual([':-1', ':1'])

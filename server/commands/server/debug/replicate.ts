@@ -1,4 +1,5 @@
 /** DEBUG REPLICATE: sends a command to the replicas without running it here. */
+import { isMetadata } from '../../../engine/metadata/format.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
 export const debugReplicate: DebugSubcommand = {
@@ -8,7 +9,9 @@ export const debugReplicate: DebugSubcommand = {
   usage: '<command> [<arg> ...]',
   summary: 'Sends a command to the replicas without running it here, so their data may differ.',
   run({ host, reply }, args) {
-    host.replicate(args.from(2))
+    const request = args.from(2)
+    if (isMetadata(request)) return reply.error('ERR Only the server itself can replicate its metadata')
+    host.replicate(request)
     reply.ok()
   },
 }

@@ -1,0 +1,20 @@
+/** The kinds of metadata that this release reads and writes. A name is stored, so it is never used again. */
+
+interface KindRow {
+  /** The format of the values. An entry of another version is kept and passed on, but not read. */
+  readonly version: number
+  /**
+   * Whether the entries speak of the shard and its keys, and so end when the node leaves the shard. The
+   * others stay, like function libraries.
+   */
+  readonly isOfShard: boolean
+}
+
+export type Kind = 'migration' | 'marker-names'
+
+export const KINDS: Readonly<Record<Kind, KindRow>> = {
+  /** server/cluster/migration/marker.ts */
+  migration: { version: 1, isOfShard: true },
+  /** marker-names.ts */
+  'marker-names': { version: 1, isOfShard: false },
+}
