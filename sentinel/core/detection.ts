@@ -7,10 +7,10 @@
  * a frozen server is noticed within 1.1 times down-after. crash.ts notices a dead one sooner.
  */
 
+import { isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
 import { hasCrashed } from './crash.ts'
-import type { Reply } from './events.ts'
 import { hasLostTheLead } from './sync-set.ts'
 import type { Instance, Master } from './types.ts'
 
@@ -46,10 +46,6 @@ export function receivePong(step: Step, master: Master, inst: Instance, reply: R
   } else if (text.startsWith('BUSY') && inst.sdown && !inst.scriptKillSent) {
     inst.scriptKillSent = step.send(inst, 'scriptKill', [[commandName(master, inst, 'SCRIPT'), 'KILL']])
   }
-}
-
-export function isError(reply: Reply): reply is { error: string } {
-  return typeof reply === 'object' && reply !== null && !Array.isArray(reply)
 }
 
 /** A server is about to work on a very large value. Only a Holdfast server says so itself. */

@@ -18,6 +18,7 @@
  * - Whatever reveals an unsaved vote, epoch or configuration is returned only by the `persisted` event, so
  *   the shell needs no rule about order except "fsync before persisted".
  */
+import type { ErrorReply, Reply } from '../../shared/resp/reply.ts'
 
 /** How often the shell should send `tick`, ms. Detection is accurate to one tick. */
 export const TICK_PERIOD_MS = 25
@@ -34,14 +35,6 @@ export type ClientRequestId = number
 export type LinkKind = 'command' | 'pubsub'
 
 // ---- plain replies
-
-/** A reply as the links parsed it: bulk and simple strings are strings, errors are ErrorReply. */
-export type Reply = string | number | null | ErrorReply | Reply[]
-
-/** An error reply; its text without the leading `-` ("NOAUTH Authentication required."). */
-export interface ErrorReply {
-  readonly error: string
-}
 
 /**
  * A reply for a client: string = bulk string, null = null array (RESP3: null), number = integer, {status} =

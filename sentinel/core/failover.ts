@@ -8,12 +8,12 @@
  */
 
 import { assert } from '../../shared/bytes/assert.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
 import { heirOf } from './crash.ts'
-import { isError, looksDown } from './detection.ts'
+import { looksDown } from './detection.ts'
 import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
-import type { Reply } from './events.ts'
 import { sendHello } from './hello.ts'
 import { openLinks } from './links.ts'
 import { askToHandOver, endPause, refusalOf, rewriteConfig, settleHandover } from './planned-failover.ts'

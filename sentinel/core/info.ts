@@ -1,7 +1,8 @@
 /* What a server reports in INFO (and in ROLE while a promotion is awaited), and the consequences. */
+
 import { isDatabase, LINEAGE_FIELDS, noteLineage, unknownLineage } from '../../shared/replication/lineage.ts'
+import type { Reply } from '../../shared/resp/reply.ts'
 import type { Step } from './context.ts'
-import type { Reply } from './events.ts'
 import { askRole, confirmPromotion, promotedRebooted, requestInfo } from './failover.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'

@@ -9,10 +9,9 @@
  * leader; here the primary itself makes sure that there is only one handover at a time, so a single sentinel
  * can do it.
  */
+import { type ErrorReply, isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Step } from './context.ts'
 import { commandName } from './context.ts'
-import { isError } from './detection.ts'
-import type { ErrorReply, Reply } from './events.ts'
 import { type ListedReplica, listedReplicas } from './listed-replicas.ts'
 import { announced, sameAddress } from './state.ts'
 import type { Handover, Instance, Master } from './types.ts'

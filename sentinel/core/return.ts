@@ -7,9 +7,8 @@
  * That needs none of the proof that repairs.ts waits for: a process that refused connections or was loading a
  * moment ago cannot have been promoted by anybody.
  */
+import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { commandName, type Step } from './context.ts'
-import { isError } from './detection.ts'
-import type { Reply } from './events.ts'
 import { promotionPatience, requestInfo } from './failover.ts'
 import { pointAt } from './reconf.ts'
 import { currentAddress, hasCurrentInfo } from './state.ts'

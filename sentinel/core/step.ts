@@ -1,5 +1,6 @@
 /* The sentinel as a function: takes an event and a time, returns actions, and changes the state in place. */
 
+import type { Reply } from '../../shared/resp/reply.ts'
 import { advise } from './advice.ts'
 import { runCommand } from './commands.ts'
 import { followPeersAgain } from './configuration.ts'
@@ -13,7 +14,7 @@ import {
   receiveAskReply,
   receivePong,
 } from './detection.ts'
-import type { Action, Event, LinkId, Reply, RequestId } from './events.ts'
+import type { Action, Event, LinkId, RequestId } from './events.ts'
 import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
 import { hearOnPort, hearOnServer } from './hearing.ts'
 import { receiveInfo, receiveRole, roleChanged } from './info.ts'

@@ -1,5 +1,6 @@
 /** One running MIGRATE: what was sent, what the target replied, and how it ends. */
-import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
+import type { Words } from '../../shared/resp/request.ts'
 import type { OutcomeWait } from '../engine/waiting/outcome-wait.ts'
 import type { Target, TargetUser } from './target.ts'
 
@@ -54,8 +55,6 @@ export class Migration implements TargetUser {
   target!: Target
   private readonly keeper: MigrationKeeper
   private readonly arrived: Parcel[]
-  /** What each expected reply line belongs to: null for AUTH and SELECT. */
-  private expected: (Parcel | null)[]
   /** The target's first error reply. */
   private refusal: string | null
   private preludeFailed: boolean
@@ -72,7 +71,6 @@ export class Migration implements TargetUser {
     this.request = request
     this.keeper = keeper
     this.arrived = []
-    this.expected = []
     this.refusal = null
     this.preludeFailed = false
     this.mayRetry = false
@@ -83,20 +81,20 @@ export class Migration implements TargetUser {
 
   start(): void {
     this.target = this.keeper.connect(this, false)
-    this.mayRetry = this.target.isOpen
+    this.mayRetry = this.target.client.isOpen
     this.watch()
-    if (this.target.isOpen) this.opened()
+    if (this.target.client.isOpen) this.opened()
   }
 
   /** Gives up if there was no progress within the request's timeout. */
   private watch(): void {
     this.callOff()
     this.callOff = this.keeper.after(this.request.timeoutMs, () => {
-      const pending = this.target.pending()
+      const pending = this.target.client.unsentBytes
       if (this.sent && pending < this.unsent) {
         this.unsent = pending
         this.watch()
-      } else if (!this.target.isOpen) this.end(CONNECTING, false)
+      } else if (!this.target.client.isOpen) this.end(CONNECTING, false)
       else this.end(pending > 0 ? WRITING : READING, false)
     })
   }
@@ -104,43 +102,32 @@ export class Migration implements TargetUser {
   opened(): void {
     const { asking, auth, replace, targetDb, parcels } = this.request
     const { target } = this
-    if (auth !== null) this.ask(null, latin1Bytes('AUTH'), ...auth)
-    if (target.db !== targetDb) this.ask(null, latin1Bytes('SELECT'), latin1Bytes(String(targetDb)))
+    if (auth !== null) this.ask(null, ['AUTH', ...auth])
+    if (target.db !== targetDb) this.ask(null, ['SELECT', String(targetDb)])
     target.db = targetDb
     const now = this.keeper.now()
     for (const parcel of parcels) {
       const { key, payload, expireAt } = parcel
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
-      const words = [
-        latin1Bytes(asking ? 'RESTORE-ASKING' : 'RESTORE'),
-        key,
-        latin1Bytes(String(ttl)),
-        payload,
-      ]
-      if (replace) words.push(latin1Bytes('REPLACE'))
-      this.ask(parcel, ...words)
+      const words = [asking ? 'RESTORE-ASKING' : 'RESTORE', key, String(ttl), payload]
+      this.ask(parcel, replace ? [...words, 'REPLACE'] : words)
     }
     this.sent = true
-    this.unsent = target.pending()
+    this.unsent = target.client.unsentBytes
     this.watch()
   }
 
-  private ask(parcel: Parcel | null, ...words: Uint8Array[]): void {
-    const parts: Uint8Array[] = [latin1Bytes(`*${words.length}\r\n`)]
-    for (const word of words) parts.push(latin1Bytes(`$${word.length}\r\n`), word, LINE)
-    this.target.send(Buffer.concat(parts))
-    this.expected.push(parcel)
+  /** `parcel` is null for AUTH and SELECT. */
+  private ask(parcel: Parcel | null, words: Words): void {
+    this.target.client.ask(words, reply => this.replied(parcel, reply))
   }
 
-  replied(line: string): void {
-    const parcel = this.expected.shift()
-    // No reply was expected: the target does not speak our protocol.
-    if (parcel === undefined) return this.end(READING, false)
-    const failed = line.startsWith('-')
-    if (failed) this.refusal ??= line.slice(1)
+  private replied(parcel: Parcel | null, reply: Reply): void {
+    const failed = isError(reply)
+    if (failed) this.refusal ??= reply.error
     if (parcel === null) this.preludeFailed ||= failed
     else if (!failed && !this.preludeFailed) this.arrived.push(parcel)
-    if (this.expected.length > 0) this.watch()
+    if (this.target.client.pending > 0) this.watch()
     else this.finish()
   }
 
@@ -154,7 +141,6 @@ export class Migration implements TargetUser {
     if (this.mayRetry && this.arrived.length === 0 && this.refusal === null) {
       this.mayRetry = false
       this.sent = false
-      this.expected = []
       this.target = this.keeper.connect(this, true)
       this.watch()
       return
@@ -167,5 +153,3 @@ export class Migration implements TargetUser {
     this.keeper.ended(this, this.arrived, error, keep)
   }
 }
-
-const LINE: Uint8Array = Buffer.from('\r\n')

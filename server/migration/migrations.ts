@@ -106,7 +106,7 @@ export class Migrations implements MigrationKeeper {
     const { migratingKeys, keyspace } = this.server
     this.busy--
     if (keep) this.keep(target)
-    else target.destroy()
+    else target.client.destroy()
     if (!request.copy) for (const { key } of request.parcels) migratingKeys.drop(key)
     this.gates.refresh()
     const { outcome, copy } = request
@@ -118,7 +118,7 @@ export class Migrations implements MigrationKeeper {
   }
 
   private keep(target: Target): void {
-    if (this.kept.length >= KEPT_MOST) this.kept.shift()!.destroy()
+    if (this.kept.length >= KEPT_MOST) this.kept.shift()!.client.destroy()
     target.user = null
     target.idleSince = this.now()
     this.kept.push(target)
@@ -141,6 +141,7 @@ export class Migrations implements MigrationKeeper {
 
   /** Closes connections that have been unused for long enough; `now` in wall-clock ms. */
   cron(now: number): void {
-    while (this.kept.length > 0 && now - this.kept[0]!.idleSince > KEPT_MS) this.kept.shift()!.destroy()
+    while (this.kept.length > 0 && now - this.kept[0]!.idleSince > KEPT_MS)
+      this.kept.shift()!.client.destroy()
   }
 }

@@ -1,8 +1,10 @@
 /** This server's connections to other members. They are opened by the first request, and never retry. */
+
 import { REFUSED } from '../../shared/ports/dial.ts'
-import type { Transport } from '../../shared/ports/transport.ts'
-import { request, shown } from '../replication/handshake.ts'
-import { LineReader } from '../replication/line-reader.ts'
+import { RespClient } from '../../shared/resp/client.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
+import { authRequest, type Words } from '../../shared/resp/request.ts'
+import { shown } from '../replication/handshake.ts'
 import type { Wiring } from '../replication/wiring.ts'
 import { messageMax, type Request } from './messages.ts'
 import { type Address, nameOf } from './sync-set.ts'
@@ -12,6 +14,8 @@ type Answered = (text: string | null) => void
 
 /** A link without requests is closed after this long, ms. */
 const UNUSED_MS = 5000
+/** Most requests wait for an idle link, but each change of the set goes at once: one per slot, at worst. */
+const REQUESTS_MAX = 65_536
 
 export class MemberLink {
   readonly address: Address
@@ -20,11 +24,9 @@ export class MemberLink {
   /** When the last request was sent, or the oldest that waits; monotonic ms. */
   askedAt = 0
   private readonly wiring: Wiring
-  /** Called when a connection that had opened is closed by the other side. */
+  /** Called when a connection that had opened is lost. */
   private readonly lost: (link: MemberLink) => void
-  private connection: { destroy(): void } | null = null
-  private transport: Transport | null = null
-  private unsent: Uint8Array[] = []
+  private client: RespClient | null = null
   private waiting: Answered[] = []
 
   constructor(address: Address, wiring: Wiring, lost: (link: MemberLink) => void) {
@@ -44,68 +46,51 @@ export class MemberLink {
 
   ask(message: Request, answered: Answered): void {
     if (this.idle) this.askedAt = this.wiring.monotonicMs()
-    if (this.connection === null) this.open()
-    this.send(request('REPLCONF', 'QUORUM', JSON.stringify(message)), answered)
+    if (this.client === null) this.open()
+    this.send(['REPLCONF', 'QUORUM', JSON.stringify(message)], answered)
   }
 
   /** Closes the connection; the requests that wait get no answer. */
   close(reason: string): void {
-    const { connection, waiting } = this
-    this.connection = null
-    this.transport = null
-    this.unsent = []
+    const { client, waiting } = this
+    this.client = null
     this.waiting = []
     this.failure = reason
-    connection?.destroy()
+    client?.destroy()
     for (const answered of waiting) answered(null)
   }
 
-  private send(bytes: Uint8Array, answered: Answered): void {
+  private send(words: Words, answered: Answered): void {
     this.waiting.push(answered)
-    if (this.transport === null) this.unsent.push(bytes)
-    else this.transport.send(bytes, 0, bytes.length)
+    this.client!.ask(words, reply => this.received(reply))
   }
 
   private open(): void {
     const { server, world } = this.wiring
-    const lines = new LineReader(messageMax(server))
-    const current = (): boolean => this.connection === connection
-    const connection = world.connect(this.address.host, this.address.port, {
-      opened: transport => {
-        if (!current()) return
-        this.transport = transport
-        const bytes = Buffer.concat(this.unsent.splice(0))
-        transport.send(bytes, 0, bytes.length)
-      },
-      data: (chunk, n) => {
-        for (let at = 0; at < n && current(); ) {
-          at = lines.take(chunk, at, n)
-          if (lines.overlong !== null) this.close('an answer without end')
-          else if (lines.line !== null) this.received(lines.line)
-        }
-        return false
-      },
+    const { host, port } = this.address
+    const bytes = messageMax(server)
+    const limits = { replyBytes: bytes, lineBytes: bytes, requests: REQUESTS_MAX }
+    let hasOpened = false
+    this.client = new RespClient(world, host, port, limits, {
+      opened: () => (hasOpened = true),
       closed: reason => {
-        if (!current()) return
-        const worked = this.transport !== null && this.failure === null
+        const worked = hasOpened && this.failure === null
         this.close(reason ?? 'the connection was closed')
         if (worked) this.lost(this)
       },
     })
-    this.connection = connection
     const [user, password] = [server.store.text('masteruser'), server.store.text('masterauth')]
     // If that fails, the next request gets an error.
-    if (password !== '') this.send(request('AUTH', ...(user === '' ? [] : [user]), password), () => {})
+    if (password !== '') this.send(authRequest(user, password), () => {})
   }
 
-  private received(line: string): void {
-    const answered = this.waiting.shift()
-    if (answered === undefined) return this.close('an answer without a request')
-    const ok = line.startsWith('+')
-    this.failure = ok ? null : shown(line)
-    answered(ok ? line.slice(1) : null)
+  private received(reply: Reply): void {
+    const text = typeof reply === 'string' ? reply : null
+    const refusal = isError(reply) ? shown(`-${reply.error}`) : 'an answer that is no text'
+    this.failure = text === null ? refusal : null
+    this.waiting.shift()!(text)
     // The user or the password may be changed on either side.
-    if (/^-NO(AUTH|PERM)/.test(line)) this.close(shown(line))
+    if (/^-NO(AUTH|PERM)/.test(refusal)) this.close(refusal)
   }
 }
 

@@ -1,11 +1,16 @@
 /**
  * The conversation that opens a link to a primary, up to its reply to PSYNC: what to send next after each
  * line received. Errors that Redis ignores are ignored here; everything else unexpected is reported.
+ *
+ * It cannot use `RespClient`: the primary sends bare newlines between replies, and after the last one the
+ * connection carries a payload and the stream.
  */
+
 import { lowerCase } from '../../shared/bytes/ascii.ts'
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import { type Lineage, lineageOf } from '../../shared/replication/lineage.ts'
+import { authRequest, encodeRequest } from '../../shared/resp/request.ts'
 
 /**
  * Valkey chooses the format of a full sync by this version: it cannot send hashes with expiring fields to
@@ -74,11 +79,11 @@ export class Handshake {
    * pending.
    */
   start(): Uint8Array {
-    const ping = request('PING')
+    const ping = encodeRequest(['PING'])
     if (!this.options.failover) return ping
     const words = this.introduction()
     this.expected.push(...words.map(([step]) => step))
-    return Buffer.concat([ping, ...words.map(([, argv]) => request(...argv))])
+    return Buffer.concat([ping, ...words.map(([, argv]) => encodeRequest(argv))])
   }
 
   /** How many bytes must be passed to `bulk` next, instead of lines. */
@@ -138,17 +143,14 @@ export class Handshake {
     if (this.options.failover) return MORE
     const words = this.introduction()
     this.expected = words.map(([step]) => step)
-    return { is: 'more', send: Buffer.concat(words.map(([, argv]) => request(...argv))) }
+    return { is: 'more', send: Buffer.concat(words.map(([, argv]) => encodeRequest(argv))) }
   }
 
   /** The requests between PING and PSYNC, each with the kind of its reply. */
   private introduction(): [Expected, string[]][] {
     const { options } = this
     const words: [Expected, string[]][] = []
-    if (options.password !== '') {
-      const user = options.user === '' ? [] : [options.user]
-      words.push(['auth', ['AUTH', ...user, options.password]])
-    }
+    if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
     words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast', 'capa', 'quorum']])
@@ -161,7 +163,7 @@ export class Handshake {
     const { replid, offset, failover } = this.options
     if (replid === '?') this.logger.notice('Partial resynchronization not possible (no cached master)')
     else this.logger.notice(`Trying a partial resynchronization (request ${replid}:${offset}).`)
-    return request('PSYNC', replid, String(offset), ...(failover ? ['FAILOVER'] : []))
+    return encodeRequest(['PSYNC', replid, String(offset), ...(failover ? ['FAILOVER'] : [])])
   }
 
   private psync(text: string): Verdict {
@@ -196,9 +198,4 @@ function failed(reason: string): Failed {
 /** Text from another server, made safe for a log line. */
 export function shown(text: string): string {
   return text.slice(0, 128).replace(/[^\x20-\x7e]/g, '?')
-}
-
-/** A request as an array of bulk strings; words are latin1. */
-export function request(...words: string[]): Uint8Array {
-  return latin1Bytes(`*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`)
 }

@@ -9,8 +9,8 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
-import { request } from './handshake.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
 import { BULK_TIMEOUT, TOO_MUCH_DEFERRED } from './link-failures.ts'
 import { LinkRecord } from './link-record.ts'
@@ -372,7 +372,7 @@ export class PrimaryLink {
     const { confirmation, replicationLog } = this.wiring.server
     const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
     const quorum = this.wiring.consensus.confirmation()
-    this.send(request('REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum))
+    this.send(encodeRequest(['REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum]))
   }
 
   // Time ----------------------------------------------------------------------------------------------------

@@ -1,12 +1,14 @@
 /**
- * A short conversation with a server or a sentinel: one connection, one request at a time, and a timeout for
- * every wait. It is for occasional questions (which server is the primary?). A client library with queues and
- * reconnections would hide what matters here: whether this peer replied, and when.
+ * A short conversation with a server or a sentinel, in promises and UTF-8 text, with a timeout for every
+ * wait. It is for occasional questions (which server is the primary?).
  */
-import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
-import RedisParser from 'redis-parser'
-import { dial } from './dial.ts'
+import { fromUtf8, utf8 } from '../config/split-args.ts'
+import type { Dial } from '../ports/dial.ts'
+import { type ClientLimits, RespClient } from '../resp/client.ts'
+import { isError, type Reply } from '../resp/reply.ts'
+import { authRequest } from '../resp/request.ts'
+import { Dialled } from './dialled.ts'
 
 /** An error reply, or the value: bulk strings are texts, integers numbers. */
 export type Answer = string | number | null | Error | Answer[]
@@ -16,31 +18,28 @@ export interface Peer {
   readonly port: number
 }
 
-interface Waiter {
-  resolve(answer: Answer): void
-  reject(error: Error): void
-}
+const LIMITS: ClientLimits = { replyBytes: 16 * 1024 * 1024, requests: 16 }
+const CLOSED = 'the connection was closed'
 
 export class Conversation {
-  private readonly socket: Socket
+  private readonly client: RespClient
   private readonly answerWithinMs: number
-  private waiting: Waiter | null
-  private failure: Error | null
+  private readonly opened = Promise.withResolvers<void>()
+  /** How to end each wait that is under way. */
+  private readonly waits = new Set<(error: Error) => void>()
+  private failure: Error | null = null
 
-  private constructor(socket: Socket, answerWithinMs: number) {
-    this.socket = socket
+  private constructor({ host, port }: Peer, answerWithinMs: number, secure: ConnectionOptions | null) {
+    const dial: Dial = {
+      // Node's own errors name the address.
+      connect: (host, port, events) =>
+        new Dialled({ host, port }, secure, events).socket.on('error', error => this.fail(error)),
+    }
     this.answerWithinMs = answerWithinMs
-    this.waiting = null
-    this.failure = null
-    const parser = new RedisParser({
-      returnReply: reply => this.answered(reply as Answer),
-      returnError: error => this.answered(error),
-      returnFatalError: error => this.fail(error),
+    this.client = new RespClient(dial, host, port, LIMITS, {
+      opened: () => this.opened.resolve(),
+      closed: reason => this.fail(new Error(reason ?? CLOSED)),
     })
-    socket.setNoDelay(true)
-    socket.on('data', chunk => parser.execute(chunk as Buffer))
-    socket.on('error', error => this.fail(error))
-    socket.on('close', () => this.fail(new Error('the connection was closed')))
   }
 
   /**
@@ -49,66 +48,53 @@ export class Conversation {
    * when the peer refuses the password.
    */
   static async open(
-    { host, port }: Peer,
+    peer: Peer,
     answerWithinMs: number,
     [user, password]: readonly [string, string] = ['', ''],
     secure: ConnectionOptions | null = null,
   ): Promise<Conversation> {
-    const { promise: ready, resolve } = Promise.withResolvers<void>()
-    const conversation = new Conversation(dial({ host, port }, secure, resolve), answerWithinMs)
-    await conversation.wait(waiter => void ready.then(() => waiter.resolve(null)))
-    if (password !== '') {
-      const answer = await conversation.ask('AUTH', ...(user === '' ? [] : [user]), password)
-      // A peer without a password needs none.
-      const needless = answer instanceof Error && /without any password configured/.test(answer.message)
-      if (answer instanceof Error && !needless) {
-        conversation.close()
-        throw answer
-      }
+    const conversation = new Conversation(peer, answerWithinMs, secure)
+    await conversation.wait(resolve => void conversation.opened.promise.then(() => resolve(null)))
+    const answer = password === '' ? null : await conversation.ask(...authRequest(user, password))
+    // A peer without a password needs none.
+    if (answer instanceof Error && !answer.message.includes('without any password configured')) {
+      conversation.close()
+      throw answer
     }
     return conversation
   }
 
   /** Sends one request; an error reply is a valid result. Rejects when the peer does not reply in time. */
   ask(...words: string[]): Promise<Answer> {
-    const parts = words.map(word => `$${Buffer.byteLength(word)}\r\n${word}\r\n`)
-    return this.wait(() => this.socket.write(`*${words.length}\r\n${parts.join('')}`))
+    return this.wait(resolve => this.client.ask(words.map(fromUtf8), reply => resolve(decode(reply))))
   }
 
   close(): void {
-    this.socket.destroy()
+    this.fail(new Error(CLOSED))
   }
 
-  private wait(begin: (waiter: Waiter) => void): Promise<Answer> {
+  private wait(begin: (resolve: (answer: Answer) => void) => void): Promise<Answer> {
     if (this.failure !== null) return Promise.reject(this.failure)
-    return new Promise((resolve, reject) => {
-      const late = () => this.fail(new Error(`no answer within ${this.answerWithinMs} ms`))
-      const timer = setTimeout(late, this.answerWithinMs)
-      const settle = () => {
-        clearTimeout(timer)
-        this.waiting = null
-      }
-      this.waiting = {
-        resolve: answer => {
-          settle()
-          resolve(answer)
-        },
-        reject: error => {
-          settle()
-          reject(error)
-        },
-      }
-      begin(this.waiting)
+    const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+    const late = () => this.fail(new Error(`no answer within ${this.answerWithinMs} ms`))
+    const timer = setTimeout(late, this.answerWithinMs)
+    this.waits.add(reject)
+    begin(resolve)
+    return promise.finally(() => {
+      clearTimeout(timer)
+      this.waits.delete(reject)
     })
-  }
-
-  private answered(answer: Answer): void {
-    this.waiting?.resolve(answer)
   }
 
   private fail(error: Error): void {
     this.failure ??= error
-    this.socket.destroy()
-    this.waiting?.reject(this.failure)
+    this.client.destroy()
+    for (const reject of this.waits) reject(this.failure)
   }
+}
+
+function decode(reply: Reply): Answer {
+  if (Array.isArray(reply)) return reply.map(decode)
+  if (isError(reply)) return new Error(utf8(reply.error))
+  return typeof reply === 'string' ? utf8(reply) : reply
 }

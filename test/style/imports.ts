@@ -71,7 +71,7 @@ const directions = [
   },
   {
     from: 'sentinel/core/',
-    only: ['sentinel/core/', 'shared/bytes/', 'shared/ports/', 'shared/replication/'],
+    only: ['sentinel/core/', 'shared/bytes/', 'shared/ports/', 'shared/replication/', 'shared/resp/reply.ts'],
   },
 ]
 

@@ -1,13 +1,17 @@
 /** The source's connection to a target: an ordinary client, which logs in as a replica would. */
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { Target, type TargetUser } from '../../migration/target.ts'
+import { type ClientLimits, RespClient } from '../../../shared/resp/client.ts'
+import { isError } from '../../../shared/resp/reply.ts'
+import { authRequest, type Words } from '../../../shared/resp/request.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { MigrationParts } from './job.ts'
 
-/** What the target has answered; `isError` if it has refused. */
+/** What the target has answered, as text; `isError` if it has refused. */
 export type Answered = (line: string, isError: boolean) => void
 
-export class TargetLink implements TargetUser {
+/** Far more than an export's window of requests, whose replies are a few words. */
+const LIMITS: ClientLimits = { replyBytes: 64 * 1024, requests: 1024 }
+
+export class TargetLink {
   readonly node: ClusterNode
   /** Where the node was when it was dialled. */
   readonly ip: string
@@ -16,64 +20,45 @@ export class TargetLink implements TargetUser {
   waitedMs = 0
   /** A target without a password refuses AUTH; with any other, the next request fails too. */
   authRefusal = ''
-  private readonly target: Target
+  private readonly client: RespClient
   private readonly wake: () => void
-  private readonly expected: Answered[] = []
-  /** The requests that wait for the connection. */
-  private readonly unsent: Uint8Array[] = []
-  /** The elements of a list, as WAITAOF returns it, that are still to come. Its last one is the reply. */
-  private elements = 0
 
   /** `parts.wake` is called after each reply, and at the loss. */
   constructor({ engine, dial, wake }: MigrationParts, node: ClusterNode) {
     const { store } = engine.server
     const [user, password] = [store.text('masteruser'), store.text('masterauth')]
-    const isTls = store.bool('tls-cluster')
+    const port = store.bool('tls-cluster') ? node.tlsPort : node.tcpPort
     this.node = node
     this.ip = node.ip
     this.wake = wake
-    this.target = new Target(dial, node.ip, isTls ? node.tlsPort : node.tcpPort, this, () => {})
+    this.client = new RespClient(dial, node.ip, port, LIMITS, {
+      closed: () => {
+        this.isLost = true
+        wake()
+      },
+    })
     const note: Answered = (line, isError) => {
       if (isError) this.authRefusal = ` (AUTH: ${line})`
     }
-    if (password !== '') this.ask(note, 'AUTH', ...(user === '' ? [] : [user]), password)
+    if (password !== '') this.ask(note, ...authRequest(user, password))
   }
 
   /** Number of requests that await their replies. */
   get pending(): number {
-    return this.expected.length
+    return this.client.pending
   }
 
-  ask(answered: Answered, ...words: (string | Uint8Array)[]): void {
-    const all = [`*${words.length}\r\n`, ...words.flatMap(word => [`$${word.length}\r\n`, word, '\r\n'])]
-    const request = Buffer.concat(all.map(part => (typeof part === 'string' ? latin1Bytes(part) : part)))
-    if (this.target.isOpen) this.target.send(request)
-    else this.unsent.push(request)
-    if (this.expected.length === 0) this.waitedMs = 0
-    this.expected.push(answered)
-  }
-
-  opened(): void {
-    for (const request of this.unsent.splice(0)) this.target.send(request)
-  }
-
-  replied(line: string): void {
-    this.elements = line.startsWith('*') ? Number(line.slice(1)) : Math.max(0, this.elements - 1)
-    if (this.elements > 0) return
-    const answered = this.expected.shift()
-    this.waitedMs = 0
-    if (answered === undefined) this.destroy()
-    else answered(line.slice(1), line.startsWith('-'))
-    this.wake()
-  }
-
-  lost(): void {
-    this.isLost = true
-    this.wake()
+  ask(answered: Answered, ...words: Words): void {
+    if (this.pending === 0) this.waitedMs = 0
+    this.client.ask(words, reply => {
+      this.waitedMs = 0
+      answered(isError(reply) ? reply.error : String(reply), isError(reply))
+      this.wake()
+    })
   }
 
   destroy(): void {
     this.isLost = true
-    this.target.destroy()
+    this.client.destroy()
   }
 }

@@ -2,12 +2,14 @@
  * A sentinel process in the simulator: the real core, with virtual links and a virtual disk. When the process
  * is killed, writes that the disk has not finished are lost.
  */
+
 import { configLines } from '../../../sentinel/core/config-lines.ts'
 import { loadDirectives } from '../../../sentinel/core/config-load.ts'
-import type { Action, CoreCommand, Event, Reply } from '../../../sentinel/core/events.ts'
+import type { Action, CoreCommand, Event } from '../../../sentinel/core/events.ts'
 import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { sign } from '../../../sentinel/io/signatures.ts'
+import type { Reply } from '../../../shared/resp/reply.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { SeededRandom } from '../world/random.ts'
 import type { Connection, Network, Process } from './network.ts'

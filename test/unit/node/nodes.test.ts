@@ -137,8 +137,8 @@ describe('handover on SIGTERM', () => {
   test.each([
     ['is silent', null, 'no answer within 1000 ms'],
     ['refuses the password', '-WRONGPASS no\r\n', 'WRONGPASS no'],
-    ['speaks another protocol', 'HTTP/1.1 400 Bad Request\r\n', 'its reply is not that of a sentinel'],
-    ['does not stop', `+${'x'.repeat(100_000)}`, 'its reply is too long'],
+    ['speaks another protocol', 'HTTP/1.1 400 Bad Request\r\n', 'Protocol error: unexpected byte 0x48'],
+    ['does not stop', `+${'x'.repeat(20_000)}`, 'Protocol error: reply too large'],
   ])('a sentinel that %s is given up', (_, reply, reason) => {
     const { world, a, client } = group(7, FAILOVER)
     let heard = ''

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { Reply } from '../../../../sentinel/core/events.ts'
 import type { Instance, RequestKind } from '../../../../sentinel/core/types.ts'
+import type { Reply } from '../../../../shared/resp/reply.ts'
 import { Core, PEER } from './harness.ts'
 
 /** Replies to the newest request of that kind to that peer. */

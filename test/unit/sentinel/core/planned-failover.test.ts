@@ -1,8 +1,9 @@
 /* How a sentinel reacts when a primary refuses to hand over. */
+
 import { beforeEach, expect, test } from 'vitest'
-import type { Reply } from '../../../../sentinel/core/events.ts'
 import { masters } from '../../../../sentinel/core/queries.ts'
 import { ROLE_CHANGED, SHUTTING_DOWN } from '../../../../shared/replication/hello.ts'
+import type { Reply } from '../../../../shared/resp/reply.ts'
 import { Core } from './harness.ts'
 
 const info = ['run_id:x', 'holdfast_version:1.0.0', 'role:master', 'master_failover_state:no-failover']

@@ -1,9 +1,11 @@
 /* The sentinel beside quorum writes, from texts of INFO: who is down, who is promoted, who is left alone. */
+
 import { describe, expect, test } from 'vitest'
-import type { Action, Reply } from '../../../../sentinel/core/events.ts'
+import type { Action } from '../../../../sentinel/core/events.ts'
 import { selectReplica } from '../../../../sentinel/core/selection.ts'
 import { currentAddress } from '../../../../sentinel/core/state.ts'
 import { ROLE_CHANGED } from '../../../../shared/replication/hello.ts'
+import type { Reply } from '../../../../shared/resp/reply.ts'
 import { Core, MYID } from './harness.ts'
 
 const [A, B, C] = ['10.0.0.1', '10.0.0.2', '10.0.0.3']

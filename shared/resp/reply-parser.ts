@@ -5,9 +5,14 @@
  * A peer may be any program that listens on the port, so its output is limited: nesting, values and bytes of
  * one reply. redis-parser, which Node clients use, has no limits and decodes UTF-8.
  */
-import type { Reply } from '../core/events.ts'
+import type { Reply } from './reply.ts'
 
-const REPLY_MAX_BYTES = 16 * 1024 * 1024
+export interface ReplyLimits {
+  readonly replyBytes: number
+  /** Of a simple string or an error; 64 KiB if missing. */
+  readonly lineBytes?: number
+}
+
 /**
  * The most values in one reply: an incomplete reply is parsed again with each chunk, so parsing it must be
  * cheap.
@@ -23,6 +28,7 @@ const MORE = Symbol('more')
 export class ReplyProtocolError extends Error {}
 
 export class ReplyParser {
+  private readonly limits: ReplyLimits
   private readonly reply: (reply: Reply) => void
   private buf: Buffer
   private pos: number
@@ -30,7 +36,8 @@ export class ReplyParser {
   private values: number
 
   /** `reply` is called for each complete reply, during `feed`. */
-  constructor(reply: (reply: Reply) => void) {
+  constructor(limits: ReplyLimits, reply: (reply: Reply) => void) {
+    this.limits = limits
     this.reply = reply
     this.buf = Buffer.alloc(0)
     this.pos = 0
@@ -38,22 +45,23 @@ export class ReplyParser {
   }
 
   /**
-   * Parses bytes.
+   * Parses `chunk[0, n)`, which may be overwritten afterwards.
    * @throws ReplyProtocolError, after which the parser cannot be used any more
    */
-  feed(chunk: Buffer): void {
-    this.buf = this.buf.length === 0 ? chunk : Buffer.concat([this.buf, chunk])
+  feed(chunk: Uint8Array, n: number): void {
+    this.buf = Buffer.concat([this.buf, chunk.subarray(0, n)])
     this.pos = 0
     let start = 0
     while (start < this.buf.length) {
       this.values = 0
       const value = this.value(0)
+      const end = value === MORE ? this.buf.length : this.pos
+      if (end - start > this.limits.replyBytes) throw new ReplyProtocolError('reply too large')
       if (value === MORE) break
       start = this.pos
       this.reply(value)
     }
     this.buf = this.buf.subarray(start)
-    if (this.buf.length > REPLY_MAX_BYTES) throw new ReplyProtocolError('reply too large')
   }
 
   private value(depth: number): Reply | typeof MORE {
@@ -81,7 +89,8 @@ export class ReplyParser {
   private line(): string | typeof MORE {
     const end = this.buf.indexOf(CR, this.pos)
     if (end < 0 || end + 1 >= this.buf.length) {
-      if (this.buf.length - this.pos > LINE_MAX_BYTES) throw new ReplyProtocolError('line too long')
+      if (this.buf.length - this.pos > (this.limits.lineBytes ?? LINE_MAX_BYTES))
+        throw new ReplyProtocolError('line too long')
       return MORE
     }
     const line = this.buf.toString('latin1', this.pos + 1, end)
@@ -91,7 +100,7 @@ export class ReplyParser {
 
   private bulk(length: number): string | null | typeof MORE {
     if (length < 0) return null
-    if (length > REPLY_MAX_BYTES) throw new ReplyProtocolError('bulk string too large')
+    if (length > this.limits.replyBytes) throw new ReplyProtocolError('bulk string too large')
     const end = this.pos + length
     if (end + 2 > this.buf.length) return MORE
     const text = this.buf.toString('latin1', this.pos, end)
@@ -116,11 +125,4 @@ export class ReplyParser {
 function integer(text: string): number {
   if (!/^[+-]?\d{1,19}$/.test(text)) throw new ReplyProtocolError(`'${text.slice(0, 32)}' is no number`)
   return Number(text)
-}
-
-/** A request as an array of bulk strings; words are latin1. */
-export function encodeRequest(words: readonly string[]): string {
-  let text = `*${words.length}\r\n`
-  for (const word of words) text += `$${word.length}\r\n${word}\r\n`
-  return text
 }

@@ -1,11 +1,13 @@
 /* Parsing replies that arrive complete or in pieces, and errors for invalid bytes. */
+
 import { describe, expect, test } from 'vitest'
-import { encodeRequest, ReplyParser, ReplyProtocolError } from '../../../../sentinel/node/reply-parser.ts'
+import { ReplyParser, ReplyProtocolError } from '../../../shared/resp/reply-parser.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
 
 function parse(...chunks: string[]): unknown[] {
   const replies: unknown[] = []
-  const parser = new ReplyParser(reply => replies.push(reply))
-  for (const chunk of chunks) parser.feed(Buffer.from(chunk, 'latin1'))
+  const parser = new ReplyParser({ replyBytes: 16 * 1024 * 1024 }, reply => replies.push(reply))
+  for (const chunk of chunks) parser.feed(Buffer.from(chunk, 'latin1'), chunk.length)
   return replies
 }
 
@@ -46,5 +48,6 @@ describe('what is not the protocol', () => {
 })
 
 test('requests are arrays of bulk strings', () => {
-  expect(encodeRequest(['SET', 'k', '\xe9 v\r\n'])).toBe('*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\n\xe9 v\r\n\r\n')
+  const bytes = Buffer.from(encodeRequest(['SET', Buffer.from('k'), '\xe9 v\r\n']))
+  expect(bytes.latin1Slice()).toBe('*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\n\xe9 v\r\n\r\n')
 })
