@@ -8,7 +8,7 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { RewriteText } from '../../shared/config/rewrite.ts'
 import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/config-files.ts'
-import { writeFileNow } from '../../shared/io/file-now.ts'
+import { writeFileNow } from '../../shared/io/small-files.ts'
 import { Mistake } from '../mistake.ts'
 import { Access, accessOf, hashRule, type Line, topicOf } from './access.ts'
 import { masterName, type Node } from './layout.ts'
@@ -102,7 +102,7 @@ function isDefault(user: string): boolean {
   return user === '' || user === 'default'
 }
 
-/** A node replaces its files with ones that everybody may read, so their directory has to keep others out. */
+/** A node creates its files so that everybody may read them, so their directory has to keep others out. */
 export function hidePasswords(nodes: readonly Node[]): void {
   for (const { node, isOpen } of accessOf(nodes)) if (!isOpen) chmodSync(node.directory, PRIVATE)
 }

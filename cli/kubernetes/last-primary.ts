@@ -6,11 +6,11 @@
 
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { writeFileLater } from '../../shared/io/small-files.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
 
@@ -50,8 +50,7 @@ export function primaryNotes(pod: Pod, log: (text: string) => void): (primary: P
     last = primary
     const note = `${primary.host} ${primary.port} ${Date.now()}\n`
     written = written
-      .then(() => writeFile(`${path}.new`, note, { flush: true }))
-      .then(() => rename(`${path}.new`, path))
+      .then(() => writeFileLater(path, Buffer.from(note)))
       .catch((error: Error) => log(`The primary could not be noted: ${error.message}`))
   }
 }

@@ -4,13 +4,13 @@
  * and contains passwords, so only its owner may read it.
  */
 
-import { chmodSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/config-files.ts'
 import type { Peer } from '../../shared/io/conversation.ts'
 import { type OwnPod, type Pod, TLS_FILES } from './pod.ts'
+import { writePrivate } from './volume.ts'
 
 /** A directive and its arguments as one line (latin1, the encoding of configuration files). */
 function line(...words: string[]): string {
@@ -88,13 +88,7 @@ function access({ controlToken, tlsDirectory, users }: OwnPod): string[] {
 function write(pod: OwnPod, name: string, lines: readonly string[], mode: number): string {
   const mounted = readEdited(pod.configPath)
   const path = join(pod.dataDirectory, name)
-  const draft = `${path}.new`
   const note = `# Made at each start of ${pod.name}; changes belong into the chart's values.`
-  writeFileSync(draft, [note, trimEnd(mounted), ...lines, ''].join('\n'), {
-    encoding: 'latin1',
-    mode: 0o600,
-  })
-  chmodSync(draft, mode)
-  renameSync(draft, path)
+  writePrivate(path, [note, trimEnd(mounted), ...lines, ''], mode)
   return path
 }

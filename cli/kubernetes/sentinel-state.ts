@@ -3,13 +3,14 @@
  * format.
  */
 
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { splitArgs } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/config-files.ts'
 import type { Peer } from '../../shared/io/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
+import { writePrivate } from './volume.ts'
 
 function statePath(pod: Pod): string {
   return join(pod.dataDirectory, 'sentinel.conf.state')
@@ -53,7 +54,5 @@ function valuesOf(pod: Pod, directive: string, line: string): string[] {
 }
 
 function writeState(pod: Pod, lines: readonly string[]): void {
-  const draft = `${statePath(pod)}.new`
-  writeFileSync(draft, lines.join('\n'), { encoding: 'latin1', mode: 0o600, flush: true })
-  renameSync(draft, statePath(pod))
+  writePrivate(statePath(pod), lines, 0o600)
 }

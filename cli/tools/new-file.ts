@@ -1,21 +1,10 @@
-/**
- * A file that appears whole or not at all: it is written under a temporary name beside its place, synced, and
- * then given its name. Only its owner may read it.
- */
+/** Files that a tool writes for its user: they appear whole or not at all, and only their owner may read
+/** them. */
 import { randomBytes } from 'node:crypto'
-import {
-  closeSync,
-  fsyncSync,
-  linkSync,
-  openSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from 'node:fs'
+import { linkSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { syncDirectoryNow } from '../../shared/io/sync-directory.ts'
+import { AtomicFile } from '../../shared/disk/atomic-file.ts'
+import { SystemFiles } from '../../shared/io/files.ts'
 import { Mistake } from '../mistake.ts'
 import { orCannot } from './failure.ts'
 
@@ -34,7 +23,7 @@ export async function writeNewFiles<T>(
 ): Promise<T> {
   const files: NewFile[] = []
   const remove = () => {
-    for (const { temporary } of files) rmSync(temporary, { force: true })
+    for (const { draft } of files) draft.abandon()
   }
   const interrupted = (signal: NodeJS.Signals) => {
     remove()
@@ -49,48 +38,45 @@ export async function writeNewFiles<T>(
     for (const file of files) file.name()
     return result
   } finally {
-    for (const { fd } of files) closeSync(fd)
     remove()
     for (const signal of SIGNALS) process.off(signal, interrupted)
   }
 }
 
 class NewFile {
-  readonly temporary: string
-  readonly fd: number
+  readonly draft: AtomicFile
   private readonly given: string
-  private readonly path: string
-  private readonly overwrite: boolean
 
   constructor(given: string, overwrite: boolean) {
-    this.given = given
-    this.overwrite = overwrite
-    const existing = this.writing(() => statSync(given, { throwIfNoEntry: false }))
+    const existing = orCannot(`write ${given}`, () => statSync(given, { throwIfNoEntry: false }))
     if (existing?.isFile() === false || /(^|\/)$/.test(given)) throw notRegular(given)
     if (existing !== undefined && !overwrite) throw exists(given)
-    this.path = existing === undefined ? given : realpathSync(given)
-    this.temporary = join(dirname(this.path), `.holdfast-${randomBytes(6).toString('hex')}.part`)
-    this.fd = this.writing(() => openSync(this.temporary, 'wx', 0o600))
+    const name = existing === undefined ? given : realpathSync(given)
+    const temporary = join(dirname(name), `.holdfast-${randomBytes(6).toString('hex')}.part`)
+    const files = overwrite ? new SystemFiles() : new FilesThatKeepNames()
+    this.given = given
+    this.draft = new AtomicFile(files, { temporary, name, permissions: { bits: 0o600 } })
+    this.check()
   }
 
   write(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) at += this.writing(() => writeSync(this.fd, bytes, at))
+    this.draft.write(bytes, bytes.length)
+    this.check()
   }
 
   sync(): void {
-    this.writing(() => fsyncSync(this.fd))
+    this.draft.syncNow()
+    this.check()
   }
 
   name(): void {
-    this.writing(() => {
-      if (this.overwrite) renameSync(this.temporary, this.path)
-      else nameIfFree(this.temporary, this.path)
-      syncDirectoryNow(dirname(this.path))
-    })
+    this.draft.publish()
+    this.check()
   }
 
-  private writing<R>(act: () => R): R {
-    return orCannot(`write ${this.given}`, act)
+  private check(): void {
+    const { error } = this.draft
+    if (error !== null) throw new Mistake(`Cannot write ${this.given}: ${error}.`)
   }
 }
 
@@ -102,13 +88,14 @@ function exists(path: string): Mistake {
   return new Mistake(`${path} exists already; choose another name, or overwrite it with --force.`)
 }
 
-/** Unlike a rename, a link fails if the name has been taken meanwhile. Some file systems have no links. */
-function nameIfFree(temporary: string, path: string): void {
-  try {
-    linkSync(temporary, path)
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
-    if (code === 'EEXIST' || statSync(path, { throwIfNoEntry: false }) !== undefined) throw exists(path)
-    renameSync(temporary, path)
+class FilesThatKeepNames extends SystemFiles {
+  /** Unlike a rename, a link fails if the name has been taken meanwhile. Some file systems have no links. */
+  override renameNow(from: string, to: string): void {
+    try {
+      linkSync(from, to)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EEXIST' || this.existsNow(to)) throw exists(to)
+      super.renameNow(from, to)
+    }
   }
 }

@@ -29,7 +29,7 @@ import {
   type SavedState,
 } from '../config/saved-state.ts'
 import type { StateFile } from '../node/ports.ts'
-import { markOf, overwriteFile, repairTorn, replaceFile } from './durable-file.ts'
+import { markOf, overwriteFile, repairTorn, replaceAndMark } from './durable-file.ts'
 
 /** A state file contains passwords, which the configuration file may hide from other users. */
 const STATE_MODE = 0o600
@@ -147,7 +147,7 @@ export class ConfigFile implements StateFile {
     }
     for (const place of statePaths(this.path, this.dir)) {
       try {
-        await replaceFile(
+        await replaceAndMark(
           place,
           formatSaved(this.path, this.count + 1, this.configured, change('')),
           STATE_MODE,
@@ -185,7 +185,7 @@ export class ConfigFile implements StateFile {
   private async write(text: string, exists: boolean): Promise<void> {
     if (!this.fixed) {
       try {
-        this.mark = await replaceFile(this.path, text)
+        this.mark = await replaceAndMark(this.path, text)
         return
       } catch (error) {
         if (!exists) throw error

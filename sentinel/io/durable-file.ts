@@ -10,6 +10,7 @@
 
 import {
   closeSync,
+  fstatSync,
   fsyncSync,
   ftruncateSync,
   openSync,
@@ -18,11 +19,10 @@ import {
   type Stats,
   writeSync,
 } from 'node:fs'
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
-import { dirname } from 'node:path'
-import { promisify } from 'node:util'
+import { type FileHandle, open, rm, stat } from 'node:fs/promises'
 import { trim } from '../../shared/bytes/ascii.ts'
-import { syncDirectory } from '../../shared/io/sync-directory.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { writeFileLater } from '../../shared/io/small-files.ts'
 
 const DEFAULT_MODE = 0o644
 /** The unit that a disk writes completely or not at all. */
@@ -39,28 +39,15 @@ function formatMark({ ino, size, mtimeMs, mode, uid }: Stats): string {
 }
 
 /**
- * Replaces a file by renaming; keeps its permissions, `mode` is for a new one. Returns the new file's mark.
+ * Replaces a file by renaming; keeps its permissions, `bits` are for a new one. Returns the new file's mark.
  * @throws the system's error
  */
-export async function replaceFile(path: string, text: string, mode = DEFAULT_MODE): Promise<string> {
-  const temporary = `${path}-${process.pid}.tmp`
-  let mark: string
-  try {
-    const file = await open(temporary, 'w', await modeOf(path, mode))
-    try {
-      await file.writeFile(text, 'latin1')
-      await file.sync()
-      mark = formatMark(await file.stat())
-    } finally {
-      // Its bytes are on disk already, or do not matter.
-      file.close().catch(() => {})
-    }
-    await rename(temporary, path)
-  } catch (error) {
-    await rm(temporary, { force: true }).catch(() => {})
-    throw error
-  }
-  await promisify(syncDirectory)(dirname(path))
+export async function replaceAndMark(path: string, text: string, bits = DEFAULT_MODE): Promise<string> {
+  let mark = ''
+  await writeFileLater(path, latin1Bytes(text), {
+    bits,
+    written: ({ fd }) => (mark = formatMark(fstatSync(fd))),
+  })
   return mark
 }
 
@@ -99,7 +86,7 @@ async function put(file: FileHandle, text: string): Promise<void> {
 async function keepCopy(copies: readonly string[], old: string, text: string): Promise<string | null> {
   for (const path of copies) {
     try {
-      await replaceFile(path, `${COPY_HEAD} ${old.length} ${text.length}\n${old}${text}`, 0o600)
+      await replaceAndMark(path, `${COPY_HEAD} ${old.length} ${text.length}\n${old}${text}`, 0o600)
       return path
     } catch {}
   }
@@ -170,13 +157,5 @@ function putSync(path: string, text: string): void {
     fsyncSync(file)
   } finally {
     closeSync(file)
-  }
-}
-
-async function modeOf(path: string, otherwise: number): Promise<number> {
-  try {
-    return (await stat(path)).mode & 0o777
-  } catch {
-    return otherwise
   }
 }

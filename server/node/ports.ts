@@ -2,6 +2,7 @@
  * Everything that a node gets from the outside. The ports belong to that one node, which closes them.
  * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
  */
+import type { Replacement } from '../../shared/disk/atomic-file.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -17,7 +18,7 @@ import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { FilePieces } from './disk/file-pieces.ts'
-import type { FileEvents, FilePlace } from './disk/growing-file.ts'
+import type { FileEvents } from './disk/growing-file.ts'
 import type { Turns } from './scheduler/turns.ts'
 import type { Sessions } from './sessions.ts'
 
@@ -69,7 +70,7 @@ export interface Threads {
   imageFile(
     turns: Turns,
     order: ImageOrder,
-    place: FilePlace,
+    place: Replacement,
     events: FileEvents,
   ): (WorkerFile & { open(): void }) | null
   /** A snapshot that a worker sends to replicas. */

@@ -1,31 +1,46 @@
-/** Writes a new file: it gets its name only when it is complete and durable. */
-import type { Files, OpenFile } from '../ports/files.ts'
+/**
+ * The one way to replace a file. After a crash at any point the name has the old content or the new:
+ *
+ *   1. Whatever has the temporary name is removed, and the file is created anew. Opening it instead would
+ *      write through a link that somebody has left there, or wait for the reader of a pipe.
+ *   2. The bytes are written and synced. If the rename came first, a loss of power could leave an empty file.
+ *   3. The file is renamed. As in Redis, a symbolic link of that name is replaced, not followed.
+ *   4. The directory is synced. Before that, a loss of power may bring the old file back.
+ *
+ * `AtomicFile` blocks; `BackgroundFile` takes the same steps on the system's threads.
+ */
+import type { Files, OpenFile, Permissions } from '../ports/files.ts'
 import { attempt, directoryOf, failureOf } from './attempt.ts'
 
 /** A growing file is synced after this many bytes, as in Redis. */
 export const SYNC_EVERY: number = 4 * 1024 * 1024
+
+export interface Replacement {
+  /** In the directory of `name`. */
+  readonly temporary: string
+  readonly name: string
+  readonly permissions?: Permissions
+  /** Whether the file is synced as it grows. */
+  readonly syncsEarly?: boolean
+}
 
 export class AtomicFile {
   readonly waiting = 0
   /** The first error, or null; nothing is written after it. */
   error: string | null
   private readonly files: Files
-  private readonly temporary: string
-  private readonly name: string
-  private readonly syncsEarly: boolean
+  private readonly place: Replacement
   private file: OpenFile | null
   private unsynced: number
 
-  constructor(files: Files, temporary: string, name: string, syncsEarly = false) {
+  constructor(files: Files, place: Replacement) {
     this.files = files
-    this.temporary = temporary
-    this.name = name
-    this.syncsEarly = syncsEarly
+    this.place = place
     this.file = null
     this.unsynced = 0
     this.error = failureOf(() => {
-      files.removeNow(temporary)
-      this.file = files.openNow(temporary, 'create')
+      files.removeNow(place.temporary)
+      this.file = files.openNow(place.temporary, 'create', place.permissions)
     })
   }
 
@@ -34,7 +49,7 @@ export class AtomicFile {
       const file = this.file!
       for (let from = 0; from < length; ) from += file.writeNow(chunk, from, length)
       this.unsynced += length
-      if (!this.syncsEarly || this.unsynced < SYNC_EVERY) return
+      if (!this.place.syncsEarly || this.unsynced < SYNC_EVERY) return
       this.unsynced = 0
       file.syncNow('data')
       // As in Redis 7.2: the cache would grow by the size of the file, which counts as a container's memory.
@@ -43,10 +58,20 @@ export class AtomicFile {
   }
 
   commit(done: (error: string | null) => void): void {
-    this.error ??= failureOf(() => this.file!.syncNow('all'))
-    this.rename()
-    this.error ??= failureOf(() => this.files.syncDirectoryNow(directoryOf(this.name)))
+    this.syncNow()
+    this.publish()
     done(this.error)
+  }
+
+  /** The first half of `commit`. */
+  syncNow(): void {
+    this.error ??= failureOf(() => this.file!.syncNow('all'))
+  }
+
+  /** The second half. */
+  publish(): void {
+    this.rename()
+    this.error ??= failureOf(() => this.files.syncDirectoryNow(directoryOf(this.place.name)))
   }
 
   /** The first step of a commit that does not block: the system's threads make the bytes durable. */
@@ -61,7 +86,7 @@ export class AtomicFile {
   rename(): void {
     this.error ??= failureOf(() => {
       this.close()
-      this.files.renameNow(this.temporary, this.name)
+      this.files.renameNow(this.place.temporary, this.place.name)
     })
     if (this.error !== null) this.abandon()
   }
@@ -69,7 +94,7 @@ export class AtomicFile {
   abandon(): void {
     attempt(() => this.close())
     // What cannot be removed is not our file.
-    attempt(() => this.files.removeNow(this.temporary))
+    attempt(() => this.files.removeNow(this.place.temporary))
   }
 
   private close(): void {
@@ -79,9 +104,15 @@ export class AtomicFile {
   }
 }
 
-/** Replaces a small file; returns null, or the system's reason why that failed. */
-export function replaceFile(files: Files, temporary: string, name: string, bytes: Uint8Array): string | null {
-  const file = new AtomicFile(files, temporary, name)
+/** Replaces a small file, by default with its permissions; returns null, or the system's reason. */
+export function replaceFile(
+  files: Files,
+  temporary: string,
+  name: string,
+  bytes: Uint8Array,
+  permissions: Permissions = { like: name },
+): string | null {
+  const file = new AtomicFile(files, { temporary, name, permissions })
   file.write(bytes, bytes.length)
   file.commit(() => {})
   return file.error

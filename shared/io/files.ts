@@ -23,6 +23,7 @@ import {
   rename,
   renameSync,
   type Stats,
+  stat,
   statSync,
   truncateSync,
   unlink,
@@ -32,6 +33,7 @@ import {
 } from 'node:fs'
 import { resolve } from 'node:path'
 import { getSystemErrorName } from 'node:util'
+import { orNull } from '../disk/attempt.ts'
 import {
   type Done,
   FileError,
@@ -39,6 +41,7 @@ import {
   type Files,
   type OpenFile,
   type OpenMode,
+  type Permissions,
   type Result,
   type SyncScope,
 } from '../ports/files.ts'
@@ -75,6 +78,10 @@ function now<T>(call: () => T): T {
 
 function infoOf(stats: Stats): FileInfo {
   return { isFile: stats.isFile(), size: stats.size, modifiedMs: stats.mtimeMs, links: stats.nlink }
+}
+
+function bitsOf(model: Stats | null, otherwise = PERMISSIONS): number {
+  return model?.isFile() ? model.mode & 0o777 : otherwise
 }
 
 export class SystemFiles implements Files {
@@ -115,8 +122,9 @@ export class SystemFiles implements Files {
     return now(() => readFileSync(path))
   }
 
-  openNow(path: string, mode: OpenMode): OpenFile {
-    return now(() => new SystemFile(this, openSync(path, FLAGS[mode], PERMISSIONS)))
+  openNow(path: string, mode: OpenMode, { like, bits }: Permissions = {}): OpenFile {
+    const model = like === undefined ? null : orNull(() => now(() => statSync(like)))
+    return now(() => new SystemFile(this, openSync(path, FLAGS[mode], bitsOf(model, bits))))
   }
 
   truncateNow(path: string, length: number): void {
@@ -160,12 +168,15 @@ export class SystemFiles implements Files {
     this.lock.release()
   }
 
-  open(path: string, mode: OpenMode, done: Result<OpenFile>): void {
-    open(path, FLAGS[mode], PERMISSIONS, (error, fd) => {
-      const file = error === null ? new SystemFile(this, fd) : null
-      if (this.closed) file?.close()
-      this.report(done, error, file!)
-    })
+  open(path: string, mode: OpenMode, done: Result<OpenFile>, { like, bits }: Permissions = {}): void {
+    const openLike = (model: Stats | null): void =>
+      open(path, FLAGS[mode], bitsOf(model, bits), (error, fd) => {
+        const file = error === null ? new SystemFile(this, fd) : null
+        if (this.closed) file?.close()
+        this.report(done, error, file!)
+      })
+    if (like === undefined) openLike(null)
+    else stat(like, (error, model) => openLike(error === null ? model : null))
   }
 
   makeDirectory(path: string, done: Result<string | null>): void {

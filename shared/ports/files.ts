@@ -36,6 +36,12 @@ export interface FileInfo {
  */
 export type OpenMode = 'read' | 'append' | 'create' | 'create-append'
 
+/** Of a new file, less the umask: those of the file `like` if there is one, otherwise `bits`, or 0644. */
+export interface Permissions {
+  readonly like?: string
+  readonly bits?: number | undefined
+}
+
 /** `data` leaves out what is not needed to read the bytes back (fdatasync). */
 export type SyncScope = 'data' | 'all'
 
@@ -74,7 +80,7 @@ export interface Files {
   existsNow(path: string): boolean
   listNow(directory: string): string[]
   readNow(path: string): Uint8Array
-  openNow(path: string, mode: OpenMode): OpenFile
+  openNow(path: string, mode: OpenMode, permissions?: Permissions): OpenFile
   truncateNow(path: string, length: number): void
   /** Reads the bytes `[start, end)` and writes them back in place, so that the next sync covers them. */
   writeAgainNow(path: string, start: number, end: number): void
@@ -92,7 +98,7 @@ export interface Files {
    */
   lockNow(path: string, of?: 'cluster'): 'locked' | 'taken' | 'unsupported'
   unlock(): void
-  open(path: string, mode: OpenMode, done: Result<OpenFile>): void
+  open(path: string, mode: OpenMode, done: Result<OpenFile>, permissions?: Permissions): void
   makeDirectory(path: string, done: Result<string | null>): void
   syncDirectory(path: string, done: Done): void
   rename(from: string, to: string, done: Done): void

@@ -1,9 +1,9 @@
 /** nodes.conf on disk: locked while the server runs, and replaced as a whole, by the system's threads. */
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
-import { directoryOf, orMissing } from '../../../shared/disk/attempt.ts'
-import type { Done, FileError, Files, OpenFile } from '../../../shared/ports/files.ts'
-import { runTask, type Task, waitFor } from '../../node/scheduler/task.ts'
+import { orMissing } from '../../../shared/disk/attempt.ts'
+import { replaceFileLater } from '../../../shared/disk/background-file.ts'
+import type { Files } from '../../../shared/ports/files.ts'
 
 export class ClusterConfigFile {
   /** Absolute, because `dir` may change. */
@@ -37,44 +37,8 @@ export class ClusterConfigFile {
 
   /** One at a time. */
   save(text: string, done: (failure: string | null) => void): void {
-    const replace = this.replace(latin1Bytes(text))
-    runTask(
-      (function* (): Task {
-        done((yield* replace)?.message ?? null)
-      })(),
+    replaceFileLater(this.files, this.temporary, this.path, latin1Bytes(text), error =>
+      done(error?.message ?? null),
     )
   }
-
-  /** Not an `AtomicFile`, which blocks; nor a `GrowingFile`, whose buffers are too large for each change. */
-  private *replace(bytes: Uint8Array): Task<FileError | null> {
-    const { files, temporary, path } = this
-    yield* call(done => files.remove(temporary, done))
-    const [refusal, file] = yield* waitFor<[FileError | null, OpenFile]>(resume =>
-      files.open(temporary, 'create', (...result) => resume(result)),
-    )
-    if (refusal !== null) return refusal
-    const failure = (yield* writeAll(file, bytes)) ?? (yield* call(done => file.sync('all', done)))
-    const closing = yield* call(done => file.close(done))
-    return (
-      failure ??
-      closing ??
-      (yield* call(done => files.rename(temporary, path, done))) ??
-      (yield* call(done => files.syncDirectory(directoryOf(path), done)))
-    )
-  }
-}
-
-function call(begin: (done: Done) => void): Task<FileError | null> {
-  return waitFor(begin)
-}
-
-function* writeAll(file: OpenFile, bytes: Uint8Array): Task<FileError | null> {
-  for (let from = 0; from < bytes.length; ) {
-    const [failure, written] = yield* waitFor<[FileError | null, number]>(resume =>
-      file.write(bytes, from, bytes.length, (...result) => resume(result)),
-    )
-    if (failure !== null) return failure
-    from += written
-  }
-  return null
 }

@@ -1,7 +1,7 @@
 /** The messages between the main thread and the worker thread. */
 
+import type { Replacement } from '../../../shared/disk/atomic-file.ts'
 import type { ArenaMap } from '../../memory/arena-map.ts'
-import type { FilePlace } from '../../node/disk/growing-file.ts'
 import type { ImageOrder, WalkOrder } from '../../persistence/worker-image.ts'
 import type { Shape } from '../../rdb/image.ts'
 
@@ -38,7 +38,7 @@ export type ToWorker =
 
 /** Begins a job. A stream goes to the given sockets; without any, in pieces to the main thread. */
 export type JobOrder = { order: ImageOrder; counters: Int32Array } & (
-  | ({ kind: 'file' } & FilePlace)
+  | ({ kind: 'file' } & Replacement)
   | { kind: 'stream'; sockets: readonly number[] }
 )
 

@@ -1,6 +1,8 @@
 /** A snapshot file that a worker writes. */
+
 import { unlink } from 'node:fs'
-import type { FileEvents, FilePlace } from '../../node/disk/growing-file.ts'
+import type { Replacement } from '../../../shared/disk/atomic-file.ts'
+import type { FileEvents } from '../../node/disk/growing-file.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
 import type { WorkerFile } from '../../persistence/disk.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
@@ -11,13 +13,13 @@ export class SnapshotFile extends ImageThread implements WorkerFile {
   error: string | null
   private readonly order: ImageOrder
   private readonly events: FileEvents
-  private readonly place: FilePlace
+  private readonly place: Replacement
   /** Messages that are held back until the worker may create the file; null afterwards. */
   private early: [ToWorker, ArrayBuffer[]][] | null
   private done: ((error: string | null) => void) | null
 
   /** @throws when no thread can be started */
-  constructor(turns: Turns, order: ImageOrder, place: FilePlace, events: FileEvents) {
+  constructor(turns: Turns, order: ImageOrder, place: Replacement, events: FileEvents) {
     super(turns, order)
     this.order = order
     this.error = null

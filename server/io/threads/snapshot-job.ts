@@ -50,8 +50,7 @@ export class SnapshotJob {
   constructor(port: MessagePort, job: JobOrder) {
     this.port = port
     this.counters = job.counters
-    if (job.kind === 'file')
-      this.file = new AtomicFile(new SystemFiles(), job.temporary, job.name, job.syncsEarly)
+    if (job.kind === 'file') this.file = new AtomicFile(new SystemFiles(), job)
     else if (job.sockets.length > 0) {
       Atomics.store(job.counters, Counter.adopted, 1)
       const sent = (bytes: number): void => this.say({ kind: 'sent', bytes })

@@ -62,7 +62,8 @@ export class ConfigFile implements ConfigRewriter {
     const { pid } = this.ports.process
     const old = orNull(() => files.readNow(path))
     const bytes = latin1Bytes(this.server.store.rewrite(old === null ? '' : latin1(old), all))
-    const file = new AtomicFile(files, `${path}.${pid}.${++this.begun}.tmp`, path)
+    const temporary = `${path}.${pid}.${++this.begun}.tmp`
+    const file = new AtomicFile(files, { temporary, name: path, permissions: { like: path } })
     file.write(bytes, bytes.length)
     return file
   }

@@ -15,7 +15,7 @@ export function cutOff(files: Files, path: string, length: number): string | Fil
   const crc = new Crc64()
   const size = readFrom(files, path, length, (bytes, n) => crc.update(bytes, 0, n))
   const kept = `${path}.cut-${length}-${crc.text()}`
-  const copy = new AtomicFile(files, `${path}.cut.tmp`, kept)
+  const copy = new AtomicFile(files, { temporary: `${path}.cut.tmp`, name: kept })
   const unread = failureOf(() => readFrom(files, path, length, (bytes, n) => copy.write(bytes, n)))
   copy.error ??= unread
   copy.commit(() => {})

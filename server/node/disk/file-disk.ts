@@ -1,13 +1,13 @@
 /** Complete new files, as persistence sees them (`server/persistence/disk.ts`), written one at a time. */
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
-import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
+import { AtomicFile, type Replacement } from '../../../shared/disk/atomic-file.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Files } from '../../../shared/ports/files.ts'
 import type { Disk, NewFile, WorkerFile } from '../../persistence/disk.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
 import type { Threads } from '../ports.ts'
 import type { Turns } from '../scheduler/turns.ts'
-import { type FileEvents, type FilePlace, GrowingFile } from './growing-file.ts'
+import { type FileEvents, GrowingFile } from './growing-file.ts'
 
 /** Size of one read in bytes. */
 const PIECE = 256 * 1024
@@ -53,7 +53,7 @@ export class FileDisk implements Disk {
 
   createNow(temporary: string, name: string): NewFile {
     const { files } = this
-    return new AtomicFile(files, files.resolve(temporary), files.resolve(name))
+    return new AtomicFile(files, { temporary: files.resolve(temporary), name: files.resolve(name) })
   }
 
   readNow(name: string, take: (bytes: Uint8Array, length: number) => void): string | null {
@@ -69,7 +69,7 @@ export class FileDisk implements Disk {
   }
 
   /** The paths are absolute, because the working directory may change while the file is being written. */
-  private place(temporary: string, name: string): FilePlace {
+  private place(temporary: string, name: string): Replacement {
     const { files } = this
     return { temporary: files.resolve(temporary), name: files.resolve(name), syncsEarly: this.syncsEarly() }
   }

@@ -3,9 +3,9 @@
  * so that little is left in the system's cache at its end.
  */
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
-import { SYNC_EVERY } from '../../../shared/disk/atomic-file.ts'
-import { directoryOf } from '../../../shared/disk/attempt.ts'
-import type { Done, FileError, Files, OpenFile } from '../../../shared/ports/files.ts'
+import { type Replacement, SYNC_EVERY } from '../../../shared/disk/atomic-file.ts'
+import { BackgroundFile } from '../../../shared/disk/background-file.ts'
+import type { FileError, Files } from '../../../shared/ports/files.ts'
 import type { NewFile } from '../../persistence/disk.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
@@ -18,13 +18,6 @@ const PIECE = 256 * 1024
  */
 const SPARE = 18
 
-export interface FilePlace {
-  readonly temporary: string
-  readonly name: string
-  /** Whether the file is synced as it grows. */
-  readonly syncsEarly: boolean
-}
-
 /** Callbacks for the progress of the file. */
 export interface FileEvents {
   /** See `Disk.create`. */
@@ -36,11 +29,11 @@ export interface FileEvents {
 export class GrowingFile implements NewFile {
   waiting: number
   error: string | null
-  private readonly place: FilePlace
+  private readonly place: Replacement
   private readonly turns: Turns
   private readonly files: Files
   private readonly events: FileEvents
-  private file: OpenFile | null
+  private readonly draft: BackgroundFile
   /** Full buffers; while `busy`, the first is being written. */
   private readonly queue: Uint8Array[]
   private readonly spare: Uint8Array[]
@@ -53,14 +46,14 @@ export class GrowingFile implements NewFile {
   private abandoned: boolean
   private removed: boolean
 
-  constructor(turns: Turns, files: Files, place: FilePlace, events: FileEvents) {
+  constructor(turns: Turns, files: Files, place: Replacement, events: FileEvents) {
     this.waiting = 0
     this.error = null
     this.place = place
     this.turns = turns
     this.files = files
     this.events = events
-    this.file = null
+    this.draft = new BackgroundFile(files, place)
     this.queue = []
     this.spare = []
     this.filling = this.piece()
@@ -74,18 +67,8 @@ export class GrowingFile implements NewFile {
 
   /** Creates the temporary file; earlier writes are buffered until then. */
   open(): void {
-    if (this.abandoned) {
-      this.next(null)
-      return
-    }
-    // Always creates a new file: the existing name may belong to a pipe, or to a link to another file.
-    this.files.remove(this.place.temporary, error => {
-      if (error !== null) return this.next(error)
-      this.files.open(this.place.temporary, 'create', (error, file) => {
-        if (error === null) this.file = file
-        this.next(error)
-      })
-    })
+    if (this.abandoned) this.next(null)
+    else this.draft.open(error => this.next(error))
   }
 
   write(chunk: Uint8Array, length: number): void {
@@ -141,18 +124,14 @@ export class GrowingFile implements NewFile {
   /** Starts the next system call. */
   private go(): void {
     const bytes = this.queue[0]
-    if (bytes !== undefined) this.writePiece(bytes, 0)
+    if (bytes !== undefined) this.writePiece(bytes)
     else if (this.unsynced >= SYNC_EVERY && this.done === null && this.place.syncsEarly) this.sync()
     else if (this.done !== null) this.settle()
   }
 
-  private writePiece(bytes: Uint8Array, from: number): void {
+  private writePiece(bytes: Uint8Array): void {
     this.busy = true
-    this.file!.write(bytes, from, bytes.length, (error, n) => {
-      if (error !== null) this.next(error)
-      else if (from + n < bytes.length) this.writePiece(bytes, from + n)
-      else this.written(bytes)
-    })
+    this.draft.write(bytes, error => (error === null ? this.written(bytes) : this.next(error)))
   }
 
   private written(bytes: Uint8Array): void {
@@ -168,30 +147,15 @@ export class GrowingFile implements NewFile {
   private sync(): void {
     this.busy = true
     this.unsynced = 0
-    this.file!.sync('data', error => this.next(error))
+    this.draft.file!.sync('data', error => this.next(error))
   }
 
-  /** After all bytes were written: syncs the file, closes it, renames it, and syncs its directory. */
   private settle(): void {
     this.busy = true
-    const { file, files } = this
-    const { temporary, name } = this.place
-    const steps: ((then: Done) => void)[] = [
-      then => file!.sync('all', then),
-      then => {
-        this.file = null
-        file!.close(then)
-      },
-      then => files.rename(temporary, name, then),
-      then => files.syncDirectory(directoryOf(name), then),
-    ]
-    const step = (error: FileError | null): void => {
-      const act = error === null && !this.abandoned ? steps.shift() : undefined
-      if (act !== undefined) act(step)
-      else if (error !== null || this.abandoned) this.next(error)
-      else this.end(null)
-    }
-    step(null)
+    this.draft.commit(
+      error => (error !== null || this.abandoned ? this.next(error) : this.end(null)),
+      () => !this.abandoned,
+    )
   }
 
   private end(error: string | null): void {
@@ -215,12 +179,9 @@ export class GrowingFile implements NewFile {
   }
 
   private remove(): void {
-    const { events, file, files, place } = this
+    const { events, files, place } = this
     if (this.removed) return
     this.removed = true
-    this.file = null
-    const leave = (): void => files.remove(place.temporary, () => events.over())
-    if (file !== null) file.close(leave)
-    else leave()
+    this.draft.close(() => files.remove(place.temporary, () => events.over()))
   }
 }

@@ -76,7 +76,7 @@ test('a sentinel without a file that it can write is refused in the words of Red
 describe('a file that cannot be replaced', () => {
   /** Nothing can be renamed to the file while there is a directory with the name of the temporary one. */
   function blockReplacing(): void {
-    mkdirSync(`${path}-${process.pid}.tmp`)
+    mkdirSync(`${path}.${process.pid}.tmp`)
   }
 
   test('is written in place', async () => {

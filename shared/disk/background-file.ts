@@ -1,0 +1,94 @@
+/** The steps of `AtomicFile` for a thread that must not wait for the disk. One call at a time. */
+import type { Done, FileError, Files, OpenFile } from '../ports/files.ts'
+import type { Replacement } from './atomic-file.ts'
+import { attempt, directoryOf } from './attempt.ts'
+
+type Step = (done: Done) => void
+
+export class BackgroundFile {
+  /** The temporary file, while it is open. */
+  file: OpenFile | null = null
+  private readonly files: Files
+  private readonly place: Replacement
+
+  constructor(files: Files, place: Replacement) {
+    this.files = files
+    this.place = place
+  }
+
+  open(done: Done): void {
+    const { files } = this
+    const { temporary, permissions } = this.place
+    const opened = (error: FileError | null, file: OpenFile): void => {
+      if (error === null) this.file = file
+      done(error)
+    }
+    files.remove(temporary, error =>
+      error ? done(error) : files.open(temporary, 'create', opened, permissions),
+    )
+  }
+
+  write(bytes: Uint8Array, done: Done, from = 0): void {
+    this.file!.write(bytes, from, bytes.length, (error, n) => {
+      if (error === null && from + n < bytes.length) this.write(bytes, done, from + n)
+      else done(error)
+    })
+  }
+
+  /** Ends early, without an error, once `goesOn` returns false. */
+  commit(done: Done, goesOn: () => boolean = () => true): void {
+    const { files } = this
+    const { temporary, name } = this.place
+    const steps: Step[] = [
+      then => this.file!.sync('all', then),
+      then => this.close(then),
+      then => files.rename(temporary, name, then),
+      then => files.syncDirectory(directoryOf(name), then),
+    ]
+    const next: Done = error => {
+      const step = error === null && goesOn() ? steps.shift() : undefined
+      if (step === undefined) done(error)
+      else step(next)
+    }
+    next(null)
+  }
+
+  close(done: Done): void {
+    const { file } = this
+    this.file = null
+    if (file === null) done(null)
+    else file.close(done)
+  }
+}
+
+export interface ReplaceOptions {
+  /** The permissions of a file that does not exist yet. */
+  readonly bits?: number
+  /** Gets the new file when it has all its bytes. */
+  written?(file: OpenFile): void
+}
+
+/** `replaceFile` in the background. */
+export function replaceFileLater(
+  files: Files,
+  temporary: string,
+  name: string,
+  bytes: Uint8Array,
+  done: Done,
+  { bits, written }: ReplaceOptions = {},
+): void {
+  const draft = new BackgroundFile(files, { temporary, name, permissions: { like: name, bits } })
+  const end: Done = error => {
+    if (error === null) return done(null)
+    draft.close(() => {
+      attempt(() => files.removeNow(temporary))
+      done(error)
+    })
+  }
+  const commit: Done = error => {
+    if (error !== null) return end(error)
+    written?.(draft.file!)
+    draft.commit(end)
+  }
+  draft.open(error => (error === null ? draft.write(bytes, commit) : end(error)))
+}
