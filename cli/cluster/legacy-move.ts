@@ -5,7 +5,7 @@
  */
 import { Mistake } from '../mistake.ts'
 import { linesOf } from '../tools/connect/fields.ts'
-import { Declined, type Session } from '../tools/connect/session.ts'
+import { Declined, type Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { type ClusterView, heardFrom, type NodeView, shardOf } from './view.ts'
@@ -58,7 +58,7 @@ function insist(cluster: LiveCluster, node: NodeView, slot: number, words: strin
 /** Returns the error of MIGRATE, or null when the slot is empty. */
 async function sendKeys(
   { target: { logins, patienceMs, timeoutMs } }: LiveCluster,
-  source: Session,
+  source: Questioner,
   { line, address }: NodeView,
   slot: number,
 ): Promise<string | null> {

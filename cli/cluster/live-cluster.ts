@@ -3,19 +3,20 @@
  * operation keeps a state of its own: each reads the cluster and does what is still missing, so it may be
  * interrupted anywhere and run again.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
 import { CorruptNodesFile, type NodeLine, parseNodesFile } from '../../server/cluster/nodes-file.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { isSentinel, parseInfo } from '../tools/connect/fields.ts'
-import { Session } from '../tools/connect/session.ts'
+import type { Questioner } from '../tools/connect/questioner.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt, sentence } from '../tools/failure.ts'
-import { type Answer, type ClusterView, has, type NodeView, ownLine, slotsOf, viewOf } from './view.ts'
+import { SYSTEM, type ToolPorts } from './ports.ts'
+import { type Answer, type ClusterView, has, type NodeView, ownLine, viewOf } from './view.ts'
 
 interface Options {
+  readonly ports?: ToolPorts
   /** The longest wait for something that shows no progress. */
   readonly waitMs?: number
   /** Slots may move to a shard that is likely to exceed its `maxmemory` with them. */
@@ -45,7 +46,8 @@ export class LiveCluster {
   readonly tell: (line: string) => void
   readonly progress: (done: number, total: number) => void
   readonly options: Options
-  private readonly sessions = new Map<string, Promise<Session>>()
+  readonly ports: ToolPorts
+  private readonly sessions = new Map<string, Promise<Questioner>>()
   /** Where the next look begins. */
   private seeds: readonly Address[]
 
@@ -55,18 +57,19 @@ export class LiveCluster {
     // What a URL says about one node holds for all.
     this.target = { ...target, logins: { ...logins, server: logins.url ?? logins.server } }
     this.options = options
+    this.ports = options.ports ?? SYSTEM
     this.seeds = target.addresses
     this.tell = options.tell ?? (() => {})
     this.progress = options.progress ?? (() => {})
   }
 
-  async session(address: Address): Promise<Session> {
+  async session(address: Address): Promise<Questioner> {
     const where = addressText(address)
     const kept = this.sessions.get(where)
     const session = await kept?.catch(() => undefined)
     if (session?.isOpen) return session
     if (this.sessions.get(where) === kept) {
-      this.sessions.set(where, Session.open(address, 'server', this.target))
+      this.sessions.set(where, this.ports.open(address, this.target))
     }
     return this.sessions.get(where)!
   }
@@ -149,16 +152,16 @@ export class LiveCluster {
   /** Looks until nothing is pending; a Mistake of a look ends the wait. */
   async until(look: () => Promise<Pending | null>): Promise<void> {
     const { waitMs = WAIT_MS, signal } = this.options
-    let since = performance.now()
+    let since = this.ports.nowMs()
     for (let pauseMs = POLL_MS.first; ; pauseMs = Math.min(POLL_MS.most, pauseMs * 1.5)) {
       if (signal?.aborted) throw new Mistake('Interrupted.')
       const pending = await look()
       if (pending === null) return
-      if (pending.isBusy) since = performance.now()
-      if (performance.now() - since > waitMs) {
+      if (pending.isBusy) since = this.ports.nowMs()
+      if (this.ports.nowMs() - since > waitMs) {
         throw new Mistake(sentence(`Gave up after ${waitMs / 1000} s: ${pending.lacks}`))
       }
-      await sleep(pauseMs)
+      await this.ports.sleep(pauseMs)
     }
   }
 
@@ -188,7 +191,8 @@ export class LiveCluster {
 type Heard = NodeView & { readonly answer: Answer }
 
 function knowledge({ answer: { lines } }: Heard): number {
-  return lines.reduce((sum, line) => sum + 1 + slotsOf(line).length, 0)
+  const ranges = lines.flatMap(({ slots }) => slots)
+  return ranges.reduce((sum, [first, last]) => sum + last - first + 1, lines.length)
 }
 
 function whyNoSeed(asked: readonly { address: Address; answer: Answer | Mistake }[]): Mistake {

@@ -1,7 +1,6 @@
 /** Gives new owners to slots whose keys are gone. */
 import { Mistake } from '../mistake.ts'
 import type { Address } from '../tools/connect/address.ts'
-import { warn } from '../tools/output.ts'
 import { foundWith } from '../tools/quorum/found.ts'
 import { copyFunctions, enlist } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
@@ -55,7 +54,8 @@ export async function replaceShard(
     cluster,
     gone.map(({ id }) => id),
   )
-  warn(`The keys of the slots ${slotsText(lost.slots)} are lost. No lost node may start with its old files.`)
+  const caution = 'No lost node may start with its old files'
+  cluster.ports.warn(`The keys of the slots ${slotsText(lost.slots)} are lost. ${caution}.`)
   return owners[0]!.id
 }
 

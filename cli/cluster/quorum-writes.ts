@@ -1,6 +1,5 @@
 /** Quorum writes in a cluster, where each shard has a sync set of its own. */
 import { Mistake } from '../mistake.ts'
-import { warn } from '../tools/output.ts'
 import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
 import { switchServers } from '../tools/quorum/switch-mode.ts'
 import { answerOf } from '../tools/status/survey.ts'
@@ -41,7 +40,7 @@ export async function acceptShardLoss(cluster: LiveCluster, memberId: string): P
   const { where, losses } = chooseSurvivor('the shard', servers, [primary, ...replicas], null)
   const survivor = members.find(node => node.where === where)!
   await cluster.ask(survivor, 'QUORUM', 'ACCEPT-LOSS')
-  for (const line of losses) warn(line)
+  for (const line of losses) cluster.ports.warn(line)
   await cluster.untilView(now => {
     const { primary } = shardWith(now, survivor.id)
     const info = heardFrom(primary)?.info

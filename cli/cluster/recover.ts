@@ -7,7 +7,7 @@ import { byMostData } from '../tools/appoint.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { type Fields, keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
-import { count, warn } from '../tools/output.ts'
+import { count } from '../tools/output.ts'
 import { electableIn, evenIfDiverged, refuseUnseen } from '../tools/quorum/accept-loss.ts'
 import { enlist } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
@@ -130,7 +130,8 @@ async function revive(cluster: LiveCluster, memberId: string): Promise<string> {
   const session = await cluster.session(best.address)
   await evenIfDiverged(session, info(best), () => session.ask('CLUSTER', 'FAILOVER', 'TAKEOVER'))
   const keys = count(keyCount(info(best)), 'key')
-  warn(`Going on with the data of ${best.where} (${keys}). Writes that it had not received are lost.`)
+  const loss = 'Writes that it had not received are lost'
+  cluster.ports.warn(`Going on with the data of ${best.where} (${keys}). ${loss}.`)
   return untilOwner(cluster, best)
 }
 

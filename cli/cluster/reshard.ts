@@ -2,7 +2,6 @@
  * Moves slots until a plan is empty. It reads the cluster and plans anew after each batch, so it goes on
  * after a failover, and after an earlier run that was interrupted.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
 import { isOurs, keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
@@ -63,7 +62,7 @@ export async function reshard(cluster: LiveCluster, weights: Weights, planner: P
     if (failure instanceof Cancelled || failures === ATTEMPTS) throw failure
     if (failure instanceof Mistake) {
       cluster.tell(`${failure.message} Trying again.`)
-      await sleep(RETRY_MS * failures)
+      await cluster.ports.sleep(RETRY_MS * failures)
     }
   }
 }

@@ -45,9 +45,9 @@ export async function failOver(cluster: LiveCluster, id: string): Promise<void> 
       const isBusy = info.loading === '1' || info.master_sync_in_progress === '1'
       return { lacks: `${node.where} has no link to its primary`, isBusy }
     }
-    if (performance.now() - askedAt > FAILOVER_AGAIN_MS) {
+    if (cluster.ports.nowMs() - askedAt > FAILOVER_AGAIN_MS) {
       if (await cluster.ask(node, 'CLUSTER', 'FAILOVER').then(() => true, isTransient)) {
-        askedAt = performance.now()
+        askedAt = cluster.ports.nowMs()
         cluster.tell(`${node.where} takes over from ${shard.primary.where}.`)
       }
     }

@@ -70,7 +70,13 @@ export function viewOf(found: readonly NodeView[]): ClusterView {
   for (const node of primaries.toSorted((a, b) => Number(a.line.configEpoch - b.line.configEpoch))) {
     for (const [first, last] of node.line.slots) owners.fill(node, first, last + 1)
   }
-  const slots = Map.groupBy(owners.keys(), slot => owners[slot])
+  const slots = new Map<NodeView | undefined, number[]>()
+  for (let slot = 0; slot < SLOT_COUNT; ) {
+    const owner = owners[slot]
+    const own = slots.get(owner) ?? []
+    slots.set(owner, own)
+    while (slot < SLOT_COUNT && owners[slot] === owner) own.push(slot++)
+  }
   const shards = primaries.map(primary => ({
     primary,
     replicas: nodes.filter(({ line }) => has(line, NodeFlag.replica) && line.primary === primary.id),

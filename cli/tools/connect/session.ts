@@ -5,23 +5,13 @@
 import type { Socket } from 'node:net'
 import { Redis, type RedisOptions } from 'ioredis'
 import { Mistake } from '../../mistake.ts'
-import { Refused, sentence } from '../failure.ts'
 import { type Address, addressText } from './address.ts'
-import { type Fields, parseInfo } from './fields.ts'
 import { type Kind, logIn } from './log-in.ts'
+import { Declined, Questioner } from './questioner.ts'
 import { deadline, lost, notResp, openSocket, silent } from './socket.ts'
 import type { Target } from './target.ts'
 
-/** An error reply. */
-export class Declined {
-  readonly text: string
-
-  constructor(text: string) {
-    this.text = text
-  }
-}
-
-export class Session {
+export class Session extends Questioner {
   readonly address: Address
   readonly where: string
   private readonly socket: Socket
@@ -31,6 +21,7 @@ export class Session {
   private failure: Mistake | null = null
 
   private constructor(address: Address, socket: Socket, target: Target) {
+    super()
     this.address = address
     this.where = addressText(address)
     this.socket = socket
@@ -84,12 +75,10 @@ export class Session {
     return this.failure === null
   }
 
-  /** What its host name was resolved to; '' for a unix socket. */
   get remoteIp(): string {
     return this.socket.remoteAddress ?? ''
   }
 
-  /** The reply to a request, with strings decoded as UTF-8, or as Buffers if `binary`. */
   async request<T>(
     [name, ...args]: readonly (string | Buffer)[],
     binary = false,
@@ -109,13 +98,6 @@ export class Session {
     }
   }
 
-  /** Like `request`, but an error reply is a Mistake. */
-  async ask<T>(...words: string[]): Promise<T> {
-    const reply = await this.request<T>(words)
-    if (!(reply instanceof Declined)) return reply
-    throw new Refused(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
-  }
-
   /** Sends what `ask` requests in a single write. */
   together<T>(ask: () => T): T {
     this.socket.cork()
@@ -124,20 +106,6 @@ export class Session {
     } finally {
       this.socket.uncork()
     }
-  }
-
-  async errorOf(...words: string[]): Promise<string | null> {
-    const reply = await this.request(words)
-    return reply instanceof Declined ? reply.text : null
-  }
-
-  async textOf(...words: string[]): Promise<string> {
-    const reply = await this.request(words)
-    return reply instanceof Declined ? reply.text : String(reply)
-  }
-
-  async info(...sections: string[]): Promise<Fields> {
-    return parseInfo(String(await this.ask('INFO', ...sections)))
   }
 
   close(): void {

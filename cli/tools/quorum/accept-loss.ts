@@ -10,6 +10,7 @@ import {
 import { Mistake } from '../../mistake.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from '../appoint.ts'
 import { type Fields, keyCount } from '../connect/fields.ts'
+import type { Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt, sentence } from '../failure.ts'
@@ -162,7 +163,7 @@ async function promoteLast(survey: Survey, target: Target, wanted: string | null
 }
 
 /** Runs `promote`, for which a replica that has failed to apply a command needs leave. */
-export async function evenIfDiverged(server: Session, info: Fields, promote: () => Promise<unknown>) {
+export async function evenIfDiverged(server: Questioner, info: Fields, promote: () => Promise<unknown>) {
   if (info.master_diverged !== '1') return void (await promote())
   const allow = (value: string) => server.ask('CONFIG', 'SET', 'replica-promote-diverged', value)
   await allow('yes')

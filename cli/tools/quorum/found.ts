@@ -1,6 +1,6 @@
 /** Lets a primary that has lost its replicas for good found a sync set without them. */
 import { parsePairs } from '../connect/fields.ts'
-import type { Session } from '../connect/session.ts'
+import type { Questioner } from '../connect/questioner.ts'
 
 const LEAST = 'quorum-min-servers'
 
@@ -10,7 +10,7 @@ const LEAST = 'quorum-min-servers'
  * @param untilLed calls `urge` before each look: the primary may hear of the missing servers only later
  */
 export async function foundWith<T>(
-  primary: Session,
+  primary: Questioner,
   size: number,
   untilLed: (urge: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
