@@ -93,7 +93,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_data_epoch',
-    ofSet((_, { parts }) => parts.file.state.dataEpoch),
+    ofSet((_, { parts }) => parts.durability.dataEpoch),
   ),
   field(
     'quorum_intact',

@@ -17,6 +17,8 @@ export interface Term {
   readonly from: number
 }
 
+const EARLIER_EPOCHS_MAX = 8
+
 export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
   private confirmed = -1
@@ -37,6 +39,23 @@ export class Durability {
   get intact(): boolean {
     const { intact, rival } = this.file.state
     return intact && rival === undefined && this.history.known && !this.server.loading
+  }
+
+  /**
+   * The latest epoch whose first entry the data has. A leader is elected, saves its epoch, and loses its
+   * power and most of its file: by the saved epoch it would pass for the member with the latest data, and an
+   * operator who accepts the loss would replace the others' data by its own.
+   */
+  get dataEpoch(): number {
+    const { intact, dataEpoch } = this.file.state
+    if (intact) return dataEpoch
+    const { committed } = this.server.replicationLog
+    return this.milestones().findLast(({ offset }) => offset <= committed)?.epoch ?? Math.min(dataEpoch, 1)
+  }
+
+  private milestones(): NonNullable<MemberState['earlierData']> {
+    const { dataEpoch, dataOffset, earlierData = [] } = this.file.state
+    return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset }]
   }
 
   /** The data is loaded, from the RDB file if `isSnapshot`: finds out what has survived. */
@@ -114,6 +133,7 @@ export class Durability {
         dataEpoch: term.epoch,
         replid: term.replid,
         dataOffset: term.from,
+        earlierData: this.milestones().slice(-EARLIER_EPOCHS_MAX),
         level,
       })
     } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {

@@ -228,7 +228,7 @@ export class Follower {
       leading: false,
       asynchronous: false,
       intact: durability.intact,
-      dataEpoch: file.state.dataEpoch,
+      dataEpoch: durability.dataEpoch,
       replid: replication.history.id,
       offset: server.replicationLog.committed,
       leaseHolder: holder,

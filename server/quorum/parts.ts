@@ -41,9 +41,9 @@ export function self({ file, replication, server }: Parts): Member {
 }
 
 /** The member that is known to have the latest data, unless that is this server. */
-export function memberAhead({ file, server, survivors }: Parts): Address | null {
-  const { set, dataEpoch } = file.state
-  return survivors.ahead(set, { dataEpoch, offset: server.replicationLog.committed })
+export function memberAhead({ durability, file, server, survivors }: Parts): Address | null {
+  const { dataEpoch } = durability
+  return survivors.ahead(file.state.set, { dataEpoch, offset: server.replicationLog.committed })
 }
 
 /** Whether that is our entry in the set, as far as we can tell. */

@@ -29,6 +29,8 @@ export interface MemberState {
   readonly dataEpoch: number
   readonly replid: string
   readonly dataOffset: number
+  /** The same for the epochs before, oldest first: a crash may take the data back to one of them. */
+  readonly earlierData?: readonly { readonly epoch: number; readonly offset: number }[] | undefined
   /** It has everything that it ever confirmed. */
   readonly intact: boolean
   /** All of that has at least this level. */
@@ -50,6 +52,7 @@ const STATE = record({
   dataEpoch: count,
   replid: id,
   dataOffset: count,
+  earlierData: optional(list => Array.isArray(list) && list.every(record({ epoch: count, offset: count }))),
   intact: flag,
   level: oneOf(Object.values(Level)),
   bootId: word,
@@ -65,6 +68,7 @@ export const BLANK = {
   dataEpoch: 0,
   replid: '',
   dataOffset: 0,
+  earlierData: undefined,
   intact: false,
   level: Level.memory,
 } as const

@@ -178,3 +178,22 @@ describe('a backup on the primary alone', () => {
     expect(it.info(a, 'replaced_backup')).toBe('/dump.rdb.replaced')
   })
 })
+
+test('a member that has lost the data of its epoch does not pass for the one with the latest', () => {
+  const it = new Trio('quorum-writes receipt\nappendonly no\nsave ""')
+  const [a, b, c] = it.servers
+  it.ask(a, 'SET kept 1')
+  it.world.run(50)
+  a.kill()
+  // Only the new leader gets to its epoch.
+  it.world.onNote.add((_, text) => text.startsWith('Quorum: elected') && it.isolate(b))
+  it.ask(b, 'REPLICAOF NO ONE')
+  it.until(b, 'data_epoch', '2')
+  b.kill()
+  it.world.onNote.clear()
+  it.world.network.heal()
+  b.boot()
+  it.world.run(3000)
+  expect([b, c].map(server => it.info(server, 'data_epoch'))).toEqual(['1', '1'])
+  expect(it.ask(b, 'QUORUM ACCEPT-LOSS')).toContain(c.host)
+})
