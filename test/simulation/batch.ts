@@ -1,5 +1,6 @@
 /* A thread of `make sim`: runs the seeds that it is sent, and answers with a summary of each. */
 import { parentPort, workerData } from 'node:worker_threads'
+import type { Tally } from './checkers/excuses.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 
 export interface Summary {
@@ -8,13 +9,13 @@ export interface Summary {
   readonly virtualMs: number
   readonly healedAfterMs: number
   readonly acknowledged: number
-  readonly lossAccepted: boolean
+  readonly tally: Tally
 }
 
 const planOf = FAMILIES.get(workerData)!
 
-parentPort!.on('message', (seed: number) => {
-  const { violation, virtualMs, healedAfterMs, acknowledged, lossAccepted } = runPlan(planOf(seed))
+parentPort!.on('message', async (seed: number) => {
+  const { violation, virtualMs, healedAfterMs, acknowledged, tally } = await runPlan(planOf(seed))
   const failure = violation && `${violation.rule}: ${violation.message.split('\n')[0]}`
   parentPort!.postMessage({
     seed,
@@ -22,6 +23,6 @@ parentPort!.on('message', (seed: number) => {
     virtualMs,
     healedAfterMs,
     acknowledged,
-    lossAccepted,
+    tally,
   } satisfies Summary)
 })

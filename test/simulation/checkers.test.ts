@@ -4,7 +4,7 @@ import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { Args } from '../../shared/resp/args.ts'
 import type { Fault, Plan } from './scenarios/plan.ts'
 import type { Hooks } from './scenarios/run.ts'
-import { runPlan } from './scenarios/run-plan.ts'
+import { breaks, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
 import type { Machine } from './world/machine.ts'
 
@@ -144,14 +144,14 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
   ],
 ]
 
-test.each(CASES)('%s breaks the rule %s', (_, rule, plan, sabotage) => {
-  expect(runPlan(plan).violation).toBe(null)
+test.each(CASES)('%s breaks the rule %s', async (_, rule, plan, sabotage) => {
+  expect((await runPlan(plan)).violation).toBe(null)
   // A loss of power may happen to keep everything.
-  const breaks = seed => runPlan({ ...plan, seed }, { ready: sabotage }).violation?.rule === rule
-  expect([1, 2, 3, 4].some(breaks)).toBe(true)
+  const plans = [1, 2, 3, 4].map(seed => ({ ...plan, seed }))
+  expect(await breaks(plans, [rule], { ready: sabotage })).toBe(true)
 })
 
-test('a failing plan shrinks to the fault and the directives that matter, and its report tells the story', () => {
+test('a failing plan shrinks to the fault and the directives that matter, and its report tells the story', async () => {
   const plan = planWith(
     [...ALWAYS, 'hz 20'],
     ['save', 0],
@@ -159,10 +159,10 @@ test('a failing plan shrinks to the fault and the directives that matter, and it
     ['delay', 0],
     ['reset', 0],
   )
-  const small = shrink(plan, 'durability', { ready: repliesBeforeTheDisk })
+  const small = await shrink(plan, 'durability', { ready: repliesBeforeTheDisk })
   expect(small.faults.map(({ kind }) => kind)).toEqual(['power loss'])
   expect(small.setup.directives).toEqual(ALWAYS)
-  expect(report(small, runPlan(small, { ready: repliesBeforeTheDisk }))).toMatch(
+  expect(report(small, await runPlan(small, { ready: repliesBeforeTheDisk }))).toMatch(
     /FAULT power loss: 10\.0\.1\.1 .* 10\.0\.1\.1 starts.*"durability" is broken: 10\.0\.1\.1 lost /s,
   )
 })

@@ -10,11 +10,11 @@ export type Find = [what: string, sign: string, plan: AnyPlan]
 const SEEDS_MAX = 20
 
 export function keepFinds(finds: Find[]): void {
-  test.each(finds)('%s', (_, sign, first) => {
+  test.each(finds)('%s', async (_, sign, first) => {
     let trace = ''
     for (let tried = 0; tried < SEEDS_MAX && !trace.includes(sign); tried++) {
       const plan = { ...first, seed: first.seed + tried }
-      const outcome = runPlan(plan)
+      const outcome = await runPlan(plan)
       expect(outcome.violation, report(plan, outcome)).toBe(null)
       trace = outcome.trace.join('\n')
     }

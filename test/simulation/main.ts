@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { SingleBar } from 'cli-progress'
 import type { Summary } from './batch.ts'
+import { EXCUSES, STEPS, type Tally } from './checkers/excuses.ts'
 import { largeClusterPlanOf } from './cluster/plan.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
@@ -14,12 +15,12 @@ import { report, shrink } from './scenarios/shrink.ts'
 const [, , seeds = '', mode = 'async'] = process.argv
 const nodes = Number(process.env.NODES ?? 0)
 
-function replay(seed: number): boolean {
+async function replay(seed: number): Promise<boolean> {
   const whole = nodes === 0 ? FAMILIES.get(mode)!(seed) : largeClusterPlanOf(seed, nodes)
-  const outcome = runPlan(whole)
+  const outcome = await runPlan(whole)
   const { violation } = outcome
-  const plan = violation === null || nodes > 0 ? whole : shrink(whole, violation.rule)
-  console.log(report(plan, plan === whole ? outcome : runPlan(plan), Number.POSITIVE_INFINITY))
+  const plan = violation === null || nodes > 0 ? whole : await shrink(whole, violation.rule)
+  console.log(report(plan, plan === whole ? outcome : await runPlan(plan), Number.POSITIVE_INFINITY))
   return violation === null
 }
 
@@ -47,6 +48,8 @@ async function sweep(first: number, last: number): Promise<boolean> {
   await Promise.all(Array.from({ length: Number(process.env.JOBS) || availableParallelism() }, work))
   bar.stop()
   console.log(totals(all, failed))
+  console.log(uses(all, 'excuse', EXCUSES))
+  console.log(uses(all, "operator's step", STEPS))
   if (failed > 0)
     console.log(`make sim MODE=${mode} SEEDS=<seed> shrinks a failing run and prints its trace.`)
   return failed === 0
@@ -56,16 +59,29 @@ function totals(all: readonly Summary[], failed: number): string {
   const sum = (field: 'virtualMs' | 'acknowledged'): number => all.reduce((n, each) => n + each[field], 0)
   const { user, system } = process.cpuUsage()
   const seconds = (user + system) / 1e6
-  const excused = all.filter(({ lossAccepted }) => lossAccepted).length
   const healed = all.map(({ healedAfterMs }) => healedAfterMs / 1000).sort((a, b) => a - b)
   return (
-    `${all.length} seeds, ${failed} failed${excused > 0 ? `, ${excused} needed QUORUM ACCEPT-LOSS` : ''}; ` +
+    `${all.length} seeds, ${failed} failed; ` +
     `${sum('acknowledged')} writes acknowledged in ` +
     `${(sum('virtualMs') / 3_600_000).toFixed(1)} simulated hours, ` +
     `${Math.round(sum('virtualMs') / 1000 / seconds)} times the processor time ` +
     `(${(all.length / seconds).toFixed(1)} seeds a second). Healed after ` +
     `${healed[healed.length >> 1]!.toFixed(1)} s (median), ${healed.at(-1)!.toFixed(1)} s at most.`
   )
+}
+
+function uses(all: readonly Summary[], heading: string, sentences: object): string {
+  const row = (name: string, runs: unknown, times: unknown): string =>
+    `${name.padEnd(32)}${String(runs).padStart(8)}${String(times).padStart(10)}`
+  const rows = Object.keys(sentences).map(name => {
+    const counts = all.map(({ tally }) => tally[name as keyof Tally] ?? 0).filter(Boolean)
+    return row(
+      `  ${name}`,
+      counts.length,
+      counts.reduce((sum, n) => sum + n, 0),
+    )
+  })
+  return ['', row(heading, 'runs', 'times'), ...rows].join('\n')
 }
 
 const [, first, last] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(seeds) ?? []
@@ -81,6 +97,6 @@ if (first === undefined || Number(last) < Number(first)) {
 ) {
   console.error('NODES must be from 6 to 250, with MODE=cluster and one seed.')
   process.exitCode = 2
-} else if (!(last === undefined ? replay(Number(first)) : await sweep(Number(first), Number(last)))) {
+} else if (!(last === undefined ? await replay(Number(first)) : await sweep(Number(first), Number(last)))) {
   process.exitCode = 1
 }

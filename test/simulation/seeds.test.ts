@@ -10,10 +10,10 @@ const RANGES: [mode: string, first: number, last: number][] = [
   ['cluster-quorum', 1, 4],
 ]
 
-test.each(RANGES)('the %s seeds from %i to %i keep all rules', (mode, first, last) => {
+test.each(RANGES)('the %s seeds from %i to %i keep all rules', async (mode, first, last) => {
   for (let seed = first; seed <= last; seed++) {
     const plan = FAMILIES.get(mode)!(seed)
-    const outcome = runPlan(plan)
+    const outcome = await runPlan(plan)
     if (outcome.violation !== null)
       expect.fail(`${report(plan, outcome)}\nShrink it with: make sim MODE=${mode} SEEDS=${seed}`)
     expect(outcome.acknowledged).toBeGreaterThan(0)
@@ -22,9 +22,9 @@ test.each(RANGES)('the %s seeds from %i to %i keep all rules', (mode, first, las
 
 test.each([...FAMILIES])(
   'a seed of the %s runs replays exactly, whatever has run in between',
-  (_, planOf) => {
-    const first = runPlan(planOf(7))
-    expect(runPlan(planOf(8)).trace).not.toEqual(first.trace)
-    expect(runPlan(planOf(7))).toEqual(first)
+  async (_, planOf) => {
+    const first = await runPlan(planOf(7))
+    expect((await runPlan(planOf(8))).trace).not.toEqual(first.trace)
+    expect(await runPlan(planOf(7))).toEqual(first)
   },
 )

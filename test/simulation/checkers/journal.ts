@@ -1,15 +1,10 @@
-/* What the checkers read of a server's data, without a command, so that they change nothing. */
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+/* The string to which each write of an asynchronous run appends its ID. */
 import type { Machine } from '../world/machine.ts'
-
-const KEY = latin1Bytes('journal')
+import { stringAt } from './data.ts'
 
 /** The IDs of the writes that the server has, in order. */
 export function journalOf({ node }: Machine): string {
-  const db = node.server.keyspace.databases[0]!
-  if (db.peekKey(KEY, 0, KEY.length) === 0) return ''
-  const { valueBytes, valueAt, valueLength } = db.records
-  return latin1(valueBytes, valueAt, valueLength)
+  return stringAt(node, 'journal')
 }
 
 /** The last entries, for a message. */

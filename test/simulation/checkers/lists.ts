@@ -5,13 +5,15 @@
 import { type Append, describe, type Operation, type Read } from './operation.ts'
 import { Violation } from './violation.ts'
 
-/** From the operator's command until the appliance was whole again, in virtual ms. */
 export interface AcceptedLoss {
+  /** From the operator's command until the appliance was whole again, in virtual ms. */
   readonly from: number
   readonly until: number
+  /** All that it may have cost. */
+  readonly elements: ReadonlySet<string>
 }
 
-/** An accepted loss excuses no duplicate, no refused write, and no stale read that had ended before it. */
+/** The history is judged as if the elements of an accepted loss had never been shown before its end. */
 export function checkLists(
   history: readonly Operation[],
   lists: ReadonlyMap<string, readonly string[]>,
@@ -22,7 +24,8 @@ export function checkLists(
     const operations = history.filter(({ list }) => list === name)
     const final = lists.get(name) ?? []
     const promised = operations.filter(({ promised }) => promised)
-    const binding = promised.filter(({ invokedAt }) => loss === null || invokedAt >= loss.until)
+    const gone = loss?.elements.difference(new Set(final))
+    const binding = promised.map(each => (loss && each.invokedAt < loss.until ? without(each, gone!) : each))
     const earlier = promised.filter(({ completedAt }) => loss !== null && completedAt < loss.from)
     return [
       ...lost(binding, final),
@@ -32,6 +35,18 @@ export function checkLists(
       ...stale(binding),
     ]
   })
+}
+
+/** How many elements that clients were promised the loss has cost. */
+export function costOf(history: readonly Operation[], loss: AcceptedLoss | null): number {
+  const promised = history.filter(({ promised }) => promised)
+  return loss?.elements.intersection(new Set(promised.flatMap(shown))).size ?? 0
+}
+
+function without(operation: Operation, gone: ReadonlySet<string>): Operation {
+  if (operation.kind === 'append')
+    return gone.has(operation.element) ? { ...operation, outcome: 'unknown' } : operation
+  return { ...operation, elements: operation.elements.filter(element => !gone.has(element)) }
 }
 
 /** What a client knows to be in the list after this. */

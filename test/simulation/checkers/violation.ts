@@ -12,3 +12,8 @@ export class Violation extends Error {
 export function demand(condition: boolean, rule: string, otherwise: () => string): void {
   if (!condition) throw new Violation(rule, otherwise())
 }
+
+/** Any other exception breaks the rule `crash`. */
+export function violationOf(error: unknown): Violation {
+  return error instanceof Violation ? error : new Violation('crash', String((error as Error).stack))
+}

@@ -1,7 +1,7 @@
 /* The runs of clusters with quorum writes notice nodes that break the promise. */
 import { expect, onTestFinished, test } from 'vitest'
 import { SWITCHES } from '../quorum/rules.ts'
-import { runPlan } from '../scenarios/run-plan.ts'
+import { breaks } from '../scenarios/run-plan.ts'
 import type { ShardPlan } from './plan.ts'
 
 const setup = {
@@ -21,8 +21,8 @@ function planOf(seed: number): ShardPlan {
   return { seed, setup, shardMode: 'receipt', faults }
 }
 
-test('a leader that confirms writes alone loses some', () => {
+test('a leader that confirms writes alone loses some', async () => {
   onTestFinished(SWITCHES['a write is confirmed when a majority has it']!())
   const seeds = Array.from({ length: 20 }, (_, n) => n + 1)
-  expect(seeds.some(seed => runPlan(planOf(seed)).broken.includes('lost'))).toBe(true)
+  expect(await breaks(seeds.map(planOf), ['lost'])).toBe(true)
 })

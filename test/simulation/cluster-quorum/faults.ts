@@ -1,19 +1,21 @@
 /* What happens to a cluster with quorum writes, in addition to the faults of all clusters. */
 import { CLUSTER_FAULTS } from '../cluster/faults.ts'
+import { openSlotsAt } from '../cluster/observer.ts'
+import type { Operator } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { statusOf } from '../quorum/status.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
-import { KeyMover } from './key-mover.ts'
 import type { QuorumShards } from './quorum-shards.ts'
 import type { Journal } from './slot-client.ts'
 
 export interface Scene {
   readonly shards: QuorumShards
   readonly journal: Journal
-  /** The lists whose slots move atomically, and the one whose slot moves once, by MIGRATE. */
+  /** The lists whose slots move atomically, and the one whose slot moves by MIGRATE. */
   readonly lists: readonly string[]
   readonly keyList: string
-  readonly movers: KeyMover[]
+  readonly operator: Operator
   readonly dice: SeededRandom
   readonly ms: number
 }
@@ -107,24 +109,25 @@ export const SHARD_FAULTS = {
   'empty disk'(scene) {
     const { shards, dice, ms } = scene
     const server = dice.chance(0.5) ? aLeader(scene) : dice.pick(shards.servers)
-    const isWhole = own(scene, server).every(
-      ({ isReady, node }) => isReady && node.quorum.parts.durability.intact,
-    )
+    const isWhole = own(scene, server).every(each => each.isReady && statusOf(each).isIntact)
     if (!isWhole) return 'nobody'
-    shards.empty(server, dice.chance(0.5))
+    const keepsNodes = dice.chance(0.5)
+    shards.empty(server, keepsNodes)
+    if (!keepsNodes) scene.operator.blank.add(server.disk)
     shards.bootIn(server, ms)
     return server.host
   },
   migration: scene => moveSlot(scene, false),
   'struck migration': scene => moveSlot(scene, true),
   'moved keys'(scene) {
-    const { shards, keyList, movers, dice } = scene
+    const { shards, keyList, operator, journal, dice } = scene
     const source = shards.owner(keyList)
-    if (source === undefined || movers.length > 0) return 'nothing'
-    const from = shards.shardOf(source)
-    const to = otherShard(scene, from)
-    movers.push(new KeyMover(shards, keyList, from, to, dice.pick([5, 20, 500])))
-    ambush(scene, [source, shards.leaderOf(to) ?? source])
+    const target = source && shards.leaderOf(otherShard(scene, shards.shardOf(source)))
+    if (source === undefined || target === undefined || operator.isBusy) return 'nothing'
+    if (shards.servers.some(server => openSlotsAt(server).length > 0)) return 'nothing'
+    journal.moves++
+    operator.moveKeys(slotOf(keyList), source, target, dice.pick([5, 20, 500]))
+    ambush(scene, [source, target])
     return `${keyList} from ${source.host}`
   },
 } satisfies Record<string, (scene: Scene) => string>

@@ -1,5 +1,5 @@
-/* A cluster in which each shard has a sync set, and an operator who puts emptied nodes back into theirs. */
-import { type ClusterSetup, clusterOf, idOf, PORT, Shards } from '../cluster/shards.ts'
+/* A cluster in which each shard has a sync set. */
+import { type ClusterSetup, clusterOf, Shards } from '../cluster/shards.ts'
 import { statusOf } from '../quorum/status.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
@@ -7,8 +7,6 @@ import type { Machine } from '../world/machine.ts'
 export class QuorumShards extends Shards {
   /** The shard to which each disk belongs; disks may change their machines. */
   private readonly homes = new Map<VirtualDisk, number>()
-  /** Those that were emptied but for their nodes.conf need no operator. */
-  private readonly unaided = new Set<VirtualDisk>()
 
   constructor(seed: number, setup: ClusterSetup) {
     super(seed, setup)
@@ -42,31 +40,7 @@ export class QuorumShards extends Shards {
       ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives].join('\n'),
     )
     this.homes.set(server.disk, shard)
-    if (nodes === null) return
-    server.disk.install('/nodes.conf', nodes)
-    this.unaided.add(server.disk)
-  }
-
-  /** Sends the next commands that emptied nodes need. */
-  readmit(): void {
-    if (!this.servers.every(({ isReady }) => isReady)) return
-    const ids = this.servers.map(idOf)
-    for (const server of this.servers) {
-      const { state, topology } = clusterOf(server)
-      const leader = this.leaderOf(this.shardOf(server))
-      // As the runbook says, not while it has slots: that would close those that are migrating to it.
-      const gone = state.peers().find(({ id, isVoter }) => !ids.includes(id) && !isVoter)
-      if (gone !== undefined && leader !== undefined) this.command([server, `CLUSTER FORGET ${gone.id}`])
-      const isNew = !server.node.quorum.governs && topology.myself.primary?.id !== (leader && idOf(leader))
-      if (leader === undefined) continue
-      // The node that it has met may have been lost before it told the others.
-      const isMet = state.members.has(idOf(leader)) && clusterOf(leader).node(idOf(server)) !== null
-      if (isMet && (!isNew || this.unaided.has(server.disk))) continue
-      this.command([
-        server,
-        isMet ? `CLUSTER REPLICATE ${idOf(leader)}` : `CLUSTER MEET ${leader.host} ${PORT}`,
-      ])
-    }
+    if (nodes !== null) server.disk.install('/nodes.conf', nodes)
   }
 
   /** Also what is wrong with a sync set. */

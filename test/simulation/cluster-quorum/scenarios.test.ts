@@ -1,6 +1,8 @@
 /* Quorum writes in the shards of a cluster, one case a test, on real nodes in virtual time. */
 import { describe, expect, test } from 'vitest'
+import { recover } from '../../../cli/cluster/recover.ts'
 import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
+import { useTool } from '../cluster/tool.ts'
 import { Writer } from '../cluster/writer.ts'
 import { statusOf } from '../quorum/status.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -97,7 +99,7 @@ describe('failovers', () => {
     expect(it.ask(successor, `INCR ${KEY}`)).toBe(`:${count + 1}`)
   })
 
-  test('a primary that restarts without its data, its state file or its disk serves nothing old', () => {
+  test('a primary that restarts without its data, its state file or its disk serves nothing old', async () => {
     const it = new Scene(2, ['quorum-writes receipt', 'appendonly no'])
     it.demand(it.a[0], `SET ${KEY} 1`)
     for (const loss of ['data', 'state file', 'disk']) {
@@ -108,10 +110,11 @@ describe('failovers', () => {
       primary.boot()
       it.world.runUntil(() => primary.isReady)
       expect(it.ask(primary, `GET ${KEY}`)).toMatch(/^(-|\$1\r\n1$)/)
-      it.until(() => {
-        it.readmit()
-        return it.setIllness() === null
-      })
+      if (loss === 'disk') {
+        it.successorOf(primary)
+        await useTool(it, cluster => recover(cluster, []))
+      }
+      it.heal()
       expect(it.ask(it.leaderOf(0)!, `GET ${KEY}`)).toBe(ONE)
     }
   })

@@ -1,22 +1,25 @@
 /* A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the end. */
-import { checkLists } from '../checkers/lists.ts'
-import { demand, Violation } from '../checkers/violation.ts'
+import { count, type Tally } from '../checkers/excuses.ts'
+import { checkLists, costOf } from '../checkers/lists.ts'
+import { Losses } from '../checkers/losses.ts'
+import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
-import { clusterOf, idOf, slotOf } from '../cluster/shards.ts'
+import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
+import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
+import { idOf, slotOf } from '../cluster/shards.ts'
+import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
-import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
-import type { KeyMover } from './key-mover.ts'
 import type { ShardPlan } from './plan.ts'
 import { QuorumShards } from './quorum-shards.ts'
 import { type Habits, Journal, SlotClient } from './slot-client.ts'
 
 const HEALING_MAX_MS = 60_000
-/** After this long the operator sees whether a shard has lost its majority, and the network has nothing old. */
-const PATIENCE_MS = 5000
+/** After this long the operator gives up on a shard that has no leader and has lost its majority. */
+const LEADERLESS_MS = 1500
 const STEP_MS = 250
 const KEY_LIST = 'moved'
 
@@ -26,19 +29,16 @@ const CLIENTS: Record<string, Habits> = {
   c: { appends: 0, pauseMs: 400, readsReplicas: true },
 }
 
-/** The run ends without a verdict: only QUORUM ACCEPT-LOSS would help. */
-class MajorityLost extends Error {}
-
 export class ShardRun {
   private readonly plan: ShardPlan
   private readonly shards: QuorumShards
   private readonly lists: string[]
   private readonly journal = new Journal()
-  private readonly movers: KeyMover[] = []
-  /** The disks that may have lost confirmed writes at some time, judged by the faults. */
-  private readonly damaged = new Set<VirtualDisk>()
-  private readonly bootIds = new Map<VirtualDisk, string>()
-  private readonly originals: Set<VirtualDisk>
+  private readonly tally: Tally = {}
+  private readonly operator: Operator
+  private readonly losses: Losses
+  /** By shard. */
+  private readonly damage: Damage[]
   private clients: SlotClient[] = []
   private healedAfterMs = 0
 
@@ -49,42 +49,33 @@ export class ShardRun {
       `quorum-writes ${plan.shardMode}`,
       ...plan.setup.directives,
     ]
+    const shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
     this.plan = plan
-    this.shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
-    this.lists = [...this.shards.keys.slice(0, 2), KEY_LIST]
-    this.originals = new Set(this.shards.servers.map(({ disk }) => disk))
-    for (const server of this.shards.servers) this.watch(server, hooks)
+    this.shards = shards
+    this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
+    this.losses = new Losses(this.lists)
+    const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
+    this.damage = shards.keys.map(
+      (_, shard) =>
+        new Damage({ servers: () => shards.nodesOf(shard), syncedSince }, shards.world.time, this.losses),
+    )
+    this.operator = new Operator(shards, this.grounds(), this.tally)
+    shards.onRequest = (server, [, subcommand]) => {
+      if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
+      if (subcommand === 'SETSLOT') this.journal.moves++
+    }
+    for (const server of shards.servers) {
+      server.onCreate = node => hooks.created?.(node, server)
+      server.onExit = () => shards.bootIn(server, 300)
+      server.onReady = () => this.damageAt(server).started(server)
+      server.onEnd = () => this.damageAt(server).ended(server)
+      server.onPowerLoss = () => this.damageAt(server).lostPower(server)
+    }
   }
 
-  private watch(server: Machine, hooks: Hooks): void {
-    const isSynced = this.plan.shardMode === 'fsync'
-    server.onCreate = node => hooks.created?.(node, server)
-    server.onExit = () => this.shards.bootIn(server, 300)
-    // A loss of power, or another machine: neither has what the system had not written yet.
-    server.onReady = () => {
-      const { disk, bootId } = server
-      if (!isSynced && (this.bootIds.get(disk) ?? bootId) !== bootId) this.damaged.add(disk)
-      this.bootIds.set(disk, bootId)
-    }
-    server.onEnd = () => {
-      const hasFile = server.node.persistence.aof.state === 'on' && (isSynced || server.disk.troubles === 0)
-      if (server.isReady && !hasFile) this.damaged.add(server.disk)
-    }
-  }
-
-  outcome(): Outcome {
+  async outcome(): Promise<Outcome> {
     const { trace, time } = this.shards.world
-    let violations: Violation[] = []
-    let lossAccepted = false
-    try {
-      violations = this.toTheEnd()
-    } catch (error) {
-      if (error instanceof MajorityLost) lossAccepted = true
-      else
-        violations = [
-          error instanceof Violation ? error : new Violation('crash', String((error as Error).stack)),
-        ]
-    }
+    const violations = await this.toTheEnd().catch(error => [violationOf(error)])
     const appends = this.journal.operations.filter(each => each.kind === 'append')
     return {
       violation: violations[0] ?? null,
@@ -93,26 +84,37 @@ export class ShardRun {
       virtualMs: time.now,
       healedAfterMs: this.healedAfterMs,
       acknowledged: appends.filter(({ outcome }) => outcome === 'acknowledged').length,
-      lossAccepted,
+      tally: this.tally,
     }
   }
 
-  private toTheEnd(): Violation[] {
-    const { shards, journal, lists, movers, plan } = this
+  private damageAt(server: Machine): Damage {
+    return this.damage[this.shards.shardOf(server)]!
+  }
+
+  private grounds(): Grounds {
+    const { shards } = this
+    const isLost = (server: Machine): boolean =>
+      shards.leaderOf(shards.shardOf(server)) === undefined && this.damageAt(server).hasNoMajority()
+    return {
+      lostShards: waitedMs => (waitedMs > LEADERLESS_MS ? shards.servers.filter(isLost).map(idOf) : []),
+      isShardGone: () => false,
+      mayLeaveSlotsOpen: () =>
+        this.losses.isAccepted || this.plan.faults.some(({ kind }) => kind === 'moved keys'),
+      homeOf: server => shards.leaderOf(shards.shardOf(server)),
+    }
+  }
+
+  private async toTheEnd(): Promise<Violation[]> {
+    const { shards, journal, lists, operator, plan } = this
     const { world } = shards.form()
-    this.await(() => shards.setIllness())
+    await this.until(() => shards.setIllness())
     this.clients = lists.flatMap(list =>
       Object.entries(CLIENTS).map(
         ([name, habits]) => new SlotClient(shards, `${list}${name}`, list, habits, journal),
       ),
     )
-    const scene = {
-      shards,
-      journal,
-      lists: lists.slice(0, -1),
-      keyList: KEY_LIST,
-      movers,
-    }
+    const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
     for (const { atMs, kind, ms, dice } of plan.faults) {
       world.time.after(atMs, () => {
         const done = SHARD_FAULTS[kind]({ ...scene, dice: new SeededRandom(dice), ms })
@@ -120,23 +122,25 @@ export class ShardRun {
       })
     }
     const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + AMBUSH_MAX_MS
-    while (world.time.now <= end) this.step()
+    while (world.time.now <= end) await this.step(0)
     world.note('*', 'the faults have ended')
-    this.await(() => shards.setIllness() ?? this.unfinished() ?? this.silenceSince(end))
+    await this.until(() => this.unrest() ?? this.silenceSince(end))
     this.healedAfterMs = world.time.now - end
-    this.migrateInPeace()
+    const loss = this.losses.loss(world.time.now)
+    await this.migrateInPeace()
     for (const client of this.clients) client.stop()
-    this.await(() => (this.clients.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
-    this.await(() => shards.setIllness() ?? this.unfinished() ?? this.strayKeys())
+    await this.until(() => (this.clients.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
+    await this.until(() => this.unrest() ?? this.strayKeys())
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
+    count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     return [
-      ...checkLists(journal.operations, new Map(lists.map(list => [list, this.read(list)]))),
+      ...checkLists(journal.operations, new Map(lists.map(list => [list, this.read(list)])), loss),
       ...writers,
     ]
   }
 
   /** Without faults a migration succeeds, whatever earlier ones have left. */
-  private migrateInPeace(): void {
+  private async migrateInPeace(): Promise<void> {
     const { shards } = this
     const list = this.lists[0]!
     const source = shards.owner(list)!
@@ -146,55 +150,31 @@ export class ShardRun {
       source,
       `CLUSTER MIGRATESLOTS SLOTSRANGE ${slotOf(list)} ${slotOf(list)} NODE ${idOf(target)}`,
     )
-    const job = source.node.slotMigrations!.jobs.at(-1)!
-    this.await(() => (job.isOver ? null : `the last migration is in the state ${job.state}`))
+    const job = migrationsAt(source).at(-1)!
+    await this.until(() => (OUTCOMES.includes(job.state) ? null : `the last migration is ${job.state}`))
     // An election that the faults have begun may still interrupt it.
     const isReplaced = [source, target].some(server => shards.leaderOf(shards.shardOf(server)) !== server)
-    demand(job.message === '' || isReplaced, 'healing', () => `the last migration fails: ${job.message}`)
+    demand(job.state === 'success' || isReplaced, 'healing', () => `the last migration fails: ${job.message}`)
   }
 
-  private step(): void {
-    this.shards.readmit()
-    this.shards.world.run(STEP_MS)
+  private async step(waitedMs: number): Promise<void> {
+    const { shards } = this
+    this.operator.attend(waitedMs)
+    await shards.world.pass(STEP_MS)
+    for (const [shard, damage] of this.damage.entries()) damage.look(shards.leaderOf(shard) ?? null)
   }
 
   /** Lets time pass until there is no problem any more. */
-  private await(problem: () => string | null): void {
-    const { time } = this.shards.world
-    const start = time.now
-    for (let wrong = problem(); wrong !== null; wrong = problem()) {
-      demand(time.now - start < HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (time.now - start > PATIENCE_MS) {
-        if (this.hasLostMajority()) throw new MajorityLost()
-        for (const mover of this.movers) mover.mayReplace = true
-        for (const client of this.clients) client.slowdown = 4
-      }
-      this.step()
+  private async until(problem: () => string | null): Promise<void> {
+    for (let waited = 0, wrong = problem(); wrong !== null; waited += STEP_MS, wrong = problem()) {
+      demand(waited < HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
+      if (waited > PATIENCE_MS) for (const client of this.clients) client.slowdown = 4
+      await this.step(waited)
     }
   }
 
-  private hasLostMajority(): boolean {
-    const { damaged, originals, shards } = this
-    const isLacking = ({ disk, node }: Machine): boolean =>
-      (damaged.has(disk) || !originals.has(disk)) && !node.quorum.parts.durability.intact
-    const isLost = (shard: number): boolean => {
-      const nodes = shards.nodesOf(shard)
-      // An emptied member may have been listed twice.
-      const size = Math.max(...nodes.map(({ node }) => node.quorum.set?.members.length ?? 0))
-      return shards.leaderOf(shard) === undefined && nodes.filter(each => !isLacking(each)).length <= size / 2
-    }
-    return shards.servers.some(server => isLost(shards.shardOf(server)))
-  }
-
-  private unfinished(): string | null {
-    if (this.movers.some(({ isDone }) => !isDone)) return `the slot of ${KEY_LIST} has not moved`
-    for (const server of this.shards.servers) {
-      const { migrating, importing } = clusterOf(server).topology
-      const job = server.node.slotMigrations!.jobs.find(({ isOver }) => !isOver)
-      if (job !== undefined) return `${server.host} has a migration in the state ${job.state}`
-      if (migrating.size + importing.size > 0) return `${server.host} has an open slot`
-    }
-    return null
+  private unrest(): string | null {
+    return this.shards.setIllness() ?? this.operator.unfinished ?? movementAmong(this.shards.servers)
   }
 
   private silenceSince(moment: number): string | null {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Node } from '../../../server/node/create-node.ts'
 import { runPlan } from '../scenarios/run-plan.ts'
 import type { ClusterFaultKind } from './run-faults.ts'
-import { slotOf } from './shards.ts'
+import type { ClusterSetup } from './shards.ts'
 
 const USUAL = { shards: 3, servers: 6, nodeTimeoutMs: 1000, directives: ['save ""'] }
 const DURABLE = { ...USUAL, servers: 3, directives: ['appendonly yes', 'appendfsync always'] }
@@ -12,7 +12,7 @@ function pin<T extends object>(object: T, name: keyof T, value: unknown): void {
   Object.defineProperty(object, name, { get: () => value, set() {} })
 }
 
-const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => void][] = [
+const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => void, ClusterSetup?][] = [
   [
     'one vote',
     'a voter forgets its vote',
@@ -28,16 +28,10 @@ const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => voi
   ],
   [
     'one owner',
-    'a node takes a slot in the epoch of its owner',
-    'clock jump',
-    ({ cluster }) =>
-      cluster!.onStep.push(() => {
-        const { topology } = cluster!
-        const owner = topology.owner(slotOf('k2'))
-        if (!topology.isUp || !topology.myself.isVoter || owner === topology.myself) return
-        topology.myself.configEpoch = owner!.configEpoch
-        topology.setOwner(slotOf('k2'), topology.myself)
-      }),
+    'every node serves every slot',
+    'failover',
+    ({ cluster }) => cluster!.onStep.push(() => cluster!.topology.settled.fill(1)),
+    DURABLE,
   ],
   [
     'saved first',
@@ -97,8 +91,9 @@ const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => voi
   ],
 ]
 
-test.each(BREAKS)('%s: %s', (rule, _, kind, created) => {
+test.each(BREAKS)('%s: %s', async (rule, _, kind, created, shape = USUAL) => {
   const faults = Array.from({ length: 12 }, (_, dice) => ({ atMs: 150 * (dice >> 1), kind, ms: 5, dice }))
-  const setup = kind === 'kill' ? DURABLE : USUAL
-  expect(runPlan({ cluster: true, seed: 1, setup, faults }, { created }).violation?.rule).toBe(rule)
+  const setup = kind === 'kill' ? DURABLE : shape
+  const { violation } = await runPlan({ cluster: true, seed: 1, setup, faults }, { created })
+  expect(violation?.rule).toBe(rule)
 })

@@ -1,180 +1,173 @@
 /*
- * What an operator does: move a slot with MIGRATE as redis-cli would, and repair what a cluster does not by
- * itself.
+ * The operator of a cluster, who runs the code of `holdfast cluster` and sends nothing else. Each step is a row
+ * of the runbook, and is taken only after a fault that explains its need: otherwise it could repair, and so
+ * hide, what the cluster must get right by itself.
  */
-import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
-import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { addReplica } from '../../../cli/cluster/grow.ts'
+import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
+import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { removeNodes } from '../../../cli/cluster/shrink.ts'
+import { stoppedShards, UNASSIGNED } from '../../../cli/cluster/stops.ts'
+import { heardFrom, membersOf } from '../../../cli/cluster/view.ts'
+import { Mistake } from '../../../cli/mistake.ts'
+import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
+import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
-import type { Ledger } from './ledger.ts'
-import { clusterOf, idOf, PORT, type Shards, slotOf } from './shards.ts'
+import { ghostsAmong, hasSlots, lacksAddress, openSlotsAt, ownerlessAmong, primaryIdOf } from './observer.ts'
+import { idOf, PORT, type Shards } from './shards.ts'
+import { startTool } from './tool.ts'
 
-/** Long, because a RESTORE that arrives after its MIGRATE was given up and repeated would undo writes. */
-const MIGRATE_TIMEOUT_MS = 20_000
 /** For this long the operator waits for the cluster to help itself. */
-const PATIENCE_MS = 5000
+export const PATIENCE_MS = 5000
+const BETWEEN_STEPS_MS = 500
 
-const viewOf = (server: Machine) => clusterOf(server).topology
+/** What the faults of a run have done, as far as the operator needs to know. */
+export interface Grounds {
+  /** The ID of a node of each shard that the faults have left unable to choose a primary. */
+  lostShards(waitedMs: number): string[]
+  /** Whether all nodes of a shard have lost their disks. */
+  isShardGone(): boolean
+  /** Whether a fault other than an atomic migration or a planned failover has begun. */
+  mayLeaveSlotsOpen(): boolean
+  /** A node of the shard in which a server that has lost its place belongs. */
+  homeOf(server: Machine): Machine | undefined
+}
 
 export class Operator {
-  /** The slots that it has opened and not seen closed; all that it has ever opened. */
-  readonly open = new Set<number>()
-  readonly opened = new Set<number>()
-  /** The imports whose claim a target could not save. */
-  readonly unsaved = new Set<{ has(slot: number): boolean }>()
-  /** The ID of the node whose disk was replaced, until it is forgotten; null if none was. */
-  ghost: string | null = null
-  hasReplacedDisk = false
+  /** The disks that began without a nodes.conf, until their nodes have a place in the cluster. */
+  readonly blank = new Set<VirtualDisk>()
+  hasMovedNodes = false
   private readonly shards: Shards
-  private readonly ledger: Ledger
-  private readonly busy = new Set<number>()
+  private readonly grounds: Grounds
+  private readonly tally: Tally
+  private readonly moving = new Set<number>()
+  private running = 0
+  private restsUntil = 0
+  private crash: unknown = null
+  /** Whether `fix` has had its turn with the blank nodes. */
+  private hasTriedFix = false
+  private ownerlessSince: number | null = null
 
-  constructor(shards: Shards, ledger: Ledger) {
+  constructor(shards: Shards, grounds: Grounds, tally: Tally) {
     this.shards = shards
-    this.ledger = ledger
+    this.grounds = grounds
+    this.tally = tally
   }
 
-  moveKeys(slot: number, source: Machine, target: Machine): void {
-    if (this.open.has(slot)) return
-    this.open.add(slot)
-    this.opened.add(slot)
-    this.work(slot, this.move(slot, source, target))
+  get isBusy(): boolean {
+    return this.running > 0
   }
 
-  private work(slot: number, task: Task<unknown>): void {
-    const { busy } = this
-    busy.add(slot)
-    runTask(
-      (function* () {
-        yield* task
-        busy.delete(slot)
-      })(),
-    )
-  }
-
-  private *move(slot: number, source: Machine, target: Machine): Task {
-    const { shards } = this
-    const set = (how: string, node: Machine): string => `CLUSTER SETSLOT ${slot} ${how} ${idOf(node)}`
-    const migrate = (key: string): [Machine, string] => [
-      source,
-      `MIGRATE ${target.host} ${PORT} ${key} 0 ${MIGRATE_TIMEOUT_MS} REPLACE`,
-    ]
-    const tag = shards.keys.find(key => slotOf(key) === slot)!
-    const isDone = yield* shards.sequence([
-      [target, set('IMPORTING', source)],
-      [source, set('MIGRATING', target)],
-      ...['0', 'old', '1'].map(name => migrate(`{${tag}}${name}`)),
-      [target, set('NODE', target)],
-      [source, set('NODE', target)],
-    ])
-    if (isDone) this.open.delete(slot)
-  }
-
-  /** Null if nothing is left to repair. */
+  /** Null if nothing is left to do. */
   get unfinished(): string | null {
-    if (this.ghost !== null) return `${this.ghost} is not forgotten`
-    const open = this.shards.servers.find(
-      each => viewOf(each).migrating.size + viewOf(each).importing.size > 0,
-    )
-    if (open !== undefined) return `${open.host} has open slots`
-    return this.open.size > 0 ? `slot ${[...this.open]} is being moved` : null
+    if (this.isBusy) return 'a tool is running'
+    const [ghost] = ghostsAmong(this.shards.servers)
+    if (ghost !== undefined) return `${ghost} is not forgotten`
+    return this.homeless().length > 0 ? `${this.homeless()[0]!.host} is in no shard` : null
   }
 
-  /** Called a few times a second after the faults have ended. */
-  repair(waitedMs: number): void {
-    const { shards } = this
-    if (!shards.servers.every(({ isReady }) => isReady)) return
-    if (this.ghost !== null) return this.replaceGhost(this.ghost, waitedMs)
-    if (waitedMs > PATIENCE_MS && !this.introduce()) this.cover()
-    if (shards.illness() !== null) return
-    for (const slot of shards.keys.map(slotOf)) if (!this.busy.has(slot)) this.close(slot)
-  }
-
-  /**
-   * As `redis-cli --cluster fix`. A node that restarts from old files has marked its old keys as imported.
-   */
-  private close(slot: number): void {
-    const { shards } = this
-    const primaries = shards.servers.filter(server => viewOf(server).myself.isPrimary)
-    const owner = primaries.find(server => viewOf(server).isOfOurShard(slot))
-    if (owner === undefined) return
-    const target = primaries.find(server => idOf(server) === viewOf(owner).migrating.get(slot)?.id)
-    if (target !== undefined) return this.work(slot, this.move(slot, owner, target))
-    const requests = primaries.flatMap((server): [Machine, string][] => {
-      const isOpen = viewOf(server).importing.has(slot) || viewOf(server).migrating.has(slot)
-      const isTorn = this.ledger.torn.has(slot) && server.node.server.keyspace.keysInSlot(slot) > 0
-      const flush: [Machine, string][] = server === owner ? [] : [[server, `CLUSTER FLUSHSLOT ${slot}`]]
-      return isOpen || (isTorn && server !== owner)
-        ? [...flush, [server, `CLUSTER SETSLOT ${slot} STABLE`]]
-        : []
-    })
-    if (requests.length === 0) this.open.delete(slot)
-    else this.work(slot, shards.sequence(requests))
-  }
-
-  /**
-   * The node with the empty disk joins as a new one, and a replica of the old one takes over if none was
-   * elected.
-   */
-  private replaceGhost(ghost: string, waitedMs: number): void {
-    const { shards } = this
-    const knowing = shards.servers.filter(server => clusterOf(server).node(ghost) !== null)
-    const heir = knowing.find(server => viewOf(server).myself.primary?.id === ghost)
-    const ownsSlots = knowing.some(server => clusterOf(server).node(ghost)!.isVoter)
-    if ((heir !== undefined || ownsSlots) && waitedMs < PATIENCE_MS) return
-    if (heir !== undefined) return shards.command([heir, 'CLUSTER FAILOVER TAKEOVER'])
-    this.ledger.abandoned(ghost)
-    for (const server of knowing) shards.command([server, `CLUSTER FORGET ${ghost}`])
-    const stranger = shards.servers.find(server => clusterOf(server).state.members.size === 1)
-    const known = shards.servers.find(server => server !== stranger)!
-    if (stranger !== undefined) shards.command([stranger, `CLUSTER MEET ${known.host} ${PORT}`])
-    else if (knowing.length === 0) this.ghost = null
-  }
-
-  /**
-   * Without names, nodes cannot find each other if each has only addresses that have passed to nodes that it
-   * knows. Returns whether it has sent a MEET.
-   */
-  private introduce(): boolean {
-    const { shards } = this
-    const isLost = (from: Machine, to: Machine): boolean =>
-      clusterOf(from).node(idOf(to))?.has(NodeFlag.noAddress) === true
-    for (const one of shards.setup.hasNames ? [] : shards.servers) {
-      const other = shards.servers.find(each => isLost(one, each) && isLost(each, one))
-      if (other === undefined) continue
-      shards.command([one, `CLUSTER MEET ${other.host} ${PORT}`])
-      return true
+  /** As a reshard does beside Redis. `pauseMs`: the longest time between two of its steps. */
+  moveKeys(slot: number, source: Machine, target: Machine, pauseMs = 0): void {
+    if (this.moving.has(slot) || this.running > this.moving.size) return
+    const ids = [source, target].map(idOf)
+    this.moving.add(slot)
+    const move = async (cluster: LiveCluster): Promise<void> => {
+      const view = await cluster.read()
+      const [from, to] = ids.map(id => view.nodes.find(node => node.id === id && heardFrom(node) !== null))
+      if (from !== undefined && to !== undefined) await moveByKeys(cluster, view, from, to, slot)
     }
-    return false
+    this.run(cluster => move(cluster).finally(() => this.moving.delete(slot)), pauseMs)
   }
 
-  /**
-   * Slots are left without an owner if a shard is lost as a whole. So is a slot that SETSLOT has just given
-   * to a node whose replica takes over before it has heard so, as in Redis; and one whose target has
-   * restarted without the claim, because its disk was full.
-   */
-  private cover(): void {
-    const { shards } = this
-    const primaries = shards.servers.filter(server => viewOf(server).myself.isPrimary)
-    const views = primaries.map(viewOf)
-    const slots: number[] = []
-    for (let slot = 0; slot < SLOT_COUNT; slot++)
-      if (!views.some(view => view.isOfOurShard(slot))) slots.push(slot)
-    const wanted = shards.keys.map(slotOf).filter(slot => slots.includes(slot))
-    // As `redis-cli --cluster fix`, which looks for the keys first.
-    const heir =
-      primaries.find(({ node }) => wanted.some(slot => node.server.keyspace.keysInSlot(slot) > 0)) ??
-      primaries.find(server => viewOf(server).myself.slotCount > 0) ??
-      primaries[0]
-    if (heir === undefined) return
-    const odd = slots.find(
-      slot => !this.opened.has(slot) && !this.unsaved.values().some(job => job.has(slot)),
+  /** Called a few times a second. `waitedMs`: since the faults have ended; 0 before. */
+  attend(waitedMs: number): void {
+    const { grounds, shards } = this
+    const { servers, world } = shards
+    if (this.crash !== null) throw this.crash
+    if (this.isBusy || world.time.now < this.restsUntil || !servers.every(({ isReady }) => isReady)) return
+    const isLate = waitedMs > PATIENCE_MS
+    const lost = grounds.lostShards(waitedMs)
+    const ghosts = ghostsAmong(servers)
+    if (isLate && this.areEstranged()) this.take('fix: new addresses', cluster => recover(cluster, []))
+    else if (lost.length > 0) this.run(cluster => this.acceptLoss(cluster, lost))
+    else if (ghosts.length + this.homeless().length > 0) this.readmit(ghosts)
+    else if (isLate && this.hasOwnerlessSlots())
+      this.take('fix --accept-loss unassigned', cluster => recover(cluster, [UNASSIGNED]))
+    else if (servers.some(server => openSlotsAt(server).length > 0) && grounds.mayLeaveSlotsOpen()) {
+      if (shards.illness() === null) this.take('fix: open slots', cluster => recover(cluster, []))
+    }
+  }
+
+  /** Without names, two nodes cannot find each other if their addresses have passed to nodes that they know. */
+  private areEstranged(): boolean {
+    const { servers, setup } = this.shards
+    if (!this.hasMovedNodes || setup.hasNames) return false
+    return servers.some(one => servers.some(other => lacksAddress(one, other) && lacksAddress(other, one)))
+  }
+
+  private async acceptLoss(cluster: LiveCluster, ids: readonly string[]): Promise<void> {
+    const stopped = stoppedShards(await cluster.read()).flatMap(membersOf)
+    const named = ids.filter(id => stopped.some(node => node.id === id))
+    if (named.length === 0) return this.readmit(ghostsAmong(this.shards.servers))
+    this.note('fix --accept-loss')
+    await recover(cluster, named)
+  }
+
+  private homeless(): Machine[] {
+    const { servers } = this.shards
+    for (const server of servers)
+      if (server.isReady && (primaryIdOf(server) !== null || hasSlots(server))) this.blank.delete(server.disk)
+    return servers.filter(({ disk }) => this.blank.has(disk))
+  }
+
+  private readmit(ghosts: readonly string[]): void {
+    this.hasTriedFix = !this.hasTriedFix
+    if (this.hasTriedFix) return this.take('fix: emptied node', cluster => recover(cluster, []))
+    const orphans = this.shards.servers.filter(server => ghosts.includes(primaryIdOf(server) ?? ''))
+    const places = [...this.homeless(), ...orphans].map(
+      server => [server, this.grounds.homeOf(server)] as const,
     )
-    demand(odd === undefined || this.hasReplacedDisk, 'healing', () => `slot ${odd} has no owner`)
-    this.ledger.tear(slots.filter(slot => this.opened.has(slot)))
-    const assigned = slots.filter(slot => viewOf(heir).owner(slot) !== null)
-    if (assigned.length > 0) shards.command([heir, `CLUSTER DELSLOTS ${assigned.join(' ')}`])
-    else if (slots.length > 0) shards.command([heir, `CLUSTER ADDSLOTS ${slots.join(' ')}`])
+    this.take('add-replica, remove-node', async cluster => {
+      // Their replicas are needed where they are.
+      if (stoppedShards(await cluster.read()).length > 0) return
+      for (const [{ host }, home] of places)
+        if (home !== undefined) await addReplica(cluster, { host, port: PORT }, idOf(home))
+      await removeNodes(cluster, ghosts)
+    })
+  }
+
+  private hasOwnerlessSlots(): boolean {
+    const { servers, world } = this.shards
+    const slot = ownerlessAmong(servers)
+    this.ownerlessSince = slot === undefined ? null : (this.ownerlessSince ?? world.time.now)
+    if (world.time.now - (this.ownerlessSince ?? world.time.now) < PATIENCE_MS) return false
+    demand(this.grounds.isShardGone(), 'ownerless', () => `no node takes slot ${slot} for its own`)
+    return true
+  }
+
+  private note(step: Step): void {
+    this.shards.world.note('operator', `STEP ${step}`)
+    count(this.tally, step)
+  }
+
+  private take(step: Step, work: (cluster: LiveCluster) => Promise<void>): void {
+    this.note(step)
+    this.run(work)
+  }
+
+  private run(work: (cluster: LiveCluster) => Promise<void>, pauseMs = 0): void {
+    const { world } = this.shards
+    this.running++
+    startTool(this.shards, work, pauseMs)
+      .catch(error => {
+        if (error instanceof Mistake) world.note('operator', `The tool fails: ${error.message}`)
+        else this.crash = error
+      })
+      .finally(() => {
+        this.running--
+        this.restsUntil = world.time.now + BETWEEN_STEPS_MS
+      })
   }
 }

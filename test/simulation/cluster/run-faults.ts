@@ -8,13 +8,14 @@ import { PROCESS } from '../world/host.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
 import { CLUSTER_FAULTS, type Scene as CommonScene, crash, during, failOver, partition } from './faults.ts'
+import { migrationsAt, primaryIdOf } from './observer.ts'
 import type { Operator } from './operator.ts'
 import { clusterOf, idOf, slotOf } from './shards.ts'
 import type { Traffic } from './traffic.ts'
-import type { Wiretap } from './wiretap.ts'
 
-interface Scene extends CommonScene {
-  readonly wiretap: Wiretap
+export interface Scene extends CommonScene {
+  /** The node whose disk was replaced by an empty one; at most one is. */
+  readonly emptied: { id: string; wasAlone: boolean }[]
   readonly operator: Operator
   /** By the tag of their keys. */
   readonly clients: ReadonlyMap<string, Traffic>
@@ -43,7 +44,7 @@ interface Move {
 }
 
 /** A slot with keys, a node that takes itself for its owner, and another primary. Its client hurries. */
-function chooseMove({ shards, wiretap, clients, dice }: Scene): Move | null {
+function chooseMove({ shards, clients, dice }: Scene): Move | null {
   const tag = dice.pick(shards.keys)
   const source = shards.owner(tag)
   const targets = shards.servers.filter(server => {
@@ -51,14 +52,13 @@ function chooseMove({ shards, wiretap, clients, dice }: Scene): Move | null {
     return server !== source && topology.myself.isPrimary && state.members.size > 1
   })
   if (source === undefined || targets.length === 0) return null
-  wiretap.moved.add(slotOf(tag))
   clients.get(tag)!.hurry()
   return { slot: slotOf(tag), source, target: dice.pick(targets) }
 }
 
 /** Mostly of a few slots; else of the whole range. `strike` is called at a random stage. */
 function migrate(scene: Scene, strike?: (end: Machine) => string): string {
-  const { shards, wiretap, dice } = scene
+  const { shards, dice } = scene
   const { world } = shards
   const move = chooseMove(scene)
   if (move === null) return 'nothing'
@@ -68,10 +68,8 @@ function migrate(scene: Scene, strike?: (end: Machine) => string): string {
     .find(({ last }) => last >= slot)!
   const reach = dice.pick([0, 2, 2, 2, 2, 2, 2, 9999])
   const [first, last] = [Math.max(range.first, slot - reach), Math.min(range.last, slot + reach)]
-  for (const each of shards.keys.map(slotOf)) if (each >= first && each <= last) wiretap.moved.add(each)
   shards.command([source, `CLUSTER MIGRATESLOTS SLOTSRANGE ${first} ${last} NODE ${idOf(target)}`])
-  const isIn = (server: Machine, state: string) => () =>
-    server.node.slotMigrations!.jobs.at(-1)?.state === state
+  const isIn = (server: Machine, state: string) => () => migrationsAt(server).at(-1)?.state === state
   const hasClaimed = (): boolean => clusterOf(target).topology.isOfOurShard(slot)
   const stages = [
     isIn(target, 'receiving'),
@@ -109,6 +107,7 @@ export const RUN_FAULTS = {
     const one = dice.pick(shards.servers)
     const other = dice.pick(shards.servers.filter(server => server !== one))
     const text = crash(scene, server => server.kill(), [one, other])
+    scene.operator.hasMovedNodes = true
     shards.readdress(
       new Map([
         [one, other.host],
@@ -128,16 +127,19 @@ export const RUN_FAULTS = {
     return 'all'
   },
   'lost data': scene =>
-    scene.operator.hasReplacedDisk
+    scene.emptied.length > 0
       ? 'nobody'
       : replaceDisk(scene, scene.dice.pick(scene.shards.servers), 'nodes.conf'),
   'empty disk'(scene) {
-    const { shards, operator, dice } = scene
-    if (operator.hasReplacedDisk) return 'nobody'
+    const { shards, operator, emptied, dice } = scene
+    if (emptied.length > 0) return 'nobody'
     const server = dice.pick(shards.servers)
-    operator.hasReplacedDisk = true
-    operator.ghost = idOf(server)
-    return replaceDisk(scene, server)
+    const id = idOf(server)
+    const hasReplica = shards.servers.some(other => primaryIdOf(other) === id)
+    emptied.push({ id, wasAlone: primaryIdOf(server) === null && !hasReplica })
+    replaceDisk(scene, server)
+    operator.blank.add(server.disk)
+    return server.host
   },
   'killed primary'(scene) {
     const owner = scene.shards.owner(scene.dice.pick(scene.shards.keys))

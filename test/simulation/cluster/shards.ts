@@ -46,6 +46,8 @@ export class Shards {
   readonly servers: Machine[] = []
   /** For each shard, a key in the slots that it begins with. */
   readonly keys: string[] = []
+  /** Called before an operator sends a request. */
+  onRequest: (server: Machine, words: readonly string[]) => void = () => {}
   private readonly operator: Life
 
   /** No process runs yet. */
@@ -153,7 +155,9 @@ export class Shards {
   /** The same as a task, which returns whether all were. NOKEY counts as OK. */
   *sequence(requests: readonly [Machine, string][]): Task<boolean> {
     const { world, operator } = this
-    for (const [{ host }, line] of requests) {
+    for (const [server, line] of requests) {
+      const { host } = server
+      this.onRequest(server, line.split(' '))
       const caller = new Caller(world.network, operator, host, PORT)
       const [reply = 'no reply'] = yield* caller.ask([line], OPERATOR_TIMEOUT_MS)
       caller.close()
@@ -216,6 +220,12 @@ export class Shards {
     return odd < 0
       ? null
       : `${servers[0]!.host} and ${servers[odd]!.host} disagree:\n${views[0]}\n${views[odd]}`
+  }
+
+  /** Itself, if it follows none of them. */
+  primaryOf(server: Machine): Machine {
+    const { primary } = clusterOf(server).topology.myself
+    return this.servers.find(each => idOf(each) === primary?.id) ?? server
   }
 
   /** The running server that takes itself for the owner of a key. */

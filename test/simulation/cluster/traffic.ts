@@ -6,7 +6,7 @@ import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
-import type { Ledger } from './ledger.ts'
+import type { Judge } from './judge.ts'
 import { PORT, type Shards } from './shards.ts'
 
 const TIMEOUT_MS = 400
@@ -25,10 +25,10 @@ export class Traffic {
   private readonly life: Life
   private readonly callers = new Map<string, Caller>()
 
-  constructor(shards: Shards, ledger: Ledger, tag: string) {
+  constructor(shards: Shards, judge: Judge, tag: string) {
     this.shards = shards
     this.life = new Life(shards.world.time, 'client')
-    runTask(this.write(ledger, tag))
+    runTask(this.write(judge, tag))
   }
 
   hurry(): void {
@@ -41,7 +41,7 @@ export class Traffic {
     this.resume()
   }
 
-  private *write(ledger: Ledger, tag: string): Task {
+  private *write(judge: Judge, tag: string): Task {
     const { servers, world } = this.shards
     const { random } = world
     let server = this.shards.owner(tag)!
@@ -50,13 +50,13 @@ export class Traffic {
     while (!this.stops) {
       if (asked === null) key = `{${tag}}${random.below(2)}`
       const to: Machine = asked ?? (random.chance(0.1) ? random.pick(servers) : server)
-      const write = ledger.add(key, to)
+      const [write, acknowledged] = judge.sending(key, to)
       const lines: string[] = [...(asked === null ? [] : ['ASKING']), `APPEND ${write.key} ${write.id},`]
       const reply: string = (yield* this.callerOf(to).ask(lines, TIMEOUT_MS))[lines.length - 1] ?? ''
       const [, redirect, host] = /^-(MOVED|ASK) \d+ (.*):/.exec(reply) ?? []
       const named = servers.find(each => each.host === host)
       if (reply.startsWith(':')) {
-        write.outcome = 'acknowledged'
+        acknowledged()
         this.acknowledged++
         if (asked === null) server = to
       } else if (redirect !== 'ASK') server = named ?? random.pick(servers)

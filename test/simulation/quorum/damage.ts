@@ -2,54 +2,80 @@
  * Which servers may have lost what they had confirmed, judged by the faults and not by what the servers say.
  * Only when these, with the members whose disks are gone, leave no majority may a set wait for its operator.
  */
+import type { Losses } from '../checkers/losses.ts'
+import type { VirtualClock } from '../world/clock.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
-import type { Deployment } from './deployment.ts'
 import { statusOf } from './status.ts'
 
 /** The time that a server gets to put on its disk what it has, and to note that it has caught up. */
 const SETTLE_MS = 500
 
+/** The servers of an appliance, or of a shard. */
+interface Group {
+  servers(): readonly Machine[]
+  /** Since when all have the mode `fsync`; null if they have not. */
+  syncedSince(): number | null
+}
+
 export class Damage {
-  private readonly deployment: Deployment
+  private readonly group: Group
+  private readonly time: VirtualClock
+  private readonly losses: Losses
   /** The damaged disks, and since when the server of each has kept up with a primary that takes writes. */
   private readonly damaged = new Map<VirtualDisk, number | null>()
   private readonly lastTrouble = new Map<VirtualDisk, number>()
-  private readonly used = new Set<VirtualDisk>()
+  /** All disks that have been used, with the boot ID of the last process on each. */
+  private readonly used = new Map<VirtualDisk, string>()
   /** Disks that got their append only file later than their server last kept up with a primary. */
   private readonly unproven = new Set<VirtualDisk>()
   /** Where the stream of the last acknowledging primary was at the previous look. */
   private mark: { id: string; offset: number } | null = null
 
-  constructor(deployment: Deployment) {
-    this.deployment = deployment
+  constructor(group: Group, time: VirtualClock, losses: Losses) {
+    this.group = group
+    this.time = time
+    this.losses = losses
   }
 
-  watch(server: Machine): void {
-    server.onEnd = () => {
-      if (!server.isReady) return
-      const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
-      // A server tries a failed disk again only once a second.
-      const lags = this.mayLag(server.disk) || server.node.gates.admission.diskError() !== null
-      if (!hasFile || (lags && !this.confirmsOnlySynced())) this.damaged.set(server.disk, null)
-    }
-    server.onPowerLoss = () => {
-      if (!this.confirmsOnlySynced()) this.damaged.set(server.disk, null)
-    }
+  /** A process ends in any way. */
+  ended(server: Machine): void {
+    if (!server.isReady) return
+    this.losses.ended(server)
+    const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
+    // A server tries a failed disk again only once a second.
+    const lags = this.mayLag(server.disk) || server.node.gates.admission.diskError() !== null
+    if (!hasFile || (lags && !this.confirmsOnlySynced())) this.strike(server.disk)
+  }
+
+  lostPower({ disk }: Machine): void {
+    if (!this.confirmsOnlySynced()) this.strike(disk)
   }
 
   /** A server has loaded its data. Its file may say `appendonly no` although the last process had one. */
-  started({ disk, node }: Machine): void {
+  started(server: Machine): void {
+    const { bootId, disk, node } = server
     const ignoresFile = this.used.has(disk) && !node.server.store.bool('appendonly')
-    if (ignoresFile || this.damaged.has(disk)) this.damaged.set(disk, null)
-    this.used.add(disk)
+    if (ignoresFile || this.damaged.has(disk)) this.strike(disk)
+    // Another machine has not what the system had not written yet.
+    if ((this.used.get(disk) ?? bootId) !== bootId) this.lostPower(server)
+    this.used.set(disk, bootId)
+  }
+
+  /** An operator sends QUORUM ACCEPT-LOSS. */
+  accepted(): void {
+    this.losses.accepted(this.time.now, this.group.servers(), [...this.used.keys()])
+  }
+
+  private strike(disk: VirtualDisk): void {
+    this.damaged.set(disk, null)
+    this.losses.damaged(disk)
   }
 
   /** Called at each step, with the server that has lately acknowledged a write, if any. */
   look(primary: Machine | null): void {
-    const { servers, world } = this.deployment
-    const { now } = world.time
-    for (const server of servers) {
+    const { now } = this.time
+    for (const server of this.group.servers()) {
       const { disk } = server
       if (!disk.isSound) this.lastTrouble.set(disk, now)
       if (server.isReady && server.node.persistence.aof.state === 'off') this.unproven.add(disk)
@@ -64,7 +90,7 @@ export class Damage {
 
   /** The servers only tell who the members are. */
   hasNoMajority(): boolean {
-    const ready = this.deployment.servers.filter(({ isReady }) => isReady)
+    const ready = this.group.servers().filter(({ isReady }) => isReady)
     const intact = ready.filter(({ disk }) => !this.damaged.has(disk)).map(server => statusOf(server).id)
     const sets = ready.map(server => statusOf(server).members).filter(members => members.length > 0)
     return sets.some(members => members.filter(id => intact.includes(id)).length <= members.length / 2)
@@ -76,13 +102,12 @@ export class Damage {
   }
 
   private confirmsOnlySynced(): boolean {
-    const { mode, modeSince, world } = this.deployment
-    return mode === 'fsync' && modeSince !== null && world.time.now - modeSince >= SETTLE_MS
+    return this.time.now - (this.group.syncedSince() ?? this.time.now) >= SETTLE_MS
   }
 
   /** Whether the append only file may lack what the server has received. */
   private mayLag(disk: VirtualDisk): boolean {
     const troubleAt = this.lastTrouble.get(disk) ?? Number.NEGATIVE_INFINITY
-    return !disk.isSound || this.deployment.world.time.now - troubleAt < SETTLE_MS
+    return !disk.isSound || this.time.now - troubleAt < SETTLE_MS
   }
 }

@@ -59,11 +59,14 @@ test.each<[what: string, rules: string, final: string, history: Operation[]]>([
   expect(rulesOf(history, final)).toBe(rules)
 })
 
-test('an accepted loss excuses what was lost before it, and nothing else', () => {
-  const loss = { from: 10, until: 20 }
+test('an accepted loss excuses its own elements, and nothing else', () => {
+  const loss = { from: 10, until: 20, elements: new Set('1') }
   const earlier = [append(0, '1'), read(2, '1'), read(12, '1', REPLICA), read(15, ''), read(22, '')]
   expect(rulesOf(earlier, '')).toBe('lost dirty dirty stale stale')
   expect(rulesOf(earlier, '', loss)).toBe('')
+  expect(rulesOf([...earlier, append(4, '2')], '', loss)).toContain('lost')
+  expect(rulesOf([...earlier, append(12, '2')], '', loss)).toContain('lost')
+  expect(rulesOf([...earlier, read(24, '1', REPLICA)], '', loss)).toBe('lost dirty')
   expect(rulesOf([...earlier, append(24, '2')], '', loss)).toBe('lost')
   expect(rulesOf([...earlier, read(4, '')], '', loss)).toBe('stale')
   expect(rulesOf([append(0, '1', REFUSED)], '11', loss)).toBe('refused duplicated')
@@ -88,18 +91,18 @@ test.each<[what: string, found: number, history: Operation[]]>([
 
 test('asynchronous replication yields lost, dirty and stale results, and two writers', {
   timeout: 600_000,
-}, () => {
+}, async () => {
   const broken = new Set<string>()
   for (let seed = 1; seed <= 200 && broken.size < 4; seed++) {
-    for (const rule of runPlan(asynchronous(quorumPlanOf(seed))).broken) broken.add(rule)
+    for (const rule of (await runPlan(asynchronous(quorumPlanOf(seed)))).broken) broken.add(rule)
   }
   expect([...broken].sort()).toEqual(['dirty', 'lost', 'stale', 'writers'])
 })
 
-test('a hook gets the node of each process before it starts, and what it breaks is found', () => {
+test('a hook gets the node of each process before it starts, and what it breaks is found', async () => {
   const plan = { ...quorumPlanOf(1), faults: [{ atMs: 300, kind: 'save', ms: 5, dice: 0 } as const] }
-  expect(runPlan(plan).violation).toBe(null)
-  const { broken } = runPlan(plan, {
+  expect((await runPlan(plan)).violation).toBe(null)
+  const { broken } = await runPlan(plan, {
     created({ engine, replication, server }, machine) {
       expect(machine.isReady).toBe(false)
       const runAll = engine.runAll.bind(engine)

@@ -1,7 +1,11 @@
 /* A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has healed. */
+import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import type { Action } from '../../../sentinel/core/events.ts'
+import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
+import { count } from '../checkers/excuses.ts'
 import { difference, illness } from '../checkers/health.ts'
-import { type AcceptedLoss, checkLists } from '../checkers/lists.ts'
+import { type AcceptedLoss, checkLists, costOf } from '../checkers/lists.ts'
+import { Losses } from '../checkers/losses.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { type Hooks, Run } from '../scenarios/run.ts'
@@ -12,7 +16,7 @@ import { Deployment } from './deployment.ts'
 import { beginFault } from './faults.ts'
 import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
 import type { QuorumPlan } from './plan.ts'
-import { setIllness } from './status.ts'
+import { infoAt, setIllness } from './status.ts'
 
 const STEP_MS = 25
 /** How long the operator watches a set that takes no write before each QUORUM ACCEPT-LOSS. */
@@ -34,8 +38,7 @@ export class QuorumRun extends Run {
   private readonly deployment: Deployment
   private readonly damage: Damage
   private readonly history = new History()
-  /** When the first QUORUM ACCEPT-LOSS was sent that was not refused. */
-  private lossAcceptedAt: number | null = null
+  private readonly losses = new Losses(LISTS)
   private lastAcceptAt = 0
 
   constructor(plan: QuorumPlan, hooks: Hooks) {
@@ -43,11 +46,15 @@ export class QuorumRun extends Run {
     super(deployment, hooks)
     this.plan = plan
     this.deployment = deployment
-    this.damage = new Damage(deployment)
-    for (const server of deployment.servers) this.damage.watch(server)
+    const group = {
+      servers: () => deployment.servers,
+      syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
+    }
+    this.damage = new Damage(group, deployment.world.time, this.losses)
+    for (const server of deployment.servers) this.watch(server)
     deployment.onNewServer = server => {
       this.supervise(server)
-      this.damage.watch(server)
+      this.watch(server)
     }
     for (const sentinel of deployment.sentinels) {
       sentinel.onStep = actions => {
@@ -68,13 +75,18 @@ export class QuorumRun extends Run {
     const loss = this.heal(clients)
     for (const client of clients) client.stop()
     this.await(() => this.illness() ?? difference(deployment))
+    count(this.tally, 'accepted loss', costOf(history.operations, loss))
     return [...checkLists(history.operations, this.finalLists(), loss), ...checkWriters(history.operations)]
   }
 
-  protected totals() {
-    const { operations } = this.history
-    const acknowledged = operations.filter(each => each.kind === 'append' && each.outcome === 'acknowledged')
-    return { acknowledged: acknowledged.length, lossAccepted: this.lossAcceptedAt !== null }
+  protected acknowledged(): number {
+    return this.history.operations.filter(each => each.kind === 'append' && each.outcome === 'acknowledged')
+      .length
+  }
+
+  private watch(server: Machine): void {
+    server.onEnd = () => this.damage.ended(server)
+    server.onPowerLoss = () => this.damage.lostPower(server)
   }
 
   protected started(server: Machine): void {
@@ -130,21 +142,22 @@ export class QuorumRun extends Run {
     })
     const until = time.now
     this.healedAfterMs = until - start
-    if (this.lossAcceptedAt === null) return null
-    this.await(() => this.silenceSince(until))
-    return { from: this.lossAcceptedAt, until }
+    if (this.losses.isAccepted) this.await(() => this.silenceSince(until))
+    return this.losses.loss(until)
   }
 
   private considerLoss(): void {
     const { deployment, history } = this
-    const { random, time } = deployment.world
-    const { now } = time
+    const { now } = deployment.world.time
     if (now - Math.max(this.lastAcceptAt, history.latest?.completedAt ?? 0) < PATIENCE_MS) return
     this.lastAcceptAt = now
-    if (!this.damage.hasNoMajority()) return
-    deployment.commands(random.pick(deployment.servers), ['QUORUM ACCEPT-LOSS'], PATIENCE_MS, ([reply]) => {
-      if (!reply?.startsWith('-')) this.lossAcceptedAt ??= now
-    })
+    if (!deployment.servers.every(({ isReady }) => isReady) || !this.damage.hasNoMajority()) return
+    const [best] = byLatestData(
+      deployment.servers.map(server => ({ server, address: server.host, info: parseInfo(infoAt(server)) })),
+    )
+    count(this.tally, 'QUORUM ACCEPT-LOSS')
+    this.damage.accepted()
+    deployment.command(best!.server, 'QUORUM ACCEPT-LOSS')
   }
 
   private illness(): string | null {

@@ -1,6 +1,6 @@
 /* No rule of the protocol is superfluous, and the checkers can see what each one prevents. */
 import { expect, onTestFinished, test } from 'vitest'
-import { runPlan } from '../scenarios/run-plan.ts'
+import { breaks } from '../scenarios/run-plan.ts'
 import { quorumPlanOf } from './plan.ts'
 import { SWITCHES } from './rules.ts'
 
@@ -15,9 +15,8 @@ const FIRST_SEEDS = {
 const SEEDS_MAX = 1000
 const OF_CLIENTS = ['lost', 'dirty', 'stale', 'writers']
 
-test.each(Object.keys(SWITCHES))('clients notice without the rule: %s', rule => {
+test.each(Object.keys(SWITCHES))('clients notice without the rule: %s', async rule => {
   onTestFinished(SWITCHES[rule]())
-  const first = FIRST_SEEDS[rule] ?? 1
-  const notices = seed => runPlan(quorumPlanOf(seed)).broken.some(broken => OF_CLIENTS.includes(broken))
-  expect(Array.from({ length: SEEDS_MAX }, (_, i) => first + i).find(notices)).toBeDefined()
+  const plans = Array.from({ length: SEEDS_MAX }, (_, i) => quorumPlanOf((FIRST_SEEDS[rule] ?? 1) + i))
+  expect(await breaks(plans, OF_CLIENTS)).toBe(true)
 })

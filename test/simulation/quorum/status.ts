@@ -17,8 +17,12 @@ interface Status {
   readonly members: readonly string[]
 }
 
-export function statusOf({ node }: Machine): Status {
-  const text = infoText(SECTIONS, new Subject(node.engine.ctx), REQUEST)
+export function infoAt({ node }: Machine): string {
+  return infoText(SECTIONS, new Subject(node.engine.ctx), REQUEST)
+}
+
+export function statusOf(server: Machine): Status {
+  const text = infoAt(server)
   const field = (name: string): string => text.split(`\nquorum_${name}:`)[1]?.split('\r', 1)[0] ?? 'missing'
   return {
     mode: field('mode'),

@@ -47,9 +47,8 @@ export class AsyncRun extends Run {
     return []
   }
 
-  protected totals() {
-    const acknowledged = this.promises.writes.filter(({ outcome }) => outcome === 'acknowledged').length
-    return { acknowledged, lossAccepted: false }
+  protected acknowledged(): number {
+    return this.promises.writes.filter(({ outcome }) => outcome === 'acknowledged').length
   }
 
   protected started(server: Machine): void {

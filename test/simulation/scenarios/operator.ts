@@ -1,8 +1,13 @@
 /* The situations in which sentinels are right to wait for an operator, and what the operator does. */
+import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import type { Machine } from '../world/machine.ts'
 import { type Appliance, SERVER_PORT } from './appliance.ts'
 
-export function intervene(appliance: Appliance): void {
+export function intervene(appliance: Appliance, tally: Tally): void {
+  const send = (step: Step, server: Machine, line: string): void => {
+    count(tally, step)
+    appliance.command(server, line)
+  }
   const { primaries, sentinels, servers } = appliance
   const ready = servers.filter(({ isReady }) => isReady)
   const masters = sentinels.map(({ state }) => state.masters.get('m')!)
@@ -17,16 +22,16 @@ export function intervene(appliance: Appliance): void {
   const barred = copies.every(({ node }) => node.server.settings.replicaPriority === 0)
   if (barred && !copies.some(server => primaries.includes(server))) {
     for (const server of copies.length > 0 ? copies : known)
-      appliance.command(server, 'CONFIG SET replica-priority 100')
+      send('replica-priority', server, 'CONFIG SET replica-priority 100')
   }
   // The last member of a sync set is at an address that no sentinel has heard of.
   const member = unknown.find(({ node }) => node.quorum.governs)
   if (member !== undefined && !known.some(({ node }) => node.quorum.governs)) {
-    for (const server of known) appliance.command(server, `REPLICAOF ${member.host} ${SERVER_PORT}`)
+    for (const server of known) send('REPLICAOF', server, `REPLICAOF ${member.host} ${SERVER_PORT}`)
     return
   }
   // A server does not follow the primary, and most sentinels have forgotten it with their disks.
   for (const server of unknown) {
-    appliance.command(server, `REPLICAOF ${strangersTo(server)[0]!.primary.host} ${SERVER_PORT}`)
+    send('REPLICAOF', server, `REPLICAOF ${strangersTo(server)[0]!.primary.host} ${SERVER_PORT}`)
   }
 }

@@ -19,8 +19,20 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['cluster-quorum', shardPlanOf],
 ])
 
-export function runPlan(plan: AnyPlan, hooks: Hooks = {}): Outcome {
+export async function runPlan(plan: AnyPlan, hooks: Hooks = {}): Promise<Outcome> {
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()
+}
+
+/** Whether a run of one of the plans breaks one of the rules. Ends with the first that does. */
+export async function breaks(
+  plans: Iterable<AnyPlan>,
+  rules: readonly string[],
+  hooks?: Hooks,
+): Promise<boolean> {
+  for (const plan of plans) {
+    if ((await runPlan(plan, hooks)).broken.some(rule => rules.includes(rule))) return true
+  }
+  return false
 }

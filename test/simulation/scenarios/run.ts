@@ -3,8 +3,9 @@
  * then heal within a bound. The checkers watch it all the time.
  */
 import type { Node } from '../../../server/node/create-node.ts'
+import type { Tally } from '../checkers/excuses.ts'
 import { SentinelChecker } from '../checkers/sentinels.ts'
-import { demand, Violation } from '../checkers/violation.ts'
+import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
@@ -27,8 +28,7 @@ export interface Outcome {
   /** From the end of the last fault until the appliance was whole. */
   readonly healedAfterMs: number
   readonly acknowledged: number
-  /** Whether the operator has sent QUORUM ACCEPT-LOSS. */
-  readonly lossAccepted: boolean
+  readonly tally: Tally
 }
 
 /** Called with each process of each server, so that a test can break it or switch one of its rules off. */
@@ -42,6 +42,7 @@ export interface Hooks {
 export abstract class Run {
   readonly appliance: Appliance
   protected readonly votes = new SentinelChecker()
+  protected readonly tally: Tally = {}
   protected healedAfterMs = 0
   private readonly hooks: Hooks
 
@@ -63,9 +64,7 @@ export abstract class Run {
     try {
       violations = this.toTheEnd()
     } catch (error) {
-      violations = [
-        error instanceof Violation ? error : new Violation('crash', String((error as Error).stack)),
-      ]
+      violations = [violationOf(error)]
     }
     return {
       violation: violations[0] ?? null,
@@ -73,13 +72,14 @@ export abstract class Run {
       trace,
       virtualMs: time.now,
       healedAfterMs: this.healedAfterMs,
-      ...this.totals(),
+      acknowledged: this.acknowledged(),
+      tally: this.tally,
     }
   }
 
   /** Throws a violation that ends the run; returns those that are found after it. */
   protected abstract toTheEnd(): Violation[]
-  protected abstract totals(): Pick<Outcome, 'acknowledged' | 'lossAccepted'>
+  protected abstract acknowledged(): number
   /** A server has loaded its data. */
   protected abstract started(server: Machine): void
   /** Lets a little time pass. */
@@ -120,7 +120,7 @@ export abstract class Run {
     const start = time.now
     for (let wrong = problem(); wrong !== null; wrong = problem()) {
       demand(time.now < start + HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (this.isOperatorsTurn(time.now - start)) intervene(this.appliance)
+      if (this.isOperatorsTurn(time.now - start)) intervene(this.appliance, this.tally)
       this.step()
     }
   }

@@ -17,11 +17,9 @@ const NOISE = [
   'Snapshot of ',
 ]
 
-export function shrink<P extends AnyPlan>(plan: P, rule: string, hooks?: Hooks): P {
-  for (let progress = true; progress; ) {
-    const smaller = simpler(plan).find(each => runPlan(each, hooks).violation?.rule === rule)
-    progress = smaller !== undefined
-    plan = smaller ?? plan
+export async function shrink<P extends AnyPlan>(plan: P, rule: string, hooks?: Hooks): Promise<P> {
+  for (const smaller of simpler(plan)) {
+    if ((await runPlan(smaller, hooks)).violation?.rule === rule) return shrink(smaller, rule, hooks)
   }
   return plan
 }

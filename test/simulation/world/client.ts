@@ -69,15 +69,16 @@ export class VirtualClient {
   }
 }
 
+/** One character per byte. */
+export function request(words: readonly string[]): string {
+  let text = `*${words.length}\r\n`
+  for (const word of words) text += `$${word.length}\r\n${word}\r\n`
+  return text
+}
+
 /** The bytes of a pipeline of requests whose words are separated by blanks. */
 export function requests(lines: readonly string[]): Buffer {
-  let text = ''
-  for (const line of lines) {
-    const words = line.split(' ')
-    text += `*${words.length}\r\n`
-    for (const word of words) text += `$${word.length}\r\n${word}\r\n`
-  }
-  return Buffer.from(text, 'latin1')
+  return Buffer.from(lines.map(line => request(line.split(' '))).join(''), 'latin1')
 }
 
 /** Where the RESP2 reply that begins at `start` ends; -1 while it is incomplete. */

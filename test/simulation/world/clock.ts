@@ -1,4 +1,6 @@
 /* Virtual time: a queue of events, ordered by time and then by creation. */
+import { setImmediate } from 'node:timers/promises'
+
 interface Entry {
   at: number
   order: number
@@ -7,6 +9,8 @@ interface Entry {
 
 export class VirtualClock {
   now = 0
+  /** An event has settled a promise, whose callbacks have not run yet. */
+  private hasSettled = false
   private order = 0
   private readonly heap: Entry[] = []
 
@@ -16,12 +20,37 @@ export class VirtualClock {
 
   /** Runs all events up to and including that time. */
   runUntil(moment: number): void {
-    while (this.heap.length > 0 && this.heap[0]!.at <= moment) {
-      const entry = this.pop()
-      this.now = entry.at
-      entry.run()
-    }
+    while (this.runNext(moment));
     this.now = moment
+  }
+
+  /** The same, while code that awaits events runs too: it goes on at the time of its event. */
+  async passUntil(moment: number): Promise<void> {
+    do {
+      while (this.hasSettled) {
+        this.hasSettled = false
+        await setImmediate()
+      }
+    } while (this.runNext(moment))
+    this.now = moment
+  }
+
+  /** A promise for an event. */
+  event<T>(begin: (resolve: (value: T) => void) => void): Promise<T> {
+    return new Promise(resolve =>
+      begin(value => {
+        this.hasSettled = true
+        resolve(value)
+      }),
+    )
+  }
+
+  private runNext(latest: number): boolean {
+    if (this.heap.length === 0 || this.heap[0]!.at > latest) return false
+    const entry = this.pop()
+    this.now = entry.at
+    entry.run()
+    return true
   }
 
   private push(entry: Entry): void {

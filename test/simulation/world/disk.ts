@@ -71,6 +71,8 @@ export class VirtualDisk {
   /** How often it was made full, slow or failing; how often it has lost power. */
   troubles = 0
   powerLosses = 0
+  /** How many writes and syncs it has failed. */
+  refusals = 0
   readonly root = new Directory()
   readonly random: Random
   readonly wallMs: () => number
@@ -329,6 +331,7 @@ class VirtualFile implements OpenFile {
   writeNow(bytes: Uint8Array, start: number, end: number): number {
     const { disk } = this.files
     const n = Math.min(end - start, disk.room)
+    if (n < end - start) disk.refusals++
     if (n === 0 && end > start) fail('ENOSPC')
     this.change(this.inode.extended(bytes.subarray(start, start + n)))
     disk.room -= n
@@ -339,6 +342,7 @@ class VirtualFile implements OpenFile {
     this.files.checkAlive()
     const { inode } = this
     if (this.files.disk.failsSyncs) {
+      this.files.disk.refusals++
       inode.dropped.push([inode.synced.length, inode.content.length])
       fail('EIO')
     }

@@ -38,6 +38,11 @@ export class World {
     this.time.runUntil(this.time.now + ms)
   }
 
+  /** Like `run`, where a tool may be at work. */
+  pass(ms: number): Promise<void> {
+    return this.time.passUntil(this.time.now + ms)
+  }
+
   /** Lets time pass until `holds`; throws if it does not in time. */
   runUntil(holds: () => boolean, withinMs = 30_000): void {
     const deadline = this.time.now + withinMs

@@ -1,0 +1,44 @@
+/*
+ * All that a run may get away with, and all that its operator may do, each with the sentence of the manual
+ * that allows it. `excuses.test.ts` looks the sentences up, and `make sim` prints how often each was used.
+ */
+
+/** From docs/guarantees.md. */
+export const EXCUSES = {
+  'successor lacks it': 'Writes that a primary had and that its successor lacks.',
+  'restart lacks it': 'Writes that a primary had and that it lacks after a restart, also with an empty disk.',
+  'replaced primary': 'Writes that a primary takes after it has been replaced.',
+  'lost offer':
+    'Writes to a slot during an atomic migration whose source is replaced or restarts without its offer of the slot.',
+  'torn key':
+    'Writes to a key that `MIGRATE` has moved, or that is written before the slot is closed, if a primary of ' +
+    'either shard is replaced or restarts while the slot is open.',
+  'stray copy': 'A copy of such a key may stay behind on the other shard.',
+  'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
+} as const
+
+/** From docs/runbook.md. */
+export const STEPS = {
+  'fix: open slots': '| Slots are left open. | `holdfast cluster fix <cluster>` |',
+  'fix: new addresses': '| All nodes have new addresses. | `holdfast cluster fix <all nodes>` |',
+  'fix: emptied node':
+    '| A node has come back without its `nodes.conf`. | `holdfast cluster fix <cluster>` |',
+  'add-replica, remove-node':
+    '| `fix` leaves such a node outside, or its former ID inside. | `holdfast cluster add-replica <cluster> <node>`, ' +
+    'then `remove-node` of that ID |',
+  'fix --accept-loss': '| A shard has no primary or no leader, but a node with data. |',
+  'fix --accept-loss unassigned': '| Slots have no owner. |',
+  'QUORUM ACCEPT-LOSS': '| Most members of the sync set are gone, or may have lost writes. |',
+  'replica-priority': 'its `replica-priority` is above 0',
+  REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',
+} as const
+
+export type Excuse = keyof typeof EXCUSES
+export type Step = keyof typeof STEPS
+
+/** How many writes or keys each excuse has covered in a run, and how often each step was taken. */
+export type Tally = Partial<Record<Excuse | Step, number>>
+
+export function count(tally: Tally, name: Excuse | Step, times = 1): void {
+  if (times > 0) tally[name] = (tally[name] ?? 0) + times
+}

@@ -1,0 +1,58 @@
+/*
+ * Which elements of the lists an operator's QUORUM ACCEPT-LOSS may cost: those that a majority of a sync set
+ * had when faults damaged it, and that no member has when the command is sent. An element that was lost in any
+ * other way, before or by the command, has no excuse.
+ */
+import type { VirtualDisk } from '../world/disk.ts'
+import type { Machine } from '../world/machine.ts'
+import { listAt } from './data.ts'
+import type { AcceptedLoss } from './lists.ts'
+
+/** Of the smallest sync set. */
+const MAJORITY_MIN = 2
+
+export class Losses {
+  private readonly lists: readonly string[]
+  /** By disk: what its server had when its last process ended, and what it had whenever damage struck. */
+  private readonly lastHeld = new Map<VirtualDisk, string[]>()
+  private readonly exposed = new Map<VirtualDisk, Set<string>>()
+  private readonly elements = new Set<string>()
+  private from: number | null = null
+
+  constructor(lists: readonly string[]) {
+    this.lists = lists
+  }
+
+  get isAccepted(): boolean {
+    return this.from !== null
+  }
+
+  /** A process that had loaded its data ends. */
+  ended(server: Machine): void {
+    this.lastHeld.set(server.disk, this.heldBy(server))
+  }
+
+  damaged(disk: VirtualDisk): void {
+    const exposed = this.exposed.getOrInsert(disk, new Set())
+    for (const element of this.lastHeld.get(disk) ?? []) exposed.add(element)
+  }
+
+  /** `disks`: all that the set has ever had; those that no member has any more are lost. */
+  accepted(now: number, members: readonly Machine[], disks: readonly VirtualDisk[]): void {
+    this.from ??= now
+    for (const disk of disks) if (!members.some(member => member.disk === disk)) this.damaged(disk)
+    const left = new Set(members.flatMap(member => this.heldBy(member)))
+    const copies = disks.flatMap(disk => [...(this.exposed.get(disk) ?? [])])
+    for (const [element, { length }] of Map.groupBy(copies, each => each))
+      if (length >= MAJORITY_MIN && !left.has(element)) this.elements.add(element)
+  }
+
+  /** `until`: when all servers had the data of the new leader. */
+  loss(until: number): AcceptedLoss | null {
+    return this.from === null ? null : { from: this.from, until, elements: this.elements }
+  }
+
+  private heldBy({ node }: Machine): string[] {
+    return this.lists.flatMap(list => listAt(node, list))
+  }
+}

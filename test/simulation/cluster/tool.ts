@@ -1,0 +1,39 @@
+/* Runs the code of `holdfast cluster` against simulated nodes, all of which are named to it. */
+import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { toolPorts } from '../world/tool-ports.ts'
+import { PORT, type Shards } from './shards.ts'
+
+/** `--timeout` and `--wait`, in proportion to the node timeouts. */
+const TIMEOUT_MS = 1000
+const WAIT_MS = 3000
+
+type Work<T> = (cluster: LiveCluster) => Promise<T>
+
+/**
+ * It works while time passes by `World.pass`.
+ * @param pauseMs the longest time before each SETSLOT and MIGRATE
+ */
+export async function startTool<T>(shards: Shards, work: Work<T>, pauseMs = 0): Promise<T> {
+  const { servers, world } = shards
+  const ports = toolPorts(world, (host, words) => {
+    const server = servers.find(each => each.host === host)
+    const announce = (): void => server && shards.onRequest(server, words)
+    if (pauseMs === 0 || !words.some(word => word === 'SETSLOT' || word === 'MIGRATE')) return void announce()
+    return ports.sleep(world.random.between(1, pauseMs)).then(announce)
+  })
+  const target = { ...bareTarget(servers.map(({ host }) => ({ host, port: PORT }))), timeoutMs: TIMEOUT_MS }
+  const cluster = new LiveCluster(target, { ports, tell: ports.warn, waitMs: WAIT_MS })
+  await ports.sleep(0)
+  return work(cluster).finally(() => cluster.close())
+}
+
+/** Lets time pass until it has ended. */
+export async function useTool<T>(shards: Shards, work: Work<T>): Promise<T> {
+  let isRunning = true
+  const result = startTool(shards, work)
+  const end = (): boolean => (isRunning = false)
+  result.then(end, end)
+  while (isRunning) await shards.world.pass(10)
+  return result
+}
