@@ -37,7 +37,8 @@ export function raiseEpoch(step: Step, master: Master, epoch: number): void {
 export function followPeer(step: Step, master: Master, peer: Instance): void {
   const { helloMasterHost: host, helloMasterPort: port, helloConfigEpoch: epoch } = peer
   if (!replacesOurs(step, master, host, port, epoch)) return
-  // All servers that we know may have been replaced while we were away: then only our peers can tell.
+  // We were away while every server was replaced by one at a new address. None that we know is left to bear
+  // the hello out, so when all of them are down, the peer's word is enough.
   if (isOfTheSet(step, master, host, port) || serversOf(master).every(({ sdown }) => sdown)) {
     adopt(step, master, peer, host, port, epoch)
     return
@@ -103,7 +104,8 @@ function hasTakenOver(step: Step, master: Master, host: string, port: number): b
     const fallen = primary.sdown || primary.roleReported === 'slave'
     return fallen && serversOf(master).some(each => each.masterLinkUp && follows(step, each, host, port))
   }
-  // An old primary that returns also reports that role, but it was not promoted.
+  // An old primary that restarts also calls itself a primary, so the role alone shows nothing. We must have
+  // seen this very process as a replica, or a server must follow it.
   const promoted = named.runId !== '' && named.replicaRunId === named.runId
   const followed = serversOf(master).some(each => follows(step, each, host, port))
   return actsAsPrimary(named) && (promoted || followed)
@@ -124,7 +126,8 @@ function adopt(step: Step, master: Master, from: Instance, host: string, port: n
   state.currentEpoch = Math.max(state.currentEpoch, epoch)
   step.persist()
   if (sameAddress(state, master.primary.host, master.primary.port, host, port)) {
-    // Our own failover must not replace this newer configuration.
+    // We are failing over in epoch 5, and a peer names our present primary with config epoch 6. Our result
+    // would be older than that, so the failover ends.
     if (master.failoverState !== 'none' && master.failoverEpoch <= epoch) clearFailover(step, master)
     return
   }

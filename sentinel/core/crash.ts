@@ -44,7 +44,8 @@ export function noteAttempt({ now }: Step, inst: Instance, refused: boolean): vo
     crash.refusedAt = inst.command.since
     crash.idleAt = inst.command.since
   } else if (!fresh || crash.refusedAt !== 0) inst.crash = null
-  // Otherwise the listening socket of the dying process has accepted it, because it was closed last.
+  // A dying process closes its connections before its listening socket, which may still accept our first
+  // attempt. So within the first second a failure other than a refusal leaves the evidence open.
 }
 
 /** The command link is up: a process runs there. */
@@ -82,12 +83,12 @@ export function awaitsReport(master: Master, replica: Instance, now: number): bo
 export function hasCrashed(step: Step, master: Master): boolean {
   const crash = refusing(master)
   if (crash === null || !master.fastDetection) return false
-  crash.proven ||= heirOf(step, master) !== null
+  crash.proven ||= earlyCandidate(step, master) !== null
   return crash.proven
 }
 
 /** The replica to promote before down-after: a witness of the crash, and as good as any other. */
-export function heirOf(step: Step, master: Master): Instance | null {
+export function earlyCandidate(step: Step, master: Master): Instance | null {
   const crash = refusing(master)
   const ranked = candidates(step.state, master, step.now)
   const [best] = ranked

@@ -106,8 +106,9 @@ function sentinelsAhead({ state }: Step, { sentinels }: Master): number {
 }
 
 /**
- * Tells the peers that we stand, while our vote is being saved: an ordinary question, in the new epoch. Votes
- * are requested only afterwards, so that a candidate whose disk hangs does not hold them.
+ * While our vote is being saved, the next sentinel's turn comes, it stands too, and the vote is split. So we
+ * tell the peers at once, by an ordinary question in the new epoch. We ask for votes only after the save: if
+ * our disk hung, they would be spent on a candidate that cannot go on.
  */
 export function announceIntent(step: Step, master: Master): void {
   const command = question(master, master.failoverEpoch, '*')

@@ -11,7 +11,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Step } from './context.ts'
 import { commandName, slaveofTransaction } from './context.ts'
-import { heirOf } from './crash.ts'
+import { earlyCandidate } from './crash.ts'
 import { looksDown } from './detection.ts'
 import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
 import { sendHello } from './hello.ts'
@@ -123,7 +123,7 @@ function select(step: Step, master: Master): void {
       if (stale && !replica.sdown && replica.priority !== 0) return
     }
   }
-  const chosen = early ? heirOf(step, master) : selectReplica(state, master, now, master.successor)
+  const chosen = early ? earlyCandidate(step, master) : selectReplica(state, master, now, master.successor)
   if (chosen === null && early) {
     if (now - master.failoverStateTime < EVIDENCE_MS) return
     master.primary.crash = null
@@ -145,8 +145,9 @@ function select(step: Step, master: Master): void {
 }
 
 /**
- * Whether the primary has refused a connection since the election. If it is back, or does not refuse, the
- * failover ends: nothing has been changed yet.
+ * The primary crashes, and is restarted while we are being elected. It takes writes again, which a promotion
+ * would discard. So we promote only just after it has refused another connection. If it is back, or does not
+ * refuse, the failover ends: nothing has been changed yet.
  */
 function isStillDead(step: Step, master: Master): boolean {
   const { primary, failoverStateTime } = master

@@ -58,7 +58,8 @@ function infoPeriod(step: Step, master: Master, inst: Instance): number {
   // Some clients wait for the end of the failover, and a replica usually continues within milliseconds.
   if (inst.reconf === 'sent' || inst.reconf === 'inprog')
     return Math.min(INFO_FAILOVER_MS, usual, inst.infoPending ? usual : (step.now - inst.reconfSentTime) / 2)
-  // A primary that has just returned may lack data that its replicas have: they find out within seconds.
+  // A primary has restarted, perhaps without its data. Its replicas find that out within seconds and report
+  // it in INFO (reboot.ts), so they are asked more often.
   const returned = step.now - master.primary.command.since < NEW_PRIMARY_MS
   if (returned && !inst.masterLinkUp) return Math.min(INFO_FAILOVER_MS, usual)
   const failing = returned || master.primary.sdown || master.odown || master.failoverState !== 'none'

@@ -33,7 +33,8 @@ export function pointAt(step: Step, master: Master, server: Instance, primary: I
 
 export function reconfigureReplicas(step: Step, master: Master): void {
   const promoted = master.promoted!
-  // The members have turned to another server, and must not be called back.
+  // The server that we promoted has lost its lease, and the members may have elected another. Pointing them
+  // at ours would take them from their leader, so the failover ends here.
   if (lacksLease(promoted) || rivalLeader(master, step.now) !== null) {
     step.event('warning', '+failover-end', master, master.primary)
     switchMaster(step, master, promoted.host, promoted.port)

@@ -23,7 +23,8 @@ export function relocate(step: Step, master: Master, host: string, port: number,
   }
   for (const [key, replica] of master.replicas) {
     if (replica.command.connected) continue
-    // The sync set that it last reported may have a higher generation than the one that is founded next.
+    // The new primary may found a sync set with generation 1. A higher generation that this replica last
+    // reported would make us take that primary for no member, so the report is forgotten.
     replica.quorum = null
     if (!forgets) continue
     closeLinks(step, master, replica)

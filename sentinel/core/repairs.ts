@@ -70,8 +70,9 @@ function repairStray(step: Step, master: Master, replica: Instance): void {
   const wait = master.failoverTimeout
   const strayFor = replica.infoRefresh - replica.confChangeTime
   const waited = strayFor > wait && step.now - replica.sdownSince > wait
-  // Only the leader knows that no sentinel is still reconfiguring the replicas one by one. The others step
-  // in, in case it has died, if that cannot exceed parallel-syncs.
+  // The leader of a failover points the replicas at the new primary a few at a time, so that not all sync at
+  // once. To the other sentinels those that wait look misconfigured, and repairing them would defeat
+  // parallel-syncs. So the others step in only if the leader may have died, and the limit allows it.
   const mayAct =
     master.configIsOurs || (strayFor > LEADER_MS && unsynced(step, master) <= master.parallelSyncs)
   const proven = mayAct && majorityConfirms(step, master, replica.confChangeTime)

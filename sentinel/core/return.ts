@@ -19,8 +19,9 @@ import type { Instance, Master } from './types.ts'
 const JUST_STARTED_MS = 1000
 
 /**
- * The link is up, but the promotion that we have ordered is not confirmed. It may still fail, so the primary
- * keeps its role, and its writes wait for the outcome.
+ * The crashed primary is back after we have ordered a promotion, and before that is confirmed. If the
+ * promotion succeeds, the writes that it takes now are lost; if it fails, this is still the primary. So it
+ * keeps its role, and its writes are paused until we know.
  */
 export function holdReturned(step: Step, master: Master, inst: Instance): void {
   if (inst !== master.primary || inst.crash === null || generationOf(master) > 0) return

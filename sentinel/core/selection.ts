@@ -109,8 +109,9 @@ function unservedFor(primary: Instance, now: number): number {
 }
 
 /**
- * Whether it is empty or still loading, although the primary was seen with keys. A replica in sync with a
- * primary that was emptied since has an offset no lower than the primary's at that time.
+ * A replica restarts empty, and the primary dies before it has synced: promoting it would delete the data
+ * everywhere. But a replica is rightly empty after a FLUSHALL that we have not seen; that one has at least
+ * the offset at which we last saw the primary with keys.
  */
 function lacksData(primary: Instance, replica: Instance): boolean {
   if (replica.masterLinkUp || !primary.holdsKeys || replica.replOffset >= primary.replOffset) return false
@@ -118,8 +119,9 @@ function lacksData(primary: Instance, replica: Instance): boolean {
 }
 
 /**
- * It has followed nobody since it started, and is loading; or it is empty, while another one has data, or may
- * have when it is up.
+ * All processes restart at once, so we know no offset of the primary, and a replica that has lost its disk is
+ * up first. So one that has followed nobody since its start is unfit while it loads, or while it is empty and
+ * another has data, or may have when it is up.
  */
 function isBlank({ primary, replicas }: Master, replica: Instance, now: number): boolean {
   if (replica.masterLinkUp || replica.masterLinkDownMs >= 0) return false

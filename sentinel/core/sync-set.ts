@@ -37,8 +37,9 @@ export function quorumReport(
 }
 
 /**
- * A primary that is about to found a sync set may have lost its disk, and must wait for every server that may
- * have the data. One that we have never heard may also be long gone, and counts only for an empty primary.
+ * A primary loses its disk while another server with the data is down, and would found an empty sync set. So
+ * we tell it how many servers may have the data, and it waits for all (server/quorum/server-count.ts). One
+ * that we have never heard may be long gone, and counts only if the primary is empty.
  */
 export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
   const isEmpty = !founder.holdsKeys && !founder.loading
@@ -59,7 +60,8 @@ export function generationOf(master: Master): number {
   let generation = primary.quorum?.generation ?? 0
   for (const replica of master.replicas.values()) {
     if (replica.quorum === null) continue
-    // The mode was switched off after we last heard of this server, which may never come back.
+    // A replica reported a sync set and went down for good; then quorum writes were switched off. Its last
+    // report would keep the set alive for us, so a later one of the primary overrules it.
     const outdated = primary.quorum === null && primary.infoRefresh > replica.infoRefresh
     if (!outdated || hasCurrentInfo(replica)) generation = Math.max(generation, replica.quorum.generation)
   }
@@ -78,7 +80,8 @@ export function leads(master: Master, server: Instance, now: number): boolean {
   // The primary is asked less often, but we watch its channel.
   if (server !== master.primary && (server.sdown || now - server.infoRefresh > CLAIM_MS)) return false
   if (!isMember(master, server)) return false
-  // The epoch of a candidate, or of those who answered it, does not show that it has won.
+  // A candidate raises its epoch and that of its voters, and may then lose. So a higher epoch deposes this
+  // leader only if its server was elected, or has data of that epoch.
   return serversOf(master).every(({ quorum: other }) => {
     if (other === null || other.generation !== quorum.generation) return true
     const elected = other.state === 'leader' || other.state === 'isolated'
@@ -107,7 +110,7 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
   }
   if (!hasCurrentInfo(primary)) return false
   const { quorum, infoRefresh } = primary
-  if (quorum === null || quorum.state === 'forming') return isShunned(state, master)
+  if (quorum === null || quorum.state === 'forming') return hasLostItsSet(state, master)
   if (quorum.unledSince === 0) return quorum.state === 'outsider'
   const since =
     quorum.state === 'isolated' ? Math.max(quorum.unledSince, primary.slowUntil) : quorum.unledSince
@@ -115,10 +118,11 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
 }
 
 /**
- * Whether a replica has a sync set and does not follow the primary, which has none: it has lost its disk.
- * While the mode is being switched on or off, they differ too, but stay linked.
+ * The primary has lost its disk and come back without a sync set; its replicas still have theirs, and refuse
+ * to follow it. They also differ from it while the mode is being switched on or off, but then they stay
+ * linked. So the sign is a member without a link to the primary.
  */
-function isShunned(state: SentinelState, master: Master): boolean {
+function hasLostItsSet(state: SentinelState, master: Master): boolean {
   const { host, port } = master.primary
   for (const replica of master.replicas.values()) {
     if (!isMember(master, replica) || replica.sdown || !hasCurrentInfo(replica)) continue

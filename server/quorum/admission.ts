@@ -25,7 +25,7 @@ const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 const AHEAD_BYTES = 1 << 20
 const UNAWAITED_AHEAD_BYTES = 32 << 20
 
-interface Standing {
+interface QuorumFacts {
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number
   /** Whether this replica cannot know yet what is committed. */
@@ -50,12 +50,12 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   private leased = false
   private readonly commit: Commit
   private readonly parts: Parts
-  private readonly standing: Standing
+  private readonly facts: QuorumFacts
 
-  constructor(parts: Parts, standing: Standing) {
+  constructor(parts: Parts, facts: QuorumFacts) {
     this.commit = parts.server.confirmation.commit
     this.parts = parts
-    this.standing = standing
+    this.facts = facts
   }
 
   now(): number {
@@ -63,7 +63,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   mayReply(): boolean {
-    return this.parts.replication.isReplica() || this.now() < this.standing.leaseUntil()
+    return this.parts.replication.isReplica() || this.now() < this.facts.leaseUntil()
   }
 
   began(): void {
@@ -77,9 +77,12 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     this.parts.replication.wake()
   }
 
-  /** Meanwhile the replicas can show only what they know to be committed. */
+  /**
+   * A command that may take long is about to run, and no heartbeat leaves meanwhile. The replicas would hold
+   * replies for writes that are committed already, so they are told the commit offset first.
+   */
   mayStall(): void {
-    this.standing.tellCommit()
+    this.facts.tellCommit()
   }
 
   isLogged(): boolean {
@@ -93,7 +96,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   turn(): void {
     this.awaitsRole = this.parts.shard?.isSettled === false
-    this.leased = this.mayReply() && !this.awaitsRole && !this.standing.isJoining()
+    this.leased = this.mayReply() && !this.awaitsRole && !this.facts.isJoining()
     if (this.leased) this.leaselessMs = 0
   }
 
@@ -119,16 +122,16 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   /** The error for a tool that asks for a copy of the data, which has to be committed; or null. */
   copyRefused(): string | null {
     const isCommitted = this.commit.covers(this.parts.server.replicationLog.end)
-    if (!this.standing.isJoining() && (isCommitted || !this.timedOut(true))) return null
+    if (!this.facts.isJoining() && (isCommitted || !this.timedOut(true))) return null
     return (
-      `NOREPLICAS No quorum: ${this.standing.cause()}. A copy may have writes that will be undone; to take ` +
+      `NOREPLICAS No quorum: ${this.facts.cause()}. A copy may have writes that will be undone; to take ` +
       'it anyway, add --uncommitted to holdfast backup, or send CLIENT QUORUM OFF first'
     )
   }
 
   private error(): string {
     const isUnheard = this.awaitsRole && this.parts.replication.isReplica()
-    const trouble = isUnheard ? 'no new primary is heard on the cluster bus' : this.standing.trouble()
+    const trouble = isUnheard ? 'no new primary is heard on the cluster bus' : this.facts.trouble()
     return `NOREPLICAS No quorum: ${trouble}`
   }
 
@@ -140,7 +143,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null {
     if (this.parts.shard !== null && this.reshards(entry, flags)) {
-      // The writes of all connections depend on it, also under `optional`.
+      // Under `optional` this connection would not wait. But if a failover undid the move of a slot or key,
+      // it would lose the confirmed writes of other connections, so resharding always waits.
       client.quorumWrites ??= true
       flags |= flagBit.write
     }

@@ -2,8 +2,10 @@
  * What this server holds for its sync set: how much of the leader's stream it may confirm, and whether after
  * a restart it still has all that it confirmed.
  *
- * The state file never claims more than is true. A higher level is saved when everything confirmed so far has
- * it; a lower one is saved before anything is confirmed at it.
+ * A member confirms a write that is only in its memory, crashes, and restarts without it. If it then voted as
+ * one that has everything, a majority could elect a leader without a committed write. So the state file has
+ * the level at which we confirm (memory, written, synced), and never claims more than is true: a higher level
+ * is saved when everything confirmed so far has it, a lower one before anything is confirmed at it.
  */
 import type { Server } from '../engine/server.ts'
 import type { History } from '../replication/history.ts'
@@ -70,7 +72,8 @@ export class Durability {
           'until it has caught up with a primary.',
       )
     }
-    // No other stream was taken, since no later epoch was promised: the replicas of a primary can go on.
+    // We were the primary, have restarted with all our data, and have promised no later epoch. So our data is
+    // still that epoch's stream, and our replicas can continue without a full sync.
     const { epoch, dataEpoch, replid } = file.state
     if (intact && isPrimary && epoch === dataEpoch) history.continueFrom(replid, server.replicationLog.end)
     file.save({ intact, bootId: this.bootId, closedAt: -1, level: this.wanted() })

@@ -104,7 +104,8 @@ export class Election {
 
   private links(): Set<MemberLink> {
     const { callers, links } = this.parts
-    // Addresses may have changed, ours too.
+    // After a restart of all servers, the addresses in the set may be stale, ours too. So those that have
+    // called us are asked as well.
     const addresses = [...this.set.members, ...callers.members()]
     return new Set(addresses.filter(each => !isSelf(this.parts, each)).map(address => links.to(address)))
   }
@@ -130,7 +131,8 @@ export class Election {
     this.follower.learn(report.set)
     if (report.set?.id !== this.set.id) return
     const earlier = this.answers.get(report.id)
-    // A promise stays valid, but the data of a server that has restarted or gone on may be gone.
+    // A member votes and reports its data, then restarts or follows another stream. Its promise still holds,
+    // but the data that we chose by may be gone, so the election begins again.
     const changed = earlier?.report.accepted && (!report.accepted || report.replid !== earlier.report.replid)
     const outbid = this.isCandidate && report.epoch > this.epoch
     if (changed || outbid) this.restart()
@@ -238,8 +240,9 @@ export class Election {
   }
 
   /**
-   * Whether the holder of that member's lease has said that it does not lead, or is dead. A firewall may
-   * refuse connections too, so the holder must also have closed the one on which it got the lease.
+   * Whether the old leader's lease need not be waited for: it has said itself that it does not lead, or it is
+   * dead. A refused connection alone does not show that, since a firewall may refuse us while the leader
+   * serves. So it must also have closed the connection on which it got the lease; see `Leader.lost`.
    */
   private hasStopped({ leaseHolder, leaseLeftMs, holderGone }: Report): boolean {
     if (leaseLeftMs === 0 || this.answers.get(leaseHolder)?.report.leading === false) return true

@@ -32,7 +32,10 @@ export class Follower {
     this.lease = { holder: '', until: 0, client: null, hungUp: false }
   }
 
-  /** The state file is read. Our previous process may have granted a lease just before its end. */
+  /**
+   * The state file is read. We may have granted a lease, crashed and restarted within its time. A candidate
+   * that heard of no lease from us would then serve beside the old leader. So we assume a whole one.
+   */
   restore(): void {
     const { set } = this.parts.file.state
     if (!governs(set)) return
@@ -120,7 +123,11 @@ export class Follower {
     return file.failure === null
   }
 
-  /** Cuts the stream and saves the promise, so that what we report afterwards stays true. */
+  /**
+   * We report offset 100 to a candidate, then confirm 120 to the old leader, which commits it; the candidate
+   * wins with 100, and the write is lost. So the stream is cut before we report, and the promise is saved,
+   * because a restart must not undo it.
+   */
   promise(epoch: number, candidate: string): void {
     this.term = null
     this.promisedTo = candidate
@@ -168,7 +175,8 @@ export class Follower {
     const { set: ours, epoch, rival } = file.state
     if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch && rival === undefined
     if (governs(ours)) return replaces(set, ours)
-    // The address may have passed to a server that has nothing to do with the sender.
+    // A member of another deployment had our address, and its leader still calls it. So a server without a
+    // set joins only the leader whose stream it is taking already.
     return replication.history.id === replid && replication.linkUp() && this.mayJoin(set)
   }
 
@@ -179,6 +187,8 @@ export class Follower {
   /** The first heartbeat of a leader, or the first since REPLICAOF. */
   private enter({ from, set, replid, mark, end }: Heartbeat): void {
     const { file, replication, server } = this.parts
+    // We have confirmed writes and lost them in a crash. The leader may have committed them on our word, so
+    // we count again only when we have all that it has logged by now, not just its first entry.
     this.term = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)

@@ -8,7 +8,7 @@ import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Term } from './durability.ts'
 import type { MemberLink } from './member-links.ts'
-import { nextMembers, type Standing } from './membership.ts'
+import { type MemberStatus, nextMembers } from './membership.ts'
 import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
 import { type Parts, self } from './parts.ts'
 import { Progress } from './progress.ts'
@@ -80,8 +80,10 @@ export class Leader {
     this.parts = parts
     this.outdated = outdated
     this.since = parts.now()
-    // What earlier leaders left uncommitted is committed with this entry, and never by counting its copies:
-    // a member with data of a later epoch could still be elected without it (Raft, section 5.4.2).
+    // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
+    // elected again and copies its write to a majority. If that committed it, B could still win with its
+    // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
+    // epoch (Raft, section 5.4.2).
     this.logEntry()
     this.term = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
     this.recordedAt = replicationLog.end
@@ -131,7 +133,10 @@ export class Leader {
     this.reconfigure()
   }
 
-  /** Finds what the members have that take the stream; after an election they need a moment to connect. */
+  /**
+   * Keeps the log from the least offset that a connected member has confirmed. Just after an election no
+   * member is connected yet, so for one lease time all count: otherwise they would find their place gone.
+   */
   private retain(): void {
     const { parts, set } = this
     const { commit } = parts.server.confirmation
@@ -198,7 +203,8 @@ export class Leader {
     if (there !== undefined && !isMember) {
       const former = this.contact(there.id)
       former.displaced ||= accepted
-      // It may only have moved, and answer on another link.
+      // The member's old address has passed to another server. If the member answers at a new address, it has
+      // only moved; otherwise it has left.
       former.hasLeft ||= former.link === link || !this.isOnline(former)
     }
     if (!accepted) {
@@ -207,7 +213,9 @@ export class Leader {
       return
     }
     const contact = this.contact(id)
-    // Two addresses may lead to one server, and two servers may have copies of one state file.
+    // One ID answers on two links: a server has two addresses, or its state file was copied to another.
+    // Taking both would mix the grants and versions of two processes, so the first link keeps the ID while it
+    // works.
     if (contact.link !== link && this.isOnline(contact)) return
     for (const other of this.contacts.values()) if (other.link === link) other.link = null
     contact.link = link
@@ -233,7 +241,11 @@ export class Leader {
     return link !== null && this.parts.now() - heardAt < this.set.leaseMs
   }
 
-  /** That member may now tell a candidate that we are dead, so its grant no longer counts. */
+  /**
+   * A firewall resets our connection to a member and refuses new ones. The member takes that for our death
+   * and tells a candidate, which then does not wait for our lease to end (`Election.hasStopped`). So a
+   * member's grant ends with the connection on which we got it.
+   */
   lost(link: MemberLink): void {
     for (const contact of this.contacts.values()) {
       if (contact.link !== link) continue
@@ -318,8 +330,9 @@ export class Leader {
   // The set -------------------------------------------------------------------------------------------------
 
   /**
-   * Changes the record of the shard. Nothing that is logged from now on is committed before a majority has
-   * saved it, so every reply that depends on it waits.
+   * Changes the record of the shard. Suppose that we take a slot, confirm a write to it, and die before a
+   * majority has saved the new record: our successor would have the key and not claim its slot. So nothing
+   * that is logged from now on is committed before a majority has saved the record.
    */
   record(shard: ShardRecord): void {
     const { replication, server } = this.parts
@@ -342,13 +355,13 @@ export class Leader {
     if (this.over) return
     const { file, server } = this.parts
     const { set } = this
-    const standings = this.standings()
-    const current = new Map(standings.map(({ member }) => [member.id, member]))
+    const statuses = this.statuses()
+    const current = new Map(statuses.map(({ member }) => [member.id, member]))
     const least = server.store.number('quorum-min-servers')
     const mode = server.settings.quorumWrites
     const leaseMs = server.store.number('quorum-lease')
     if (set.founding) {
-      const members = standings.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
+      const members = statuses.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
       const ready = members.length >= least && members.some(({ id }) => id === file.state.id)
       if (ready || mode === 'no') {
         const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
@@ -362,13 +375,17 @@ export class Leader {
       else if (this.isSaved()) this.change({ mode: 'no' })
       return
     }
-    const members = this.mayChangeMembers() ? nextMembers(set, standings, least) : null
+    const members = this.mayChangeMembers() ? nextMembers(set, statuses, least) : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return
     this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
   }
 
-  /** Whether writes still wait that were promised more than this mode, which is about to be ours. */
+  /**
+   * A write waits for a majority's fsync, and an operator sets a weaker mode. If that took effect at once,
+   * the write would be confirmed with less than it was promised. So the change waits while this is true:
+   * until the writes before it are committed or given up.
+   */
   private owesMode(mode: QuorumMode): boolean {
     const { confirmation, replicationLog, settings } = this.parts.server
     const { commit } = confirmation
@@ -390,22 +407,27 @@ export class Leader {
     return mostMembers(set, id => (id === state.id ? failure === null : this.contact(id).version >= version))
   }
 
-  /** Whether a majority also has what was committed under the earlier versions. */
+  /**
+   * A write is committed on A and B of the set ABC. D and E are added, and C, D and E are a majority without
+   * the write, which could elect one of them. So the members change only when a majority of the present
+   * version has saved that version and holds all that is committed.
+   */
   private mayChangeMembers(): boolean {
     const { offset } = this.parts.server.confirmation.commit
     const hasAll = (id: string): boolean => this.confirmedBy(id) >= offset
     return offset >= this.term.from && this.isSaved() && mostMembers(this.set, hasAll)
   }
 
-  private standings(): Standing[] {
+  private statuses(): MemberStatus[] {
     const { parts, set } = this
     const me = self(parts)
     const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
     const host = me.host || parts.seenAs || (listed(me.id)?.host ?? '')
     const { commit } = parts.server.confirmation
-    // A replica under load is always a moment behind.
+    // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
+    // up.
     const target = Math.max(this.term.from, commit.recentOffset)
-    const standings = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
+    const statuses = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
     for (const id of new Set([...set.members.map(member => member.id), ...this.contacts.keys()])) {
       if (id === me.id) continue
       const contact = this.contact(id)
@@ -414,10 +436,10 @@ export class Leader {
       const gone = contact.displaced || parts.now() - contact.heardAt > GONE_LEASES * set.leaseMs
       const caughtUp = heard && !gone && this.confirmedBy(id) >= target
       if (address !== undefined) {
-        standings.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
+        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
       } else if (gone) this.contacts.delete(id)
     }
-    return standings
+    return statuses
   }
 
   private change(changes: Partial<SyncSet>): void {

@@ -152,7 +152,8 @@ export class Leadership {
     follower.release()
     if (replication.isReplica()) replication.promote()
     else if (!set.founding || !replication.backlogActive()) replication.branch(this.usedReplid)
-    // Otherwise the first sync would begin a history with another ID than that of the epoch.
+    // Without a backlog, the first replica's full sync would begin a new history, and so change the
+    // replication ID that names this epoch. So the history begins here.
     if (!replication.backlogActive()) server.replicationLog.beginHistory()
     server.replicationLog.mode({ backlog: true })
     server.confirmation.commit.stalledMs = 0

@@ -179,7 +179,8 @@ export class Quorum {
     if (this.set === null) return
     const hasLed = this.leader !== null
     this.follower.leave()
-    // The members must not take what it logs from now on for the stream of their epoch.
+    // It stays a primary, and what it logs from now on would look to its former members like more of their
+    // epoch's stream. So it takes a new replication ID.
     if (hasLed && !replication.isReplica()) replication.branch(replication.history.id)
     this.refresh()
   }
@@ -217,7 +218,9 @@ export class Quorum {
     const mode = governs(set) ? set.mode : server.settings.quorumWrites
     admission.byDefault = mode !== 'optional'
     confirmation.quorumSyncs = set?.mode === 'fsync'
-    // The log of a primary that does not lead must not grow: others may have more under its epoch.
+    // A primary that has lost the lead expires a key, and logs that under its old replication ID. Another
+    // member may have other bytes at that offset, and offsets could not be compared in an election. So its
+    // log stands still.
     pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
     if (this.enforced) confirmation.commit.begin(admission)
     else confirmation.commit.end()

@@ -1,7 +1,7 @@
 /**
- * Every member keeps the part of the log that another may still lack, however small the backlog. Under load
- * the members are megabytes apart, and after a failover the one that is behind would need a full sync, during
- * which a set of three confirms nothing.
+ * Under load the members are megabytes apart. The leader dies, and the member that is behind asks the new one
+ * for bytes that have left its backlog: it needs a full sync, during which a set of three confirms nothing.
+ * So every member keeps the part of the log that another may still lack, however small the backlog.
  */
 
 import type { Server } from '../engine/server.ts'

@@ -67,8 +67,9 @@ export class Rivals {
   }
 
   /**
-   * Whether the members that have called this outsider go on after an accepted loss. It joins them, or it
-   * would found a set of its own as soon as they stop calling. In a cluster the bus tells it whom to follow.
+   * We have lost our disk, and the members of our old set call us. An operator accepts the loss there, and
+   * they go on in a new generation. If we stayed outside, we would found a set of our own as soon as they
+   * stop calling; so we join theirs. In a cluster the bus tells us whom to follow.
    */
   private isInvitedTo(set: SyncSet): boolean {
     const { serverCount, file, shard } = this.parts

@@ -1,7 +1,9 @@
 /**
- * How many servers a deployment has, for a primary that starts without a sync set. It may be new, or have
- * lost its disk together with others; then it must not found a set while a server with the data is away.
- * Sentinels outlive such a loss, and tell it how many servers they know.
+ * How many servers a deployment has, for a primary that starts without a sync set.
+ *
+ * Three of five servers lose their disks while the other two are down. To the three it looks like a new
+ * deployment, and they would found an empty set beside the data. Sentinels outlive such a loss, and tell the
+ * primary how many servers they know; it founds no set with fewer.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import { HELLO_CHANNEL, KNOWN_SERVERS } from '../../shared/replication/hello.ts'

@@ -47,8 +47,9 @@ export class QuorumStream implements Consensus {
   }
 
   /**
-   * The leader's stream also arrives through its replicas, such as the primary that it has replaced, but our
-   * confirmations do not go back that way. Only the server at the link's address can say which it is.
+   * We follow A; B is elected, and A becomes its replica. B's stream now reaches us through A, but our
+   * confirmations end at A and never count. The link's address may also be just another name of B. So we ask
+   * the server there whether it leads, and turn to the leader if it does not.
    */
   private leaveChain(): void {
     const { follower, parts } = this
@@ -93,7 +94,8 @@ export class QuorumStream implements Consensus {
       parts.seenAs ||= report?.seen ?? ''
       this.follower.learn(report?.set ?? null)
       if (this.governs || !sameAddress(link.address, replication.link)) return
-      // A new server may have been given the address of a primary that has been replaced since.
+      // We are new, and were configured with the address of a primary that has been replaced since. That
+      // server knows the leader, so we turn there.
       if (report?.leader && parts.shard === null && this.follower.mayJoin(report.set))
         parts.replication.follow(report.leader.host, report.leader.port)
       this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true

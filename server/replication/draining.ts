@@ -122,7 +122,8 @@ export class Draining {
     if (!role.isReplica() || role.changing()) return
     if (this.strays) this.dismiss(client => this.usesPrimaryPort(client))
     this.strays = false
-    // A sentinel ends its pause when the other sentinels know the new primary. If it dies, the pause expires.
+    // A sentinel ends its pause when the other sentinels know the new primary; if it dies before, the pause
+    // expires. Either way, the end of the pause ends the switch.
     if (this.phase === 'switching' && !wiring.server.pauses.has('client')) this.settle(isApplication)
   }
 
@@ -179,7 +180,8 @@ export class Draining {
     const { checks } = this.wiring.gates
     if (checks.redirect(client, flags) !== null) return this.phase === 'switching'
     const writes = (flags & (flagBit.write | flagBit.may_replicate)) !== 0
-    // An elected primary may have confirmed writes that this server lacks.
+    // Another server has been elected and has confirmed a write; a client that is still connected here would
+    // read the value from before it. So under quorum writes, reads wait too.
     if (this.phase === 'switching' && this.wiring.consensus.governs && (flags & READS) !== 0)
       return isApplication(client)
     const refused = name === 'wait' || name === 'waitaof' || checks.staleness(flags) !== null

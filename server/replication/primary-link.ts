@@ -335,7 +335,8 @@ export class PrimaryLink {
   private stream(chunk: Uint8Array, at: number, n: number): void {
     const client = this.client!
     if (this.stops()) return
-    // The leader waits to hear that the bytes have arrived, even if they complete no command.
+    // A large value arrives over many reads and completes no command. The leader sends only a window of bytes
+    // beyond what we have reported (`send-window.ts`), so we report anyway.
     if (n > at && this.wiring.consensus.governs) this.wiring.wake()
     if (this.around.paused()) {
       if (!this.applier!.defer(chunk, at, n)) this.fail(TOO_MUCH_DEFERRED, RETRY.max)
@@ -347,7 +348,11 @@ export class PrimaryLink {
     if (client.has(clientState.closeAfterReply)) this.closed(null)
   }
 
-  /** Ends a working link, and returns true, if we can no longer vouch for what we would acknowledge. */
+  /**
+   * A command of the stream has failed here, or our disk refuses writes. If we went on acknowledging, the
+   * primary and the sentinels would take us for a copy of data that we lack. So this ends the link, and
+   * returns true.
+   */
   private stops(): boolean {
     const { divergence } = this.wiring.server
     const diverged = divergence.command !== null

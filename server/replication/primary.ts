@@ -133,8 +133,9 @@ export class Primary {
     peer.progressAt = now
     this.aloneSince = 0
     if (this.peers.size === 0) this.pingedAt = now
-    // A replica that lost power has left its old connection open, and would count twice. But behind NAT two
-    // replicas can have one name, so the old one counts again if it answers.
+    // A replica loses power and connects again while its old connection still looks open: it would count
+    // twice for WAIT. So the old one is doubted. But two replicas behind NAT can have one name, so it counts
+    // again if it answers.
     for (const other of this.peers) {
       if (peer.port === 0 || other.name !== peer.name) continue
       other.doubtedAt = this.wiring.server.replicationLog.end
@@ -310,8 +311,10 @@ export class Primary {
   }
 
   /**
-   * The bytes that do not count against the limit of a member which takes the stream: no write is confirmed
-   * without members, and the one that is second may be a whole value behind.
+   * A client writes a value that is larger than client-output-buffer-limit. The members are dropped for being
+   * that far behind, and no write can be confirmed until they have synced again. So for a member that takes
+   * the stream, what is uncommitted does not count against the limit, nor does one value more: the member
+   * that is not needed for the majority may be that far behind. Returns these bytes.
    */
   private allowance(peer: ReplicaPeer): number {
     const { confirmation, replicationLog, settings } = this.wiring.server

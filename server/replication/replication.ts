@@ -190,7 +190,8 @@ export class Replication {
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
     const { draining, replicationLog, server } = this
-    // What a primary could not commit may be undone by the next one.
+    // Replies wait for writes that no majority has yet, and the new primary may lack those. Its commit offset
+    // would later pass theirs with other data, so they are given up.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
     // The clients of a cluster are redirected instead.
     if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster) draining.depose()

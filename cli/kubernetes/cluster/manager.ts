@@ -15,7 +15,7 @@ import { attempt } from '../../tools/failure.ts'
 import { kubernetesApi } from '../api.ts'
 import { readSecret, required, requiredNumber } from '../pod.ts'
 import { targetOf } from './access.ts'
-import { type Census, takeCensus } from './census.ts'
+import { type Inventory, inventoryOf } from './inventory.ts'
 import { nextStep, type Step } from './next-step.ts'
 import type { Repair } from './repairs.ts'
 import { type ShardSet, StatefulSets } from './stateful-sets.ts'
@@ -70,15 +70,15 @@ class Manager {
 
   private async act(): Promise<number> {
     const sets = await this.currentSets()
-    const census = await this.ask(sets)
-    await this.spreadSecret(census)
-    const step = nextStep(census, sets, this.shards)
+    const inventory = await this.ask(sets)
+    await this.spreadSecret(inventory)
+    const step = nextStep(inventory, sets, this.shards)
     const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
     switch (step.kind) {
       case 'rest':
         this.pending = null
         this.failure = null
-        this.tell(`The cluster is whole: ${sets.length} shards, ${census.members.length} pods.`)
+        this.tell(`The cluster is whole: ${sets.length} shards, ${inventory.members.length} pods.`)
         return PAUSE_MS.resting
       case 'wait':
         return this.wait(step.why)
@@ -98,7 +98,7 @@ class Manager {
         }
         return PAUSE_MS.working
       default:
-        return this.operate(census, step)
+        return this.operate(inventory, step)
     }
   }
 
@@ -121,10 +121,10 @@ class Manager {
     })
   }
 
-  private async ask(sets: readonly ShardSet[]): Promise<Census> {
+  private async ask(sets: readonly ShardSet[]): Promise<Inventory> {
     const asking = (this.asking ??= new LiveCluster(targetOf(this.env, [])))
     const pods = sets.flatMap(set => this.podsOf(set))
-    return takeCensus(
+    return inventoryOf(
       await Promise.all(
         pods.map(async pod => ({ ...pod, answer: await attempt(asking.question(pod.address)) })),
       ),
@@ -132,7 +132,7 @@ class Manager {
   }
 
   /** A pod reads the secret only when it starts, so after a change it could not reach the older ones. */
-  private async spreadSecret({ heard }: Census): Promise<void> {
+  private async spreadSecret({ heard }: Inventory): Promise<void> {
     const secret = readSecret(this.env, 'HOLDFAST_CLUSTER_SECRET_FILE')
     const given = new Map<string, string>()
     for (const pod of heard) {
@@ -174,11 +174,11 @@ class Manager {
     else if (why !== '') this.tell(why)
   }
 
-  private async operate(census: Census, step: Step): Promise<number> {
+  private async operate(inventory: Inventory, step: Step): Promise<number> {
     if (this.failure !== null && performance.now() < this.failure.retryAt) return this.wait(this.failure.why)
     const task = step.kind === 'create' ? 'The cluster is being formed' : 'Slots are being moved'
     this.pending = `${task}.`
-    const seeds = step.kind === 'create' ? this.podsOf(step.sets[0]!) : census.members
+    const seeds = step.kind === 'create' ? this.podsOf(step.sets[0]!) : inventory.members
     const signal = AbortSignal.timeout(OPERATION_MS)
     const cluster = new LiveCluster(
       targetOf(

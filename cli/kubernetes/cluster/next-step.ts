@@ -5,7 +5,7 @@
 import { openSlots } from '../../cluster/legacy-move.ts'
 import { planOf } from '../../cluster/reshard.ts'
 import { dissentersOnMembers, dissentersOnSlots, heardFrom } from '../../cluster/view.ts'
-import { type Census, heardOf, podOf } from './census.ts'
+import { heardOf, type Inventory, podOf } from './inventory.ts'
 import { findings, ownersIn, type Repair, silence } from './repairs.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
@@ -22,29 +22,31 @@ export type Step =
   | { readonly kind: 'remove'; readonly leaving: readonly string[] }
 
 /** @param shards how many are to have slots: the StatefulSets with the lowest numbers */
-export function nextStep(census: Census, sets: readonly ShardSet[], shards: number): Step {
-  const { view } = census
+export function nextStep(inventory: Inventory, sets: readonly ShardSet[], shards: number): Step {
+  const { view } = inventory
   const wanted = sets.filter(({ number }) => number < shards)
   const surplus = sets.filter(({ number }) => number >= shards)
   const unkept = sets.filter(
     set =>
-      set.number >= SHARDS_MIN && !set.isKept && (set.number < shards || ownersIn(census, set).length > 0),
+      set.number >= SHARDS_MIN && !set.isKept && (set.number < shards || ownersIn(inventory, set).length > 0),
   )
   if (unkept.length > 0) return { kind: 'keep', sets: unkept }
   const missing = wanted.length < shards ? [`Only ${wanted.length} of ${shards} StatefulSets exist.`] : []
-  if (census.members.length === 0) {
+  if (inventory.members.length === 0) {
     // A pod that is silent may have the cluster on its volume.
-    const needed = census.pods.filter(({ shard }) => shard.number < shards || shard.isKept)
+    const needed = inventory.pods.filter(({ shard }) => shard.number < shards || shard.isKept)
     const [why] = [...missing, ...needed.filter(pod => heardOf(pod) === null).map(silence)]
     return why === undefined ? { kind: 'create', sets: wanted } : { kind: 'wait', why }
   }
-  const found = [...missing, ...findings(census, sets, shards)]
+  const found = [...missing, ...findings(inventory, sets, shards)]
   const repairs = found.filter(each => typeof each !== 'string')
   const why = found.find(each => typeof each === 'string')
   if (repairs.length > 0) return { kind: 'repair', repairs, why: why ?? 'Pods are joining their shards.' }
   if (why !== undefined) return { kind: 'wait', why }
-  const leaving = view.nodes.filter(node => podOf(census, node)!.shard.number >= shards).map(({ id }) => id)
-  const joining = wanted.filter(set => ownersIn(census, set).length === 0)
+  const leaving = view.nodes
+    .filter(node => podOf(inventory, node)!.shard.number >= shards)
+    .map(({ id }) => id)
+  const joining = wanted.filter(set => ownersIn(inventory, set).length === 0)
   if (joining.length > 0) return { kind: 'balance', sets: joining, leaving }
   if (leaving.length > 0) return { kind: 'remove', leaving }
   const unsure =

@@ -8,7 +8,15 @@ import { lackOfLeader } from '../../cluster/sync-sets.ts'
 import { has, heardFrom, type NodeView, rangesOf, type Shard, shardOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import { keyCount } from '../../tools/connect/fields.ts'
-import { type AskedPod, type Census, type HeardPod, isRemoved, isReplaced, knows, podOf } from './census.ts'
+import {
+  type AskedPod,
+  type HeardPod,
+  type Inventory,
+  isRemoved,
+  isReplaced,
+  knows,
+  podOf,
+} from './inventory.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
 export interface Repair {
@@ -26,23 +34,27 @@ export interface Repair {
 /** A repair, or a sentence about what is wrong. */
 export type Finding = Repair | string
 
-export function* findings(census: Census, sets: readonly ShardSet[], shards: number): Generator<Finding> {
+export function* findings(
+  inventory: Inventory,
+  sets: readonly ShardSet[],
+  shards: number,
+): Generator<Finding> {
   // Also for a moment in a failover, when no shard must be taken for empty.
-  const { length: unassigned } = census.view.unassigned
+  const { length: unassigned } = inventory.view.unassigned
   if (unassigned > 0) return yield `${unassigned} slots have no owner.`
-  for (const { primary, slots } of census.view.shards) {
-    if (slots.length === 0 || podOf(census, primary) !== undefined) continue
+  for (const { primary, slots } of inventory.view.shards) {
+    if (slots.length === 0 || podOf(inventory, primary) !== undefined) continue
     yield `${primary.where} has ${slots.length} slots, but no pod. If it was removed, ` +
       'raise cluster.shards or server.replicas again: its volume has the data.'
   }
-  for (const set of sets) yield* ofShard(census, set, set.number < shards)
-  yield* forgetGone(census)
+  for (const set of sets) yield* ofShard(inventory, set, set.number < shards)
+  yield* forgetGone(inventory)
 }
 
 /** The primaries with slots that are, or were, pods of this StatefulSet. */
-export function ownersIn(census: Census, set: ShardSet): Shard[] {
-  return census.view.shards.filter(
-    ({ primary, slots }) => slots.length > 0 && podOf(census, primary)?.shard === set,
+export function ownersIn(inventory: Inventory, set: ShardSet): Shard[] {
+  return inventory.view.shards.filter(
+    ({ primary, slots }) => slots.length > 0 && podOf(inventory, primary)?.shard === set,
   )
 }
 
@@ -51,12 +63,14 @@ export function silence({ name, answer }: AskedPod): string {
   return answer.lines.length === 0 ? `${name} is loading its data.` : `Another pod answers for ${name}.`
 }
 
-function* ofShard(census: Census, set: ShardSet, isWanted: boolean): Generator<Finding> {
-  const heard = census.heard.filter(({ shard }) => shard === set)
-  const silent = census.pods.filter(pod => pod.shard === set && !heard.some(({ name }) => name === pod.name))
-  const foreign = heard.filter(pod => isForeign(census, pod))
+function* ofShard(inventory: Inventory, set: ShardSet, isWanted: boolean): Generator<Finding> {
+  const heard = inventory.heard.filter(({ shard }) => shard === set)
+  const silent = inventory.pods.filter(
+    pod => pod.shard === set && !heard.some(({ name }) => name === pod.name),
+  )
+  const foreign = heard.filter(pod => isForeign(inventory, pod))
   const pods = heard.filter(pod => !foreign.includes(pod))
-  const [owner, rival] = ownersIn(census, set)
+  const [owner, rival] = ownersIn(inventory, set)
   if (isWanted) yield* silent.map(silence)
   if (isWanted || owner !== undefined) {
     for (const { name } of foreign) {
@@ -64,24 +78,24 @@ function* ofShard(census: Census, set: ShardSet, isWanted: boolean): Generator<F
     }
   }
   if (owner === undefined) {
-    if (isWanted && silent.length === 0) yield* ofEmptyShard(census, pods)
+    if (isWanted && silent.length === 0) yield* ofEmptyShard(inventory, pods)
   } else if (rival !== undefined) {
     yield `Both ${owner.primary.where} and ${rival.primary.where} have slots. Move those of one to the other.`
   } else if (heardFrom(owner.primary) !== null) {
-    for (const pod of pods) yield* join(census, pod, owner.primary, isWanted)
-  } else if (isReplaced(census, owner.primary) && silent.length + foreign.length === 0) {
-    yield* succeed(census, owner, pods)
+    for (const pod of pods) yield* join(inventory, pod, owner.primary, isWanted)
+  } else if (isReplaced(inventory, owner.primary) && silent.length + foreign.length === 0) {
+    yield* succeed(inventory, owner, pods)
   } else yield `${owner.primary.where} has slots, and is missing.`
 }
 
 /** Such a node is never introduced to the cluster: its claims could win, and wipe a shard. */
-function isForeign({ members }: Census, pod: HeardPod): boolean {
+function isForeign({ members }: Inventory, pod: HeardPod): boolean {
   if (members.some(member => knows(member, pod.id))) return false
   if (pod.line.slots.length > 0) return true
   return pod.answer.lines.length > 1 && !members.some(({ id }) => knows(pod, id))
 }
 
-function* introduce({ members }: Census, pod: HeardPod): Generator<Repair> {
+function* introduce({ members }: Inventory, pod: HeardPod): Generator<Repair> {
   for (const member of members) {
     const [from, to] = knows(member, pod.id) ? [pod, member] : [member, pod]
     if (knows(from, to.id)) continue
@@ -89,8 +103,13 @@ function* introduce({ members }: Census, pod: HeardPod): Generator<Repair> {
   }
 }
 
-function* join(census: Census, pod: HeardPod, primary: NodeView, isWanted: boolean): Generator<Finding> {
-  yield* introduce(census, pod)
+function* join(
+  inventory: Inventory,
+  pod: HeardPod,
+  primary: NodeView,
+  isWanted: boolean,
+): Generator<Finding> {
+  yield* introduce(inventory, pod)
   if (pod.id === primary.id) return
   if (pod.line.primary === primary.id) {
     if (isWanted && pod.answer.info.master_link_status !== 'up') {
@@ -99,7 +118,7 @@ function* join(census: Census, pod: HeardPod, primary: NodeView, isWanted: boole
     return
   }
   const isKnown = pod.answer.lines.some(line => line.id === primary.id && has(line, NodeFlag.primary))
-  if (!isKnown || pod.line.slots.length > 0 || mayBeNeeded(census, pod)) {
+  if (!isKnown || pod.line.slots.length > 0 || mayBeNeeded(inventory, pod)) {
     yield `${pod.name} is no replica of ${primary.where} yet.`
   } else {
     const why = `${pod.name} becomes a replica of ${primary.where}.`
@@ -108,56 +127,56 @@ function* join(census: Census, pod: HeardPod, primary: NodeView, isWanted: boole
 }
 
 /** Whether it follows a primary that has slots and is missing, so that its copy may be the last. */
-function mayBeNeeded({ view }: Census, { line }: NodeView): boolean {
+function mayBeNeeded({ view }: Inventory, { line }: NodeView): boolean {
   const followed = line.primary === null ? undefined : shardOf(view, line.primary)
   return followed !== undefined && followed.slots.length > 0 && heardFrom(followed.primary) === null
 }
 
 /** `addShard` takes blank pods, and those that it has begun with. */
-function* ofEmptyShard(census: Census, pods: readonly HeardPod[]): Generator<Finding> {
-  const current = new Set([...census.view.nodes, ...pods].map(({ id }) => id))
+function* ofEmptyShard(inventory: Inventory, pods: readonly HeardPod[]): Generator<Finding> {
+  const current = new Set([...inventory.view.nodes, ...pods].map(({ id }) => id))
   for (const pod of pods) {
-    const isMember = census.members.some(member => knows(member, pod.id))
+    const isMember = inventory.members.some(member => knows(member, pod.id))
     const isAstray = pod.line.primary !== null && !pods.some(({ id }) => id === pod.line.primary)
     const isStale = !isMember && pod.answer.lines.some(({ id }) => !current.has(id))
     if (!isAstray && !isStale) continue
-    if (mayBeNeeded(census, pod)) yield `${pod.name} follows a primary of another shard, which is missing.`
+    if (mayBeNeeded(inventory, pod)) yield `${pod.name} follows a primary of another shard, which is missing.`
     else
       yield { pod, commands: [['RESET', 'HARD']], why: `${pod.name} begins anew, in a shard without slots.` }
   }
 }
 
 /** The primary's pod has come back empty, and all pods of its shard answer. */
-function* succeed(census: Census, owner: Shard, pods: HeardPod[]): Generator<Finding> {
+function* succeed(inventory: Inventory, owner: Shard, pods: HeardPod[]): Generator<Finding> {
   const { primary, replicas } = owner
   const lost = `${primary.where} has lost its volume`
   const [best] = pods.filter(({ line }) => line.primary === primary.id).sort(byData)
   if (best !== undefined && Number(best.answer.info.quorum_members) > 0) {
     yield `${lost}, and its sync set has not elected another primary: see INFO quorum of ${best.name}.`
   } else if (best !== undefined) {
-    const voters = census.view.shards.filter(shard => shard.slots.length > 0)
+    const voters = inventory.view.shards.filter(shard => shard.slots.length > 0)
     const hasMajority = 2 * voters.filter(shard => heardFrom(shard.primary) !== null).length > voters.length
     const commands = [['FAILOVER', hasMajority ? 'FORCE' : 'TAKEOVER']]
     yield { pod: best, commands, why: `${lost}; ${best.name} takes over.`, isPromotion: true }
-  } else if (replicas.some(node => !isReplaced(census, node)) || pods.some(hasKeys)) {
+  } else if (replicas.some(node => !isReplaced(inventory, node)) || pods.some(hasKeys)) {
     yield `${lost}, and its data may be on a pod that is missing or cannot take over.`
-  } else yield* beginEmpty(census, owner, pods)
+  } else yield* beginEmpty(inventory, owner, pods)
 }
 
 /** The functions come before the slots: afterwards nothing would show that they are missing. */
-function* beginEmpty(census: Census, { primary, slots }: Shard, pods: HeardPod[]): Generator<Finding> {
+function* beginEmpty(inventory: Inventory, { primary, slots }: Shard, pods: HeardPod[]): Generator<Finding> {
   const first = pods.find(({ answer }) => answer.info.quorum_state === 'leader') ?? pods[0]!
-  const meetings = [...introduce(census, first)]
+  const meetings = [...introduce(inventory, first)]
   yield* meetings
   if (meetings.length > 0) return
   const lost = `All pods of ${first.shard.name} have lost their volumes`
-  const holders = census.members.filter(
+  const holders = inventory.members.filter(
     ({ shard, answer }) => shard !== first.shard && Number(answer.info.number_of_libraries) > 0,
   )
   const functionsFrom = holders.find(({ line }) => line.slots.length > 0) ?? holders[0]
   if (functionsFrom !== undefined && lackOfLeader(first) !== null) {
     yield `${lost}, and need a sync set before they take the function libraries.`
-    for (const pod of pods) yield* join(census, pod, first, true)
+    for (const pod of pods) yield* join(inventory, pod, first, true)
     return
   }
   const commands = [
@@ -178,17 +197,17 @@ function byData(a: HeardPod, b: HeardPod): number {
   return offset(b) - offset(a) || keyCount(b.answer.info) - keyCount(a.answer.info) || (a.id < b.id ? -1 : 1)
 }
 
-function* forgetGone(census: Census): Generator<Finding> {
-  const { members, view } = census
+function* forgetGone(inventory: Inventory): Generator<Finding> {
+  const { members, view } = inventory
   for (const node of view.nodes) {
     const { id, where } = node
-    if (!isReplaced(census, node) && !isRemoved(census, node)) {
-      if (!podOf(census, node) && heardFrom(node) === null)
+    if (!isReplaced(inventory, node) && !isRemoved(inventory, node)) {
+      if (!podOf(inventory, node) && heardFrom(node) === null)
         yield `${where} is in the cluster, but has no pod.`
       continue
     }
     // The volume of a removed replica may have the last copy.
-    if (!isReplaced(census, node) && mayBeNeeded(census, node)) {
+    if (!isReplaced(inventory, node) && mayBeNeeded(inventory, node)) {
       yield `${where} was removed, and its primary is missing.`
       continue
     }

@@ -1,6 +1,6 @@
 /* What the manager of a cluster does, and above all does not do, in states that processes seldom reach. */
 import { expect, test } from 'vitest'
-import { type AskedPod, takeCensus } from '../../../cli/kubernetes/cluster/census.ts'
+import { type AskedPod, inventoryOf } from '../../../cli/kubernetes/cluster/inventory.ts'
 import { nextStep } from '../../../cli/kubernetes/cluster/next-step.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { parseNodesFile } from '../../../server/cluster/nodes-file.ts'
@@ -54,7 +54,7 @@ function stepIn({ known, others = [], shards = 3, sizes = [1, 1, 1], isKept = tr
       return { name: `s${pod}`, shard, address: { host: `s${pod}.data`, port: 6379 }, answer: answerOf(pod) }
     }),
   )
-  const step = nextStep(takeCensus(pods), sets, shards)
+  const step = nextStep(inventoryOf(pods), sets, shards)
   if (step.kind === 'wait') return `wait: ${step.why}`
   if (step.kind !== 'repair')
     return `${step.kind} ${'sets' in step ? step.sets.map(({ name }) => name) : ''}`.trim()

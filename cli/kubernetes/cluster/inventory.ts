@@ -19,7 +19,7 @@ export interface HeardPod extends AskedPod, Pick<NodeView, 'id' | 'where' | 'lin
   readonly answer: Answer
 }
 
-export interface Census {
+export interface Inventory {
   readonly pods: readonly AskedPod[]
   readonly heard: readonly HeardPod[]
   /** Those of `heard` that the cluster knows. None as long as no pod knows an owner for every slot. */
@@ -40,7 +40,7 @@ export function heardOf(pod: AskedPod): HeardPod | null {
   return line?.hostname === address.host ? { ...pod, answer, id: line.id, where: name, line } : null
 }
 
-export function takeCensus(pods: readonly AskedPod[]): Census {
+export function inventoryOf(pods: readonly AskedPod[]): Inventory {
   const heard = pods.flatMap(pod => heardOf(pod) ?? [])
   // A volume may be from another time or another cluster: the cluster is what most pods agree on.
   const acquaintances = new Map(
@@ -80,17 +80,19 @@ function silentNode(said: readonly NodeLine[]): NodeView {
 }
 
 /** The pod that is this node, or was. */
-export function podOf({ pods }: Census, { line }: NodeView): AskedPod | undefined {
+export function podOf({ pods }: Inventory, { line }: NodeView): AskedPod | undefined {
   return pods.find(({ address }) => address.host === line.hostname)
 }
 
 /** Whether its pod answers as another node: it has lost its volume, and will never be this node again. */
-export function isReplaced({ heard }: Census, { id, line }: NodeView): boolean {
+export function isReplaced({ heard }: Inventory, { id, line }: NodeView): boolean {
   return heard.some(pod => pod.address.host === line.hostname && pod.id !== id)
 }
 
 /** Whether nobody reaches it, and it has no pod that could bring it back. */
-export function isRemoved(census: Census, node: NodeView): boolean {
+export function isRemoved(inventory: Inventory, node: NodeView): boolean {
   if (!(node.answer instanceof Mistake) || node.line.isConnected) return false
-  return node.line.hostname === '' ? census.heard.length === census.pods.length : !podOf(census, node)
+  return node.line.hostname === ''
+    ? inventory.heard.length === inventory.pods.length
+    : !podOf(inventory, node)
 }
