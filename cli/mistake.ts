@@ -1,5 +1,5 @@
 /* How a subcommand fails: with one plain sentence on stderr and an exit code. */
-import { systemReason } from '../shared/io/config-files.ts'
+import { systemReason } from '../shared/io/disk/config-files.ts'
 
 /** Something that the user can put right. The message is a whole sentence that names the cause. */
 export class Mistake extends Error {

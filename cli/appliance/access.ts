@@ -9,7 +9,7 @@ import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
 import { type ConfigReader, readConfig } from '../../shared/config/parse.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
-import { configFiles, readEdited } from '../../shared/io/config-files.ts'
+import { configFiles, readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Node } from './layout.ts'
 

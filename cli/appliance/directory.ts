@@ -19,7 +19,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
-import { readEdited, systemReason } from '../../shared/io/config-files.ts'
+import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'

@@ -7,7 +7,7 @@
  */
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemReason } from '../../shared/io/config-files.ts'
+import { systemReason } from '../../shared/io/disk/config-files.ts'
 import type { Login } from '../tools/connect/address.ts'
 import { accessOf } from './access.ts'
 import { ClusterObserver } from './cluster-observer.ts'

@@ -8,8 +8,8 @@
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Conversation, type Peer } from '../../shared/io/conversation.ts'
-import { SERVING_CHANNEL, type ServingNews } from '../../shared/io/serving-news.ts'
+import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import { SERVING_CHANNEL, type ServingNews } from '../../shared/io/process/serving-news.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
 

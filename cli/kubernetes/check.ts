@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConnectionOptions } from 'node:tls'
-import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
 import { peerOf, readSecret, readSecure, required } from './pod.ts'
 

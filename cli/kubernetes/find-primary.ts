@@ -10,7 +10,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
-import { Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import type { Pod, Sentinels } from './pod.ts'
 
 export interface NamedPrimary extends Peer {

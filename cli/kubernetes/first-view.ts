@@ -3,7 +3,7 @@
  * only for a new set: later that pod may have old data, or none, and the others would copy it.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Peer } from '../../shared/io/conversation.ts'
+import type { Peer } from '../../shared/io/net/conversation.ts'
 import { askSentinel, samePeer } from './find-primary.ts'
 import { askServer, type LastPrimary, RUNNING } from './last-primary.ts'
 import type { Pod } from './pod.ts'

@@ -8,8 +8,8 @@
  * that is the primary again.
  */
 import type { ConnectionOptions } from 'node:tls'
-import { Conversation, type Peer } from '../../shared/io/conversation.ts'
-import type { RoleNews } from '../../shared/io/role-news.ts'
+import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import type { RoleNews } from '../../shared/io/process/role-news.ts'
 import type { Pod } from './pod.ts'
 import { LABEL_AFTER_MS } from './role-label.ts'
 

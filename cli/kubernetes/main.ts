@@ -10,7 +10,12 @@
 import { subscribe } from 'node:diagnostics_channel'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../../shared/io/role-news.ts'
+import {
+  ROLE_CHANNEL,
+  type RoleNews,
+  START_CHANNEL,
+  type StartNews,
+} from '../../shared/io/process/role-news.ts'
 import { become } from '../become.ts'
 import { podLabels } from './api.ts'
 import { awaitArrival, awaitNewName } from './arrival.ts'

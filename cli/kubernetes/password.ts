@@ -4,7 +4,7 @@
  * the new one, all others accept it, and the set needs no downtime (the chart's README has the steps).
  */
 import { parseNodesFile } from '../../server/cluster/nodes-file.ts'
-import { type Answer, Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import type { OwnPod, Pod } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000

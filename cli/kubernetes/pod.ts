@@ -10,8 +10,8 @@ import { wordsOfUser } from '../../shared/acl/user-lines.ts'
 import { trim, wordsOf } from '../../shared/bytes/ascii.ts'
 import { saysNothing } from '../../shared/config/edited-text.ts'
 import { quoteIfNeeded, splitArgs, utf8 } from '../../shared/config/split-args.ts'
-import { readEdited } from '../../shared/io/config-files.ts'
-import type { Peer } from '../../shared/io/conversation.ts'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import type { Peer } from '../../shared/io/net/conversation.ts'
 
 /** Files in a Secret for TLS, with cert-manager's names. */
 export const TLS_FILES = { ca: 'ca.crt', cert: 'tls.crt', key: 'tls.key' } as const

@@ -9,7 +9,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Conversation, type Peer } from '../../shared/io/conversation.ts'
+import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { askMajority, samePeer } from './find-primary.ts'
 import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'
 

@@ -7,8 +7,8 @@
 import { join } from 'node:path'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
-import { readEdited } from '../../shared/io/config-files.ts'
-import type { Peer } from '../../shared/io/conversation.ts'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import type { Peer } from '../../shared/io/net/conversation.ts'
 import { type OwnPod, type Pod, TLS_FILES } from './pod.ts'
 import { writePrivate } from './volume.ts'
 

@@ -10,7 +10,7 @@
  * If the API is slow or unavailable, the label is set when it responds again, and nothing waits for that. The
  * label is set again once a minute, because a tool or an operator may have changed it.
  */
-import type { RoleNews } from '../../shared/io/role-news.ts'
+import type { RoleNews } from '../../shared/io/process/role-news.ts'
 
 type Label = RoleNews['role']
 

@@ -1,6 +1,6 @@
 /** Files with passwords on a pod's volume. */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
-import { writeFileNow } from '../../shared/io/small-files.ts'
+import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 
 /** The file gets the permissions `bits` whatever it had: Kubernetes widens them when it mounts the volume. */
 export function writePrivate(path: string, lines: readonly string[], bits: number): void {

@@ -7,7 +7,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
-import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from '../../shared/io/daemon-report.ts'
+import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from '../../shared/io/process/daemon-report.ts'
 import { host } from '../appliance/layout.ts'
 import { entryPoint, type Kind } from '../become.ts'
 import { findNode } from '../launch/find-node.ts'

@@ -1,5 +1,5 @@
 /** How a tool ends. Whatever keeps it from its work is a Mistake, with exit code 1. */
-import { systemReason } from '../../shared/io/config-files.ts'
+import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { Mistake } from '../mistake.ts'
 
 export const exitCodes = {

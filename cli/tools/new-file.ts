@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { linkSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { AtomicFile } from '../../shared/disk/atomic-file.ts'
-import { SystemFiles } from '../../shared/io/files.ts'
+import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { Mistake } from '../mistake.ts'
 import { orCannot } from './failure.ts'
 

@@ -1,6 +1,6 @@
 /** ROLE of a sentinel: the word `sentinel`, and the names of the masters it monitors. */
 import { command } from '../../shared/command/command.ts'
-import { role as roleOf } from '../core/queries.ts'
+import { role as roleOf } from '../core/admin/queries.ts'
 import type { SentinelContext } from '../engine/context.ts'
 
 export const role = command<SentinelContext>({

@@ -11,7 +11,7 @@ import { lowerCase, trimEnd } from '../../shared/bytes/ascii.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { RewriteText } from '../../shared/config/rewrite.ts'
 import { splitArgs } from '../../shared/config/split-args.ts'
-import { canonicalName } from '../core/names-of-settings.ts'
+import { canonicalName } from '../core/admin/names-of-settings.ts'
 
 /** Directives about the sentinel itself; in all others the subject includes the name of a master. */
 const GLOBAL = new Set([
@@ -28,7 +28,7 @@ const GLOBAL = new Set([
 
 /**
  * @param old the file's text (latin1), '' when there is none
- * @param lines the state, as core/config-lines.ts makes it, and the users
+ * @param lines the state, as core/admin/config-lines.ts makes it, and the users
  * @param loglevel when it was changed since the start, else null
  */
 export function rewriteState(old: string, lines: readonly string[], loglevel: string | null): string {

@@ -4,7 +4,7 @@
  * page is open, a separate connection provides one every second. The latest INFOs also show the sync sets.
  */
 import type { ConnectionOptions } from 'node:tls'
-import { Conversation } from '../../shared/io/conversation.ts'
+import { Conversation } from '../../shared/io/net/conversation.ts'
 import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import type { Instance, Master } from '../core/types.ts'
 import type { Sentinel } from '../engine/sentinel.ts'

@@ -1,8 +1,8 @@
 /* Says in the log what ends an outage that the sentinels cannot end. It decides nothing. */
 import { atSentinel, hostAndPort, RELOCATE, relocateTo } from '../../shared/replication/remedies.ts'
+import { checkQuorum } from './admin/queries.ts'
 import type { Step } from './context.ts'
-import { checkQuorum } from './queries.ts'
-import { mayBeReinstated, selectReplica } from './selection.ts'
+import { mayBeReinstated, selectReplica } from './failover/selection.ts'
 import { allInstances, findReplica, serversOf } from './state.ts'
 import { generationOf, isMember, leads } from './sync-set.ts'
 import type { Master } from './types.ts'

@@ -1,11 +1,23 @@
 /* The sentinel as a function: takes an event and a time, returns actions, and changes the state in place. */
 
 import type { Reply } from '../../shared/resp/reply.ts'
+import { runCommand } from './admin/commands.ts'
+import { resetAfterFailover } from './admin/reset.ts'
 import { advise } from './advice.ts'
-import { runCommand } from './commands.ts'
-import { followPeersAgain } from './configuration.ts'
 import { Step } from './context.ts'
-import { awaitsReport, hasCrashed } from './crash.ts'
+import type { Action, Event, LinkId, RequestId } from './events.ts'
+import {
+  advanceFailover,
+  receiveHandoverReply,
+  receivePromotionReply,
+  requestInfo,
+} from './failover/failover.ts'
+import { rewriteConfig } from './failover/planned-failover.ts'
+import { repairReplicas } from './failover/repairs.ts'
+import { demoteReturned, holdReturned } from './failover/return.ts'
+import { followPeersAgain } from './hellos/configuration.ts'
+import { hearOnPort, hearOnServer } from './hellos/hearing.ts'
+import { awaitsReport, hasCrashed } from './monitoring/crash.ts'
 import {
   askPeers,
   checkOdown,
@@ -13,22 +25,15 @@ import {
   expireDownReplies,
   receiveAskReply,
   receivePong,
-} from './detection.ts'
-import type { Action, Event, LinkId, RequestId } from './events.ts'
-import { advanceFailover, receiveHandoverReply, receivePromotionReply, requestInfo } from './failover.ts'
-import { hearOnPort, hearOnServer } from './hearing.ts'
-import { receiveInfo, receiveRole, roleChanged } from './info.ts'
-import { linkDown, linkUp } from './links.ts'
-import { converse, watch } from './monitor.ts'
-import { rewriteConfig } from './planned-failover.ts'
-import { checkReboot } from './reboot.ts'
-import { repairReplicas } from './repairs.ts'
-import { resetAfterFailover } from './reset.ts'
-import { demoteReturned, holdReturned } from './return.ts'
+} from './monitoring/detection.ts'
+import { receiveInfo, receiveRole, roleChanged } from './monitoring/info.ts'
+import { linkDown, linkUp } from './monitoring/links.ts'
+import { converse, watch } from './monitoring/monitor.ts'
+import { checkReboot } from './monitoring/reboot.ts'
+import { checkTime } from './monitoring/tilt.ts'
 import { askAgain, saved, saveFailed } from './saving.ts'
 import { runScripts, scriptExited, scriptStarted } from './scripts.ts'
 import { allInstances } from './state.ts'
-import { checkTime } from './tilt.ts'
 import type { Master, SentinelState } from './types.ts'
 
 /** now: monotonic ms, never less than before. The actions must be performed in order. */

@@ -1,5 +1,5 @@
 /** What a sentinel knows of one master and its peers, with the terms of SENTINEL MASTER. */
-import { ckquorum, fieldsOf } from '../core/queries.ts'
+import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
 import { addressKey, announced, currentAddress } from '../core/state.ts'
 import type { Instance, Master, SentinelState } from '../core/types.ts'
 

@@ -1,6 +1,6 @@
 /** Lowers `maxclients` to what the limit on open files allows after the sentinel's links and scripts. */
 import type { ConfigStore } from '../../shared/config/store.ts'
-import { Descriptors } from '../../shared/io/descriptors.ts'
+import { Descriptors } from '../../shared/io/net/descriptors.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { SentinelState } from '../core/types.ts'
 

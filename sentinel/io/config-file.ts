@@ -20,7 +20,7 @@ import { access, readFile, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { ConfigError } from '../../shared/config/error.ts'
-import { systemReason } from '../../shared/io/config-files.ts'
+import { systemReason } from '../../shared/io/disk/config-files.ts'
 import {
   configuredIn,
   configuredWith,

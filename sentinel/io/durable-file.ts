@@ -22,7 +22,7 @@ import {
 import { type FileHandle, open, rm, stat } from 'node:fs/promises'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
-import { writeFileLater } from '../../shared/io/small-files.ts'
+import { writeFileLater } from '../../shared/io/disk/small-files.ts'
 
 const DEFAULT_MODE = 0o644
 /** The unit that a disk writes completely or not at all. */

@@ -1,6 +1,6 @@
 /**
- * Signs hellos with a password (core/proof.ts). Every subscriber of the channel sees the signatures, so the
- * key is derived with scrypt: guessing the password from one is far slower than guessing it with AUTH.
+ * Signs hellos with a password (core/hellos/proof.ts). Every subscriber of the channel sees the signatures,
+ * so the key is derived with scrypt: guessing the password from one is far slower than guessing it with AUTH.
  */
 import { createHmac, scryptSync } from 'node:crypto'
 

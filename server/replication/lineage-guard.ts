@@ -6,7 +6,7 @@
  * first asks such a primary to describe itself (INFO). While the primary is behind
  * (shared/replication/lineage.ts), the replica accepts nothing from it: it keeps its data and its offset,
  * reports this in INFO (`master_lineage_guard`), where sentinels see it and fail over
- * (sentinel/core/reboot.ts), and asks again every second.
+ * (sentinel/core/monitoring/reboot.ts), and asks again every second.
  *
  * The guard applies only to a primary that has just restarted at the address that our data came from. It does
  * not refuse a primary that REPLICAOF has named since; nor one that is a replica itself (whose data its own

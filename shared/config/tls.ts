@@ -1,4 +1,4 @@
-/** The directives of TLS, for servers and sentinels, used by `shared/io/tls.ts`. */
+/** The directives of TLS, for servers and sentinels, used by `shared/io/tls/tls.ts`. */
 import { type Directive, directive } from './directive.ts'
 import { bool, integer, oneOf, text } from './kinds.ts'
 

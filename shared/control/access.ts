@@ -9,7 +9,7 @@ import type { Users } from '../acl/users.ts'
 import type { CommandContext } from '../command/context.ts'
 import type { CommandTable } from '../command/table.ts'
 import type { ConfigStore } from '../config/store.ts'
-import { readBindAddress } from '../io/bind-address.ts'
+import { readBindAddress } from '../io/net/bind-address.ts'
 
 export interface Access {
   /** control-token; '' when it is not set. */

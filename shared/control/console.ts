@@ -4,7 +4,7 @@
  */
 import RedisParser from 'redis-parser'
 import { NullTransport } from '../client/null-transport.ts'
-import type { Answer } from '../io/conversation.ts'
+import type { Answer } from '../io/net/conversation.ts'
 import type { InternalClient } from './internal-client.ts'
 import { ProblemError } from './problem.ts'
 

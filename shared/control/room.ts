@@ -1,6 +1,6 @@
 /** The control plane's share of the descriptors of its process. */
 import type { ConfigStore } from '../config/store.ts'
-import type { Descriptors } from '../io/descriptors.ts'
+import type { Descriptors } from '../io/net/descriptors.ts'
 import { Connections } from './connections.ts'
 
 export interface Room {

@@ -4,8 +4,8 @@
  * it?
  *
  * A replica asks it before a returned primary may replace its data (server/replication/lineage-guard.ts), a
- * sentinel before a returned primary may remain one (sentinel/core/reboot.ts). Both must reach the same
- * result, so they share the rule.
+ * sentinel before a returned primary may remain one (sentinel/core/monitoring/reboot.ts). Both must reach the
+ * same result, so they share the rule.
  */
 import { trimEnd } from '../bytes/ascii.ts'
 

@@ -7,7 +7,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { readInto } from '../../shared/io/read-into.ts'
+import { readInto } from '../../shared/io/net/read-into.ts'
 import { readBuffer, writeDirectly } from './closed-load.ts'
 
 interface Exchange {

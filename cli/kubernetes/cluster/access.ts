@@ -1,5 +1,5 @@
 /** How the chart's pods talk to the nodes of a cluster. */
-import type { Peer } from '../../../shared/io/conversation.ts'
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { bareTarget, type Target } from '../../tools/connect/target.ts'
 import { readSecret, readSecure } from '../pod.ts'
 

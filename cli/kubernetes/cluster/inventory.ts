@@ -1,7 +1,7 @@
 /** Which pod is which node of the cluster, from what the pods have said. Nothing here talks to one. */
 import type { NodeLine } from '../../../server/cluster/nodes-file.ts'
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import type { Peer } from '../../../shared/io/conversation.ts'
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { type Answer, type ClusterView, type NodeView, ownLine, viewOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import type { ShardSet } from './stateful-sets.ts'

@@ -5,7 +5,7 @@
  */
 import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Peer } from '../../../shared/io/conversation.ts'
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { addShard, copyFunctions, create } from '../../cluster/grow.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { rebalance } from '../../cluster/reshard.ts'

@@ -1,7 +1,7 @@
 /** Opens a socket within the deadline, and says in one sentence why a connection failed. */
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { failureOf } from '../../../shared/io/dial.ts'
+import { failureOf } from '../../../shared/io/net/dial.ts'
 import { Mistake } from '../../mistake.ts'
 import { sentence } from '../failure.ts'
 import { type Address, addressText } from './address.ts'

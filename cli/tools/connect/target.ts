@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls'
-import { failureOf } from '../../../shared/io/dial.ts'
+import { failureOf } from '../../../shared/io/net/dial.ts'
 import { LocalAppliance } from '../../appliance/local.ts'
 import { USUAL } from '../../appliance/wording.ts'
 import { aimHintsAt } from '../../hints.ts'

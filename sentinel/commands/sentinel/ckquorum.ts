@@ -1,6 +1,6 @@
 /** SENTINEL CKQUORUM: whether enough sentinels are reachable for quorum and majority. */
 import { command } from '../../../shared/command/command.ts'
-import { ckquorum } from '../../core/queries.ts'
+import { ckquorum } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelCkquorum = command<SentinelContext>({

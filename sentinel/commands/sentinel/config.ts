@@ -1,6 +1,6 @@
 /** SENTINEL CONFIG: reads and changes global parameters of the sentinel; several at once, as in Redis 7.2. */
 import { command } from '../../../shared/command/command.ts'
-import { configGet } from '../../core/queries.ts'
+import { configGet } from '../../core/admin/queries.ts'
 import { type SentinelContext, textsFrom } from '../../engine/context.ts'
 
 export const sentinelConfig = command<SentinelContext>({

@@ -1,6 +1,6 @@
 /** SENTINEL DEBUG: shows or changes the sentinel's time periods. */
 import { command } from '../../../shared/command/command.ts'
-import { debugParameters } from '../../core/queries.ts'
+import { debugParameters } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelDebug = command<SentinelContext>({

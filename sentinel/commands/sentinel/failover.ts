@@ -1,6 +1,7 @@
 /**
- * SENTINEL FAILOVER: starts a failover without the agreement of other sentinels; core/planned-failover.ts
- * explains COORDINATED. TO is our own: a coordinated failover to that replica and no other.
+ * SENTINEL FAILOVER: starts a failover without the agreement of other sentinels;
+ * core/failover/planned-failover.ts explains COORDINATED. TO is our own: a coordinated failover to that
+ * replica and no other.
  */
 import { command } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'

@@ -1,6 +1,6 @@
 /** SENTINEL GET-MASTER-ADDR-BY-NAME: the address to which clients should write. */
 import { command } from '../../../shared/command/command.ts'
-import { masterAddress } from '../../core/queries.ts'
+import { masterAddress } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelGetMasterAddrByName = command<SentinelContext>({

@@ -1,6 +1,6 @@
 /** SENTINEL GET-PRIMARY-ADDR-BY-NAME: Valkey's name of SENTINEL GET-MASTER-ADDR-BY-NAME. */
 import { command } from '../../../shared/command/command.ts'
-import { masterAddress } from '../../core/queries.ts'
+import { masterAddress } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelGetPrimaryAddrByName = command<SentinelContext>({

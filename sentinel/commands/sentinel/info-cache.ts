@@ -1,6 +1,6 @@
 /** SENTINEL INFO-CACHE: the last INFO of each server, with its age in ms; for masters by name, or for all. */
 import { command } from '../../../shared/command/command.ts'
-import { infoCache } from '../../core/queries.ts'
+import { infoCache } from '../../core/admin/queries.ts'
 import { type SentinelContext, textsFrom } from '../../engine/context.ts'
 
 export const sentinelInfoCache = command<SentinelContext>({

@@ -1,6 +1,6 @@
 /** SENTINEL MASTER: one master as this sentinel sees it. */
 import { command } from '../../../shared/command/command.ts'
-import { master } from '../../core/queries.ts'
+import { master } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelMaster = command<SentinelContext>({

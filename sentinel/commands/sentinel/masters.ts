@@ -1,6 +1,6 @@
 /** SENTINEL MASTERS: all masters as this sentinel sees them. */
 import { command } from '../../../shared/command/command.ts'
-import { masters } from '../../core/queries.ts'
+import { masters } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelMasters = command<SentinelContext>({

@@ -1,7 +1,7 @@
 /** SENTINEL PENDING-SCRIPTS: the running and waiting scripts, one map for each. */
 import { command } from '../../../shared/command/command.ts'
+import { pendingScripts } from '../../core/admin/queries.ts'
 import type { Answer } from '../../core/events.ts'
-import { pendingScripts } from '../../core/queries.ts'
 import { replyValue } from '../../engine/answer.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 

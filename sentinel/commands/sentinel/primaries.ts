@@ -1,6 +1,6 @@
 /** SENTINEL PRIMARIES: Valkey's name of SENTINEL MASTERS. */
 import { command } from '../../../shared/command/command.ts'
-import { masters } from '../../core/queries.ts'
+import { masters } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelPrimaries = command<SentinelContext>({

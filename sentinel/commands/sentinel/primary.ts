@@ -1,6 +1,6 @@
 /** SENTINEL PRIMARY: Valkey's name of SENTINEL MASTER. */
 import { command } from '../../../shared/command/command.ts'
-import { master } from '../../core/queries.ts'
+import { master } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelPrimary = command<SentinelContext>({

@@ -1,6 +1,6 @@
 /** SENTINEL REPLICAS: the replicas of a master. */
 import { command } from '../../../shared/command/command.ts'
-import { replicas } from '../../core/queries.ts'
+import { replicas } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelReplicas = command<SentinelContext>({

@@ -1,6 +1,6 @@
 /** SENTINEL SENTINELS: the other sentinels of a master. */
 import { command } from '../../../shared/command/command.ts'
-import { sentinels } from '../../core/queries.ts'
+import { sentinels } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelSentinels = command<SentinelContext>({

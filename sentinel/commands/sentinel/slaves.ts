@@ -1,6 +1,6 @@
 /** SENTINEL SLAVES: the old name of SENTINEL REPLICAS. */
 import { command } from '../../../shared/command/command.ts'
-import { replicas } from '../../core/queries.ts'
+import { replicas } from '../../core/admin/queries.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelSlaves = command<SentinelContext>({

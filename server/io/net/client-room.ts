@@ -1,7 +1,7 @@
 /** Lowers `maxclients` to what the limit on open files allows, as in Redis. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/descriptors.ts'
+import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */

@@ -1,9 +1,9 @@
 /** The server's listening sockets, with what `primary-port`, `io-threads` and a shutdown need of them. */
 
-import { Handshakes } from '../../../shared/io/handshakes.ts'
-import { ListeningSockets } from '../../../shared/io/listening-sockets.ts'
-import { descriptorOf } from '../../../shared/io/socket-handle.ts'
-import type { Tls } from '../../../shared/io/tls.ts'
+import { ListeningSockets } from '../../../shared/io/net/listening-sockets.ts'
+import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
+import { Handshakes } from '../../../shared/io/tls/handshakes.ts'
+import type { Tls } from '../../../shared/io/tls/tls.ts'
 import type { BusPort, Listeners } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'

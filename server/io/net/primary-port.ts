@@ -9,7 +9,7 @@
  */
 import type { Server as NetServer, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { dial } from '../../../shared/io/dial.ts'
+import { dial } from '../../../shared/io/net/dial.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { Relay } from './relay.ts'
 

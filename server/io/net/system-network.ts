@@ -1,9 +1,9 @@
 /** The server's network: real sockets, and the listeners of its configuration. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { tlsDirectives } from '../../../shared/config/tls.ts'
-import type { Descriptors } from '../../../shared/io/descriptors.ts'
-import { SystemNetwork } from '../../../shared/io/network.ts'
-import type { Tls } from '../../../shared/io/tls.ts'
+import type { Descriptors } from '../../../shared/io/net/descriptors.ts'
+import { SystemNetwork } from '../../../shared/io/net/network.ts'
+import type { Tls } from '../../../shared/io/tls/tls.ts'
 import type { BusPort, Listeners, ServerNetwork } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'

@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import { systemReason } from '../../../shared/io/config-files.ts'
+import { systemReason } from '../../../shared/io/disk/config-files.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 
 const PLACE = '/proc/self/oom_score_adj'

@@ -4,7 +4,12 @@
  * does not know its subscribers and never waits for them.
  */
 import { channel } from 'node:diagnostics_channel'
-import { ROLE_CHANNEL, type RoleNews, START_CHANNEL, type StartNews } from '../../../shared/io/role-news.ts'
+import {
+  ROLE_CHANNEL,
+  type RoleNews,
+  START_CHANNEL,
+  type StartNews,
+} from '../../../shared/io/process/role-news.ts'
 import type { Replication } from '../../replication/replication.ts'
 
 const roles = channel(ROLE_CHANNEL)

@@ -4,7 +4,7 @@
  * fails, the worker forgets it; the main thread notices by itself.
  */
 import { Socket } from 'node:net'
-import { writeNow } from '../../../shared/io/write-now.ts'
+import { writeNow } from '../../../shared/io/net/write-now.ts'
 import { BUFFER_SIZE } from '../../rdb/rdb-writer.ts'
 
 /** The most bytes that may wait for the slowest replica. */

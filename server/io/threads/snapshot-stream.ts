@@ -4,8 +4,8 @@
  * connection uses TLS, or already has bytes waiting, the image comes back in pieces instead.
  */
 import { closeSync } from 'node:fs'
-import type { Connection } from '../../../shared/io/connection.ts'
 import { duplicate } from '../../../shared/io/libc.ts'
+import type { Connection } from '../../../shared/io/net/connection.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
 import type { StreamEvents, WorkerStream } from '../../persistence/image-worker.ts'

@@ -1,5 +1,5 @@
 /** Gives snapshots and the reading of large files to the threads of this process. */
-import type { Connection } from '../../../shared/io/connection.ts'
+import type { Connection } from '../../../shared/io/net/connection.ts'
 import type { Threads } from '../../node/ports.ts'
 import { SnapshotFile } from './snapshot-file.ts'
 import { SnapshotStream } from './snapshot-stream.ts'

@@ -10,7 +10,7 @@
  */
 
 import { closeSync, fstatSync, openSync, statSync, writeSync } from 'node:fs'
-import { systemReason } from '../config-files.ts'
+import { systemReason } from '../disk/config-files.ts'
 import { PIPE_BUF, wouldBlock } from '../libc.ts'
 
 const STDOUT = 1

@@ -7,7 +7,7 @@
 import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
-import { Conversation, type Peer } from '../../../shared/io/conversation.ts'
+import { Conversation, type Peer } from '../../../shared/io/net/conversation.ts'
 import { Kubernetes } from '../../support/kubernetes/kubernetes.ts'
 import { find, type Manifest, render, type Values } from '../../support/kubernetes/manifest.ts'
 import type { PodProcess } from '../../support/kubernetes/pod-process.ts'

@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { type Answer, Conversation } from '../../../shared/io/conversation.ts'
+import { type Answer, Conversation } from '../../../shared/io/net/conversation.ts'
 import { hasOracles } from '../../support/oracles.ts'
 import { type ServerProcess, startSentinel, startServer } from '../../support/servers.ts'
 

@@ -11,7 +11,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { connect, createServer } from 'node:tls'
 import { afterAll, expect, test } from 'vitest'
-import { readInto } from '../../../shared/io/read-into.ts'
+import { readInto } from '../../../shared/io/net/read-into.ts'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import {

@@ -1,5 +1,5 @@
 /* Questions to a simulated sentinel that a client could ask. */
-import { fieldsOf } from '../../../sentinel/core/queries.ts'
+import { fieldsOf } from '../../../sentinel/core/admin/queries.ts'
 import type { SentinelNode } from './sentinel-node.ts'
 
 /** One field of SENTINEL MASTER m. */

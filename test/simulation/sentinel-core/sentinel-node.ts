@@ -3,8 +3,8 @@
  * is killed, writes that the disk has not finished are lost.
  */
 
-import { configLines } from '../../../sentinel/core/config-lines.ts'
-import { loadDirectives } from '../../../sentinel/core/config-load.ts'
+import { configLines } from '../../../sentinel/core/admin/config-lines.ts'
+import { loadDirectives } from '../../../sentinel/core/admin/config-load.ts'
 import type { Action, CoreCommand, Event } from '../../../sentinel/core/events.ts'
 import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'

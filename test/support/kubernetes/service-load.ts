@@ -4,7 +4,7 @@
  * longest time without an acknowledgement.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Conversation, type Peer } from '../../../shared/io/conversation.ts'
+import { Conversation, type Peer } from '../../../shared/io/net/conversation.ts'
 
 const ANSWER_WITHIN_MS = 1000
 /** Between two writes; without it, the application and its servers take a whole processor. */

@@ -8,8 +8,8 @@ import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { defaultConfig } from '../../../server/node/config.ts'
 import { createNode } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
-import { Connection } from '../../../shared/io/connection.ts'
-import { listen } from '../../../shared/io/listener.ts'
+import { Connection } from '../../../shared/io/net/connection.ts'
+import { listen } from '../../../shared/io/net/listener.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'
 
 function unstarted() {

@@ -9,7 +9,7 @@ import { systemThreads } from '../../../server/io/threads/system-threads.ts'
 import { type FilePieces, type Piece, PlainPieces, STEP } from '../../../server/node/disk/file-pieces.ts'
 import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
-import { SystemFiles } from '../../../shared/io/files.ts'
+import { SystemFiles } from '../../../shared/io/disk/files.ts'
 import type { OpenFile } from '../../../shared/ports/files.ts'
 
 const content = randomFillSync(Buffer.alloc(33 * 1024 * 1024 + 12_345))

@@ -5,7 +5,7 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { listen } from '../../../shared/io/listener.ts'
+import { listen } from '../../../shared/io/net/listener.ts'
 
 test('a unix socket has its mode before anybody can connect', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-listener-'))

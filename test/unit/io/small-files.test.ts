@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { writeFileLater, writeFileNow } from '../../../shared/io/small-files.ts'
+import { writeFileLater, writeFileNow } from '../../../shared/io/disk/small-files.ts'
 
 const NEW = Buffer.from('new')
 let directory: string

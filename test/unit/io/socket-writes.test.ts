@@ -6,10 +6,10 @@ import { buffer } from 'node:stream/consumers'
 import { setImmediate as round } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ReplicaSockets } from '../../../server/io/threads/replica-sockets.ts'
-import { Connection } from '../../../shared/io/connection.ts'
 import { duplicate } from '../../../shared/io/libc.ts'
-import { descriptorOf } from '../../../shared/io/socket-handle.ts'
-import { writeNow } from '../../../shared/io/write-now.ts'
+import { Connection } from '../../../shared/io/net/connection.ts'
+import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
+import { writeNow } from '../../../shared/io/net/write-now.ts'
 
 /** Half of it is more than the system's buffers hold. */
 const bytes = randomBytes(48_000_000)

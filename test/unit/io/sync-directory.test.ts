@@ -1,7 +1,7 @@
 import { closeSync, fsyncSync, openSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { syncDirectory, syncDirectoryNow } from '../../../shared/io/sync-directory.ts'
+import { syncDirectory, syncDirectoryNow } from '../../../shared/io/disk/sync-directory.ts'
 
 test.runIf(process.platform === 'linux')(
   'a file system that cannot sync a directory is no error',

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createServerConfig } from '../../../server/config/server-config.ts'
-import { Tls } from '../../../shared/io/tls.ts'
+import { Tls } from '../../../shared/io/tls/tls.ts'
 
 const made = join(import.meta.dirname, '../../support/kubernetes')
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-tls-'))

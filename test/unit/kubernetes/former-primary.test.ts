@@ -1,7 +1,7 @@
 /* A replica that replaces a primary removes the label of the former primary if its pod cannot do so. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { FormerPrimary } from '../../../cli/kubernetes/former-primary.ts'
-import type { Peer } from '../../../shared/io/conversation.ts'
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 
 const domain = '.data.default.svc'
 const former: Peer = { host: `cache-0${domain}`, port: 6379 }

@@ -4,7 +4,7 @@
  */
 import type { SecureContextOptions } from 'node:tls'
 import type { MessagePort } from 'node:worker_threads'
-import type { HandshakeTerms } from '../../../../shared/io/handshake.ts'
+import type { HandshakeTerms } from '../../../../shared/io/tls/handshake.ts'
 
 /** To an I/O thread. */
 export const Order = {

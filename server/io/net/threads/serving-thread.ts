@@ -7,10 +7,10 @@ import { Socket, type SocketConstructorOpts } from 'node:net'
 import type { SecureContext } from 'node:tls'
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
 import { viewedBuffer } from '../../../../shared/bytes/view.ts'
-import { userNamesOf } from '../../../../shared/io/certificate-names.ts'
 import { loadFfi } from '../../../../shared/io/ffi.ts'
-import { shakeHands } from '../../../../shared/io/handshake.ts'
-import { onreadOf, readInto } from '../../../../shared/io/read-into.ts'
+import { onreadOf, readInto } from '../../../../shared/io/net/read-into.ts'
+import { userNamesOf } from '../../../../shared/io/tls/certificate-names.ts'
+import { shakeHands } from '../../../../shared/io/tls/handshake.ts'
 import { Bell } from './bell.ts'
 import {
   type CertificateNames,

@@ -6,9 +6,9 @@
  * they are many, or the thread has reported that the peer does not read.
  */
 import type { Socket } from 'node:net'
-import { formatAddress } from '../../../../shared/io/bind-address.ts'
-import { IN_TRANSIT_BYTES } from '../../../../shared/io/connection.ts'
-import { HoldingConnection } from '../../../../shared/io/holding-connection.ts'
+import { formatAddress } from '../../../../shared/io/net/bind-address.ts'
+import { IN_TRANSIT_BYTES } from '../../../../shared/io/net/connection.ts'
+import { HoldingConnection } from '../../../../shared/io/net/holding-connection.ts'
 import type { Accepted, ConnectionEvents } from '../../../../shared/ports/network.ts'
 import { type CertificateNames, Order, REPORTED_BYTES } from './protocol.ts'
 

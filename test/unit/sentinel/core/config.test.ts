@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { configLines } from '../../../../sentinel/core/config-lines.ts'
+import { configLines } from '../../../../sentinel/core/admin/config-lines.ts'
 import { load, MYID, PEER } from './harness.ts'
 
 const FULL = [

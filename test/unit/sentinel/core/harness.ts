@@ -1,7 +1,7 @@
 /* One core, controlled by the test: it passes events and checks the actions. */
 
-import type { DirectiveError } from '../../../../sentinel/core/config-load.ts'
-import { loadDirectives } from '../../../../sentinel/core/config-load.ts'
+import type { DirectiveError } from '../../../../sentinel/core/admin/config-load.ts'
+import { loadDirectives } from '../../../../sentinel/core/admin/config-load.ts'
 import type { Action, CoreCommand, Event } from '../../../../sentinel/core/events.ts'
 import { createState } from '../../../../sentinel/core/state.ts'
 import { step } from '../../../../sentinel/core/step.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { parseHello } from '../../../../sentinel/core/hello.ts'
+import { parseHello } from '../../../../sentinel/core/hellos/hello.ts'
 import { Core, MYID, OTHER, PEER } from './harness.ts'
 
 const NEW = 'd'.repeat(40)

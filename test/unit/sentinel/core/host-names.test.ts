@@ -4,8 +4,8 @@
  * address.
  */
 import { describe, expect, test } from 'vitest'
-import { configLines } from '../../../../sentinel/core/config-lines.ts'
-import { masterAddress, replicas } from '../../../../sentinel/core/queries.ts'
+import { configLines } from '../../../../sentinel/core/admin/config-lines.ts'
+import { masterAddress, replicas } from '../../../../sentinel/core/admin/queries.ts'
 import { infoOf } from '../look.ts'
 import { Core, PEER } from './harness.ts'
 

@@ -1,7 +1,7 @@
 /* How a sentinel reacts when a primary refuses to hand over. */
 
 import { beforeEach, expect, test } from 'vitest'
-import { masters } from '../../../../sentinel/core/queries.ts'
+import { masters } from '../../../../sentinel/core/admin/queries.ts'
 import { ROLE_CHANGED, SHUTTING_DOWN } from '../../../../shared/replication/hello.ts'
 import type { Reply } from '../../../../shared/resp/reply.ts'
 import { Core } from './harness.ts'

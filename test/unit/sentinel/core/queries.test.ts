@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import * as queries from '../../../../sentinel/core/queries.ts'
+import * as queries from '../../../../sentinel/core/admin/queries.ts'
 import { infoOf } from '../look.ts'
 import { Core, PEER } from './harness.ts'
 

@@ -3,7 +3,7 @@
  * nothing happens.
  */
 import { describe, expect, test } from 'vitest'
-import { selectReplica } from '../../../../sentinel/core/selection.ts'
+import { selectReplica } from '../../../../sentinel/core/failover/selection.ts'
 import type { Instance } from '../../../../sentinel/core/types.ts'
 import { Core } from './harness.ts'
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest'
-import { selectReplica } from '../../../../sentinel/core/selection.ts'
+import { selectReplica } from '../../../../sentinel/core/failover/selection.ts'
 import { createInstance } from '../../../../sentinel/core/state.ts'
 import type { Instance } from '../../../../sentinel/core/types.ts'
 import { Core } from './harness.ts'

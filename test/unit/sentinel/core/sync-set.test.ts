@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import type { Action } from '../../../../sentinel/core/events.ts'
-import { selectReplica } from '../../../../sentinel/core/selection.ts'
+import { selectReplica } from '../../../../sentinel/core/failover/selection.ts'
 import { currentAddress } from '../../../../sentinel/core/state.ts'
 import { ROLE_CHANGED } from '../../../../shared/replication/hello.ts'
 import type { Reply } from '../../../../shared/resp/reply.ts'

@@ -6,7 +6,7 @@ import { afterEach, expect, test } from 'vitest'
 import type { OpenLink } from '../../../../sentinel/core/events.ts'
 import { Names } from '../../../../sentinel/io/names.ts'
 import { Link } from '../../../../sentinel/node/link.ts'
-import { SystemNetwork } from '../../../../shared/io/network.ts'
+import { SystemNetwork } from '../../../../shared/io/net/network.ts'
 import { SystemTimers } from '../../../../shared/io/timers.ts'
 
 const NO_LIMIT = { scarce: () => false, exhausted: () => false }

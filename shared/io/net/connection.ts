@@ -1,0 +1,162 @@
+/** One accepted socket as a Transport. All sockets read into one static buffer. */
+import type { Socket } from 'node:net'
+import { viewedBuffer } from '../../bytes/view.ts'
+import type { Accepted, ConnectionEvents } from '../../ports/network.ts'
+import { userNamesOf } from '../tls/certificate-names.ts'
+import { formatAddress } from './bind-address.ts'
+import { closeAfterPeer, closeAfterSending } from './closing.ts'
+import { HoldingConnection } from './holding-connection.ts'
+import { readInto } from './read-into.ts'
+import { descriptorOf } from './socket-handle.ts'
+import { writeCopy } from './write-copy.ts'
+import { writeNow } from './write-now.ts'
+
+const READ_BUFFER = viewedBuffer(65536)
+/** See `unread`: what a turn's replies may add up to before they count, in bytes. */
+export const IN_TRANSIT_BYTES = 32 * 1024
+
+export class Connection extends HoldingConnection implements Accepted {
+  readonly socket: Socket
+  /** The file descriptor, or -1 where the platform hides it. */
+  readonly fd: number
+  /** Whether bytes may be written to the descriptor: there is one, and the connection is not encrypted. */
+  readonly isPlain: boolean
+  private events: ConnectionEvents | null
+  /** Gets what arrives; null before `open` and after `end`, when nothing would ever consume it. */
+  private reader: ConnectionEvents | null
+
+  constructor(accepted: Socket) {
+    super()
+    this.events = null
+    this.reader = null
+    this.fd = descriptorOf(accepted)
+    this.isPlain = this.fd >= 0 && !('encrypted' in accepted)
+    this.socket = readInto(accepted, READ_BUFFER, (bytes, n) => this.reader?.data(bytes, n))
+    this.socket.on('error', () => this.socket.destroy())
+    this.socket.on('end', () => setImmediate(() => this.leave()))
+    this.socket.on('close', () => this.gone())
+  }
+
+  private gone(): void {
+    const { events } = this
+    this.events = null
+    this.reader = null
+    events?.closed()
+  }
+
+  /**
+   * The peer has closed its side: this turn's replies have left by now, and unread ones are lost. As in Redis
+   * the connection counts as closed, so that no element is popped for a client that no longer waits for it.
+   */
+  private leave(): void {
+    this.gone()
+    if (this.keeps) this.afterKept.push(() => this.leave())
+    else closeAfterPeer(this.socket)
+  }
+
+  get remoteHost(): string | undefined {
+    return this.socket.remoteAddress
+  }
+
+  get addr(): string {
+    return formatAddress(this.socket.remoteAddress, this.socket.remotePort)
+  }
+
+  get laddr(): string {
+    return formatAddress(this.socket.localAddress, this.socket.localPort)
+  }
+
+  get isClosed(): boolean {
+    return this.socket.destroyed
+  }
+
+  onClose(callback: () => void): void {
+    this.socket.once('close', callback)
+  }
+
+  keepAlive(ms: number): void {
+    this.socket.setKeepAlive(true, ms)
+  }
+
+  certificateNames(field: string): string[] {
+    return userNamesOf(this.socket, field)
+  }
+
+  open(events: ConnectionEvents): void {
+    this.events = events
+    this.reader = events
+    this.socket.setNoDelay(true)
+    this.socket.resume()
+  }
+
+  send(buf: Uint8Array, start: number, end: number): boolean {
+    const socket = this.socket
+    if (this.keeps || this.barrier?.holds()) {
+      if (socket.writable) this.keep(buf, start, end)
+      return true
+    }
+    if (this.isPlain && socket.writableLength === 0) return this.write(buf, start, end)
+    // Other bytes wait, or TLS completes the write in a later round.
+    if (socket.writable) writeCopy(socket, buf.subarray(start, end))
+    return true
+  }
+
+  write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
+    const { socket } = this
+    const rest = this.isPlain ? start + writeNow(socket, this.fd, buf, start, end) : start
+    if (rest === end || !socket.writable) return true
+    return this.enqueue(buf.subarray(rest, end), taken)
+  }
+
+  private enqueue(bytes: Uint8Array, taken: (() => void) | undefined): boolean {
+    // Node calls back later, even when nothing had to wait.
+    this.socket.write(bytes, taken && (() => waits && taken()))
+    const waits: boolean = this.socket.writableLength > 0
+    return !waits
+  }
+
+  protected pass(bytes: Uint8Array): void {
+    this.write(bytes, 0, bytes.length)
+  }
+
+  pending(): number {
+    return this.socket.writableLength + this.keptBytes
+  }
+
+  /** Bytes also wait for a hold, and with TLS for the next round, however fast the peer reads. */
+  unread(): number {
+    return this.isPlain && !this.keeps ? this.pending() : Math.max(0, this.pending() - IN_TRANSIT_BYTES)
+  }
+
+  drained(callback: () => void): void {
+    if (this.keeps) this.afterKept.push(() => this.drained(callback))
+    else if (this.socket.writableLength === 0) callback()
+    else this.socket.once('drain', callback)
+  }
+
+  end(linger = false): void {
+    if (!linger) this.reader = null
+    if (this.keeps) this.afterKept.push(() => this.end(linger))
+    else if (linger) this.socket.end()
+    else closeAfterSending(this.socket)
+  }
+
+  /**
+   * Sends a last message and closes at once: the system will accept so few bytes, and a crowd of refused
+   * clients must not hold descriptors until the event loop goes round.
+   */
+  refuse(word: Uint8Array): void {
+    this.socket.write(word)
+    if (this.socket.writableLength === 0) this.socket.destroy()
+    else this.end()
+  }
+
+  destroy(): void {
+    this.socket.destroy()
+  }
+
+  pause(paused: boolean): void {
+    if (paused) this.socket.pause()
+    else this.socket.resume()
+  }
+}

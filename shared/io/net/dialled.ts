@@ -1,0 +1,66 @@
+/** An outgoing connection as a Transport; see `Network.dial`. */
+import type { Socket } from 'node:net'
+import type { ConnectionOptions } from 'node:tls'
+import { viewedBuffer } from '../../bytes/view.ts'
+import type { DialEvents } from '../../ports/dial.ts'
+import type { Transport } from '../../ports/transport.ts'
+import { formatAddress } from './bind-address.ts'
+import { closeAfterSending } from './closing.ts'
+import { type DialOptions, dial, failureOf } from './dial.ts'
+import { onreadOf } from './read-into.ts'
+
+const READ_BUFFER = viewedBuffer(65536)
+const KEEPALIVE_MS = 60_000
+
+export class Dialled implements Transport {
+  readonly socket: Socket
+
+  constructor(to: DialOptions, secure: ConnectionOptions | null, events: DialEvents) {
+    const onread = onreadOf(READ_BUFFER, (bytes, n) => events.data(bytes, n))
+    const socket = dial({ ...to, onread }, secure, () => {
+      socket.setNoDelay(true)
+      socket.setKeepAlive(true, KEEPALIVE_MS)
+      events.opened(
+        this,
+        formatAddress(socket.remoteAddress, socket.remotePort),
+        formatAddress(socket.localAddress, socket.localPort),
+      )
+    })
+    let reason: string | null = null
+    socket.on('error', error => {
+      reason = failureOf(error)
+    })
+    socket.on('close', () => events.closed(reason))
+    // Nothing more will come, and a peer that has left may never take what is unsent.
+    socket.on('end', () => socket.destroy())
+    this.socket = socket
+  }
+
+  send(buf: Uint8Array, start: number, end: number): boolean {
+    const { socket } = this
+    if (!socket.writable) return true
+    socket.write(buf.subarray(start, end))
+    return socket.writableLength === 0
+  }
+
+  pending(): number {
+    return this.socket.writableLength
+  }
+
+  drained(callback: () => void): void {
+    this.socket.once('drain', callback)
+  }
+
+  end(): void {
+    closeAfterSending(this.socket)
+  }
+
+  destroy(): void {
+    this.socket.destroy()
+  }
+
+  pause(paused: boolean): void {
+    if (paused) this.socket.pause()
+    else this.socket.resume()
+  }
+}

@@ -1,0 +1,23 @@
+/** The messages about a server's role within its process; see server/io/process/role-channel.ts. */
+import type { Peer } from '../net/conversation.ts'
+
+/** The name of the channel of node:diagnostics_channel. */
+export const ROLE_CHANNEL = 'holdfast.role'
+
+export interface RoleNews {
+  readonly role: 'primary' | 'replica'
+  /** The primary that a replica follows; null for the others. */
+  readonly follows: Peer | null
+}
+
+/** The name of the channel on which a server announces, once, that it is about to load its data. */
+export const START_CHANNEL = 'holdfast.start'
+
+/**
+ * A server that replies with LOADING and is about to become a primary. A subscriber that knows better sets
+ * `confirm`: the server loads its data when that resolves, as the primary (null) or as a replica of the named
+ * one.
+ */
+export interface StartNews {
+  confirm: (() => Promise<Peer | null>) | null
+}

@@ -1,0 +1,86 @@
+/** The TLS handshake with one client, on any thread. */
+import type { Socket } from 'node:net'
+import type { SecureContext, TLSSocket } from 'node:tls'
+import { formatAddress } from '../net/bind-address.ts'
+import { failureOf } from '../net/dial.ts'
+
+export interface HandshakeTerms {
+  /** A value of `tls-auth-clients`. */
+  readonly authentication: string
+  /** The longest time that it may take. */
+  readonly seconds: number
+}
+
+/** A line for the log. */
+export interface HandshakeFailure {
+  readonly level: 'verbose' | 'warning'
+  readonly text: string
+}
+
+/** One of them is called, once. */
+interface Outcomes {
+  /** The socket is paused. */
+  secured(socket: TLSSocket): void
+  /** The connection is closed after this call. */
+  failed(failure: HandshakeFailure): void
+}
+
+/** How Node gives the result of OpenSSL's verification to those who create a TLSSocket themselves. */
+type Verified = { ssl: { verifyError(): Error | null } }
+
+export function shakeHands(
+  raw: Socket,
+  secureContext: SecureContext,
+  { authentication, seconds }: HandshakeTerms,
+  outcomes: Outcomes,
+): void {
+  const addr = formatAddress(raw.remoteAddress, raw.remotePort)
+  const laddr = formatAddress(raw.localAddress, raw.localPort)
+  const socket = new (process.getBuiltinModule('node:tls').TLSSocket)(raw, {
+    isServer: true,
+    secureContext,
+    requestCert: authentication !== 'no',
+    rejectUnauthorized: authentication === 'yes',
+  })
+  let pending = true
+  const settle = (): boolean => {
+    if (!pending) return false
+    pending = false
+    clearTimeout(timer)
+    return true
+  }
+  const fail = (reason: string): void => {
+    if (settle()) {
+      outcomes.failed({
+        // The checks of a load balancer connect and leave without a word.
+        level: raw.bytesRead === 0 ? 'verbose' : 'warning',
+        text: `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`,
+      })
+    }
+    socket.destroy()
+  }
+  const timer = setTimeout(fail, seconds * 1000, `no TLS handshake within ${seconds} seconds`).unref()
+  const closed = (): void => {
+    if (pending) fail('closed during the TLS handshake')
+  }
+  // Node reports errors in TLS records only by `_tlsError`, also after the handshake.
+  for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
+  socket.once('end', closed).once('close', closed)
+  socket.once('secure', () => {
+    const refusal = refuseCertificate(socket, authentication)
+    if (refusal !== null) fail(refusal)
+    else if (settle()) outcomes.secured(socket.pause())
+  })
+}
+
+/** With `tls-auth-clients optional` no certificate is required, but one that is shown must be valid. */
+function refuseCertificate(socket: TLSSocket, mode: string): string | null {
+  if (mode === 'no') return null
+  if (socket.getPeerCertificate().raw === undefined) {
+    return mode === 'yes' ? 'peer did not return a certificate' : null
+  }
+  const error = (socket as unknown as Verified).ssl.verifyError()
+  if (error !== null) return `certificate verify failed: ${failureOf(error)}`
+  socket.authorized = true
+  return null
+}

@@ -1,0 +1,75 @@
+/**
+ * Owns the connections to a TLS port until their handshake is complete. As in Redis, each takes a place of
+ * `maxclients`. Departs from Redis: a handshake has a deadline, and a few clients beyond the limit get theirs
+ * too, so that they can be told why they are refused.
+ */
+import type { Socket } from 'node:net'
+import type { ConfigStore } from '../../config/store.ts'
+import type { ClientLimit } from '../../net/client-limit.ts'
+import type { Log } from '../../ports/log.ts'
+import { descriptorOf } from '../net/socket-handle.ts'
+import { type HandshakeTerms, shakeHands } from './handshake.ts'
+import type { Tls } from './tls.ts'
+
+/** The longest time from the connection to the end of its handshake, unless `timeout` is shorter. */
+const DEADLINE_S = 10
+/** The most handshakes at a time with clients for which there is no place. */
+const SURPLUS_MAX = 8
+
+export class Handshakes {
+  private readonly store: ConfigStore
+  private readonly log: Log
+  private readonly tls: Tls
+  private readonly limit: ClientLimit
+  private surplus: number
+
+  constructor(store: ConfigStore, log: Log, tls: Tls, limit: ClientLimit) {
+    this.store = store
+    this.log = log
+    this.tls = tls
+    this.limit = limit
+    this.surplus = 0
+  }
+
+  /**
+   * Calls `done` with the encrypted socket, paused, or closes the connection. `mustCertify`: the peer needs a
+   * certificate, whatever `tls-auth-clients` says.
+   */
+  begin(raw: Socket, done: (socket: Socket) => void, mustCertify = false): void {
+    const release = this.admit(raw)
+    if (release === null) return
+    shakeHands(raw, this.tls.current().server, this.terms(mustCertify), {
+      secured(socket) {
+        release()
+        done(socket)
+      },
+      failed: ({ level, text }) => {
+        release()
+        this.log[level](text)
+      },
+    })
+  }
+
+  terms(mustCertify = false): HandshakeTerms {
+    return {
+      authentication: mustCertify ? 'yes' : this.store.text('tls-auth-clients'),
+      seconds: Math.min(DEADLINE_S, this.store.number('timeout') || DEADLINE_S),
+    }
+  }
+
+  /**
+   * Takes a place for a handshake, and returns the function that frees it, which must be called once. If
+   * there is none, closes the connection and returns null.
+   */
+  admit(raw: Socket): (() => void) | null {
+    const fd = descriptorOf(raw)
+    if (!this.limit.reached(fd)) return this.limit.reserve()
+    if (this.surplus < SURPLUS_MAX && !this.limit.descriptors.scarce(fd)) {
+      this.surplus++
+      return () => this.surplus--
+    }
+    this.limit.onRejected()
+    raw.destroy()
+    return null
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * TLS according to the `tls-` directives, for accepted and outgoing connections. Node's module is loaded on
+ * first use. As in Redis, a peer's certificate must be signed by the CA; the name in it does not matter.
+ *
+ * Each connection takes the certificates that are current when it begins, so a change touches no socket.
+ */
+
+import { statSync } from 'node:fs'
+import type { Server as NetServer } from 'node:net'
+import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
+import type { Objection, Prepared } from '../../config/change.ts'
+import type { ConfigStore } from '../../config/store.ts'
+import type { Log } from '../../ports/log.ts'
+import type { Certificates } from '../../ports/process.ts'
+import { TIMER_MAX } from '../timers.ts'
+import { checkComplete, type Material, pathsOf, readMaterial, type TlsPaths } from './tls-options.ts'
+
+/** A change of these directives leaves the certificates as they were read. */
+const WITHOUT_RELOAD = ['tls-port', 'tls-auth-clients', 'tls-auth-clients-user', 'tls-auto-reload-interval']
+
+interface Loaded {
+  readonly paths: TlsPaths
+  readonly material: Material
+  /** These show whether a file, or one of the CA directories, has changed since it was read. */
+  readonly fileMarks: string
+  readonly directoryMarks: string
+}
+
+export class Tls {
+  private readonly store: ConfigStore
+  private readonly log: Log
+  /** The control ports, which keep certificates of their own. */
+  private readonly ports: Set<Server>
+  private readonly asClient: ConnectionOptions
+  /** Null while nothing uses TLS. */
+  private loaded: Loaded | null
+  private timer: NodeJS.Timeout | undefined
+  /** Why changed files could not be used at the last attempt; it is logged once. */
+  private failure: string
+
+  constructor(store: ConfigStore, log: Log) {
+    this.store = store
+    this.log = log
+    this.ports = new Set()
+    this.loaded = null
+    this.timer = undefined
+    this.failure = ''
+    const current = (): Material => this.current()
+    this.asClient = {
+      rejectUnauthorized: true,
+      checkServerIdentity: () => undefined,
+      get secureContext() {
+        return current().client
+      },
+    }
+  }
+
+  get certificates(): Certificates | null {
+    return this.loaded?.material.certificates ?? null
+  }
+
+  /** Reads all files at start. False when something is invalid, which is logged. */
+  renew(): boolean {
+    const prepared = this.prepare(null)
+    if ('reason' in prepared) return false
+    prepared.commit?.()
+    return true
+  }
+
+  /** Checks the configuration after a change of the directives `changed`; null: at start. */
+  prepare(changed: readonly string[] | null): Prepared | Objection {
+    if (!isWanted(this.store)) return { commit: () => this.commit(null) }
+    try {
+      checkComplete(this.store)
+      const stays = changed?.every(name => WITHOUT_RELOAD.includes(name))
+      const loaded = (stays && this.loaded) || this.load(pathsOf(this.store), changed === null)
+      return { commit: () => this.commit(loaded) }
+    } catch (error) {
+      this.log.warning((error as Error).message)
+      return { reason: 'Unable to update TLS configuration. Check server logs.' }
+    }
+  }
+
+  private load(paths: TlsPaths, starting: boolean): Loaded {
+    // The marks are taken first, so that a change during the reading is noticed.
+    const marks = { fileMarks: marksOf(filesOf(paths)), directoryMarks: marksOf(paths.caDirectories) }
+    return { paths, ...marks, material: readMaterial(this.store, paths, starting) }
+  }
+
+  private commit(loaded: Loaded | null): void {
+    this.use(loaded)
+    clearInterval(this.timer)
+    const ms = Math.min(this.store.number('tls-auto-reload-interval') * 1000, TIMER_MAX)
+    if (loaded !== null && ms > 0) this.timer = setInterval(() => this.reloadIfChanged(), ms).unref()
+  }
+
+  private use(loaded: Loaded | null): void {
+    if (loaded !== null && loaded !== this.loaded) {
+      for (const warning of loaded.material.warnings) this.log.warning(warning)
+      for (const port of this.ports) port.setSecureContext(loaded.material.options)
+    }
+    this.loaded = loaded
+    this.failure = ''
+  }
+
+  /** Certificates are usually renewed every few weeks, in the same files. */
+  private reloadIfChanged(): void {
+    const { paths, fileMarks } = this.loaded!
+    if (marksOf(filesOf(paths)) === fileMarks) return
+    if (this.attempt(() => this.load(paths, false))) this.log.notice('TLS certificates were read anew')
+  }
+
+  /**
+   * What a connection that begins now uses. OpenSSL searches a CA directory during each handshake, so a new
+   * link in it counts at once.
+   */
+  current(): Material {
+    const loaded = this.loaded!
+    const directoryMarks = marksOf(loaded.paths.caDirectories)
+    if (directoryMarks !== loaded.directoryMarks) {
+      this.attempt(() => ({ ...loaded, directoryMarks, material: loaded.material.withDirectoriesReread() }))
+    }
+    return this.loaded!.material
+  }
+
+  private attempt(read: () => Loaded): boolean {
+    try {
+      this.use(read())
+      return true
+    } catch (error) {
+      const { message } = error as Error
+      if (message !== this.failure) this.log.warning(`${message}. The certificates in use are kept.`)
+      this.failure = message
+      return false
+    }
+  }
+
+  /**
+   * Options for the control port; null: it speaks plain HTTP. Clients need no certificate there: Kubernetes's
+   * probes have none, and the token controls access.
+   */
+  get control(): TlsOptions | null {
+    return this.store.bool('control-tls') ? (this.loaded?.material.options ?? null) : null
+  }
+
+  /** Gives a control port renewed certificates until it is closed, if it uses TLS at all. */
+  renews(port: NetServer): void {
+    if (!('setSecureContext' in port)) return
+    this.ports.add(port as Server)
+    port.once('close', () => this.ports.delete(port as Server))
+  }
+
+  /**
+   * Options for connections to other servers and sentinels; null: without TLS. They follow renewed
+   * certificates, and may be kept as long as the directive is on.
+   */
+  peers(directive: 'tls-replication' | 'tls-cluster' = 'tls-replication'): ConnectionOptions | null {
+    return this.store.bool(directive) ? this.asClient : null
+  }
+}
+
+function filesOf({ caDirectories: _, ...files }: TlsPaths): string[] {
+  return Object.values(files)
+}
+
+function marksOf(paths: readonly string[]): string {
+  return paths.map(markOf).join()
+}
+
+function markOf(path: string): string {
+  try {
+    const { ino, size, mtimeMs, ctimeMs } = statSync(path)
+    return `${ino}/${size}/${mtimeMs}/${ctimeMs}`
+  } catch {
+    return ''
+  }
+}
+
+/** Whether any part of this process uses TLS. */
+function isWanted(store: ConfigStore): boolean {
+  const control = store.bool('control-tls') && store.number('control-port') > 0
+  return control || store.number('tls-port') > 0 || store.bool('tls-replication') || store.bool('tls-cluster')
+}
