@@ -4,10 +4,10 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
-import { ValueBuilder } from '../../server/rdb/build-value.ts'
 import { RdbError } from '../../server/rdb/rdb-error.ts'
-import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/rdb-reader.ts'
-import { valueCodecs } from '../../server/rdb/value-codecs.ts'
+import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
+import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/read/rdb-reader.ts'
+import { valueCodecs } from '../../server/rdb/read/value-codecs.ts'
 import { type, typeOf } from '../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'

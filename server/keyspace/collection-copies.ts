@@ -6,8 +6,8 @@
  */
 import type { Arena } from '../memory/arena.ts'
 import { BlockCopies } from '../memory/block-copies.ts'
-import { type EntryHead, type Image, type Shape, UNTIMED } from '../rdb/image.ts'
-import { partWriter } from '../rdb/write-part.ts'
+import { type EntryHead, type Image, type Shape, UNTIMED } from '../rdb/write/image.ts'
+import { partWriter } from '../rdb/write/write-part.ts'
 import { defaultLimits } from '../values/limits.ts'
 import { type, typeOf } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'

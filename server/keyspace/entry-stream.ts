@@ -1,5 +1,5 @@
 /** Writes entries in any order of databases: a SELECTDB precedes each change of database. */
-import type { EntryHead, Image } from '../rdb/image.ts'
+import type { EntryHead, Image } from '../rdb/write/image.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { CLOCK_MASK } from './records.ts'
 

@@ -5,7 +5,7 @@
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { Arena } from '../memory/arena.ts'
-import { PayloadReader } from '../rdb/payload-reader.ts'
+import { PayloadReader } from '../rdb/read/payload-reader.ts'
 import { defaultLimits, type Limits } from '../values/limits.ts'
 import type { TypeNumber } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'

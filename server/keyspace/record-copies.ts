@@ -8,7 +8,7 @@
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { withView } from '../../shared/bytes/view.ts'
-import type { EntryHead } from '../rdb/image.ts'
+import type { EntryHead } from '../rdb/write/image.ts'
 import { TYPE_BITS } from '../values/type-numbers.ts'
 import { LARGE, type ValueOwner, type View } from '../values/value-owner.ts'
 import type { Records } from './records.ts'

@@ -3,7 +3,7 @@
  * whole file. What the main thread writes into its own image goes into the same stream, between entries.
  */
 import type { ArenaMap } from '../memory/arena-map.ts'
-import type { PartWriter } from '../rdb/walk-tools.ts'
+import type { PartWriter } from '../rdb/write/walk-tools.ts'
 import type { TableMap } from './bucket-reader.ts'
 import type { Records } from './records.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { Server } from '../engine/server.ts'
 import type { Snapshot } from '../keyspace/snapshot.ts'
-import type { ImageForm, ImageSink } from '../rdb/image.ts'
+import type { ImageForm, ImageSink } from '../rdb/write/image.ts'
 import type { NewFile, WorkerFile } from './disk.ts'
 import { beginSnapshot, walkSlice } from './rdb-start.ts'
 

@@ -8,9 +8,9 @@ import { fieldOf, METADATA_FIELD } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { Snapshot } from '../keyspace/snapshot.ts'
 import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
-import type { ImageForm } from '../rdb/image.ts'
 import { KeyDelay } from '../rdb/key-delay.ts'
-import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/rdb-writer.ts'
+import type { ImageForm } from '../rdb/write/image.ts'
+import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
 import { fileDialect, KEPT_DIALECT, keepsValkeyDialect } from './file-dialect.ts'
 
 /** Longer strings are not compressed, in bytes: compressing one must not take longer than a slice. */

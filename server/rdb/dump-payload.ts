@@ -10,7 +10,6 @@ import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
-import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
 import {
   isKnownForm,
@@ -21,9 +20,10 @@ import {
   VERSION_VALKEY,
   VERSION_WRITTEN,
 } from './rdb-format.ts'
-import { BUFFER_SIZE, RdbWriter } from './rdb-writer.ts'
-import { KeyMetaRun, moduleName } from './skip-values.ts'
-import { rdbType, ValueWriter } from './write-value.ts'
+import { ByteSlice, RdbCursor, SHORT } from './read/rdb-cursor.ts'
+import { KeyMetaRun, moduleName } from './read/skip-values.ts'
+import { BUFFER_SIZE, RdbWriter } from './write/rdb-writer.ts'
+import { rdbType, ValueWriter } from './write/write-value.ts'
 
 /** Size of version and checksum in bytes. */
 export const FOOTER = 10

@@ -3,9 +3,9 @@
  * and checksum as in the payload of a value.
  */
 import { dumpPayload, dumpVersion, FOOTER, verifyDumpPayload } from './dump-payload.ts'
-import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { RdbError } from './rdb-error.ts'
 import { OPCODE_FUNCTION2, VERSION_WRITTEN } from './rdb-format.ts'
+import { ByteSlice, RdbCursor, SHORT } from './read/rdb-cursor.ts'
 
 export function dumpLibraries(codes: readonly Uint8Array[]): Uint8Array {
   return dumpPayload(writer => {

@@ -11,9 +11,9 @@ import {
   unsupportedType,
   verifyDumpPayload,
 } from '../../rdb/dump-payload.ts'
-import type { ByteSlice } from '../../rdb/rdb-cursor.ts'
 import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
 import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
+import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
 import { logRestored } from '../../replication/log-restored.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { deleteKey } from '../delete-key.ts'

@@ -3,7 +3,7 @@
 import type { Replacement } from '../../../shared/disk/atomic-file.ts'
 import type { ArenaMap } from '../../memory/arena-map.ts'
 import type { ImageOrder, WalkOrder } from '../../persistence/worker-image.ts'
-import type { Shape } from '../../rdb/image.ts'
+import type { Shape } from '../../rdb/write/image.ts'
 
 /** Words in shared memory that both threads can read at any time. */
 export const Counter = {

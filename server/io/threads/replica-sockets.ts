@@ -5,7 +5,7 @@
  */
 import { Socket } from 'node:net'
 import { writeNow } from '../../../shared/io/net/write-now.ts'
-import { BUFFER_SIZE } from '../../rdb/rdb-writer.ts'
+import { BUFFER_SIZE } from '../../rdb/write/rdb-writer.ts'
 
 /** The most bytes that may wait for the slowest replica. */
 const BEHIND_MAX = 256 * 1024

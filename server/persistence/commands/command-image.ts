@@ -5,6 +5,7 @@
  * are omitted.
  */
 
+import { writeStreamParts } from '../../rdb/stream/stream-parts.ts'
 import {
   type EntryHead,
   type Image,
@@ -12,8 +13,7 @@ import {
   type ImageSink,
   type Shape,
   UNTIMED,
-} from '../../rdb/image.ts'
-import { writeStreamParts } from '../../rdb/stream-parts.ts'
+} from '../../rdb/write/image.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import type { Slice } from '../../values/slice.ts'

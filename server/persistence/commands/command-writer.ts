@@ -7,7 +7,7 @@ import { writeDouble } from '../../../shared/bytes/double.ts'
 import { writeInteger } from '../../../shared/bytes/integer.ts'
 import { writeLatin1 } from '../../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
-import type { ImageSink } from '../../rdb/image.ts'
+import type { ImageSink } from '../../rdb/write/image.ts'
 
 const BUFFER_SIZE = 64 * 1024
 /** Arguments of at least this many bytes are passed on without copying. */

@@ -3,7 +3,7 @@
  * begins with its size, so the number of remaining elements must be known.
  */
 
-import type { EntryHead } from '../../rdb/image.ts'
+import type { EntryHead } from '../../rdb/write/image.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import { lpNext, lpRead } from '../../values/packed/listpack.ts'

@@ -9,8 +9,8 @@ import {
   type Word,
   wrapOptional,
 } from '../../log/optional-commands.ts'
-import type { EntryHead } from '../../rdb/image.ts'
-import type { StreamSink, StreamState } from '../../rdb/stream-sink.ts'
+import type { StreamSink, StreamState } from '../../rdb/stream/stream-sink.ts'
+import type { EntryHead } from '../../rdb/write/image.ts'
 import type { Limits } from '../../values/limits.ts'
 import type { Slice } from '../../values/slice.ts'
 import { EntryCursor } from '../../values/stream/entry-cursor.ts'

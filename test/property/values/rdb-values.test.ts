@@ -2,8 +2,8 @@
 // do no harm.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RdbReader } from '../../../server/rdb/rdb-reader.ts'
-import { valueCodecs } from '../../../server/rdb/value-codecs.ts'
+import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
+import { valueCodecs } from '../../../server/rdb/read/value-codecs.ts'
 import type { Limits } from '../../../server/values/limits.ts'
 import { double, int64, string, value } from '../../unit/rdb/old-forms.ts'
 import { Recorder } from '../../unit/rdb/recorder.ts'

@@ -4,8 +4,8 @@ import { memory } from '../../../server/commands/server/memory/memory.ts'
 import { Defrag } from '../../../server/engine/defrag.ts'
 import { Upkeep } from '../../../server/engine/upkeep.ts'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
-import { rdbForm } from '../../../server/rdb/rdb-image.ts'
-import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
+import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 const MIB = 1 << 20

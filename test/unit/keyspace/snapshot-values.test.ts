@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
-import { rdbForm } from '../../../server/rdb/rdb-image.ts'
+import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { contents, leaked, PIECE, Subject, takeSnapshot, Written, WrittenCommands } from './snapshot-scene.ts'
 import { WorkerWritten } from './worker-written.ts'
 

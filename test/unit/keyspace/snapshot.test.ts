@@ -4,8 +4,8 @@
 import { describe, expect, test } from 'vitest'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
-import { rdbForm } from '../../../server/rdb/rdb-image.ts'
-import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
+import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
 import { read } from '../rdb/recorder.ts'
 

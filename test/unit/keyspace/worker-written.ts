@@ -5,9 +5,9 @@ import type { SnapshotWorker } from '../../../server/keyspace/snapshot-worker.ts
 import type { ArenaMap } from '../../../server/memory/arena-map.ts'
 import { Gate } from '../../../server/memory/gate.ts'
 import { type WalkOrder, WorkerImage } from '../../../server/persistence/worker-image.ts'
-import type { Shape } from '../../../server/rdb/image.ts'
-import { rdbForm } from '../../../server/rdb/rdb-image.ts'
-import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import type { Shape } from '../../../server/rdb/write/image.ts'
+import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
+import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import type { ServerRoom } from '../commands/server-room.ts'
 import { type Result, roomOfRdb } from './snapshot-scene.ts'
 

@@ -1,7 +1,7 @@
 /** What a load accepts, skips and counts, and the position in the replication history that it restores. */
 import { describe, expect, test } from 'vitest'
 import type { RdbLoader } from '../../../server/persistence/rdb-loader.ts'
-import type { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import type { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { put, stream } from '../rdb/recorder.ts'
 import { load, rdbOf, SavingScene } from './saving-scene.ts'

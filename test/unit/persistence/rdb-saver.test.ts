@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest'
 import { Snapshot } from '../../../server/keyspace/snapshot.ts'
 import type { StreamPlace } from '../../../server/persistence/rdb-start.ts'
-import { rdbForm } from '../../../server/rdb/rdb-image.ts'
+import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { contents, Subject, Written } from '../keyspace/snapshot-scene.ts'

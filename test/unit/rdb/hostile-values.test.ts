@@ -1,9 +1,9 @@
 // Invalid values: refused with a reason and an offset, without any effect.
 import { describe, expect, it } from 'vitest'
-import { RdbCursor } from '../../../server/rdb/rdb-cursor.ts'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
-import { RdbReader } from '../../../server/rdb/rdb-reader.ts'
-import { valueCodecs } from '../../../server/rdb/value-codecs.ts'
+import { RdbCursor } from '../../../server/rdb/read/rdb-cursor.ts'
+import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
+import { valueCodecs } from '../../../server/rdb/read/value-codecs.ts'
 import { double, int64, integer, listpack, string, value, ziplist, zipmap } from './old-forms.ts'
 import { Recorder } from './recorder.ts'
 import { payload, ValueRoom } from './value-room.ts'

@@ -1,6 +1,6 @@
 // The bytes that the RDB writer produces. test/differential/rdb-file.test.ts loads them into a real Redis.
 import { describe, expect, it } from 'vitest'
-import { RdbWriter } from '../../../server/rdb/rdb-writer.ts'
+import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { put, read, stream, written } from './recorder.ts'
 
 const hex = (write: (writer: RdbWriter) => void) => written(write).toString('hex')

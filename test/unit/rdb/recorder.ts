@@ -1,10 +1,10 @@
 // A handler that records the events of an RDB stream, and helpers that create streams, for the tests of the
 // RDB codec.
 import { dumpPayload } from '../../../server/rdb/dump-payload.ts'
-import type { ByteSlice } from '../../../server/rdb/rdb-cursor.ts'
 import { TYPE_STRING } from '../../../server/rdb/rdb-format.ts'
-import { type RdbHandler, RdbReader, type RdbReaderOptions } from '../../../server/rdb/rdb-reader.ts'
-import { RdbWriter, type RdbWriterOptions } from '../../../server/rdb/rdb-writer.ts'
+import type { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
+import { type RdbHandler, RdbReader, type RdbReaderOptions } from '../../../server/rdb/read/rdb-reader.ts'
+import { RdbWriter, type RdbWriterOptions } from '../../../server/rdb/write/rdb-writer.ts'
 
 /** Records every event as one line of text. */
 export class Recorder implements RdbHandler {

@@ -1,0 +1,117 @@
+/**
+ * Reads past what this server cannot store: the arrays of Redis 8.8, and whatever a module wrote (values,
+ * auxiliary data, metadata of keys). Each is read element by element, so memory use does not depend on its
+ * size.
+ */
+
+import {
+  MODULE_OPCODE_DOUBLE,
+  MODULE_OPCODE_EOF,
+  MODULE_OPCODE_FLOAT,
+  MODULE_OPCODE_SINT,
+  MODULE_OPCODE_STRING,
+  MODULE_OPCODE_UINT,
+} from '../rdb-format.ts'
+import { ByteSlice, type RdbCursor } from './rdb-cursor.ts'
+
+/** The tags of an array's elements. */
+const ARRAY_STRING = 0
+const ARRAY_INTEGER = 1
+const ARRAY_DOUBLE = 2
+const ARRAY_SHORT_STRING = 3
+
+/** Redis has room for this many classes of metadata. */
+const META_CLASSES_MAX = 7
+/** The bit of a class with which its module allows a server to load the key without it. */
+const META_OPTIONAL = 1
+
+const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
+
+const skipped = new ByteSlice()
+
+/** The nine letters of a module type's ID, six bits each; the ten bits after them are a version. */
+export function moduleName(id: bigint): string {
+  let name = ''
+  for (let shift = 58n; shift >= 10n; shift -= 6n) name += `${LETTERS}-_`[Number((id >> shift) & 63n)]!
+  return name
+}
+
+/** The four letters of a class of metadata, in the upper 24 bits. */
+function metaName(spec: number): string {
+  let name = ''
+  for (let shift = 26; shift >= 8; shift -= 6) name += `${LETTERS}_-`[(spec >>> shift) & 63]!
+  return name
+}
+
+/** What a module wrote, after its ID. */
+export class ModuleRun {
+  advance(cursor: RdbCursor): boolean {
+    for (;;) {
+      const at = cursor.offset()
+      const opcode = cursor.length()
+      if (opcode === MODULE_OPCODE_EOF) return true
+      if (opcode === MODULE_OPCODE_SINT || opcode === MODULE_OPCODE_UINT) cursor.length()
+      else if (opcode === MODULE_OPCODE_FLOAT) cursor.skip(4)
+      else if (opcode === MODULE_OPCODE_DOUBLE) cursor.skip(8)
+      else if (opcode === MODULE_OPCODE_STRING) cursor.string(skipped)
+      else cursor.fail(`unknown module opcode ${opcode}`, at)
+      cursor.commit()
+    }
+  }
+}
+
+/** An array: its count, whether it has a position for ARINSERT, that position, then index, tag and value. */
+export class ArrayRun {
+  /** Number of elements still to come; -1 before the count. */
+  private left = -1
+
+  advance(cursor: RdbCursor): boolean {
+    if (this.left < 0) {
+      const count = cursor.length()
+      if (cursor.length() !== 0) cursor.length()
+      this.left = count
+      cursor.commit()
+    }
+    for (; this.left > 0; this.left--) {
+      cursor.length()
+      const at = cursor.offset()
+      const tag = cursor.length()
+      if (tag === ARRAY_STRING || tag === ARRAY_SHORT_STRING) cursor.string(skipped)
+      else if (tag === ARRAY_INTEGER || tag === ARRAY_DOUBLE) cursor.skip(8)
+      else cursor.fail(`unknown tag ${tag} in an array`, at, `Unknown array element type_tag ${tag}`)
+      cursor.commit()
+    }
+    return true
+  }
+}
+
+/** The metadata that modules have attached to the next key, after its opcode. */
+export class KeyMetaRun {
+  /** The first class without which the key must not be loaded, or null. */
+  required: string | null = null
+  /** Number of classes still to come; -1 before the count. */
+  private left = -1
+  private value: ModuleRun | null = null
+
+  advance(cursor: RdbCursor): boolean {
+    if (this.left < 0) {
+      const at = cursor.offset()
+      const count = cursor.length()
+      if (count > META_CLASSES_MAX) cursor.fail(`${count} classes of metadata for one key`, at)
+      this.left = count
+      cursor.commit()
+    }
+    for (; this.left > 0; this.left--) {
+      if (this.value === null) {
+        const spec = cursor.intLE(4)
+        if ((spec & META_OPTIONAL) === 0) this.required ??= metaName(spec)
+        this.value = new ModuleRun()
+        cursor.commit()
+      }
+      this.value.advance(cursor)
+      this.value = null
+      cursor.commit()
+    }
+    return true
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * What the readers of values share: the builder, memory for strings, validation of packed values, and two
+ * ways to read. Most types are a sequence of elements, read one by one (`ElementsRun`); the others are a
+ * single packed string (`PackedRun`). Both report a value only when it is complete.
+ */
+
+import type { TypeNumber } from '../../values/type-numbers.ts'
+import type { ValueBuilder } from './build-value.ts'
+import { PackedCheck } from './packed-check.ts'
+import { ByteSlice, type RdbCursor } from './rdb-cursor.ts'
+import type { RdbEntry, RdbValueRun } from './rdb-reader.ts'
+import { Ziplist } from './ziplist.ts'
+import { Zipmap } from './zipmap.ts'
+
+/** The latest expiry of a hash field: Redis's own limit. */
+const TIME_MAX = 2 ** 48 - 2
+
+export class Reading {
+  readonly builder: ValueBuilder
+  readonly check: PackedCheck
+  readonly ziplist: Ziplist
+  readonly zipmap: Zipmap
+  readonly element: ByteSlice
+  readonly other: ByteSlice
+  /** Number of elements still to come, including the current one. */
+  left: number
+  /** The time to which the expiry of the hash's fields is relative. */
+  earliest: number
+
+  /** Called for an empty collection, which is skipped; null: it is an error. */
+  private readonly onEmpty: ((entry: RdbEntry) => void) | null
+
+  constructor(builder: ValueBuilder, onEmpty: ((entry: RdbEntry) => void) | null) {
+    this.builder = builder
+    this.onEmpty = onEmpty
+    this.check = new PackedCheck()
+    this.ziplist = new Ziplist()
+    this.zipmap = new Zipmap()
+    this.element = new ByteSlice()
+    this.other = new ByteSlice()
+    this.left = 0
+    this.earliest = 0
+  }
+
+  /** The value has no elements; true when it can be skipped. */
+  passOver(cursor: RdbCursor, at: number, entry: RdbEntry): boolean {
+    if (this.onEmpty === null) return cursor.fail('a collection without elements', at)
+    this.builder.discard()
+    this.onEmpty(entry)
+    return true
+  }
+}
+
+/** How to read values of one type byte. */
+export interface ValueForm {
+  /** Type number of the record. */
+  readonly type: TypeNumber
+  /** Whether a time of eight bytes comes first. */
+  readonly timed?: boolean
+  /** Reads one element and adds it to the value. */
+  readonly element?: (cursor: RdbCursor, reading: Reading) => void
+  /** Adds the contents of the packed string, which began at stream offset `at`. */
+  readonly packed?: (cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number) => void
+  /** Called when all elements were read. */
+  readonly complete?: (reading: Reading) => void
+}
+
+export class ElementsRun implements RdbValueRun {
+  private readonly form: ValueForm
+  private readonly reading: Reading
+  private readonly entry: RdbEntry
+  private readonly onValue: (entry: RdbEntry) => void
+  private begun: boolean
+
+  constructor(form: ValueForm, reading: Reading, entry: RdbEntry, onValue: (entry: RdbEntry) => void) {
+    this.form = form
+    this.reading = reading
+    this.entry = entry
+    this.onValue = onValue
+    this.begun = false
+  }
+
+  advance(cursor: RdbCursor): boolean {
+    const { form, reading, entry } = this
+    const { builder } = reading
+    if (this.begun) builder.resume()
+    else {
+      if (form.timed === true) reading.earliest = time(cursor)
+      const at = cursor.offset()
+      reading.left = cursor.length()
+      if (reading.left === 0) return reading.passOver(cursor, at, entry)
+      builder.begin(form.type, entry.key, 0, entry.key.length, entry.expireAtMs, reading.left)
+      this.begun = true
+      cursor.commit()
+    }
+    const { element } = form
+    while (reading.left > 0) {
+      element!(cursor, reading)
+      reading.left--
+      cursor.commit()
+    }
+    form.complete?.(reading)
+    if (builder.length() === 0) return reading.passOver(cursor, cursor.offset(), entry)
+    builder.finish()
+    this.onValue(entry)
+    return true
+  }
+}
+
+export class PackedRun implements RdbValueRun {
+  private readonly form: ValueForm
+  private readonly reading: Reading
+  private readonly entry: RdbEntry
+  private readonly onValue: (entry: RdbEntry) => void
+
+  constructor(form: ValueForm, reading: Reading, entry: RdbEntry, onValue: (entry: RdbEntry) => void) {
+    this.form = form
+    this.reading = reading
+    this.entry = entry
+    this.onValue = onValue
+  }
+
+  advance(cursor: RdbCursor): boolean {
+    const { form, reading, entry } = this
+    const { builder } = reading
+    if (form.timed === true) time(cursor)
+    const at = cursor.offset()
+    cursor.string(reading.element)
+    builder.begin(form.type, entry.key, 0, entry.key.length, entry.expireAtMs, 0)
+    form.packed!(cursor, reading, reading.element, at)
+    if (builder.length() === 0) return reading.passOver(cursor, at, entry)
+    builder.finish()
+    this.onValue(entry)
+    return true
+  }
+}
+
+/** Reads the earliest expiry of a hash's fields. */
+function time(cursor: RdbCursor): number {
+  const at = cursor.offset()
+  const ms = cursor.int64LE()
+  return validTime(cursor, ms, at)
+}
+
+/** Returns `ms` if it is a valid expiry of a field. */
+export function validTime(cursor: RdbCursor, ms: number, at: number): number {
+  if (!(ms >= 0 && ms <= TIME_MAX)) cursor.fail(`impossible expiry ${ms} of a hash field`, at)
+  return ms
+}
