@@ -40,7 +40,7 @@ export class ClusterNode {
   /** Null for a primary, and for a replica whose primary we do not know yet. */
   primary: ClusterNode | null = null
   replicas: readonly ClusterNode[] = []
-  /** Of two claims on a slot, that with the higher epoch wins. */
+  /** Under Redis's rule, of two claims on a slot that with the higher epoch wins. */
   configEpoch = 0n
   /** Number of slots that it owns; kept by `Topology`. */
   slotCount = 0

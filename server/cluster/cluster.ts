@@ -7,18 +7,17 @@
 import type { Accepted } from '../../shared/ports/network.ts'
 import { Bus } from './bus/bus.ts'
 import type { Publication } from './bus/packet.ts'
-import * as admin from './core/admin.ts'
-import { Canvass } from './core/canvass.ts'
 import { wallTime } from './core/describe.ts'
 import { failureReports } from './core/detection.ts'
-import * as handover from './core/handover.ts'
+import { load } from './core/load.ts'
 import type { Options } from './core/options.ts'
 import { publish } from './core/packets.ts'
 import { receive } from './core/receive.ts'
+import type { Request } from './core/requests.ts'
 import { type Action, ClusterState, Link, type Member } from './core/state.ts'
 import { advanceTo, configure, type Event, step } from './core/step.ts'
 import { ID_LENGTH } from './names.ts'
-import { formatNodesFile } from './nodes-file.ts'
+import { formatNodesFile, type NodesFile } from './nodes-file.ts'
 import { clusterInfo, clusterNodes } from './reports.ts'
 import type { OwnedRange, Topology } from './topology.ts'
 import type { ClusterWorld } from './world.ts'
@@ -26,11 +25,9 @@ import type { ClusterWorld } from './world.ts'
 /** The most connections at a time from nodes that we do not know. */
 const STRANGERS_MAX = 256
 
-/** Something that an operator asks for; returns an error, or null. */
-export type Change = (state: ClusterState, changes: typeof admin) => string | null
-
 export class Cluster {
-  readonly state: ClusterState
+  /** For reading: only `step` changes it. */
+  readonly state: Readonly<ClusterState>
   readonly topology: Topology<Member>
   readonly bus: Bus
   /** Called after each step, outside a turn. */
@@ -46,7 +43,19 @@ export class Cluster {
     configure(this.state, options)
   }
 
-  handle(event: Event): void {
+  /**
+   * Before the first event. The caller saves the result at once.
+   * @throws CorruptNodesFile
+   */
+  load(file: NodesFile | null): void {
+    const { state } = this
+    if (file !== null) load(state, file)
+    configure(state, state.options)
+    state.saving.settled = state.saving.latest
+  }
+
+  /** Returns the error for a request that has failed, or null. */
+  handle(event: Event): string | null {
     const { state, world } = this
     if (event.kind === 'packet' && 'channel' in event.packet) {
       // These may be many, and change nothing that a step would act on.
@@ -54,9 +63,10 @@ export class Cluster {
       if (receive(state, event.link, event.packet) !== null) world.deliver(event.packet)
       return this.perform(state.actions.splice(0))
     }
-    this.perform(step(state, event, world.now()))
+    const error = this.perform(step(state, event, world.now()))
     world.stepped()
     for (const listener of this.onStep) listener()
+    return error
   }
 
   /** Takes a connection to the bus port. */
@@ -72,24 +82,9 @@ export class Cluster {
     this.perform(this.state.actions.splice(0))
   }
 
-  change(change: Change): string | null {
-    advanceTo(this.state, this.world.now())
-    const refusal = change(this.state, admin)
-    this.handle({ kind: 'review' })
-    return refusal
-  }
-
-  /** Sends packets, and changes nothing that a step would act on. */
-  private speak<T>(say: (state: ClusterState) => T): T {
-    advanceTo(this.state, this.world.now())
-    const result = say(this.state)
-    this.perform(this.state.actions.splice(0))
-    return result
-  }
-
-  canvass(whom: 'primaries' | 'all'): Canvass {
-    const nodes = this.state.peers().filter(node => whom === 'all' || node.isPrimary)
-    return this.speak(state => new Canvass(state, nodes))
+  /** The only way to change the core from outside. Returns an error, or null. */
+  request(...request: Request): string | null {
+    return this.handle({ kind: 'request', request })
   }
 
   /** False while a primary that has restarted waits to hear whether it has been replaced. */
@@ -97,59 +92,8 @@ export class Cluster {
     return this.state.startingAt === null
   }
 
-  // For atomic slot migrations; see `core/handover.ts`.
-
-  claimSlots(slots: readonly number[]): void {
-    this.change(state => {
-      handover.claimSlots(state, slots)
-      return null
-    })
-  }
-
-  ensureOwnShardId(): void {
-    this.change(state => {
-      handover.ensureOwnShardId(state)
-      return null
-    })
-  }
-
-  claimantOf(slot: number): Member | null {
-    return handover.claimantOf(this.state, slot)
-  }
-
-  mayBeOffering(node: Member): boolean {
-    return handover.mayBeOffering(node)
-  }
-
-  isAgreed(move: handover.Move, poll: Canvass, asks: boolean): boolean {
-    return this.speak(state => handover.isAgreed(state, move, poll, asks))
-  }
-
-  primaryOfShard(shardId: string, epoch: bigint): Member | null {
-    const latest = handover.primaryOfShard(this.state, shardId, epoch)
-    return latest && (handover.successorOf(this.state, latest) ?? latest)
-  }
-
-  get hasSuccessor(): boolean {
-    return handover.successorOf(this.state, this.state.myself) !== null
-  }
-
-  knowsShard(shardId: string, epoch: bigint): boolean {
-    return handover.knowsShard(this.state, shardId, epoch)
-  }
-
   get hasSyncSet(): boolean {
     return this.state.facts.syncSet.governs
-  }
-
-  /** False while our packets wait for the save of a claim. */
-  get isAnnounced(): boolean {
-    return this.state.saving.claimed <= this.state.saving.settled
-  }
-
-  /** Whether nodes.conf has all changes. */
-  get isSaved(): boolean {
-    return !this.isUnsaved && this.state.saving.retryAt === null
   }
 
   /** Whether a change waits for its first attempt to save it. */
@@ -160,6 +104,11 @@ export class Cluster {
   /** Calls `done` when the changes so far are saved, or could not be. Only while `isUnsaved`. */
   whenSaved(done: (failure: string | null) => void): void {
     this.awaitingSave.push({ change: this.state.saving.latest, done })
+  }
+
+  /** Monotonic ms. */
+  now(): number {
+    return this.world.now()
   }
 
   node(id: string): Member | null {
@@ -196,16 +145,20 @@ export class Cluster {
     return clusterNodes(this.state, nodes, tls, ipv6)
   }
 
-  private perform(actions: readonly Action[]): void {
+  private perform(actions: readonly Action[]): string | null {
     const { bus, world } = this
+    let error: string | null = null
     for (const action of actions) {
       if (action.kind === 'send') bus.send(action.link, action.packet)
       else if (action.kind === 'dial') bus.dial(action.link, action.host, action.port)
       else if (action.kind === 'close') bus.close(action.link)
       else if (action.kind === 'drop') world.drop(action.slots)
       else if (action.kind === 'nominate') world.nominate()
+      else if (action.kind === 'leave') error = world.leaveSyncSet()
+      else if (action.kind === 'refuse') error = action.error
       else world.save(formatNodesFile(action.file, this.state.options.tls), failure => this.saved(failure))
     }
+    return error
   }
 
   private saved(failure: string | null): void {

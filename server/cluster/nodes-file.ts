@@ -2,7 +2,7 @@
  * nodes.conf, whose lines are also the reply to CLUSTER NODES:
  *
  *   id ip:port@bus[,hostname[,name=value...]] flags primary|- ping pong epoch link slots...
- *   vars currentEpoch n lastVoteEpoch n [unclaimed slot,...]
+ *   vars currentEpoch n lastVoteEpoch n [unclaimed slot,...] [registers text]
  *
  * It reads what Redis since 3.0 and Valkey write, and writes what Redis 7.2 does, which all later versions of
  * both can read. Departs from them: an unknown `name=value` is skipped.
@@ -43,8 +43,10 @@ export interface NodesFile {
   readonly nodes: readonly NodeLine[]
   readonly currentEpoch: bigint
   readonly lastVoteEpoch: bigint
-  /** Slots that their owners no longer claim. Redis and Valkey skip this variable. */
+  /** Slots that their owners no longer claim. Redis and Valkey skip this variable, and the next. */
   readonly unclaimed: readonly number[]
+  /** See `core/registers.ts`; null while Redis's rule decides. */
+  readonly registers: string | null
 }
 
 /** Its message says what is wrong with the file, and where. */
@@ -74,8 +76,10 @@ export function formatNode(node: NodeLine, tls: boolean): string {
 
 /** `tls`: whether the bus has TLS, which decides which of the two ports is in the address. */
 export function formatNodesFile(file: NodesFile, tls: boolean): string {
-  const { nodes, currentEpoch, lastVoteEpoch, unclaimed } = file
-  const more = unclaimed.length === 0 ? '' : ` unclaimed ${unclaimed.join(',')}`
+  const { nodes, currentEpoch, lastVoteEpoch, unclaimed, registers } = file
+  const more =
+    (unclaimed.length === 0 ? '' : ` unclaimed ${unclaimed}`) +
+    (registers === null ? '' : ` registers ${registers}`)
   const lines = nodes.map(node =>
     formatLine(node, tls, [
       node.hostname,
@@ -112,7 +116,13 @@ const COMMENT = /(^|[ \t])#.*/s
  * @throws CorruptNodesFile
  */
 export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
-  const file = { nodes: [] as NodeLine[], currentEpoch: 0n, lastVoteEpoch: 0n, unclaimed: [] as number[] }
+  const file = {
+    nodes: [] as NodeLine[],
+    currentEpoch: 0n,
+    lastVoteEpoch: 0n,
+    unclaimed: [] as number[],
+    registers: null as string | null,
+  }
   const lines = plainText(text)
     .split('\n')
     .map(line => wordsOf(line.replace(COMMENT, '')))
@@ -125,6 +135,7 @@ export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
           const name = words[i]
           if (name === 'currentEpoch' || name === 'lastVoteEpoch') file[name] = parseEpoch(words[i + 1] ?? '')
           else if (name === 'unclaimed') file.unclaimed = (words[i + 1] ?? '').split(',').map(parseSlot)
+          else if (name === 'registers') file.registers = words[i + 1] ?? ''
         }
       } else if (words.length > 0) {
         const node = parseLine(words, tls)

@@ -33,6 +33,8 @@ export interface ClusterWorld extends Surroundings {
   drop(slots: readonly number[]): void
   /** Stands for election in the sync set. */
   nominate(): void
+  /** Forgets the sync set, if there is one. Returns an error, or null. */
+  leaveSyncSet(): string | null
   /** Called after each step: the topology, our role or the need for a pause may have changed. */
   stepped(): void
 }

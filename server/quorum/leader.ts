@@ -3,6 +3,7 @@
  * what the members confirm, and changes the sync set.
  */
 
+import type { ShardRecord } from '../cluster/core/shard-record.ts'
 import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
@@ -19,7 +20,6 @@ import {
   mostMembers,
   nameOf,
   reachedByMajority,
-  type ShardRecord,
   type SyncSet,
   sameAddress,
 } from './sync-set.ts'

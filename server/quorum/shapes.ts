@@ -49,6 +49,7 @@ const shardRecord = record({
   migrating: slotsByNode,
   importing: slotsByNode,
   imported: slotsByNode,
+  entries: optional(value => typeof value === 'string'),
 })
 
 export const syncSet: Shape = record({

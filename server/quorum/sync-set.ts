@@ -1,4 +1,5 @@
 /** The sync set: the servers of which a majority must have a write, and elects the primary. */
+import type { ShardRecord } from '../cluster/core/shard-record.ts'
 import type { QuorumMode } from '../config/settings.ts'
 
 export interface Address {
@@ -9,23 +10,6 @@ export interface Address {
 export interface Member extends Address {
   /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
   readonly id: string
-}
-
-/** Slots are ranges as text, `0-99 200-200`; nodes are their IDs on the cluster bus. */
-export type SlotsByNode = readonly { readonly node: string; readonly slots: string }[]
-
-/** In a cluster: what the leader is on the bus, and its successor has to become. */
-export interface ShardRecord {
-  /** Of the shard, and of the leader. */
-  readonly id: string
-  readonly node: string
-  /** In decimal digits. */
-  readonly configEpoch: string
-  readonly slots: string
-  /** Open slots by their other end, and slots whose source may still claim them. */
-  readonly migrating: SlotsByNode
-  readonly importing: SlotsByNode
-  readonly imported: SlotsByNode
 }
 
 export interface SyncSet {

@@ -7,6 +7,8 @@ import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
 import { ID_LENGTH, isAddress, isHostname, isHumanName, isIpv4, isIpv6, isNodeId } from '../names.ts'
 import {
   BITMAP_BYTES,
+  Digest,
+  EPOCH_MAX,
   EXTENSION_HEADER_BYTES,
   type Extensions,
   ExtensionType,
@@ -32,8 +34,6 @@ import {
 
 /** Room for gossip about 9,000 nodes. Only messages of pub/sub may be larger. */
 const PACKET_MAX = 1024 * 1024
-/** Far from overflow, however often it is incremented. */
-const EPOCH_MAX = 2n ** 63n - 1n
 
 /** Its message says what is wrong with the packet. */
 export class MalformedPacket extends Error {}
@@ -119,6 +119,7 @@ function readHeader(bytes: Buffer): Header {
     isDown: bytes[HeaderAt.state] !== 0,
     messageFlags: bytes[HeaderAt.messageFlags]!,
     holdfastFlags: isOurs ? bytes[HeaderAt.holdfastFlags]! : null,
+    digest: isOurs ? bytes.readUIntBE(HeaderAt.digest, Digest.bytes) : Digest.none,
   }
 }
 
@@ -162,6 +163,7 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   const id = latin1(data, 0, Math.min(ID_LENGTH, data.length))
   if (type === ExtensionType.hostname && isHostname(text)) into.hostname = text
   else if (type === ExtensionType.humanName && isHumanName(text)) into.humanName = text
+  else if (type === ExtensionType.registers) into.registers = text
   else if (type === ExtensionType.shardId && isNodeId(id)) into.shardId = id
   else if (type === ExtensionType.clientIpv4 && isIpv4(text)) into.clientIpv4 = text
   else if (type === ExtensionType.clientIpv6 && isIpv6(text)) into.clientIpv6 = text

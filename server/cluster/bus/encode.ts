@@ -3,6 +3,7 @@ import { writeLatin1 } from '../../../shared/bytes/text.ts'
 import { ID_LENGTH } from '../names.ts'
 import {
   BITMAP_BYTES,
+  Digest,
   EXTENSION_HEADER_BYTES,
   type Extensions,
   ExtensionType,
@@ -75,6 +76,7 @@ function writeHeader(bytes: Buffer, header: Header): void {
   if (header.holdfastFlags === null) return
   bytes.writeUInt16BE(HOLDFAST_MARK, HeaderAt.holdfastMark)
   bytes[HeaderAt.holdfastFlags] = header.holdfastFlags
+  bytes.writeUIntBE(header.digest, HeaderAt.digest, Digest.bytes)
 }
 
 function encodeHeartbeat(packet: Heartbeat): Buffer {

@@ -1,9 +1,9 @@
 /**
  * The packets of the cluster bus, and where their fields lie on the wire. Numbers are big-endian.
  *
- * The format is that of Redis 7.2, with Valkey's light header for messages of pub/sub. Holdfast adds a mark
- * and a byte of flags, in a part of the header that the others leave empty, and one extension that they do
- * not get.
+ * The format is that of Redis 7.2, with Valkey's light header for messages of pub/sub. Holdfast adds a mark,
+ * a byte of flags and a digest, in a part of the header that the others leave empty, and extensions that they
+ * do not get.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 
@@ -52,6 +52,19 @@ export const HoldfastFlag = {
   offering: 4,
 } as const
 
+/** What a header says of the sender's registers (`core/registers.ts`). */
+export const Digest = {
+  /** It has none: it is Redis, Valkey, or an earlier release. */
+  none: 0,
+  /** It does not use them, because it has heard such a node. */
+  mixed: 1,
+  /** It does not use them yet. */
+  waiting: 2,
+  /** From here on: a hash of their text. */
+  least: 3,
+  bytes: 6,
+} as const
+
 export interface Header {
   readonly sender: string
   readonly currentEpoch: bigint
@@ -72,6 +85,7 @@ export interface Header {
   readonly messageFlags: number
   /** Null if the sender is not Holdfast. */
   readonly holdfastFlags: number | null
+  readonly digest: number
 }
 
 /** What the sender knows of a third node. */
@@ -105,6 +119,8 @@ export interface Extensions {
   clientTlsPort?: number
   /** Only from a primary to its replicas, if both are Holdfast. */
   openSlots?: OpenSlot[]
+  /** Only to a node that has them too, with another digest. */
+  registers?: string
 }
 
 export interface Heartbeat {
@@ -138,6 +154,8 @@ export type Packet =
   | { readonly type: 'fail'; readonly header: Header; readonly node: string }
   | { readonly type: 'auth-req' | 'auth-ack' | 'mfstart'; readonly header: Header }
 
+/** Far from overflow, however often it is incremented. */
+export const EPOCH_MAX: bigint = 2n ** 63n - 1n
 export const SIGNATURE = 'RCmb'
 /** Begins the messages of `secret.ts`. */
 export const SECRET_SIGNATURE = 'HFau'
@@ -170,6 +188,7 @@ export const HeaderAt = {
   extensionCount: 2214,
   holdfastMark: 2228,
   holdfastFlags: 2230,
+  digest: 2232,
   otherPort: 2246,
   busPort: 2248,
   flags: 2250,
@@ -199,6 +218,7 @@ export const ExtensionType = {
   clientTlsPort: 7,
   /** One for each: the ID, the slot in two bytes, and 1 if it is being imported. */
   openSlots: HOLDFAST_MARK,
+  registers: HOLDFAST_MARK + 1,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

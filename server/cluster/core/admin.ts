@@ -1,9 +1,8 @@
-/** The changes that an operator makes with CLUSTER. Those that can be refused return an error, or null. */
+/** The changes that an operator makes with CLUSTER. Those that can be refused return an error. */
 
 import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
-import { bumpEpoch, isImporting } from './claims.ts'
-import { noteImport } from './imports.ts'
+import { bumpEpoch, takeEpoch } from './epochs.ts'
 import { dial } from './links.ts'
 import {
   assignSlot,
@@ -15,18 +14,18 @@ import {
   releaseSlots,
   removeMember,
   rename,
+  setShard,
+  slotsOf,
   startHandshake,
 } from './members.ts'
+import { giveUp, greatest, issue, releaseOwn, takeSlots } from './ownership.ts'
 import { sendHeartbeat, tell } from './packets.ts'
 import { changed, claimed } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
-
-export { bumpEpoch } from './claims.ts'
-export { failOver } from './manual-failover.ts'
+import type { ClusterState } from './state.ts'
 
 const NOT_PRIMARY = 'ERR Target node is not a master'
 
-/** Our replica would not know of an open slot, and a new epoch would undo its election. */
+/** Our replica would not know of the change. */
 const HANDING_OVER = 'TRYAGAIN A replica is taking over from this node'
 
 function unknown(id: string): string {
@@ -59,6 +58,7 @@ export function replicate(state: ClusterState, id: string): string | null {
   if (myself.isPrimary && (myself.slotCount > 0 || state.facts.keys() > 0)) {
     return 'ERR To set a master the node must be empty and without assigned slots.'
   }
+  if (node.shardId !== myself.shardId) state.actions.push({ kind: 'leave' })
   follow(state, node)
   // The answer has the ID of our new shard.
   if (!node.hasToldShard) sendHeartbeat(state, node.outbound, 'ping')
@@ -71,8 +71,10 @@ export function foundShard(state: ClusterState): null {
   makePrimary(state, myself)
   closeOpenSlots(state)
   myself.flags &= ~NodeFlag.migrateTo
-  myself.shardId = state.random.hex(ID_LENGTH)
+  setShard(state, myself, state.random.hex(ID_LENGTH))
+  if (state.usesRegisters) myself.setTerm(greatest(myself.term, 0n))
   state.manual = null
+  state.actions.push({ kind: 'leave' })
   claimed(state)
   return null
 }
@@ -83,18 +85,16 @@ export function reset(state: ClusterState, isHard: boolean): string | null {
   if (myself.isPrimary && state.facts.keys() > 0) {
     return "ERR CLUSTER RESET can't be called with master nodes containing keys"
   }
-  makePrimary(state, myself)
-  closeOpenSlots(state)
   releaseSlots(state, myself)
   for (const node of state.members.values()) if (node !== myself) removeMember(state, node)
-  myself.flags &= ~NodeFlag.migrateTo
-  myself.shardId = random.hex(ID_LENGTH)
   state.banned.clear()
-  state.manual = null
+  state.register.clear()
+  foundShard(state)
   if (isHard) {
     state.currentEpoch = 0n
     state.lastVoteEpoch = 0n
     myself.configEpoch = 0n
+    if (state.usesRegisters) myself.setTerm(0n)
     rename(state, myself, random.hex(ID_LENGTH))
     state.log.notice(`Node hard reset, now I'm ${myself.id}`)
   }
@@ -107,10 +107,8 @@ export function setConfigEpoch(state: ClusterState, epoch: bigint): string | nul
     return 'ERR The user can assign a config epoch only when the node does not know any other node.'
   }
   if (state.myself.configEpoch !== 0n) return 'ERR Node config epoch is already non-zero'
-  state.myself.configEpoch = epoch
-  if (epoch > state.currentEpoch) state.currentEpoch = epoch
+  takeEpoch(state, epoch)
   state.log.notice(`configEpoch set to ${epoch} via CLUSTER SET-CONFIG-EPOCH`)
-  claimed(state)
   return null
 }
 
@@ -120,17 +118,14 @@ export function save(state: ClusterState): null {
 }
 
 /** The caller has checked that none has an owner. */
-export function addSlots(state: ClusterState, slots: Iterable<number>): string | null {
+export function addSlots(state: ClusterState, slots: readonly number[]): string | null {
   if (!state.myself.isPrimary) return 'ERR A replica cannot own slots'
-  for (const slot of slots) {
-    state.topology.setImporting(slot, null)
-    assignSlot(state, slot, state.myself)
-  }
-  claimed(state)
+  takeSlots(state, slots)
   return null
 }
 
-export function deleteSlots(state: ClusterState, slots: Iterable<number>): null {
+export function deleteSlots(state: ClusterState, slots: readonly number[]): null {
+  releaseOwn(state, slots)
   for (const slot of slots) {
     state.topology.setMigrating(slot, null)
     assignSlot(state, slot, null)
@@ -141,9 +136,7 @@ export function deleteSlots(state: ClusterState, slots: Iterable<number>): null 
 
 export function flushSlots(state: ClusterState): string | null {
   if (state.facts.keys() > 0) return 'ERR DB must be empty to perform CLUSTER FLUSHSLOTS.'
-  releaseSlots(state, state.myself)
-  changed(state)
-  return null
+  return deleteSlots(state, slotsOf(state, state.myself))
 }
 
 /** SETSLOT MIGRATING and IMPORTING. */
@@ -161,7 +154,6 @@ export function openSlot(
   if (node === undefined) return `ERR I don't know about node ${id}`
   if (!node.isPrimary) return NOT_PRIMARY
   if (state.isChallenged()) return HANDING_OVER
-  state.imported.delete(slot)
   if (way === 'migrating') topology.setMigrating(slot, node)
   else topology.setImporting(slot, node)
   changed(state)
@@ -189,34 +181,24 @@ export function giveSlot(state: ClusterState, slot: number, id: string): string 
   if (wasOurs && node !== myself && hasKeys) {
     return `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`
   }
-  if (!hasKeys) topology.setMigrating(slot, null)
-  const source = topology.importing.get(slot)
+  const [source, target] = [topology.importing.get(slot), topology.migrating.get(slot)]
   if (node === myself && source !== undefined) {
     if (state.isChallenged()) return HANDING_OVER
-    takeSlots(state, [slot])
-    noteImport(state, slot, source)
+    bumpEpoch(state)
+  }
+  if (!hasKeys) topology.setMigrating(slot, null)
+  if (node === myself) {
+    takeSlots(state, [slot], source?.shardId)
     return null
   }
-  // A repeated command must not end the defence of an import.
-  if (!wasOurs || node !== myself) assignSlot(state, slot, node)
-  if (node === myself) claimed(state)
-  else changed(state)
-  state.hasNews ||= wasOurs
-  if (wasOurs && myself.slotCount === 0) followLastSlot(state, node)
+  // Only then does our successor, which may not hear of this, send clients to that node as well.
+  if (wasOurs && target?.shardId === node.shardId) {
+    const ends = { shard: node.shardId, source: myself.shardId }
+    issue(state, [slot], before => ({ version: before!.version + 1n, stage: 'final', ...ends }))
+    if (state.usesRegisters) return null
+  } else releaseOwn(state, [slot])
+  assignSlot(state, slot, node)
+  changed(state)
+  if (wasOurs) giveUp(state, [], state.options.allowsReplicaMigration ? node : null)
   return null
-}
-
-function followLastSlot(state: ClusterState, owner: Member): void {
-  if (!state.options.allowsReplicaMigration || state.facts.syncSet.keepsShard || isImporting(state)) {
-    return state.log.notice('This primary has no slots left.')
-  }
-  state.log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${owner.title}`)
-  follow(state, owner)
-}
-
-/** Takes slots whose keys we have imported, with an epoch that beats their former owner's. */
-function takeSlots(state: ClusterState, slots: Iterable<number>): string | null {
-  const refusal = addSlots(state, slots)
-  if (refusal === null) bumpEpoch(state)
-  return refusal
 }

@@ -1,6 +1,7 @@
 /** The state as lines of nodes.conf and CLUSTER NODES. */
 import { NodeFlag } from '../cluster-node.ts'
 import type { NodeLine, NodesFile } from '../nodes-file.ts'
+import { registersOf } from './registers.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
 
 /** A time of the core by the wall clock; 0 for none. */
@@ -41,5 +42,6 @@ export function nodesFile(state: ClusterState): NodesFile {
     currentEpoch: state.currentEpoch,
     lastVoteEpoch: state.lastVoteEpoch,
     unclaimed: [...state.unclaimed].sort((a, b) => a - b),
+    registers: state.usesRegisters ? registersOf(state).text : null,
   }
 }

@@ -1,7 +1,7 @@
 /**
  * The election of a replica in place of its primary. The candidate takes a new epoch and asks the voters;
  * each votes once in an epoch, so at most one replica gets a majority in it, and that epoch becomes its
- * claim.
+ * term.
  *
  * Departs from Redis: a replica that knows itself to be the best asks at once; where all nodes are Holdfast a
  * lost election is repeated soon; and a primary that has restarted without its data is replaced although it
@@ -9,9 +9,11 @@
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { correct, replacePrimary } from './claims.ts'
+import { correct } from './claims.ts'
 import { announceFailure } from './detection.ts'
-import { header, tell } from './packets.ts'
+import { replacePrimary } from './leaders.ts'
+import { header, lacksRegisters, sendHeartbeat, tell } from './packets.ts'
+import { primaryOfShard } from './registers.ts'
 import { changed, send } from './saving.ts'
 import type { ClusterState, Election, Link, Member } from './state.ts'
 
@@ -58,7 +60,7 @@ export function standForElection(state: ClusterState): void {
     if (facts.syncSet.governs) return nominate(state)
     state.log.notice("Failover election won: I'm the new master.")
     state.log.notice(`configEpoch set to ${round.epoch} after successful failover`)
-    myself.configEpoch = state.wonEpoch = round.epoch
+    myself.configEpoch = round.epoch
     state.isOrphaned = false
     replacePrimary(state)
   }
@@ -157,6 +159,8 @@ export function countVote({ election }: ClusterState, voter: Member, { currentEp
 /** A replica asks for our vote. */
 export function vote(state: ClusterState, link: Link, candidate: Member, request: Header): void {
   if (!state.myself.isVoter) return
+  // The winner then knows what a majority knows, before it serves.
+  if (lacksRegisters(state, candidate)) sendHeartbeat(state, link, 'pong')
   const denial = denialOf(state, link, candidate, request)
   if (denial !== null) return state.log.warning(`Failover auth denied to ${candidate.title}: ${denial}`)
   state.lastVoteEpoch = state.currentEpoch
@@ -182,5 +186,8 @@ function denialOf(state: ClusterState, link: Link, candidate: Member, request: H
   if (vote !== null && vote.replica !== candidate && state.now - vote.at < WINNER_MS) {
     return `I have just voted for ${vote.replica.id}, of the same master`
   }
-  return correct(state, link, request) ? 'one of its slots has a newer owner' : null
+  if (!state.usesRegisters) return correct(state, link, request) ? 'one of its slots has a newer owner' : null
+  return (primaryOfShard(state, primary.shardId) ?? primary) === primary
+    ? null
+    : 'its master has been replaced'
 }

@@ -1,6 +1,5 @@
 /** Whether the cluster is up, as this node sees it (`cluster_state`). */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { slotsIn } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { START_DELAY_MS } from './detection.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
@@ -20,8 +19,7 @@ export function updateHealth(state: ClusterState): void {
   if (!myself.isPrimary) state.minorityAt = NEVER
   else if (!hasMajority && voters.length > 0) state.minorityAt = now
   const delay = Math.min(REJOIN_DELAY_MS.most, Math.max(REJOIN_DELAY_MS.least, options.nodeTimeout))
-  const mayBeReplaced =
-    isStarting(state, voters, quorum) || now - state.minorityAt < delay || (!topology.isUp && isTied(state))
+  const mayBeReplaced = isStarting(state, voters, quorum) || now - state.minorityAt < delay
   const isUp = hasMajority && !mayBeReplaced && (covered === SLOT_COUNT || !options.requiresFullCoverage)
   const outage = isUp || (mayBeReplaced && hasMajority) ? null : hasMajority ? UNCOVERED : MINORITY
   // Not while a new cluster is being put together.
@@ -32,18 +30,6 @@ export function updateHealth(state: ClusterState): void {
   if (isUp === topology.isUp) return
   topology.isUp = isUp
   state.log[isUp ? 'notice' : 'warning'](`Cluster state changed: ${isUp ? 'ok' : 'fail'}`)
-}
-
-/** Whether another primary claims a slot of ours in our epoch. One of the two is about to take a new one. */
-function isTied(state: ClusterState): boolean {
-  const { myself, topology } = state
-  if (!myself.isVoter || state.facts.syncSet.governs) return false
-  const isRival = ({ claim, isFailing }: Member): boolean =>
-    !isFailing &&
-    claim?.primary === null &&
-    claim.configEpoch === myself.configEpoch &&
-    slotsIn(claim.slots).some(slot => topology.owner(slot) === myself)
-  return state.peers().some(isRival)
 }
 
 /** Departs from Redis, where a primary that restarts in a minority serves until the node timeout. */

@@ -2,8 +2,10 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { CorruptNodesFile, type NodeLine, type NodesFile } from '../nodes-file.ts'
-import { addMember, assignSlot, makeReplica, rename } from './members.ts'
-import { changed, claimed } from './saving.ts'
+import { addMember, assignSlot, makeReplica, rename, slotsOf } from './members.ts'
+import { takeSlots } from './ownership.ts'
+import { parseRegisters } from './registers.ts'
+import { changed } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
 
 /** Failures are not among them: they are detected anew. */
@@ -39,6 +41,23 @@ export function load(state: ClusterState, file: NodesFile): void {
     if (![null, myself].includes(topology.owner(slot))) state.unclaimed.add(slot)
   }
   if (state.members.size > 1) state.startingAt = state.now
+  myself.setTerm(-1n)
+  state.usesRegisters = file.registers !== null && restoreRegisters(state, file.registers)
+  changed(state)
+}
+
+/** Returns false if somebody has added slots to our own line: that counts, as in Redis. */
+function restoreRegisters(state: ClusterState, text: string): boolean {
+  const { myself, register, members } = state
+  const registers = parseRegisters(text)
+  if (registers === null) throw new CorruptNodesFile('the variable "registers" is damaged')
+  register.merge(registers.entries)
+  if (slotsOf(state, myself).some(slot => register.get(slot)?.shard !== myself.shardId)) {
+    register.clear()
+    return false
+  }
+  for (const { id, term } of registers.leaders) members.get(id)?.setTerm(term)
+  return true
 }
 
 function restore(state: ClusterState, node: Member, line: NodeLine): void {
@@ -59,24 +78,32 @@ function restore(state: ClusterState, node: Member, line: NodeLine): void {
  * another node as being imported: `redis-cli --cluster fix` then moves the keys. A promoted replica only
  * does the second: it may have been down while the slot moved.
  */
-export function accountForKeys(state: ClusterState, mayTake = true): void {
+export function accountForKeys(state: ClusterState, mayTake: boolean): void {
   const { myself, topology, facts, log } = state
   if (!myself.isPrimary || facts.keys() === 0) return
-  const counts = { taken: 0, imported: 0 }
+  const isOfOtherShard = (slot: number): boolean =>
+    (state.register.get(slot)?.shard ?? myself.shardId) !== myself.shardId
+  const taken: number[] = []
+  let imported = 0
   for (let slot = 0; slot < SLOT_COUNT; slot++) {
     const owner = topology.owner(slot)
     if (owner === myself || topology.importing.has(slot) || facts.keysInSlot(slot) === 0) continue
-    if (owner === null && !mayTake) continue
-    if (owner === null) assignSlot(state, slot, myself)
-    else topology.setImporting(slot, owner)
-    counts[owner === null ? 'taken' : 'imported']++
+    // The register may name a shard whose leader we have not met yet.
+    if (owner === null && (!mayTake || isOfOtherShard(slot))) continue
+    // Until the target has made it final, the slot may return with these keys.
+    if (state.register.get(slot)?.stage === 'accepted') continue
+    if (owner === null) taken.push(slot)
+    else {
+      topology.setImporting(slot, owner)
+      imported++
+    }
   }
-  if (counts.taken > 0) {
-    log.notice(`I have keys for ${counts.taken} unassigned slots. Taking responsibility for them.`)
-    claimed(state)
+  if (taken.length > 0) {
+    log.notice(`I have keys for ${taken.length} unassigned slots. Taking responsibility for them.`)
+    takeSlots(state, taken)
   }
-  if (counts.imported > 0) {
-    log.warning(`I have keys for ${counts.imported} slots of other nodes. Setting them to importing state.`)
+  if (imported > 0) {
+    log.warning(`I have keys for ${imported} slots of other nodes. Setting them to importing state.`)
     changed(state)
   }
 }

@@ -9,7 +9,8 @@
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { bumpEpoch, replacePrimary } from './claims.ts'
+import { bumpEpoch } from './epochs.ts'
+import { replacePrimary } from './leaders.ts'
 import { header, sendHeartbeat } from './packets.ts'
 import { send } from './saving.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
@@ -101,7 +102,6 @@ export function successors({ myself, facts }: ClusterState): Member[] {
 }
 
 /** Asks one of `successors` to begin a manual failover. */
-export function handOver(state: ClusterState, replica: Member): null {
+export function handOver(state: ClusterState, replica: Member): void {
   sendHeartbeat(state, replica.outbound, 'ping', HoldfastFlag.takeOver)
-  return null
 }

@@ -78,8 +78,33 @@ export function moveMember(state: ClusterState, node: Member, place: Place, isVe
 
 export function assignSlot(state: ClusterState, slot: number, owner: Member | null): void {
   if (state.unclaimed.delete(slot)) state.bitmap = null
-  state.imported.delete(slot)
   state.topology.setOwner(slot, owner)
+}
+
+/** Also ends, or turns to the new owner, what SETSLOT has opened. */
+export function moveSlot(state: ClusterState, slot: number, owner: Member | null): void {
+  const { topology, myself } = state
+  const hasMoved = owner !== topology.owner(slot)
+  assignSlot(state, slot, owner)
+  if (!hasMoved || owner === null) return
+  const isOurs = owner.shardId === myself.shardId
+  if (!isOurs && topology.migrating.has(slot)) topology.setMigrating(slot, null)
+  if (topology.importing.has(slot)) topology.setImporting(slot, isOurs ? null : owner)
+}
+
+export function setEpoch(state: ClusterState, node: Member, configEpoch: bigint): void {
+  if (configEpoch === node.configEpoch) return
+  node.configEpoch = configEpoch
+  if (configEpoch > state.currentEpoch) state.currentEpoch = configEpoch
+  changed(state)
+}
+
+/** For a primary, with its replicas. */
+export function setShard(state: ClusterState, primary: Member, shardId: string): void {
+  if (primary.shardId === shardId) return
+  for (const node of [primary, ...primary.replicas]) node.shardId = shardId
+  state.hasNews ||= primary === (state.myself.primary ?? state.myself)
+  changed(state)
 }
 
 export function slotsOf({ topology }: ClusterState, node: Member): number[] {

@@ -6,8 +6,9 @@
  * it.
  */
 import type { OpenSlot } from '../bus/packet.ts'
+import { primaryOfShard } from './registers.ts'
 import { changed } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState } from './state.ts'
 
 /** They are in every heartbeat. Tools open one at a time. */
 const TOLD_MAX = 1024
@@ -27,9 +28,7 @@ export function hearOpenSlots(state: ClusterState, told: readonly OpenSlot[]): v
       told.filter(each => each.isImporting === isImporting).map(each => [each.slot, each.node]),
     )
     for (const slot of new Set([...known.keys(), ...wanted.keys()])) {
-      const named = members.get(wanted.get(slot) ?? '') ?? null
-      // We may have heard of a failover at the target before our primary.
-      const node = isImporting ? named : (named?.primary ?? named)
+      const node = members.get(wanted.get(slot) ?? '') ?? null
       if (node === (known.get(slot) ?? null)) continue
       if (isImporting) topology.setImporting(slot, node)
       else topology.setMigrating(slot, node)
@@ -38,8 +37,20 @@ export function hearOpenSlots(state: ClusterState, told: readonly OpenSlot[]): v
   }
 }
 
-/** The target of our migrating slots has been replaced. */
-export function retarget({ topology }: ClusterState, former: Member, successor: Member): void {
-  for (const [slot, target] of topology.migrating)
-    if (target === former) topology.setMigrating(slot, successor)
+/** After each event: open slots follow a failover at their other end. */
+export function redirectOpenSlots(state: ClusterState): void {
+  const { topology } = state
+  for (const node of new Set([...topology.migrating.values(), ...topology.importing.values()])) {
+    const primary = primaryOfShard(state, node.shardId) ?? node
+    if (primary === node || primary.shardId === state.myself.shardId) continue
+    for (const [slot, target] of topology.migrating) if (target === node) topology.setMigrating(slot, primary)
+    for (const [slot, source] of topology.importing) if (source === node) topology.setImporting(slot, primary)
+    changed(state)
+  }
+}
+
+/** No claim deletes confirmed writes: their slots are opened, so that they can be moved. */
+export function openLostSlots(state: ClusterState, slots: readonly number[]): void {
+  for (const slot of slots) state.topology.setImporting(slot, state.topology.owner(slot))
+  changed(state)
 }

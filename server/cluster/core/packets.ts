@@ -2,6 +2,7 @@
 import {
   BITMAP_BYTES,
   Capability,
+  Digest,
   type Extensions,
   type Gossip,
   type Header,
@@ -13,6 +14,7 @@ import {
 import { NodeFlag } from '../cluster-node.ts'
 import { wallTime } from './describe.ts'
 import { openSlotsOf } from './open-slots.ts'
+import { digestOf, registersOf } from './registers.ts'
 import { send } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -49,7 +51,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
   }
   const { syncSet } = facts
   const isPaused = state.manual?.replica != null && facts.isPaused() && syncSet.isCommitted()
-  const offering = myself.isPrimary && state.handovers.isOffering ? HoldfastFlag.offering : 0
+  const offering = myself.isPrimary && facts.migrations.isOffering ? HoldfastFlag.offering : 0
   if (syncSet.governs) holdfastFlags |= HoldfastFlag.member
   if (myself.isPrimary && !syncSet.isInCharge) holdfastFlags |= HoldfastFlag.unrecorded
   return {
@@ -65,6 +67,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
     isDown: !topology.isUp,
     messageFlags: messageFlags | MessageFlag.extensions | (isPaused ? MessageFlag.paused : 0),
     holdfastFlags: holdfastFlags | offering | (state.isOrphaned ? HoldfastFlag.orphaned : 0),
+    digest: digestOf(state),
   }
 }
 
@@ -86,12 +89,19 @@ export function sendHeartbeat(
   if (!link.isInbound && node!.claim?.holdfastFlags != null && node!.primary === state.myself) {
     extensions.openSlots = openSlotsOf(state)
   }
+  if (lacksRegisters(state, node)) extensions.registers = registersOf(state).text
   send(state, link, {
     type,
     header: header(state, 0, holdfastFlags),
     gossip: gossipFor(state, node),
     extensions,
   })
+}
+
+/** Whether that node has the registers too, and may not have all that is in ours. */
+export function lacksRegisters(state: ClusterState, node: Member | null): boolean {
+  const digest = node?.digest ?? Digest.none
+  return state.usesRegisters && digest >= Digest.waiting && digest !== registersOf(state).digest
 }
 
 /** Tells these nodes our state, without asking for an answer. */

@@ -8,7 +8,7 @@ import {
   type Packet,
 } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { hearClaim, hearUpdate } from './claims.ts'
+import { hearUpdate } from './claims.ts'
 import { answered, markFailed } from './detection.ts'
 import { countVote, vote } from './election.ts'
 import { attribute, close, handshakeMs } from './links.ts'
@@ -21,10 +21,13 @@ import {
   placeOf,
   removeMember,
   rename,
+  setShard,
   startHandshake,
 } from './members.ts'
 import { hearOpenSlots } from './open-slots.ts'
 import { sendHeartbeat } from './packets.ts'
+import { hearRole } from './roles.ts'
+import { hearDigest, hearRegisters } from './rules.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -39,6 +42,7 @@ export function receive(state: ClusterState, link: Link, packet: Packet): Member
   if (sender !== null) sender.dataReceived = state.now
   if (header === null || !link.isOpen) return sender
   if (sender !== null) {
+    hearDigest(state, sender, header.digest)
     sender.offset = header.offset
     if (header.currentEpoch > state.currentEpoch) {
       state.currentEpoch = header.currentEpoch
@@ -110,7 +114,7 @@ function hearRequest(state: ClusterState, link: Link, sender: Member, packet: Pa
     }
     case 'update': {
       const node = packet.node === state.myself.id ? state.myself : known(state, packet.node)
-      if (node !== null) hearUpdate(state, node, packet)
+      if (node !== null && !state.usesRegisters) hearUpdate(state, node, packet)
       return
     }
     case 'auth-req':
@@ -145,12 +149,13 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
     const isRepeated = link.isInbound && type === 'ping' && ++link.pings > 1
     if (isRepeated || packet.extensions.shardId !== undefined) sender.meetAgainAt = null
     sender.flags = (sender.flags & ~NodeFlag.noFailover) | (header.flags & NodeFlag.noFailover)
-    hearClaim(state, link, sender, header)
+    for (const entry of packet.gossip) hearGossip(state, sender, entry)
+    hearRegisters(state, sender, packet.extensions.registers)
+    hearRole(state, link, sender, header)
     if (sender === state.myself.primary) {
       hearPrimary(state, header)
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
-    for (const entry of packet.gossip) hearGossip(state, sender, entry)
     const wasUnsure = !sender.readsExtensions
     hearExtensions(state, sender, header, packet.extensions)
     // Our first PING had no extensions. A replica must not be promoted before it has its shard's ID.
@@ -211,11 +216,7 @@ function hearExtensions(state: ClusterState, sender: Member, header: Header, ext
   sender.clientPort = extensions.clientPort ?? 0
   sender.clientTlsPort = extensions.clientTlsPort ?? 0
   sender.hasToldShard ||= shardId !== undefined
-  if (shardId !== undefined && shardId !== sender.shardId && sender.primary === null) {
-    for (const node of [sender, ...sender.replicas]) node.shardId = shardId
-    state.hasNews ||= sender === state.myself.primary
-    changed(state)
-  }
+  if (shardId !== undefined && sender.primary === null) setShard(state, sender, shardId)
   for (const { id, seconds } of forgotten) {
     const node = known(state, id)
     if (node === null || node === sender || node === state.myself.primary) continue

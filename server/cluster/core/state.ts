@@ -9,6 +9,7 @@ import { ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { NodesFile } from '../nodes-file.ts'
 import type { Topology } from '../topology.ts'
 import type { Options } from './options.ts'
+import { SlotRegister } from './slot-register.ts'
 
 export const NEVER: number = Number.NEGATIVE_INFINITY
 /** The time that a candidate has to win, and to tell us. */
@@ -36,6 +37,11 @@ export class Member extends ClusterNode {
   claim: Header | null = null
   /** `Saving.latest` when that claim was last found to agree with the table. */
   agreedAt = -1
+  /** The last term in which it has led a shard, and that shard; -1 and '' if we know of none. */
+  term = -1n
+  termShard = ''
+  /** That of its last header; null before the first. */
+  digest: number | null = null
   offset = 0
   /** Whether it knows the extensions of Redis 7.2. Redis 7.0 logs a warning for each. */
   readsExtensions = false
@@ -71,6 +77,12 @@ export class Member extends ClusterNode {
   /** Whether it has said that it is a member of a sync set. */
   get hasSyncSet(): boolean {
     return ((this.claim?.holdfastFlags ?? 0) & HoldfastFlag.member) !== 0
+  }
+
+  /** It leads its present shard in that term. */
+  setTerm(term: bigint): void {
+    this.term = term
+    this.termShard = term < 0n ? '' : this.shardId
   }
 
   /** For the log. */
@@ -119,6 +131,10 @@ export type Action =
   | { readonly kind: 'close'; readonly link: Link }
   /** To be answered by the event `saved`. */
   | { readonly kind: 'save'; readonly file: NodesFile }
+  /** We have left our shard, and with it its sync set. */
+  | { readonly kind: 'leave' }
+  /** The request of this step is not carried out. */
+  | { readonly kind: 'refuse'; readonly error: string }
   /** We are to stand for election in our sync set. */
   | { readonly kind: 'nominate' }
   /** Our shard has lost these slots: their keys are to be deleted, by a replica once it is promoted. */
@@ -143,6 +159,7 @@ export interface SyncSetFacts {
 /** What the core asks of the server. */
 export interface Facts {
   readonly syncSet: SyncSetFacts
+  readonly migrations: MigrationFacts
   wallMs(): number
   /** Our replication offset; 0 on a replica that has nothing of its shard. */
   offset(): number
@@ -162,28 +179,14 @@ export interface Facts {
   keysInSlot(slot: number): number
 }
 
-/** The atomic slot migrations that have passed the point of no return. */
-interface Handovers {
+/** The atomic slot migrations that neither end can call off alone. */
+export interface MigrationFacts {
+  /** Whether this primary has looked for the records of its predecessor. */
+  readonly isRecovered: boolean
   /** See `HoldfastFlag.offering`. */
   readonly isOffering: boolean
-  /** We have the keys of slots on whose owner the nodes do not agree yet. */
+  /** We have accepted slots, and have not ended their migration. */
   readonly isTaking: boolean
-  offeredSlots(): readonly number[]
-}
-
-interface Import {
-  readonly source: Member
-  /** The nodes of its shard that have stopped claiming the slot. */
-  readonly conceded: Set<Member>
-  defences: number
-}
-
-/** Why we need a new epoch, until we may take it; see `renewal.ts`. */
-export interface Renewal {
-  /** A primary that has our epoch. */
-  rival: Member | null
-  isOutbid: boolean
-  canvass: { readonly isRecent: boolean; readonly hasMajority: boolean } | null
 }
 
 export interface Election {
@@ -233,18 +236,17 @@ export class ClusterState {
   readonly links = new Set<Link>()
   /** The IDs of forgotten nodes, and until when gossip must not bring them back. */
   readonly banned = new Map<string, number>()
-  /** Slots whose owner no longer claims them: any claim on them wins. */
+  /** Whether the registers decide who owns a slot, and not Redis's rule; see `rules.ts`. */
+  usesRegisters = true
+  readonly register = new SlotRegister()
+  /** Under Redis's rule: slots whose owner no longer claims them. Any claim on them wins. */
   readonly unclaimed = new Set<number>()
-  /** Slots that we have imported and whose source may still claim them; see `imports.ts`. */
-  readonly imported = new Map<number, Import>()
   readonly saving = new Saving()
   options: Options
   now: number
   actions: Action[] = []
   currentEpoch = 0n
   lastVoteEpoch = 0n
-  /** That of the last election which this process has won. */
-  wonEpoch = -1n
   election: Election | null = null
   manual: ManualFailover | null = null
   /** See `HoldfastFlag.orphaned`. */
@@ -272,10 +274,10 @@ export class ClusterState {
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0
-  /** When this process last went on after a stop in which the others may have suspected it. */
-  resumedAt = NEVER
-  renewal: Renewal | null = null
-  handovers: Handovers = { isOffering: false, isTaking: false, offeredSlots: () => [] }
+  /** The topology and the change that `invariants.ts` has last looked at. */
+  checked = { version: 0, change: 0 }
+  /** The text and the digest of the registers, as of that change. */
+  knownRegisters: { readonly at: number; readonly text: string; readonly digest: number } | null = null
   /** The slots in our last header, and what they were made from. */
   bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null
 
@@ -287,6 +289,7 @@ export class ClusterState {
     this.now = now
     this.myself = new Member(id, NodeFlag.myself | NodeFlag.primary)
     this.myself.shardId = random.hex(40)
+    this.myself.setTerm(0n)
     this.members.set(id, this.myself)
     topology.myself = this.myself
     this.topology = topology as Topology<Member>

@@ -10,15 +10,19 @@ import { advise } from './advice.ts'
 import { detectFailures, pingPeers } from './detection.ts'
 import { standForElection } from './election.ts'
 import { updateHealth } from './health.ts'
+import { checkInvariants } from './invariants.ts'
+import { obeyLeader } from './leaders.ts'
 import { checkLease } from './lease.ts'
 import { closed, handshakeMs, keepLinks, opened, repeatMeetings } from './links.ts'
 import { advanceManualFailover } from './manual-failover.ts'
 import { removeMember } from './members.ts'
+import { redirectOpenSlots } from './open-slots.ts'
 import type { Options } from './options.ts'
 import { tell } from './packets.ts'
 import { receive } from './receive.ts'
-import { renewEpoch } from './renewal.ts'
 import { migrateIfNeeded } from './replica-migration.ts'
+import { carryOut, type Request } from './requests.ts'
+import { adoptRegisters } from './rules.ts'
 import { changed, saved, saveIfNeeded } from './saving.ts'
 import type { Action, ClusterState, Link } from './state.ts'
 
@@ -28,7 +32,8 @@ const STALL_MS = 500
 
 export type Event =
   | { readonly kind: 'tick' }
-  /** A command has changed the state, or one of the facts has changed. */
+  | { readonly kind: 'request'; readonly request: Request }
+  /** One of the facts has changed. */
   | { readonly kind: 'review' }
   | { readonly kind: 'configured'; readonly options: Options }
   | { readonly kind: 'accepted' | 'opened'; readonly link: Link }
@@ -40,8 +45,10 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   advanceTo(state, now)
   if (state.myself.isPrimary || state.facts.isLinked()) state.hasForeignData = false
   handle(state, event)
+  adoptRegisters(state)
+  obeyLeader(state)
+  redirectOpenSlots(state)
   detectFailures(state)
-  renewEpoch(state)
   advanceManualFailover(state)
   standForElection(state)
   updateHealth(state)
@@ -49,6 +56,7 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   if (state.hasNews) tell(state, state.peers())
   state.hasNews = false
   saveIfNeeded(state)
+  checkInvariants(state)
   return state.actions.splice(0)
 }
 
@@ -59,7 +67,6 @@ export function advanceTo(state: ClusterState, now: number): void {
   const stalled = now - state.now
   state.now = now
   if (stalled <= STALL_MS) return
-  if (stalled > state.options.nodeTimeout / 2) state.resumedAt = now
   for (const node of state.members.values()) if (node.pingSent !== null) node.pingSent += stalled
 }
 
@@ -67,6 +74,8 @@ function handle(state: ClusterState, event: Event): void {
   switch (event.kind) {
     case 'tick':
       return tick(state)
+    case 'request':
+      return carryOut(state, event.request)
     case 'configured':
       return configure(state, event.options)
     case 'accepted':

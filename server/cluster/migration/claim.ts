@@ -1,151 +1,80 @@
 /**
- * The target's half of a handover, from the moment in which it has written the marker `taken`: it claims the
- * slots, and keeps the marker until all nodes agree. Until then a node of the source's shard that has not
- * heard of the claim may outbid it; the keys are then hidden, and the slots claimed again. Any primary of
- * the shard that finds the marker goes on from here.
+ * The target's half of a slot commit, from the moment in which its log has the record `taken`. Any primary of
+ * the shard that finds the record goes on from here.
+ *
+ * Without a sync set it serves at once, and publishes `accepted`. Its replica may be promoted without the
+ * record, and so without some of the keys: that one refuses (`refusal.ts`), and the source serves again. So
+ * the source keeps its keys until `final`, which is published when no successor can lack the record.
  */
-import type { ClusterNode } from '../cluster-node.ts'
-import type { Canvass } from '../core/canvass.ts'
-import { Job, type MigrationParts } from './job.ts'
+import { claimantOf, isContested, isDecided, isVersioned, type Move } from '../core/slot-commit.ts'
+import { Job, type MigrationParts, PATIENCE_MS } from './job.ts'
 import type { Handover } from './marker.ts'
-
-/** A source that has the offer's marker repeats COMMIT several times in this time. */
-const ASKING_MS = 400
-
-interface Ask {
-  readonly epoch: bigint
-  readonly clientId: number
-  readonly at: number
-}
+import { SafePoint } from './safe-point.ts'
 
 export class SlotClaim extends Job {
   readonly operation = 'IMPORT'
-  /** Null until the source has asked this process: an old file may have a marker whose time has passed. */
-  private sourceShard: string | null = null
-  /** The last COMMIT of each node that has sent one. */
-  private readonly asks = new Map<string, Ask>()
-  /** Whether clients may have been served. */
-  private hasOwned = false
-  /** Requests wait until a claim is saved and sent: after a crash the slots would be the source's. */
-  private isPaused = false
-  /** The slots that others than the source have taken since. Our keys are old, wherever these go next. */
-  private readonly passedOn = new Set<number>()
+  private readonly accepted = new SafePoint(this.parts)
+  private isPublished = false
+  /** The source has sent COMMIT since our last claim, so it does not serve the slots. */
+  private isAsked = false
 
-  /** Takes on the marker that an earlier primary has left. */
-  static resume(parts: MigrationParts, slots: readonly number[], { name, peerId }: Handover): SlotClaim {
-    const job = new SlotClaim(parts, name, slots, peerId, parts.cluster.topology.myself.id)
-    job.commit()
+  /** Takes on the record that an earlier primary has left. */
+  static resume(parts: MigrationParts, slots: readonly number[], handover: Handover): SlotClaim {
+    const { myself } = parts.cluster.topology
+    const job = new SlotClaim(parts, handover.name, slots, handover.peerId, myself.id)
+    job.commit(
+      { slots, source: handover.peerShard, target: myself.shardId, version: handover.version },
+      'claiming',
+    )
     return job
   }
 
-  /** A node of the source's shard has sent COMMIT, so it has the offer's marker. */
-  askedBy(source: ClusterNode, clientId: number): void {
-    const at = this.parts.engine.server.keyspace.state.steadyNow
-    this.sourceShard = source.shardId
-    this.asks.set(source.id, { epoch: source.configEpoch, clientId, at })
-  }
-
-  protected commit(): void {
-    this.isCommitted = true
-    this.enter('claiming')
-    this.review()
-  }
-
-  override review(): void {
-    if (!this.isCommitted) return super.review()
-    const { topology } = this.parts.cluster
-    if (topology.myself.isPrimary) {
-      if (this.checkData()) this.noteOwners(this.hideForeign())
-    } else if (this.slots.every(slot => topology.isOfOurShard(slot))) this.end('success')
-    else this.end('failed', 'This node has become a replica')
-  }
-
-  private noteOwners(foreign: readonly number[]): void {
-    this.hasOwned ||= foreign.length === 0
-    if (!this.hasOwned || this.sourceShard === null) return
-    for (const slot of foreign) {
-      const owner = this.parts.cluster.claimantOf(slot)
-      if (owner !== null && owner.shardId !== this.sourceShard) this.passedOn.add(slot)
-    }
+  asked(): void {
+    this.isAsked = true
+    this.heard()
   }
 
   step(): boolean {
-    const { cluster } = this.parts
-    if (cluster.isAnnounced) this.pause(false)
-    if (!this.isCommitted || !this.isSecure() || this.isOver) return false
-    const foreign = this.foreign()
-    if (foreign.length > 0) {
-      const canvass = this.canvass()
-      if (canvass === null) return false
-      // A slot also lacks an owner on its way between two other nodes, until we hear the second.
-      const isOrphaned =
-        foreign.some(slot => cluster.claimantOf(slot) === null) && this.poll().hasAllPrimaries
-      const wanted = cluster.hasSuccessor
-        ? []
-        : foreign.filter(slot => this.mayClaim(slot, canvass, isOrphaned))
-      if (wanted.length > 0) {
-        this.pause(true)
-        this.claim(wanted)
-        return true
-      }
-      if (!foreign.every(slot => this.isKept(slot, canvass))) return false
-    }
-    if (!this.isAgreed()) return false
-    if (foreign.length === 0) this.end('success')
-    else this.end('failed', 'Another node has the slots')
+    const { move } = this
+    if (move === null) return false
+    const isOver = isVersioned(this.parts.cluster.state, move) ? this.publish(move) : this.claim(move)
+    if (isOver) this.finish('Another node has the slots')
     return false
   }
 
-  private mayClaim(slot: number, canvass: Canvass, isOrphaned: boolean): boolean {
+  /** Returns whether the outcome is known. */
+  private publish(move: Move): boolean {
     const { cluster } = this.parts
-    const { myself } = cluster.topology
-    const owner = cluster.claimantOf(slot)
-    if (this.passedOn.has(slot)) return false
-    if (owner === null) return isOrphaned
-    if (owner.shardId === myself.shardId) return this.isPredecessor(owner)
-    if (owner.shardId !== this.sourceShard) return false
-    // A successor of the source that has missed the offer serves the slots. Its writes stay, unless we have
-    // some. Its flag alone may stand for another offer.
-    if (this.hasOwned) return true
-    return this.isAsking(owner) && canvass.hasAnswered(owner) && cluster.mayBeOffering(owner)
-  }
-
-  /** An earlier COMMIT does not count: the node may have restarted since, without the marker. */
-  private isAsking(node: ClusterNode): boolean {
-    const { clients, keyspace } = this.parts.engine.server
-    const ask = this.asks.get(node.id)
-    if (ask?.epoch !== node.configEpoch) return false
-    return clients.byId.has(ask.clientId) && keyspace.state.steadyNow - ask.at < ASKING_MS
+    if (isDecided(cluster.state, move)) return true
+    const isSafe = this.accepted.isReached('thorough')
+    if (!isSafe && (this.isPublished || cluster.hasSyncSet)) return false
+    this.isPublished = true
+    cluster.request('publishMove', move, isSafe ? 'final' : 'accepted')
+    return isSafe
   }
 
   /**
-   * Whether this primary of our shard is one that we have replaced before its last claim reached us. Its
-   * epoch may be ours or, after their collision, a later one; then it has nothing but that claim.
+   * Under Redis's rule, the source's shard may take a higher epoch before it hears of our claim, and get the
+   * slots back. It still has its offer then, and asks again. So we keep the keys, and claim again, until it
+   * has let go. We claim nothing unasked: an old file may have a record whose time has passed.
    */
-  private isPredecessor(owner: ClusterNode): boolean {
-    const { myself } = this.parts.cluster.topology
-    if (this.hasOwned) return false
-    return owner.configEpoch < myself.configEpoch || (myself.isVoter && owner.slotCount <= this.slots.length)
-  }
-
-  /** Whether its owner has just shown that it will not ask us to take it. */
-  private isKept(slot: number, canvass: Canvass): boolean {
-    const { cluster } = this.parts
-    const owner = cluster.claimantOf(slot)
-    return owner !== null && canvass.hasAnswered(owner) && !cluster.mayBeOffering(owner)
-  }
-
-  private pause(isPaused: boolean): void {
-    if (isPaused === this.isPaused) return
-    this.isPaused = isPaused
-    this.parts.engine.server.migratingKeys.pause(this.slots, isPaused)
-    this.parts.gates.refresh()
+  private claim(move: Move): boolean {
+    const { cluster, shardLog } = this.parts
+    if (!this.accepted.isReached('brief') || !shardLog.mayLog()) return false
+    const wanted = this.foreign().filter(slot => {
+      const shardId = claimantOf(cluster.state, slot)?.shardId
+      if (shardId === undefined) return this.isAsked || this.silentMs > PATIENCE_MS
+      return this.isAsked && (shardId === move.source || shardId === move.target)
+    })
+    this.isAsked = false
+    if (wanted.length > 0) cluster.request('claimSlots', wanted)
+    const mayBeAsked = this.foreign().length > 0 && this.silentMs <= PATIENCE_MS
+    return !mayBeAsked && !isContested(cluster.state, move)
   }
 
   protected pass(): void {}
 
   protected release(): boolean {
-    this.pause(false)
     return true
   }
 }

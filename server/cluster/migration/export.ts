@@ -7,11 +7,13 @@
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { Snapshot } from '../../keyspace/snapshot.ts'
 import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
+import type { Move } from '../core/slot-commit.ts'
+import { formatRanges } from '../slot-ranges.ts'
 import type { CommandStream, MigrationParts } from './job.ts'
 import { LogFilter } from './log-filter.ts'
-import { handoverWith, writeMarker } from './marker.ts'
+import { writeMarker } from './marker.ts'
 import { SlotOffer } from './offer.ts'
-import { formatRanges } from './slot-ranges.ts'
+import { SafePoint } from './safe-point.ts'
 import { type Answered, TargetLink } from './target-link.ts'
 
 /** The most requests that await their replies: each takes the target up to a millisecond. */
@@ -37,6 +39,11 @@ export class SlotExport extends SlotOffer {
   private snapshot: Snapshot | null = null
   private log: LogFilter | null = null
   private isPrepared = false
+  /** A trial: a replica that has just died would keep the requests waiting until it has failed. */
+  private readonly beforePause = new SafePoint(this.parts)
+  private readonly offered = new SafePoint(this.parts)
+  /** What the record `offered` says, once it is logged. */
+  private offering: Move | null = null
   /** The log's offset when the slots were paused; -1 while they are not. */
   private pausedAt = -1
   private pausedMs = 0
@@ -117,7 +124,8 @@ export class SlotExport extends SlotOffer {
       case 'paused':
         return this.log!.offset < this.pausedAt ? this.forward() : this.offer()
       case 'offering':
-        if (this.isSecure()) this.commit()
+        if (this.offered.isReached('brief') && !this.parts.cluster.isUnsaved)
+          this.commit(this.offering!, 'committing')
         return this.isCommitted
       default:
         return false
@@ -149,14 +157,13 @@ export class SlotExport extends SlotOffer {
   }
 
   private replicate(): boolean {
-    const { engine, gates } = this.parts
-    const { store, migratingKeys, replicationLog } = engine.server
+    const { store, replicationLog } = this.parts.engine.server
     if (this.log!.lag > store.number('cluster-slot-migration-handoff-max-lag-bytes')) return this.forward()
     this.stream!.flush()
     if (!this.send()) return false
     if (!this.isPrepared) return this.prepare()
-    migratingKeys.pause(this.slots, true)
-    gates.refresh()
+    if (!this.beforePause.isReached('brief')) return this.forward()
+    this.pause(this.slots)
     this.pausedAt = replicationLog.committed
     this.enter('paused')
     return true
@@ -184,12 +191,17 @@ export class SlotExport extends SlotOffer {
 
   /** What the log gets for the slots after the pause is expiry and eviction, which the target does itself. */
   private offer(): boolean {
-    const { engine, shardLog } = this.parts
+    const { cluster, engine, shardLog } = this.parts
+    const { slots, name, node, shardId: target } = this
     this.stream!.flush()
     if (!this.send() || this.link.pending > 0 || !shardLog.mayLog()) return false
     this.stopStream()
-    this.handover = { ...handoverWith(this.node, 'offered', this.name), peerShard: this.shardId }
-    writeMarker(engine.server.metadata, { slots: this.slots, handover: this.handover })
+    const { usesRegisters, myself } = cluster.state
+    if (usesRegisters) cluster.request('drawVersion', slots)
+    const version = usesRegisters ? cluster.state.currentEpoch : null
+    const ends = { shard: myself.shardId, peerId: node.id, peerShard: target }
+    this.offering = { slots, source: myself.shardId, target, version }
+    writeMarker(engine.server.metadata, { slots, handover: { state: 'offered', name, version, ...ends } })
     this.enter('offering')
     return true
   }
@@ -222,6 +234,6 @@ export class SlotExport extends SlotOffer {
 
   protected override release(): boolean {
     this.stopStream()
-    return super.release()
+    return super.release() && this.offering !== null
   }
 }

@@ -3,8 +3,9 @@
  *
  *   BEGIN source name target shard ranges   The slots, which must be empty here, are hidden from clients.
  *   DATA bytes                              A piece of a stream of commands; it may end anywhere.
- *   COMMIT source name target shard slot    Take them (`claim.ts`). It is repeated, on any connection,
- *                                           until the reply is no longer TAKING, but DONE or ABORTED.
+ *   COMMIT source name target shard slot    Take them (`claim.ts`), or refuse (`refusal.ts`). It is repeated,
+ *     [version ranges]                      on any connection, until the outcome is known. The reply is
+ *                                           TAKING, DONE or ABORTED; with a version, the register decides.
  *
  * TRYAGAIN is no answer: this node is not the one that is meant, or is not ready.
  *
@@ -24,7 +25,7 @@ import { unwrapOptional } from '../../log/optional-commands.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { SlotClaim } from './claim.ts'
 import type { MigrationParts } from './job.ts'
-import { handoverWith, writeMarker } from './marker.ts'
+import { writeMarker } from './marker.ts'
 
 export class SlotImport extends SlotClaim {
   /** The source's connection. */
@@ -111,14 +112,16 @@ export class SlotImport extends SlotClaim {
   }
 
   /** COMMIT, on the connection that has brought the keys. */
-  accept(source: ClusterNode): void {
-    const { engine } = this.parts
+  accept(source: ClusterNode, version: bigint | null): void {
+    const { cluster, engine } = this.parts
+    const { slots, name } = this
+    const { shardId: shard } = cluster.topology.myself
     this.review()
     if (this.applier.parser.heldBytes() > 0) this.end('failed', 'The stream ends inside a command')
     if (this.isOver) return
-    const handover = handoverWith(source, 'taken', this.name)
-    writeMarker(engine.server.metadata, { slots: this.slots, handover })
-    this.commit()
+    const ends = { shard, peerId: source.id, peerShard: source.shardId }
+    writeMarker(engine.server.metadata, { slots, handover: { state: 'taken', name, version, ...ends } })
+    this.commit({ slots, source: source.shardId, target: shard, version }, 'claiming')
   }
 
   /** Whether it still takes data. */

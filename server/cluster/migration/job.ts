@@ -1,4 +1,6 @@
 /** What both ends of an atomic slot migration have: its slots, its state, and the parts that it uses. */
+
+import { assert } from '../../../shared/bytes/assert.ts'
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
@@ -6,16 +8,10 @@ import type { Engine } from '../../engine/engine.ts'
 import type { SlotTable } from '../../keyspace/slot-table.ts'
 import type { ImageForm, ImageSink } from '../../rdb/write/image.ts'
 import type { Cluster } from '../cluster.ts'
-import type { Canvass } from '../core/canvass.ts'
+import type { Move } from '../core/slot-commit.ts'
 import type { Leftovers } from './leftovers.ts'
-
-/** The log of this node's shard, in which the markers decide a handover. */
-export interface ShardLog {
-  /** Whether this node may add to it now. */
-  mayLog(): boolean
-  /** Calls `done`, possibly at once, when what is logged so far will survive a failover. */
-  secure(done: () => void): void
-}
+import { logOutcomes } from './outcomes.ts'
+import type { ShardLog } from './safe-point.ts'
 
 /** Writes commands to a sink: those that recreate keys (`form`), and others as they are. */
 export interface CommandStream {
@@ -40,8 +36,8 @@ export type Outcome = 'success' | 'failed' | 'cancelled'
 
 /** A tick counts for at most this long: a process that was stopped has not listened meanwhile. */
 const TICK_MAX_MS = 1000
-/** How often the nodes that disagree get a PING without a wait for the next tick. */
-const EAGER_PINGS = 8
+/** An end that works is heard many times in this time. */
+export const PATIENCE_MS = 3000
 
 export abstract class Job {
   abstract readonly operation: 'EXPORT' | 'IMPORT'
@@ -55,8 +51,6 @@ export abstract class Job {
   /** Whether it has its outcome. Keys may still have to be deleted. */
   isOver = false
   outcome: Outcome | null = null
-  /** Whether the handover has begun, which neither end can call off alone. */
-  isCommitted = false
   /** Wall-clock ms. */
   readonly createdAt: number
   updatedAt: number
@@ -64,14 +58,13 @@ export abstract class Job {
   protected readonly parts: MigrationParts
   /** 1 for each of its slots. */
   protected readonly members: Uint8Array
+  protected readonly holdsRequests: boolean = false
+  /** What was offered; null before the slot commit. */
+  protected move: Move | null = null
   /** For how long nothing was heard of the other node. */
   protected silentMs = 0
-  private securing: 'no' | 'begun' | 'done' = 'no'
-  private canvassed: Canvass | null = null
-  private polled: { readonly claims: string; readonly canvass: Canvass } | null = null
-  private pingsLeft = EAGER_PINGS
   private tickedAt: number
-  private readonly table: SlotTable
+  private table: SlotTable
 
   constructor(
     parts: MigrationParts,
@@ -102,15 +95,43 @@ export abstract class Job {
     return 0
   }
 
-  /** Ends the job if the topology or the data do not allow it any more. */
+  /** Whether the slot commit has begun, which neither end can call off alone. */
+  get isCommitted(): boolean {
+    return this.move !== null
+  }
+
+  protected commit(move: Move, state: string): void {
+    assert(!this.isCommitted && !this.isOver, 'a migration is committed once')
+    this.move = move
+    this.enter(state)
+    this.review()
+  }
+
+  /** After a change of the topology. Ends the job if that, or the data, does not allow it any more. */
   review(): void {
-    const { topology } = this.parts.cluster
-    const source = this.operation === 'EXPORT' ? topology.myself.id : this.sourceId
+    const { cluster, engine } = this.parts
+    const { topology } = cluster
     const isChanged = (slot: number): boolean =>
-      topology.owner(slot)?.id !== source || topology.migrating.has(slot) || topology.importing.has(slot)
-    if (!topology.myself.isPrimary) this.end('failed', 'This node has become a replica')
-    else if (this.slots.some(isChanged)) this.end('failed', 'A slot was opened, or has another owner')
+      topology.owner(slot)?.id !== this.sourceId ||
+      topology.migrating.has(slot) ||
+      topology.importing.has(slot)
+    if (!topology.myself.isPrimary) this.conclude('This node has become a replica')
+    else if (this.isCommitted) {
+      const isOurs = (slot: number): boolean => topology.owner(slot) === topology.myself
+      this.table = engine.server.keyspace.slots
+      for (const slot of this.slots) this.table.setHidden(slot, !isOurs(slot))
+      this.pause(this.slots.filter(isOurs))
+    } else if (this.slots.some(isChanged)) this.end('failed', 'A slot was opened, or has another owner')
     else this.checkData()
+  }
+
+  /** Of its slots, only the requests for these wait. */
+  protected pause(slots: readonly number[]): void {
+    if (!this.holdsRequests) return
+    const { engine, gates } = this.parts
+    engine.server.migratingKeys.pause(this.slots, false)
+    engine.server.migratingKeys.pause(slots, true)
+    gates.refresh()
   }
 
   /** Ends the job, and returns false, if the data set is not the one that it began with. */
@@ -126,8 +147,9 @@ export abstract class Job {
     const elapsedMs = Math.min(steadyNow - this.tickedAt, TICK_MAX_MS)
     this.tickedAt = steadyNow
     this.silentMs += elapsedMs
-    this.pingsLeft = Math.max(1, this.pingsLeft)
-    if (this.checkData()) this.pass(elapsedMs)
+    // A flush does not undo a slot commit, but its new table hides nothing.
+    if (this.isCommitted && this.table !== this.parts.engine.server.keyspace.slots) this.review()
+    if (this.isCommitted || this.checkData()) this.pass(elapsedMs)
     this.parts.wake()
   }
 
@@ -139,6 +161,22 @@ export abstract class Job {
 
   /** Gives up what the job holds; returns whether the slots have a marker. */
   protected abstract release(): boolean
+
+  /** The slot commit has its outcome. Ends the job as soon as no successor could have missed that. */
+  protected finish(otherwise: string): void {
+    const { cluster, engine, shardLog } = this.parts
+    if (this.isOver || !shardLog.mayLog() || cluster.isUnsaved || !cluster.state.facts.syncSet.isInCharge)
+      return
+    logOutcomes(engine.server.metadata, cluster)
+    this.conclude(otherwise)
+  }
+
+  private conclude(otherwise: string): void {
+    const { topology } = this.parts.cluster
+    const hasMoved =
+      this.isCommitted && this.slots.every(slot => topology.owner(slot)?.shardId === this.move!.target)
+    this.end(hasMoved ? 'success' : 'failed', hasMoved ? '' : otherwise)
+  }
 
   /** The state shows the outcome when the keys of the slots that we do not own are deleted. */
   end(outcome: Outcome, message = ''): void {
@@ -152,68 +190,16 @@ export abstract class Job {
     const text = `Migration ${this.name} of ${this.slots.length} slots ${other}: ${outcome}.`
     if (outcome === 'success') logger.notice(text)
     else logger.warning(`${text} ${message}`)
+    this.pause([])
     const isMarked = this.release()
     this.enter(isMarked ? 'cleaning-up' : outcome)
     if (isMarked) leftovers.add(this.slots, () => this.enter(outcome))
-  }
-
-  /** Whether what was logged before the first call will survive a failover. */
-  protected isSecure(): boolean {
-    const { shardLog, wake } = this.parts
-    if (this.securing === 'no' && shardLog.mayLog()) {
-      this.securing = 'begun'
-      shardLog.secure(() => {
-        this.securing = 'done'
-        wake()
-      })
-    }
-    return this.securing === 'done'
   }
 
   /** Its slots that are not ours. */
   protected foreign(): number[] {
     const { topology } = this.parts.cluster
     return this.slots.filter(slot => topology.owner(slot) !== topology.myself)
-  }
-
-  /** Returns those slots. */
-  protected hideForeign(): number[] {
-    const { topology } = this.parts.cluster
-    for (const slot of this.slots) this.table.setHidden(slot, topology.owner(slot) !== topology.myself)
-    return this.foreign()
-  }
-
-  /** Whether all nodes agree on the owners of its slots, and nodes.conf has them. */
-  protected isAgreed(): boolean {
-    const { cluster } = this.parts
-    return cluster.isSaved && cluster.isAgreed(this, this.poll(), this.pingsLeft-- > 0)
-  }
-
-  /** Asks all nodes, and again whenever the claims on its slots have changed. */
-  protected poll(): Canvass {
-    const { cluster } = this.parts
-    const byOwner = Map.groupBy(this.slots, slot => cluster.claimantOf(slot))
-    const claims = [...byOwner].map(([owner, { length }]) => [owner?.id, owner?.configEpoch, length]).join()
-    if (this.polled?.claims !== claims) this.polled = { claims, canvass: cluster.canvass('all') }
-    return this.polled.canvass
-  }
-
-  /**
-   * Asks the other primaries; null until a majority has answered. The epoch of a claim covers all our slots,
-   * so a primary that has been replaced, or is being, must not take one.
-   */
-  protected canvass(): Canvass | null {
-    const { cluster, shardLog } = this.parts
-    if (!shardLog.mayLog()) this.canvassed = null
-    else if (this.canvassed?.isRecent !== true) this.canvassed = cluster.canvass('primaries')
-    return this.canvassed?.hasMajority ? this.canvassed : null
-  }
-
-  /** Only after `canvass`. */
-  protected claim(slots: readonly number[]): void {
-    this.canvassed = null
-    this.parts.cluster.claimSlots(slots)
-    if (!this.isOver) this.review()
   }
 
   protected enter(state: string): void {

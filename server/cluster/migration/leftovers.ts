@@ -5,6 +5,7 @@
 
 import type { Engine } from '../../engine/engine.ts'
 import type { Cluster } from '../cluster.ts'
+import { claimantOf } from '../core/slot-commit.ts'
 import { dropSlot } from '../routing/drop-slot.ts'
 import type { Topology } from '../topology.ts'
 import { readMarker, removeMarker } from './marker.ts'
@@ -134,7 +135,7 @@ export class Leftovers {
     this.decide(first)
     if (slots === undefined) return
     // Ours may be the only copy, until the operator gives the slots an owner.
-    if (slots.some(slot => this.parts.cluster.claimantOf(slot) === null)) {
+    if (slots.some(slot => claimantOf(this.parts.cluster.state, slot) === null)) {
       // Those that are on their way between two other nodes must not pass for keys that MIGRATE has brought.
       const hidden = slots.filter(
         slot => this.topology.owner(slot) !== null && this.isForeign(slot) && !this.isMoving(slot),

@@ -3,21 +3,25 @@
  * its slots may stay only if this shard owns them. It reaches the replicas and the files together with the
  * data that it speaks of, so whoever is the primary after a crash can finish the migration or its rollback.
  *
- *   ranges[;offered|taken name peer-id peer-shard peer-epoch]
+ *   ranges[;offered|taken name peer-id peer-shard shard version|-]
+ *
+ * Release 9e966a09 has the peer's config epoch in place of the last two.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Metadata } from '../../engine/metadata/metadata.ts'
-import type { ClusterNode } from '../cluster-node.ts'
-import { formatRanges, parseRanges } from './slot-ranges.ts'
+import { formatRanges, parseRanges } from '../slot-ranges.ts'
 
 /** The last step of a migration, as one end has recorded it. */
 export interface Handover {
   readonly state: 'offered' | 'taken'
   readonly name: string
-  /** The node at the other end, with its shard and its config epoch at that time. */
+  /** The node at the other end, and its shard. */
   readonly peerId: string
   readonly peerShard: string
-  readonly peerEpoch: bigint
+  /** The shard that has logged it; null if it does not say. */
+  readonly shard: string | null
+  /** Null under Redis's rule. */
+  readonly version: bigint | null
 }
 
 interface Marker {
@@ -25,14 +29,11 @@ interface Marker {
   readonly handover: Handover | null
 }
 
-export function handoverWith(peer: ClusterNode, state: Handover['state'], name: string): Handover {
-  return { state, name, peerId: peer.id, peerShard: peer.shardId, peerEpoch: peer.configEpoch }
-}
-
-const HANDOVER = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (\d{1,19})$/
+const HANDOVER = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (?:(\w{40}) (?:(\d{1,19})|-)|\d{1,19})$/
 
 export function writeMarker(metadata: Metadata, { slots, handover: h }: Marker): void {
-  const more = h === null ? '' : `;${h.state} ${h.name} ${h.peerId} ${h.peerShard} ${h.peerEpoch}`
+  const own = h?.shard == null ? '0' : `${h.shard} ${h.version ?? '-'}`
+  const more = h === null ? '' : `;${h.state} ${h.name} ${h.peerId} ${h.peerShard} ${own}`
   const refusal = metadata.set('migration', String(slots[0]), formatRanges(slots) + more)
   assert(refusal === null, 'markers fit into the metadata')
 }
@@ -58,8 +59,11 @@ export function parseMarker(text: string, first: number): Marker | null {
   const [ranges, more = ''] = text.split(';')
   const slots = parseRanges(ranges!)
   if (slots?.[0] !== first) return null
-  const fields = HANDOVER.exec(more) as [string, Handover['state'], string, string, string, string] | null
+  const fields = HANDOVER.exec(more) as
+    | [string, Handover['state'], string, string, string, string?, string?]
+    | null
   if (fields === null) return { slots, handover: null }
-  const [, state, name, peerId, peerShard, epoch] = fields
-  return { slots, handover: { state, name, peerId, peerShard, peerEpoch: BigInt(epoch) } }
+  const [, state, name, peerId, peerShard, shard = null, digits] = fields
+  const version = digits === undefined ? null : BigInt(digits)
+  return { slots, handover: { state, name, peerId, peerShard, shard, version } }
 }

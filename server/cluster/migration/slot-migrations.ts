@@ -1,6 +1,9 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
 import type { Client } from '../../../shared/client/client.ts'
+import { Digest } from '../bus/packet.ts'
 import type { ClusterNode } from '../cluster-node.ts'
+import { primaryOfShard } from '../core/registers.ts'
+import { claimantOf, isDecided, isVersioned, type Move, openAcceptances } from '../core/slot-commit.ts'
 import { SlotClaim } from './claim.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
@@ -9,6 +12,8 @@ import { Leftovers } from './leftovers.ts'
 import { listMarkers, readMarker } from './marker.ts'
 import { convertMarkerKeys } from './marker-keys.ts'
 import { SlotOffer } from './offer.ts'
+import { recallOutcomes } from './outcomes.ts'
+import { SlotRefusal } from './refusal.ts'
 
 /** What BEGIN and COMMIT have in common; see `import.ts`. */
 export interface SourceRequest {
@@ -18,6 +23,9 @@ export interface SourceRequest {
   readonly targetId: string
   readonly shardId: string
 }
+
+/** What COMMIT says where the registers decide. */
+export type Offer = Pick<Move, 'slots' | 'version'>
 
 const NOT_READY = 'TRYAGAIN The target is not ready'
 
@@ -34,7 +42,7 @@ export class SlotMigrations {
   private readonly imports = new WeakMap<Client, SlotImport>()
   private readonly parts: MigrationParts
   /** Whether we have looked for markers since we became a primary. */
-  private isRecovered = false
+  isRecovered = false
 
   constructor(parts: Omit<MigrationParts, 'leftovers'>) {
     const { topology, onStep } = parts.cluster
@@ -42,10 +50,11 @@ export class SlotMigrations {
     this.parts = { ...parts, leftovers }
     topology.onChange.push(() => {
       for (const job of this.running) if (!job.isOver) job.review()
-      if (topology.myself.isPrimary) leftovers.review()
-      else this.forget()
+      if (!topology.myself.isPrimary) return this.forget()
+      leftovers.review()
+      this.refuseUnlogged()
     })
-    onStep.push(() => this.running.some(isHandingOver) && parts.wake())
+    onStep.push(() => this.running.length > 0 && parts.wake())
   }
 
   /** When a primary has its data, before it serves a request: takes on the markers that it finds. */
@@ -53,15 +62,20 @@ export class SlotMigrations {
     const { cluster, engine, leftovers } = this.parts
     const { keyspace, metadata } = engine.server
     if (!cluster.topology.myself.isPrimary || keyspace.state.isReplica) return
+    recallOutcomes(metadata, cluster)
     convertMarkerKeys(engine)
     for (const { slots, handover } of listMarkers(metadata)) {
       const slot = slots[0]!
       if (leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
-      if (handover === null) leftovers.inspect(slot)
+      // The data of another shard: from a backup, or of a replica that had moved and was promoted by force.
+      const { shardId } = cluster.topology.myself
+      if (handover === null || (handover.shard ?? shardId) !== shardId || handover.peerShard === shardId)
+        leftovers.inspect(slot)
       else
         this.add((handover.state === 'offered' ? SlotOffer : SlotClaim).resume(this.parts, slots, handover))
     }
     this.isRecovered = true
+    this.refuseUnlogged()
   }
 
   /** When this node no longer speaks for its shard: the markers stay, for the one that does. */
@@ -82,10 +96,6 @@ export class SlotMigrations {
     return !this.isRecovered || this.running.some(isOffer)
   }
 
-  offeredSlots(): number[] {
-    return this.running.filter(isOffer).flatMap(({ slots }) => slots)
-  }
-
   get isTaking(): boolean {
     return this.running.some(job => job instanceof SlotClaim && isHandingOver(job))
   }
@@ -96,11 +106,14 @@ export class SlotMigrations {
 
   /** Why these slots cannot begin to move, or null. An export waits for the end of their import. */
   private obstacle(slots: readonly number[]): string | null {
-    const { topology } = this.parts.cluster
+    const { cluster } = this.parts
+    const { topology } = cluster
     if (!topology.myself.isPrimary) return 'ERR Slot migration can only be used on primary nodes.'
+    const old = cluster.hasSyncSet && topology.myself.replicas.find(({ digest }) => digest === Digest.none)
+    if (old) return `ERR The replica ${old.id} runs an earlier release, and would not know of the migration.`
     const open = slots.find(slot => topology.migrating.has(slot) || topology.importing.has(slot))
     if (open !== undefined) return `ERR Slot ${open} was opened with CLUSTER SETSLOT.`
-    const rivals = this.running.filter(job => !job.isOver && !(job instanceof SlotClaim && job.isCommitted))
+    const rivals = this.running.filter(job => !job.isOver && !(job.operation === 'IMPORT' && job.isCommitted))
     const moving = slots.find(slot => rivals.some(job => job.has(slot)))
     return moving === undefined ? null : `ERR I am already migrating slot ${moving}.`
   }
@@ -164,7 +177,6 @@ export class SlotMigrations {
     if (this.isBeingHandedOver(slots)) return 'TRYAGAIN An earlier migration of these slots has not ended'
     const obstacle = this.obstacle(slots) ?? this.mismatch(sourceId) ?? gates.writesRefused()
     if (obstacle !== null) return obstacle
-    cluster.ensureOwnShardId()
     if (!this.isReadyFor(request)) return NOT_READY
     const other = slots.find(slot => topology.owner(slot)?.id !== sourceId || topology.isOfOurShard(slot))
     if (other !== undefined) return `ERR As far as the target knows, slot ${other} is not the source's.`
@@ -184,29 +196,54 @@ export class SlotMigrations {
    * COMMIT for the migration whose first slot this is. Returns a status, or an error that begins with
    * TRYAGAIN.
    */
-  commitImport(request: SourceRequest, slot: number): string {
+  commitImport(request: SourceRequest, slot: number, offer: Offer | null): string {
     const { cluster, leftovers, wake } = this.parts
-    const { topology } = cluster
+    const { topology, state } = cluster
+    const { myself } = topology
     const source = cluster.node(request.sourceId)
-    if (source === null || !this.isReadyFor(request) || cluster.hasSuccessor) return NOT_READY
+    const isPrimary = primaryOfShard(state, myself.shardId) === myself
+    if (!source?.isPrimary || !isPrimary || !this.isReadyFor(request)) return NOT_READY
     const job = this.jobs.findLast(each => each.operation === 'IMPORT' && each.name === request.name)
     if (job instanceof SlotImport && job.isOpen) {
       // Another connection is that of a successor, or of a restarted source: it may have served the slots
       // since.
       const refusal = job.client === request.client ? this.mismatch(source.id)?.slice(4) : 'Lost the source'
-      if (refusal === undefined) job.accept(source)
+      if (refusal === undefined) job.accept(source, offer?.version ?? null)
       else job.end('failed', refusal)
     }
     if (job instanceof SlotClaim && !job.isOver) {
-      job.askedBy(source, request.client.id)
+      job.asked()
       wake()
       return 'TAKING'
     }
-    if (topology.owner(slot) === topology.myself) return leftovers.has(slot) ? 'TAKING' : 'DONE'
+    const aborted = `ABORTED ${job?.message || 'It does not have the keys'}`
+    const move = offer && { ...offer, source: source.shardId, target: myself.shardId }
+    if (move !== null && isVersioned(state, move) && !isDecided(state, move)) {
+      if (!move.slots.some(each => this.jobOf(each))) this.refuse(request.name, source.id, move)
+      return aborted
+    }
+    if (topology.owner(slot) === myself) return leftovers.has(slot) ? 'TAKING' : 'DONE'
     // The source may not have heard that the slots have moved on, and would take them back.
-    const shardId = cluster.claimantOf(slot)?.shardId ?? source.shardId
-    if (shardId !== source.shardId && shardId !== topology.myself.shardId) return 'DONE'
-    return `ABORTED ${job?.message || 'It does not have the keys'}`
+    const shardId = claimantOf(state, slot)?.shardId ?? source.shardId
+    return shardId === source.shardId || shardId === myself.shardId ? aborted : 'DONE'
+  }
+
+  /** Before a request could reach slots that the register gives us, and our log does not. */
+  private refuseUnlogged(): void {
+    const { cluster, engine } = this.parts
+    for (const move of this.isRecovered ? openAcceptances(cluster.state) : []) {
+      const slots = move.slots.filter(slot => !this.isBeingHandedOver([slot]))
+      if (slots.length === 0) continue
+      for (const slot of slots) this.jobOf(slot)?.end('failed', 'An earlier migration has not ended')
+      const sourceId = primaryOfShard(cluster.state, move.source)?.id ?? move.source
+      this.refuse(engine.server.random.hex(40), sourceId, { ...move, slots })
+    }
+  }
+
+  /** It is no migration of its own, so it is neither listed nor counted. */
+  private refuse(name: string, sourceId: string, move: Move): void {
+    this.running.push(new SlotRefusal(this.parts, name, sourceId, move))
+    this.parts.wake()
   }
 
   importOf(client: Client): SlotImport | undefined {
@@ -237,13 +274,14 @@ export class SlotMigrations {
 
   /** Whether keys of this slot are being imported. */
   isImporting(slot: number): boolean {
-    return this.jobOf(slot) instanceof SlotClaim
+    return this.jobOf(slot)?.operation === 'IMPORT'
   }
 
   /** Called several times a second, in a turn, outside scripts. */
   tick(): void {
     for (const job of this.running) if (!job.isOver) job.tick()
-    for (const { operation, outcome } of this.running) if (outcome !== null) this.ended[operation][outcome]++
+    for (const job of this.running)
+      if (job.outcome !== null && !(job instanceof SlotRefusal)) this.ended[job.operation][job.outcome]++
     this.running = this.running.filter(({ isOver }) => !isOver)
     this.parts.leftovers.tick()
   }
@@ -254,7 +292,11 @@ export class SlotMigrations {
     const untilUs = clock.monotonicUs() + budgetUs
     for (let steps = 0; steps < STEPS_MAX; steps++) {
       let more = this.parts.leftovers.step()
-      for (const job of this.running) if (!job.isOver && job.step()) more = true
+      for (const job of this.running) {
+        if (job.isOver) continue
+        if (job.step()) more = true
+        if (job.isOver) this.refuseUnlogged()
+      }
       if (!more) return false
       if (clock.monotonicUs() >= untilUs) break
     }

@@ -10,8 +10,7 @@ import type { Quorum } from '../../quorum/quorum.ts'
 import type { Publication } from '../bus/packet.ts'
 import { Cluster } from '../cluster.ts'
 import { nodesFile } from '../core/describe.ts'
-import { accountForKeys, load } from '../core/load.ts'
-import { configure, TICK_MS } from '../core/step.ts'
+import { TICK_MS } from '../core/step.ts'
 import type { SlotMigrations } from '../migration/slot-migrations.ts'
 import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../nodes-file.ts'
 import type { SlotRouter } from '../routing/router.ts'
@@ -53,9 +52,9 @@ export class ClusterMode implements BusPort {
     const cluster = new Cluster(optionsOf(store, this.port), this.world())
     this.cluster = cluster
     this.shard.cluster = cluster
-    this.role.state = cluster.state
-    this.role.onPaused = () => cluster.handle({ kind: 'review' })
+    this.role.cluster = cluster
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
+    this.role.migrations = this.migrations
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
@@ -100,7 +99,7 @@ export class ClusterMode implements BusPort {
     // The slots of a member are not known before it is established as the leader.
     if (!this.shard.governs) {
       this.migrations.recover()
-      accountForKeys(this.cluster.state)
+      this.cluster.request('accountForKeys', true)
     }
     this.role.start()
     this.cluster.handle({ kind: 'review' })
@@ -134,8 +133,7 @@ export class ClusterMode implements BusPort {
       if (lock === 'unsupported')
         server.logger.warning(`${file.path} cannot be locked against a second node.`)
       const saved = parseNodesFile(file.read(), state.options.tls)
-      if (saved !== null) load(state, saved)
-      configure(state, state.options)
+      this.cluster.load(saved)
       const found = saved === null ? 'No cluster configuration found' : 'Node configuration loaded'
       server.logger.notice(`${found}, I'm ${state.myself.id}`)
     } catch (error) {
@@ -145,7 +143,6 @@ export class ClusterMode implements BusPort {
       return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
     }
     const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
-    state.saving.settled = state.saving.latest
     return failure === null ? null : `Cannot save the cluster config file ${file.path}: ${failure}`
   }
 
@@ -180,6 +177,7 @@ export class ClusterMode implements BusPort {
         role.lose(slots)
       },
       nominate: () => shard.nominate(),
+      leaveSyncSet: () => shard.leave(),
       stepped() {
         shard.stepped()
         role.check()

@@ -8,7 +8,7 @@ import type { Turns } from '../../node/scheduler/turns.ts'
 import type { ShutdownStep } from '../../node/shutdown/shutdown.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Cluster } from '../cluster.ts'
-import { handOver, successors } from '../core/manual-failover.ts'
+import { successors } from '../core/manual-failover.ts'
 
 /** How long a replica has to begin, before the next one is asked. */
 const ASK_NEXT_MS = 500
@@ -27,7 +27,7 @@ export function leaveCluster(cluster: Cluster, replication: Replication, turns: 
     for (let asked = 0; !isOver() && turns.nowMs() < deadline; ) {
       const replicas = successors(state)
       if (replicas.length === 0) break
-      if (state.manual === null) cluster.change(() => handOver(state, replicas[asked++ % replicas.length]!))
+      if (state.manual === null) cluster.request('handOver', replicas[asked++ % replicas.length]!)
       yield* turns.until(isOver, Math.min(deadline, turns.nowMs() + ASK_NEXT_MS))
     }
     if (!replication.isReplica()) return logger.warning('Nobody took over before the timeout.')

@@ -11,10 +11,10 @@ import type { Server } from '../../engine/server.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
 import { addressOf } from '../../replication/lineage-guard.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { Cluster } from '../cluster.ts'
 import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
 import { isPrimaryConfirmed } from '../core/detection.ts'
-import { changed } from '../core/saving.ts'
-import type { ClusterState, Facts, SyncSetFacts } from '../core/state.ts'
+import type { ClusterState, Facts, MigrationFacts, SyncSetFacts } from '../core/state.ts'
 import { dropSlot } from '../routing/drop-slot.ts'
 
 /** The pause has no time limit of its own: it ends with the manual failover, or the lack of a lease. */
@@ -22,9 +22,8 @@ const PAUSE_MS = 1e12
 
 export class Role implements Facts {
   /** Set when the core exists. */
-  state!: ClusterState
-  /** Called after writes were paused. */
-  onPaused: () => void = () => {}
+  cluster!: Cluster
+  migrations!: MigrationFacts
   readonly syncSet: SyncSetFacts
   private readonly engine: Engine
   private readonly server: Server
@@ -49,6 +48,10 @@ export class Role implements Facts {
     replication.wiring.isPrimaryConfirmed = () =>
       syncSet.governs || (this.isCurrent && isPrimaryConfirmed(this.state, turns.nowMs()))
     this.server.store.rewriteValue('replicaof', () => [])
+  }
+
+  private get state(): Readonly<ClusterState> {
+    return this.cluster.state
   }
 
   /** Before the data is loaded. */
@@ -98,7 +101,8 @@ export class Role implements Facts {
   }
 
   private get mayDrop(): boolean {
-    return this.lostSlots.size > 0 && this.server.pauses.until === 0 && this.state.myself.isPrimary
+    const isFree = this.server.pauses.until === 0 && this.migrations.isRecovered
+    return this.lostSlots.size > 0 && isFree && this.state.myself.isPrimary
   }
 
   /** Whether replication has the role that the core has, and the address of its primary. */
@@ -128,7 +132,7 @@ export class Role implements Facts {
     if (!this.isCurrent) this.takeRole()
     if (this.wantsPause && !this.isPaused()) {
       pauses.begin('failover', PAUSE_MS, false)
-      this.turns.soon(this.onPaused)
+      this.turns.soon(() => this.cluster.handle({ kind: 'review' }))
     } else if (!this.wantsPause) pauses.end('failover')
     if (this.mayDrop) this.dropLost()
   }
@@ -158,12 +162,9 @@ export class Role implements Facts {
     this.server.logger.notice(`Deleted ${keys} keys of slots that other nodes have taken over.`)
   }
 
-  /** No claim deletes confirmed writes: their slots are opened, so that they can be moved. */
   private keepLost(slots: readonly number[]): void {
-    const { state } = this
     if (!this.syncSet.mayTakeEpoch()) return
-    for (const slot of slots) state.topology.setImporting(slot, state.topology.owner(slot))
-    changed(state)
+    this.cluster.request('openLostSlots', slots)
     this.server.logger.warning(
       `Other nodes have taken over ${slots.length} slots that have keys here. The keys are kept, and the ` +
         'slots set to importing state: run redis-cli --cluster fix.',

@@ -7,6 +7,7 @@
  */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { failureOf } from '../../../shared/disk/attempt.ts'
 import { giveUpShards } from '../../../shared/replication/remedies.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
@@ -15,14 +16,12 @@ import { FOREIGN } from '../../quorum/founding.ts'
 import type { Leader } from '../../quorum/leader.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { Shard } from '../../quorum/shard.ts'
-import type { ShardRecord } from '../../quorum/sync-set.ts'
 import { usesIpv6, usesTls } from '../client-network.ts'
 import type { Cluster } from '../cluster.ts'
 import { whereIs } from '../core/advice.ts'
-import { bumpEpoch } from '../core/claims.ts'
-import { follow } from '../core/members.ts'
+import { primaryOfShard } from '../core/registers.ts'
+import { isSameRecord, keptSlots, recordOf, type ShardRecord, succeed } from '../core/shard-record.ts'
 import type { ClusterState, Member, SyncSetFacts } from '../core/state.ts'
-import { adopt, keptSlots, recordOf, redirectOpenSlots, succeed } from './shard-record.ts'
 
 export class ShardQuorum implements Shard, SyncSetFacts {
   /** Set when the core exists. */
@@ -54,7 +53,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     quorum.joinShard(this)
   }
 
-  private get state(): ClusterState {
+  private get state(): Readonly<ClusterState> {
     return this.cluster.state
   }
 
@@ -112,9 +111,15 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     this.wake()
   }
 
-  /** Claims have taken these slots. If one of them had no right to, we are established anew. */
+  /** Returns an error, or null. */
+  leave(): string | null {
+    const failure = failureOf(() => this.quorum.leaveShard())
+    return failure === null ? null : `ERR can't remove the quorum state file: ${failure}`
+  }
+
+  /** Under Redis's rule, a node of our shard that has no sync set may take slots. We are established anew. */
   lose(slots: readonly number[]): void {
-    if (!this.governs || !this.isEstablished) return
+    if (!this.governs || !this.isEstablished || this.state.usesRegisters) return
     const kept = new Set(keptSlots(this.state, this.quorum.set!.shard ?? this.describe()))
     if (slots.some(slot => kept.has(slot))) this.stepDown()
   }
@@ -233,13 +238,12 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   private readonly review = (): void => {
-    const { cluster, quorum, state } = this
+    const { cluster, quorum } = this
     this.isScheduled = false
     if (this.isAnnounced !== this.governs) {
       this.isAnnounced = this.governs
-      state.hasNews = true
       if (!this.governs) this.onEstablished(true)
-      cluster.handle({ kind: 'review' })
+      cluster.request('announce')
     }
     if (this.isNominated && this.governs) quorum.leadership.stand(true)
     this.isNominated = false
@@ -263,8 +267,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     // A node of our shard with a newer claim has no sync set, or has lost it.
     const isRival = (node: Member): boolean =>
       node.isPrimary && node.shardId === myself.shardId && node.configEpoch >= myself.configEpoch
-    const hasOutbid = myself.isVoter && state.peers().some(isRival) && bumpEpoch(state)
-    if (redirectOpenSlots(state) || hasOutbid || state.manual !== null) cluster.handle({ kind: 'review' })
+    const isOutbid = !state.usesRegisters && myself.isVoter && state.peers().some(isRival)
+    if (isOutbid && this.mayTakeEpoch()) cluster.request('bumpEpoch')
+    else if (state.manual !== null) cluster.handle({ kind: 'review' })
     this.keepRecord()
     this.release(this.engine.server.confirmation.commit.offset)
     if (!this.isRecording || !leader.isRecorded) return
@@ -274,8 +279,8 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   private establish(leader: Leader): void {
     const { state } = this
-    adopt(state, this.quorum.set!.shard ?? this.describe())
     this.established = leader
+    this.cluster.request('adopt', this.quorum.set!.shard ?? this.describe())
     const { slotCount, configEpoch } = state.myself
     state.log.notice(`Quorum: taking over the shard's ${slotCount} slots with configEpoch ${configEpoch}.`)
     this.onEstablished(true)
@@ -296,8 +301,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const { state } = this
     if (!this.isRecordDue || !state.myself.isPrimary) return
     this.comparedAt = state.saving.latest
+    // Without the lease, a later term has taken our slots: that is nothing for a successor to inherit.
+    if (state.usesRegisters && primaryOfShard(state, state.myself.shardId) !== state.myself) return
     const record = this.describe()
-    if (JSON.stringify(record) === JSON.stringify(this.quorum.set!.shard)) return
+    if (isSameRecord(record, this.quorum.set!.shard)) return
     this.turns.begin()
     this.isRecording = true
     this.established!.record(record)
@@ -313,8 +320,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const leader = this.unfollowed
     if (leader === null) return
     this.state.log.notice(`Reconfiguring myself as a replica of ${leader.title}, the leader of the sync set.`)
-    follow(this.state, leader)
-    this.cluster.handle({ kind: 'review' })
+    this.cluster.request('follow', leader)
   }
 
   /**

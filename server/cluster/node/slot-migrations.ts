@@ -11,13 +11,13 @@ import { commandForm } from '../../persistence/commands/command-image.ts'
 import { CommandWriter } from '../../persistence/commands/command-writer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Cluster } from '../cluster.ts'
-import { accountForKeys } from '../core/load.ts'
-import type { ShardLog } from '../migration/job.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import type { Patience, ShardLog } from '../migration/safe-point.ts'
 import { SlotMigrations } from '../migration/slot-migrations.ts'
 import type { ShardQuorum } from './shard-quorum.ts'
 
-/** The requests for the slots wait meanwhile, so a replica that is later than this is not waited for. */
-const SECURE_MAX_MS = 1000
+/** A replica or a file that is later than this is not waited for. */
+const SECURE_MAX_MS: Record<Patience, number> = { brief: 1000, thorough: 5000 }
 
 export interface SlotMigrationParts {
   readonly engine: Engine
@@ -42,7 +42,7 @@ export function createSlotMigrations(
     gates,
     cluster,
     dial,
-    shardLog: shardLogOf(parts, shard),
+    shardLog: shardLogOf(parts, cluster, shard),
     commandStream(sink) {
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store))
       return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
@@ -55,26 +55,33 @@ export function createSlotMigrations(
     migrations.recover()
     // After the keys of slots that are known to be lost have been deleted.
     turns.soon(() =>
-      turns.outsideScript(() => engine.server.pauses.until === 0 && accountForKeys(cluster.state, false)),
+      turns.outsideScript(() => engine.server.pauses.until === 0 && cluster.request('accountForKeys', false)),
     )
   })
   shard.onEstablished = isHeld => (isHeld ? migrations.recover() : migrations.forget())
-  shard.onRecorded = wake
-  cluster.state.handovers = migrations
+  shard.onRecorded = () => {
+    // Under Redis's rule the target waits to hear that.
+    if (migrations.isOffering && !cluster.state.usesRegisters) cluster.request('announce')
+    wake()
+  }
   return migrations
 }
 
 function shardLogOf(
   { engine: { server }, replication, turns }: SlotMigrationParts,
+  cluster: Cluster,
   shard: ShardQuorum,
 ): ShardLog {
   const { confirmation, pauses, replicationLog, settings } = server
   return {
     mayLog: () => !replication.isReplica() && !server.loading && pauses.until === 0 && shard.mayTakeEpoch(),
-    secure(done) {
+    secure(patience, done) {
       if (shard.governs) return shard.whenCommitted(done)
-      const replicas = confirmation.replicasWith(0, false)
-      const local = settings.appendfsync === 'always' && confirmation.file.progress !== null
+      const isThorough = patience === 'thorough'
+      const known = cluster.topology.myself.replicas.filter(node => !node.has(NodeFlag.fail)).length
+      const replicas = Math.max(confirmation.replicasWith(0, false), isThorough ? known : 0)
+      const syncs = settings.appendfsync === 'always' || (isThorough && settings.appendfsync === 'everysec')
+      const local = syncs && confirmation.file.progress !== null
       if (replicas === 0 && !local) return done()
       const settle = (): void => {
         timer.cancel()
@@ -82,7 +89,7 @@ function shardLogOf(
         done()
       }
       const waiter: OffsetWaiter = { offset: replicationLog.end, local, replicas, synced: false, settle }
-      const timer = turns.after(SECURE_MAX_MS, settle)
+      const timer = turns.after(SECURE_MAX_MS[patience], settle)
       confirmation.waiters.add(waiter)
       replication.primary.requestAcks()
     },

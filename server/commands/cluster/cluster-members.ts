@@ -1,10 +1,10 @@
 /** The subcommands of CLUSTER that change its nodes, their roles and their epochs. */
 import type { Command } from '../../../shared/command/command.ts'
 import { subcommandSyntax } from '../../../shared/command/help.ts'
-import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { Change, Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Request } from '../../cluster/core/requests.ts'
 import { BUS_PORT_OFFSET, isIpv4, isIpv6 } from '../../cluster/names.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { CHANGES, change, readId, replyWhenSaved, subcommand } from './subcommand.ts'
@@ -19,12 +19,14 @@ export const memberSubcommands: Command<NodeContext>[] = [
     flags: CHANGES,
     tips: ['nondeterministic_output'],
     run(ctx, _, cluster) {
-      let word = 'STILL'
-      cluster.change((state, { bumpEpoch }) => {
-        if (bumpEpoch(state)) word = 'BUMPED'
-        return null
-      })
-      replyWhenSaved(ctx, cluster, `${word} ${cluster.topology.myself.configEpoch}`)
+      const { myself } = cluster.topology
+      const before = myself.configEpoch
+      cluster.request('bumpEpoch')
+      replyWhenSaved(
+        ctx,
+        cluster,
+        `${myself.configEpoch === before ? 'STILL' : 'BUMPED'} ${myself.configEpoch}`,
+      )
     },
   }),
   subcommand({
@@ -43,7 +45,8 @@ export const memberSubcommands: Command<NodeContext>[] = [
       if (args.argc > 3) return ctx.reply.error(subcommandSyntax(args, 'CLUSTER'))
       const mode =
         args.argc === 2 ? 'plain' : args.is(2, 'FORCE') ? 'force' : args.is(2, 'TAKEOVER') ? 'takeover' : null
-      change(ctx, cluster, (state, { failOver }) => (mode === null ? errors.syntax : failOver(state, mode)))
+      if (mode === null) ctx.reply.error(errors.syntax)
+      else change(ctx, cluster, 'failOver', mode)
     },
   }),
   subcommand({
@@ -54,7 +57,7 @@ export const memberSubcommands: Command<NodeContext>[] = [
     complexity: 'O(N+S) for N nodes and S slots.',
     syntax: 'node-id',
     flags: CHANGES,
-    run: (ctx, args, cluster) => change(ctx, cluster, (state, { forget }) => forget(state, readId(args, 2))),
+    run: (ctx, args, cluster) => change(ctx, cluster, 'forget', readId(args, 2)),
   }),
   subcommand({
     name: 'MEET',
@@ -95,7 +98,7 @@ export const memberSubcommands: Command<NodeContext>[] = [
     summary: 'Writes `cluster-config-file` again, and answers when it is on disk.',
     complexity: 'O(N+R) for N nodes and R ranges of slots.',
     flags: CHANGES,
-    run: (ctx, _, cluster) => change(ctx, cluster, (state, { save }) => save(state)),
+    run: (ctx, _, cluster) => change(ctx, cluster, 'save'),
   }),
   subcommand({
     name: 'SET-CONFIG-EPOCH',
@@ -110,7 +113,7 @@ export const memberSubcommands: Command<NodeContext>[] = [
       if (epoch === null) return ctx.reply.error(errors.notInteger)
       if (epoch < 0n || epoch > EPOCH_GIVEN_MAX)
         return ctx.reply.error(`ERR Invalid config epoch specified: ${epoch}`)
-      change(ctx, cluster, (state, { setConfigEpoch }) => setConfigEpoch(state, epoch))
+      change(ctx, cluster, 'setConfigEpoch', epoch)
     },
   }),
 ]
@@ -129,29 +132,15 @@ function meet(ctx: NodeContext, args: Args, cluster: Cluster): void {
   if (!(isIpv4(ip) || isIpv6(ip)) || [port, busPort].some(each => each <= 0 || each > 65535)) {
     return reply.error(`ERR Invalid node address specified: ${ip}:${port}`)
   }
-  change(ctx, cluster, (state, changes) => changes.meet(state, ip, port, busPort))
-}
-
-/** Forgets the sync set of quorum writes, if there is one. Returns an error, or null. */
-function leaveShard({ node }: NodeContext): string | null {
-  const failure = failureOf(() => node.quorum.leaveShard())
-  return failure === null ? null : `ERR can't remove the quorum state file: ${failure}`
+  change(ctx, cluster, 'meet', ip, port, busPort)
 }
 
 function replicate(ctx: NodeContext, args: Args, cluster: Cluster): void {
-  if (args.argc === 3) {
-    return change(ctx, cluster, (state, changes) => {
-      const { shardId } = state.myself
-      return (
-        changes.replicate(state, readId(args, 2)) ??
-        (state.myself.shardId === shardId ? null : leaveShard(ctx))
-      )
-    })
-  }
+  if (args.argc === 3) return change(ctx, cluster, 'replicate', readId(args, 2))
   const isNoOne = args.argc === 4 && args.is(2, 'NO') && args.is(3, 'ONE')
   if (!isNoOne) ctx.reply.error(subcommandSyntax(args, 'CLUSTER'))
   else if (cluster.topology.myself.isPrimary) ctx.reply.ok()
-  else leave(ctx, cluster, (state, { foundShard }) => foundShard(state))
+  else leave(ctx, cluster, 'foundShard')
 }
 
 function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
@@ -159,14 +148,14 @@ function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
   if (args.argc > 3) return reply.error(subcommandSyntax(args, 'CLUSTER'))
   const isHard = args.argc === 3 && args.is(2, 'HARD')
   if (args.argc === 3 && !isHard && !args.is(2, 'SOFT')) return reply.error(errors.syntax)
-  leave(ctx, cluster, (state, changes) => changes.reset(state, isHard))
+  leave(ctx, cluster, 'reset', isHard)
 }
 
 /** Makes a change after which this node is a primary. A replica loses its data. */
-function leave(ctx: NodeContext, cluster: Cluster, wanted: Change): void {
+function leave(ctx: NodeContext, cluster: Cluster, ...request: Request): void {
   const { reply, server } = ctx
   const wasReplica = cluster.topology.myself.isReplica
-  const refusal = cluster.change((state, changes) => wanted(state, changes) ?? leaveShard(ctx))
+  const refusal = cluster.request(...request)
   if (refusal !== null) return reply.error(refusal)
   if (wasReplica) {
     const { keyspace } = server

@@ -5,13 +5,16 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import type { SourceRequest } from '../../cluster/migration/slot-migrations.ts'
-import { formatRanges, parseRanges } from '../../cluster/migration/slot-ranges.ts'
+import type { Offer, SourceRequest } from '../../cluster/migration/slot-migrations.ts'
+import { formatRanges, parseRanges } from '../../cluster/slot-ranges.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { INVALID_SLOT, slotArgument } from './slot-argument.ts'
 import { CHANGES, readId, subcommand } from './subcommand.ts'
 
 const NAME = /^[0-9a-f]{40}$/
+
+/** Above any epoch that an operator can set, and far from overflow. */
+const VERSION_MAX = 3n * 2n ** 61n
 
 type Wish = { slots: number[]; target: ClusterNode }
 
@@ -140,7 +143,7 @@ function synchronise({ client, node }: NodeContext, args: Args): string {
   if (args.is(2, 'ESTABLISH') || args.is(2, 'CONF') || (args.is(2, 'BEGIN') && args.argc === 6)) {
     return 'ERR Holdfast imports slots atomically only from its own version: use redis-cli --cluster'
   }
-  if (args.argc !== 8 || !NAME.test(readId(args, 4))) return errors.syntax
+  if ((args.argc !== 8 && args.argc !== 10) || !NAME.test(readId(args, 4))) return errors.syntax
   const request: SourceRequest = {
     client,
     sourceId: readId(args, 3),
@@ -148,12 +151,18 @@ function synchronise({ client, node }: NodeContext, args: Args): string {
     targetId: readId(args, 5),
     shardId: readId(args, 6),
   }
-  const slots = args.is(2, 'BEGIN') ? parseRanges(args.text(7)) : null
+  const slots = args.is(2, 'BEGIN') && args.argc === 8 ? parseRanges(args.text(7)) : null
   if (slots !== null) return migrations.beginImport(request, slots) ?? 'OK'
   const slot = args.is(2, 'COMMIT') ? slotArgument(args, 7) : null
-  if (slot === null) return errors.syntax
+  const offer = args.argc === 10 ? readOffer(args) : null
+  if (slot === null || offer === undefined) return errors.syntax
   // The reason may quote the stream.
-  return migrations.commitImport(request, slot).replace(/[\r\n]/g, ' ')
+  return migrations.commitImport(request, slot, offer).replace(/[\r\n]/g, ' ')
+}
+
+function readOffer(args: Args): Offer | undefined {
+  const [version, slots] = [args.int64(8) ?? 0n, parseRanges(args.text(9))]
+  return slots === null || version <= 0n || version > VERSION_MAX ? undefined : { slots, version }
 }
 
 export const migrationSubcommands: Command<NodeContext>[] = [

@@ -58,7 +58,7 @@ export const slotOwnerSubcommands: Command<NodeContext>[] = [
     summary: 'Makes this node give up all its slots. It must hold no keys.',
     complexity: 'O(N) for N slots.',
     flags: CHANGES,
-    run: (ctx, _, cluster) => change(ctx, cluster, (state, { flushSlots }) => flushSlots(state)),
+    run: (ctx, _, cluster) => change(ctx, cluster, 'flushSlots'),
   }),
   subcommand({
     name: 'SETSLOT',
@@ -92,9 +92,7 @@ function assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'de
       slots.add(slot)
     }
   }
-  change(ctx, cluster, (state, { addSlots, deleteSlots }) =>
-    (way === 'add' ? addSlots : deleteSlots)(state, slots),
-  )
+  change(ctx, cluster, way === 'add' ? 'addSlots' : 'deleteSlots', [...slots])
 }
 
 function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
@@ -114,11 +112,10 @@ function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
   if (ctx.node.slotMigrations!.holds(slot)) {
     return reply.error(`ERR Slot ${slot} is being moved by CLUSTER MIGRATESLOTS.`)
   }
-  change(ctx, cluster, (state, { openSlot, closeSlot, giveSlot }) => {
-    if (argc === 4 && args.is(3, 'STABLE')) return closeSlot(state, slot)
-    if (argc === 5 && args.is(3, 'MIGRATING')) return openSlot(state, slot, 'migrating', readId(args, 4))
-    if (argc === 5 && args.is(3, 'IMPORTING')) return openSlot(state, slot, 'importing', readId(args, 4))
-    if (argc === 5 && args.is(3, 'NODE')) return giveSlot(state, slot, readId(args, 4))
-    return INVALID_ACTION
-  })
+  if (argc === 4 && args.is(3, 'STABLE')) change(ctx, cluster, 'closeSlot', slot)
+  else if (argc !== 5) reply.error(INVALID_ACTION)
+  else if (args.is(3, 'MIGRATING')) change(ctx, cluster, 'openSlot', slot, 'migrating', readId(args, 4))
+  else if (args.is(3, 'IMPORTING')) change(ctx, cluster, 'openSlot', slot, 'importing', readId(args, 4))
+  else if (args.is(3, 'NODE')) change(ctx, cluster, 'giveSlot', slot, readId(args, 4))
+  else reply.error(INVALID_ACTION)
 }

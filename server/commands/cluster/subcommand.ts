@@ -1,7 +1,8 @@
 /** What the subcommands of CLUSTER have in common. */
 import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { Change, Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Request } from '../../cluster/core/requests.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { clusterDisabled } from './disabled.ts'
 
@@ -22,8 +23,8 @@ export function subcommand({ run, ...form }: Form): Command<NodeContext> {
 }
 
 /** Makes a change, and replies with its error or as `replyWhenSaved`. */
-export function change(ctx: NodeContext, cluster: Cluster, wanted: Change): void {
-  const refusal = cluster.change(wanted)
+export function change(ctx: NodeContext, cluster: Cluster, ...request: Request): void {
+  const refusal = cluster.request(...request)
   if (refusal === null) replyWhenSaved(ctx, cluster)
   else ctx.reply.error(refusal)
 }

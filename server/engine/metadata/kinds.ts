@@ -10,11 +10,13 @@ interface KindRow {
   readonly isOfShard: boolean
 }
 
-export type Kind = 'migration' | 'marker-names'
+export type Kind = 'migration' | 'slots' | 'marker-names'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
   migration: { version: 1, isOfShard: true },
+  /** server/cluster/migration/outcomes.ts */
+  slots: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
 }

@@ -5,7 +5,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { addShard } from '../../../cli/cluster/grow.ts'
 import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { clusterProblems } from '../../../cli/cluster/problems.ts'
 import { membersOf, type Shard } from '../../../cli/cluster/view.ts'
@@ -240,25 +239,4 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
   expect(await target.ask('MGET', `{${key}}1`, `{${key}}2`)).toEqual(['1', '2'])
   expect(await status()).toMatchObject({ problems: [], shards: expect.arrayContaining(['2,5: 8192']) })
   expect(await cluster(...weighted, '--dry-run')).toBe('No slot has to move.\n')
-})
-
-test('a handover to a dead node is named, and ends when the node is removed', async () => {
-  const [source, target] = servers as [ClusterServer, ClusterServer]
-  const id = await withLive(live => addShard(live, readTarget(at[1], {}, 'server').addresses))
-  const untilState = (state: string) =>
-    eventually(async () => {
-      const [newest] = (await source.ask('CLUSTER', 'GETSLOTMIGRATIONS')) as unknown[]
-      expect(newest).toContain(state)
-    })
-  // Without a majority of the primaries the target cannot claim the slot.
-  const voters = [2, 4, 7].map(index => servers[index]!.process)
-  for (const voter of voters) voter.pause()
-  await source.demand('ACL', 'SETUSER', 'default', '+cluster|migrateslots')
-  await source.demand('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', 0, 0, 'NODE', id)
-  await untilState('committing')
-  await target.process.kill9()
-  for (const voter of voters) voter.resume()
-  expect(await refusal('fix', at[0]!, '--wait', '0.2')).toContain(`If the target ${id} is down, start it`)
-  await cluster('remove-node', at[0]!, id.slice(0, 8))
-  await untilState('failed')
 })

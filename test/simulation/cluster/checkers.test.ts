@@ -76,7 +76,12 @@ const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => voi
     ({ cluster, server: { keyspace } }) =>
       cluster!.onStep.push(() => keyspace.state.isReplica && keyspace.keys() > 2 && keyspace.flushAll()),
   ],
-  ['healing', 'a handover never ends', 'migration', ({ cluster }) => pin(cluster!, 'isAgreed', () => false)],
+  [
+    'healing',
+    'a handover never ends',
+    'migration',
+    ({ cluster }) => pin(cluster!.state.facts.syncSet, 'isInCharge', false),
+  ],
   [
     'old data',
     'a node restarts empty, in spite of its file',

@@ -1,12 +1,13 @@
 /* Who owns a slot when claims cross, with real nodes on virtual time. */
 import { describe, expect, test } from 'vitest'
+import { claimantOf } from '../../../server/cluster/core/slot-commit.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { formed, logOf, type Six, timeUntilServed } from './formed.ts'
 import { type ClusterSetup, clusterOf, idOf, PORT, slotOf } from './shards.ts'
 
-test('a primary that restarts without an epoch that it has announced takes it again', () => {
-  const { shards, a } = formed({ servers: 3, nodeTimeoutMs: 1000 })
+test("under Redis's rule, a primary that restarts without an epoch that it has announced takes it again", () => {
+  const { shards, a } = formed({ servers: 3, nodeTimeoutMs: 1000, isMixed: true })
   a.disk.room = 0
   expect(shards.ask(a, 'CLUSTER BUMPEPOCH')).toContain('error saving')
   shards.world.run(10)
@@ -167,14 +168,18 @@ describe('a replica that is promoted with the keys of a slot that has moved away
   })
 })
 
-test('a node that restarts still knows which slots their owner has given up', () => {
-  const { shards, world, a, b } = formed({ servers: 3 })
+test("under Redis's rule, a node that restarts still knows which slots their owner has given up", () => {
+  const { shards, world, a, b } = formed({ servers: 3, isMixed: true })
   shards.demand(a, 'CLUSTER DELSLOTS 7 8')
-  shards.until(() => clusterOf(b).claimantOf(7) === null)
+  shards.until(() => claimantOf(clusterOf(b).state, 7) === null)
   world.run(50)
   b.kill()
   shards.isolate(b)
   b.boot()
   world.run(50)
-  expect([6, 7, 8].map(slot => clusterOf(b).claimantOf(slot)?.id)).toEqual([idOf(a), undefined, undefined])
+  expect([6, 7, 8].map(slot => claimantOf(clusterOf(b).state, slot)?.id)).toEqual([
+    idOf(a),
+    undefined,
+    undefined,
+  ])
 })

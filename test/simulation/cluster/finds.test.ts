@@ -89,7 +89,7 @@ keepFinds([
   ],
   [
     'a target leaves the slots to a successor of the source that offers others',
-    'goes on',
+    'Failover election won',
     {
       cluster: true,
       seed: 1888,
@@ -192,7 +192,7 @@ keepFinds([
   ],
   [
     'a source that was deaf does not take back slots that have moved on from the target',
-    'Another node has the slots',
+    ': success',
     {
       cluster: true,
       seed: 10371,
@@ -215,7 +215,7 @@ keepFinds([
   ],
   [
     'a node that restarts without its election does not follow its own replica for ever',
-    'It is the primary again',
+    'Could not save the cluster config file',
     {
       cluster: true,
       seed: 14570,
@@ -363,7 +363,7 @@ keepFinds([
   ],
   [
     'a marker from an old file does not take a slot that is on its way between two other nodes',
-    'goes on',
+    ': success',
     {
       cluster: true,
       seed: 27199,

@@ -12,8 +12,14 @@ export class Scene extends Shards {
   readonly target = this.servers[1]!
 
   /** With six servers each primary has a replica. */
-  constructor(servers: 3 | 6, directives: string[] = [], seed = 1) {
-    super(seed, { shards: 3, servers, nodeTimeoutMs: 15_000, directives: ['save ""', ...directives] })
+  constructor(servers: 3 | 6, directives: string[] = [], seed = 1, isMixed = false) {
+    super(seed, {
+      shards: 3,
+      servers,
+      isMixed,
+      nodeTimeoutMs: 15_000,
+      directives: ['save ""', ...directives],
+    })
     this.form()
   }
 

@@ -47,6 +47,8 @@ export class Moves {
     this.ledger = ledger
     this.reigns = reigns
     reigns.onSuccession = (former, heir) => this.succeeded(former, heir)
+    // MIGRATE may have brought it keys since it was replaced.
+    reigns.onLateEnd = former => this.succeeded(former, null)
     reigns.onGain = ({ shard }, slot) => {
       for (const each of this.handovers) each.isTaken ||= each.slot === slot && each.source !== shard
     }

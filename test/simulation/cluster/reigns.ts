@@ -38,6 +38,8 @@ export class Reigns {
   hasAccident = false
   /** After an accident, `heir` has taken the place of `former`. */
   onSuccession: (former: Reign, heir: Reign | null) => void = () => {}
+  /** After an accident, a reign ends that had been replaced before. */
+  onLateEnd: (reign: Reign) => void = () => {}
   onGain: (reign: Reign, slot: number) => void = () => {}
   private readonly all: Reign[] = []
   private readonly ledger: Ledger
@@ -91,6 +93,7 @@ export class Reigns {
     if (reign === undefined || reign.remains !== null) return
     this.excuseLatecomers(reign)
     reign.remains = { writes: this.heldIn(reign), slots: this.slotsOf(reign) }
+    if (this.hasAccident && reign.replacedWith !== null) this.onLateEnd(reign)
   }
 
   acknowledged(reign: Reign, write: Write): void {

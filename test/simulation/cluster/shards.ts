@@ -1,4 +1,5 @@
 /* Real nodes that form a cluster, by the commands that an operator would send. */
+import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
@@ -23,6 +24,8 @@ export interface ClusterSetup {
   readonly spares?: number
   /** Whether each announces a host name. */
   readonly hasNames?: boolean
+  /** Whether each passes for a release without the registers, so that Redis's rule holds. */
+  readonly isMixed?: boolean
   readonly nodeTimeoutMs: number
   /** Lines of every configuration file. */
   readonly directives: readonly string[]
@@ -48,6 +51,8 @@ export class Shards {
   readonly keys: string[] = []
   /** Called before an operator sends a request. */
   onRequest: (server: Machine, words: readonly string[]) => void = () => {}
+  /** Those that pass for an earlier release. */
+  readonly unupgraded = new Set<Machine>()
   private readonly operator: Life
 
   /** No process runs yet. */
@@ -73,8 +78,19 @@ export class Shards {
     const server = new Machine(this.world, `10.0.1.${number}`, lines.join('\n'))
     this.world.network.names.set(`node-${number}`, server.host)
     server.onExit = code => code === 0 && this.bootIn(server, RESTART_MS)
+    if (this.setup.isMixed) this.unupgraded.add(server)
+    server.onCreate = () => this.disguise(server)
     this.servers.push(server)
     return server
+  }
+
+  private disguise(server: Machine): void {
+    const { bus } = clusterOf(server)
+    const send = bus.send.bind(bus)
+    bus.send = (link, packet) => {
+      const isOld = this.unupgraded.has(server) && packet.header !== null
+      send(link, isOld ? { ...packet, header: { ...packet.header, digest: Digest.none } } : packet)
+    }
   }
 
   /** Servers that do not run get other addresses, and their names follow. */

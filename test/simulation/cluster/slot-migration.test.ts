@@ -1,6 +1,7 @@
 /* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
 import { describe, expect, test } from 'vitest'
-import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { removeNodes } from '../../../cli/cluster/shrink.ts'
 import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'
@@ -8,6 +9,7 @@ import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { Scene, SLOT, times } from './migration-scene.ts'
 import { clusterOf, idOf, PORT, slotOf } from './shards.ts'
+import { useTool } from './tool.ts'
 import { Writer } from './writer.ts'
 
 const dataOf = (server: Machine): string => contents(server.node.server.keyspace)
@@ -141,14 +143,14 @@ test('requests wait while the target of a handover is cut off, and no other requ
   expect(scene.ask(source, `SET ${scene.keys[0]} served`)).toBe('+OK')
   world.run(5000)
   const moved = (to: Machine): string => `-MOVED ${SLOT} ${to.host}:${PORT}`
-  expect([client.replies, scene.ask(target, 'SET b lost')]).toEqual([[], moved(source)])
+  expect([client.replies, scene.ask(target, 'SET b new')]).toEqual([[], '+OK'])
   world.network.heal()
   scene.reach(source, 'success')
-  expect([client.replies, scene.ask(target, 'GET b')]).toEqual([[moved(target)], '$3\r\nold'])
+  expect([client.replies, scene.ask(target, 'GET b')]).toEqual([[moved(target)], '$3\r\nnew'])
   expect(servers.map(each => scene.keysOf(each))).toEqual([1, 1, 0])
 })
 
-describe('what the target has acknowledged stays', () => {
+describe.each([false, true])('what the target has acknowledged stays (mixed: %s)', isMixed => {
   /** The target serves the slots, and nobody in the source's shard knows. */
   function handOverUnheard(scene: Scene, target: Machine, ...deaf: Machine[]): void {
     scene.load(scene.source, ['SADD b old'])
@@ -171,7 +173,7 @@ describe('what the target has acknowledged stays', () => {
   test.each(['has other slots', 'has no other'])(
     'if the source takes a higher epoch, and the target %s',
     kind => {
-      const scene = new Scene(3)
+      const scene = new Scene(3, [], 1, isMixed)
       const target = kind === 'has no other' ? scene.join() : scene.target
       handOverUnheard(scene, target, scene.source)
       const { state } = clusterOf(scene.source)
@@ -182,7 +184,7 @@ describe('what the target has acknowledged stays', () => {
   )
 
   test("if the source's replica takes over, which does not serve the slots", () => {
-    const scene = new Scene(6)
+    const scene = new Scene(6, [], 1, isMixed)
     const { source, target, servers, world } = scene
     const replica = servers[3]!
     handOverUnheard(scene, target, source, replica)
@@ -200,11 +202,14 @@ describe('what the target has acknowledged stays', () => {
   })
 
   test('if it dies, and its replica has the keys but has not heard of the claim', () => {
-    const scene = new Scene(6)
+    const scene = new Scene(6, [], 1, isMixed)
     const { target, servers, world } = scene
     const replica = servers[4]!
+    scene.load(scene.source, ['SADD b old'])
+    scene.begin()
+    scene.reachClaim()
     clusterOf(replica).bus.droppedType = -2
-    handOverUnheard(scene, target)
+    expect(scene.ask(target, 'SADD b new')).toBe(':1')
     world.run(10)
     target.kill()
     scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
@@ -214,48 +219,13 @@ describe('what the target has acknowledged stays', () => {
   })
 })
 
-test('a target that was outbid does not count on what a replica of the source has agreed to before', () => {
-  const scene = new Scene(6)
-  const { source, target, servers, world } = scene
-  const replica = servers[3]!
-  scene.begin()
-  scene.reachClaim()
-  world.network.cut(target.host, source.host)
-  clusterOf(source).bus.droppedType = PACKET_TYPES.indexOf('update')
-  world.run(50)
-  expect(clusterOf(replica).topology.isOfOurShard(SLOT)).toBe(false)
-  clusterOf(source).state.currentEpoch += 5n
-  clusterOf(replica).bus.droppedType = -2
-  expect(scene.ask(source, 'CLUSTER BUMPEPOCH')).toContain('BUMPED')
-  world.network.heal()
-  world.run(500)
-  expect([scene.job(target)!.state, scene.owner('b')]).toEqual(['claiming', target])
-  for (const server of [source, replica]) clusterOf(server).bus.droppedType = -1
-  scene.reach(target, 'success')
-})
-
-test('a target claims nothing while its replica stands for election', () => {
-  const scene = new Scene(6)
-  const { source, target, servers, world } = scene
-  const replica = servers[4]!
-  scene.load(source, ['SET b old'])
-  clusterOf(replica).bus.droppedType = PACKET_TYPES.indexOf('auth-ack')
-  scene.demand(replica, 'CLUSTER FAILOVER FORCE')
-  scene.begin()
-  world.run(500)
-  expect([scene.job(target)!.state, scene.owner('b')]).toEqual(['claiming', source])
-  clusterOf(replica).bus.droppedType = -1
-  scene.reach(source, 'success')
-  expect(scene.ask(replica, 'GET b')).toBe('$3\r\nold')
-})
-
-test('an offer follows its target to another address', () => {
-  const scene = new Scene(3)
+test.each([false, true])('an offer follows its target to another address (mixed: %s)', isMixed => {
+  const scene = new Scene(3, [], 1, isMixed)
   const { source, target, servers, world } = scene
   const other = servers[2]!
   scene.load(source, ['SET b old'])
   scene.begin()
-  scene.reach(target, 'claiming')
+  scene.reach(source, 'committing')
   for (const server of [target, other]) server.kill()
   scene.readdress(
     new Map([
@@ -285,20 +255,26 @@ test('an export ends as soon as its silent target has been replaced', () => {
   expect(scene.job(source)!.message).toBe('The target has failed, or has become a replica')
 })
 
-test('an offer to a node that never returns ends with CLUSTER FORGET', () => {
-  const scene = new Scene(3)
-  const { source, world } = scene
-  const target = scene.join()
-  scene.load(source, ['SET b old'])
-  scene.begin('3000 3999', source, target)
-  scene.reach(target, 'claiming')
-  target.kill()
-  world.run(1000)
-  expect(scene.job(source)!.state).toBe('committing')
-  scene.demand(source, `CLUSTER FORGET ${idOf(target)}`)
-  scene.reach(source, 'failed')
-  expect([scene.ask(source, 'GET b'), scene.keysOf(source)]).toEqual(['$3\r\nold', 1])
-})
+test.each([false, true])(
+  'an offer to a dead node is named, and ends when that is removed (mixed: %s)',
+  async isMixed => {
+    const scene = new Scene(3, [], 1, isMixed)
+    const { source, world } = scene
+    const target = scene.join()
+    scene.load(source, ['SET b old'])
+    scene.begin('3000 3999', source, target)
+    scene.reach(source, 'committing')
+    target.kill()
+    world.run(1000)
+    expect(scene.job(source)!.state).toBe('committing')
+    await expect(useTool(scene, cluster => recover(cluster, []))).rejects.toThrow(
+      `If the target ${idOf(target)} is down, start it`,
+    )
+    await useTool(scene, cluster => removeNodes(cluster, [idOf(target)]))
+    scene.reach(source, 'failed')
+    expect([scene.ask(source, 'GET b'), scene.keysOf(source)]).toEqual(['$3\r\nold', 1])
+  },
+)
 
 test('slots can move on, and back, as soon as they have arrived', () => {
   const scene = new Scene(6)
@@ -414,10 +390,10 @@ test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports',
   scene.until(() => scene.keysOf(target) === 0)
 })
 
-test.each(times(Number(process.env.MIGRATION_SEEDS ?? 3), n => n + 1))(
+test.each(times(Number(process.env.MIGRATION_SEEDS ?? 6), n => n + 1))(
   'one shard has all keys, whichever end is killed or fails over, and when (seed %i)',
   seed => {
-    const scene = new Scene(6, [], seed)
+    const scene = new Scene(6, [], seed, seed % 6 > 2)
     const { world, servers } = scene
     scene.fill()
     const writer = new Writer(scene, 'b', 3)

@@ -13,18 +13,21 @@ const ip = fc.oneof(fc.constant(''), fc.ipV4(), fc.ipV6())
 const slots = fc.tuple(fc.nat(255), fc.nat(2048)).map(([byte, from]) => new Uint8Array(2048).fill(byte, from))
 const bytes = fc.uint8Array({ maxLength: 40 }).map(each => Buffer.from(each))
 const place = { ip, port: u16, otherPort: u16, busPort: u16, flags: u16 }
-const header: fc.Arbitrary<Header> = fc.record({
-  ...place,
-  sender: id,
-  currentEpoch: epoch,
-  configEpoch: epoch,
-  slots,
-  offset: fc.maxSafeNat(),
-  primary: fc.option(id),
-  isDown: fc.boolean(),
-  messageFlags: fc.nat(7),
-  holdfastFlags: fc.option(fc.nat(3)),
-})
+const header: fc.Arbitrary<Header> = fc
+  .record({
+    ...place,
+    sender: id,
+    currentEpoch: epoch,
+    configEpoch: epoch,
+    slots,
+    offset: fc.maxSafeNat(),
+    primary: fc.option(id),
+    isDown: fc.boolean(),
+    messageFlags: fc.nat(7),
+    holdfastFlags: fc.option(fc.nat(3)),
+    digest: fc.nat(2 ** 48 - 1),
+  })
+  .map(each => (each.holdfastFlags === null ? { ...each, digest: 0 } : each))
 const extensions = fc.record(
   {
     hostname: fc.domain(),
@@ -35,6 +38,7 @@ const extensions = fc.record(
     clientIpv6: fc.ipV6(),
     clientPort: u16,
     clientTlsPort: u16,
+    registers: fc.stringMatching(/^[0-9a-f:;,-]{1,100}$/),
   },
   { requiredKeys: [] },
 )

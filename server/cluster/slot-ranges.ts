@@ -1,5 +1,5 @@
 /** Sets of slots as text: `0-99 200-200`. */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 
 /** `slots` must be in ascending order. */
 export function formatRanges(slots: readonly number[]): string {

@@ -1,0 +1,80 @@
+/**
+ * The two registers, as nodes tell them to each other and store them:
+ *
+ *   shard -> (leader, term)     Only an election or a takeover changes it (`leaders.ts`).
+ *   slot  -> (shard, version)   Only a migration or an operator changes it (`slot-register.ts`).
+ *
+ * Every header has a digest of both. A heartbeat to a node with another digest has their text:
+ *
+ *   shard-id:node-id:term,...;<the slot register>
+ */
+import { createHash } from 'node:crypto'
+import { Digest, EPOCH_MAX } from '../bus/packet.ts'
+import { isNodeId } from '../names.ts'
+import { type EntryRange, parseEntries } from './slot-register.ts'
+import type { ClusterState, Member } from './state.ts'
+
+export interface Leadership {
+  readonly shard: string
+  readonly id: string
+  readonly term: bigint
+}
+
+export interface Registers {
+  readonly leaders: readonly Leadership[]
+  readonly entries: readonly EntryRange[]
+}
+
+/** By shard: the primary with the highest term. One that it has replaced may still be listed as a primary. */
+export function leadersOf({ members }: ClusterState): Map<string, Member> {
+  const leaders = new Map<string, Member>()
+  for (const node of members.values()) {
+    // A replica that is reset is a primary before we hear its new shard. Its term is not one of this shard.
+    if (!node.isPrimary || node.termShard !== node.shardId) continue
+    const other = leaders.get(node.shardId)
+    if (other === undefined || (node.term === other.term ? node.id > other.id : node.term > other.term))
+      leaders.set(node.shardId, node)
+  }
+  return leaders
+}
+
+/** The present primary of a shard, as far as we know. */
+export function primaryOfShard(state: ClusterState, shardId: string): Member | null {
+  if (state.usesRegisters) return leadersOf(state).get(shardId) ?? null
+  // One that was replaced and has stayed a primary has no slots, but may have any epoch.
+  const rank = (node: Member): number => Number(node.isVoter || node.hasSyncSet)
+  const primaries = [...state.members.values()].filter(node => node.isPrimary && node.shardId === shardId)
+  return primaries.sort((a, b) => rank(b) - rank(a) || Number(b.configEpoch - a.configEpoch))[0] ?? null
+}
+
+export function registersOf(state: ClusterState): NonNullable<ClusterState['knownRegisters']> {
+  const { knownRegisters: known, saving } = state
+  if (known?.at === saving.latest) return known
+  const leaders = [...leadersOf(state).values()].map(({ shardId, id, term }) => `${shardId}:${id}:${term}`)
+  const text = `${leaders.sort()};${state.register.text}`
+  const digest =
+    text === known?.text
+      ? known.digest
+      : Math.max(Digest.least, createHash('sha1').update(text).digest().readUIntBE(0, Digest.bytes))
+  return (state.knownRegisters = { at: saving.latest, text, digest })
+}
+
+/** What our header says. */
+export function digestOf(state: ClusterState): number {
+  if (state.usesRegisters) return registersOf(state).digest
+  return state.peers().some(({ digest }) => digest === Digest.none) ? Digest.mixed : Digest.waiting
+}
+
+/** Null unless `registersOf` could have made the text. */
+export function parseRegisters(text: string): Registers | null {
+  const end = text.indexOf(';')
+  const entries = parseEntries(text.slice(end + 1))
+  if (entries === null) return null
+  const leaders: Leadership[] = []
+  for (const word of end === 0 ? [] : text.slice(0, end).split(',')) {
+    const [, shard = '', id = '', term = ''] = /^(\w+):(\w+):(\d{1,19})$/.exec(word) ?? []
+    if (!isNodeId(shard) || !isNodeId(id) || BigInt(term) > EPOCH_MAX) return null
+    leaders.push({ shard, id, term: BigInt(term) })
+  }
+  return { leaders, entries }
+}

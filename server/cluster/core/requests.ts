@@ -1,0 +1,43 @@
+/** Everything that commands, migrations and the sync set may ask of the core. */
+import * as admin from './admin.ts'
+import { bumpEpoch } from './epochs.ts'
+import { accountForKeys } from './load.ts'
+import { failOver, handOver } from './manual-failover.ts'
+import { follow } from './members.ts'
+import { openLostSlots } from './open-slots.ts'
+import { adopt } from './shard-record.ts'
+import { askReplicas, claimSlots, drawVersion, publishMove, recallEntries } from './slot-commit.ts'
+import type { ClusterState } from './state.ts'
+
+function announce(state: ClusterState): void {
+  state.hasNews = true
+}
+
+const REQUESTS = {
+  ...admin,
+  accountForKeys,
+  adopt,
+  announce,
+  askReplicas,
+  bumpEpoch,
+  claimSlots,
+  drawVersion,
+  failOver,
+  follow,
+  handOver,
+  openLostSlots,
+  publishMove,
+  recallEntries,
+}
+
+type Requests = typeof REQUESTS
+type ArgumentsOf<Name extends keyof Requests> =
+  Parameters<Requests[Name]> extends [ClusterState, ...infer Rest] ? Rest : never
+
+/** The name of a function, and its arguments after the state. */
+export type Request = { [Name in keyof Requests]: [Name, ...ArgumentsOf<Name>] }[keyof Requests]
+
+export function carryOut(state: ClusterState, [name, ...args]: Request): void {
+  const error: unknown = Reflect.apply(REQUESTS[name], null, [state, ...args])
+  if (typeof error === 'string') state.actions.push({ kind: 'refuse', error })
+}
