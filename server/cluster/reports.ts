@@ -36,6 +36,7 @@ export function clusterInfo(state: ClusterState, bus: Bus): string {
     ['my_epoch', (myself.primary ?? myself).configEpoch],
     ['bus_auth', Number(bus.guard.isOn)],
     ['unguarded_nodes', bus.guard.isOn ? bus.guard.unguardedCount : 0],
+    ['slot_versions', state.usesRegisters ? 1 : 0],
     ...messages('sent'),
     ...messages('received'),
     ...displaced(state),

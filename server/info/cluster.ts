@@ -31,6 +31,7 @@ const GAUGES = {
   my_epoch: 'The config epoch of its shard.',
   bus_auth: '1 when peers on the bus must prove a password.',
   unguarded_nodes: 'Nodes that are let onto the bus although they prove no password.',
+  slot_versions: '1 when versions decide who owns a slot; 0 when config epochs do, as in Redis.',
 }
 
 /** The types of packets, as they are spelled in the name of a metric. */
