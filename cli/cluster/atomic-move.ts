@@ -1,9 +1,11 @@
 /** Moves slots between nodes of Holdfast with CLUSTER MIGRATESLOTS, which the source carries out alone. */
+
+import { parseRanges } from '../../server/cluster/slot-ranges.ts'
 import { Mistake } from '../mistake.ts'
 import { type Fields, parseRows } from '../tools/connect/fields.ts'
 import { sentence } from '../tools/failure.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
-import { type NodeView, rangesOf, slotsText } from './view.ts'
+import { heardFrom, type NodeView, rangesOf, slotsText } from './view.ts'
 
 const OUTCOMES = ['success', 'failed', 'cancelled']
 /** The states of the handover, which waits for other nodes without a limit. Each earlier one has its own. */
@@ -21,6 +23,19 @@ async function migrationsOf(cluster: LiveCluster, node: NodeView): Promise<Field
 export async function pendingMigration(cluster: LiveCluster, node: NodeView): Promise<Pending | null> {
   const job = (await migrationsOf(cluster, node)).find(({ state = '' }) => !OUTCOMES.includes(state))
   return job === undefined ? null : pendingAt(node, job)
+}
+
+/** The slots whose keys their former owner still has, because it waits for one of these targets. */
+export async function slotsOfferedTo(
+  cluster: LiveCluster,
+  targets: readonly NodeView[],
+): Promise<Set<number>> {
+  const sources = (await cluster.read()).shards.map(({ primary }) => primary).filter(heardFrom)
+  const jobs = (await Promise.all(sources.map(source => migrationsOf(cluster, source)))).flat()
+  const waiting = jobs.filter(
+    job => job.state === 'committing' && targets.some(({ id }) => id === job.target_node),
+  )
+  return new Set(waiting.flatMap(({ slot_ranges = '' }) => parseRanges(slot_ranges) ?? []))
 }
 
 function pendingAt({ where }: NodeView, { state = '', slot_ranges, target_node }: Fields): Pending {

@@ -2,6 +2,7 @@
 import { Mistake } from '../mistake.ts'
 import type { Address } from '../tools/connect/address.ts'
 import { foundWith } from '../tools/quorum/found.ts'
+import { slotsOfferedTo } from './atomic-move.ts'
 import { copyFunctions, enlist } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { forget } from './shrink.ts'
@@ -30,6 +31,9 @@ export async function replaceShard(
   lost: Shard,
   blank: readonly Address[],
 ): Promise<string> {
+  // These return to their source, with their keys, when the shard is forgotten.
+  const offered = await slotsOfferedTo(cluster, membersOf(lost))
+  const slots = lost.slots.filter(slot => !offered.has(slot))
   const [model] = servingPrimaries(await cluster.read())
   const empty = lost.replicas.filter(heardFrom)
   const heirs = [...empty.map(({ address }) => address), ...blank]
@@ -48,14 +52,14 @@ export async function replaceShard(
   const owners = heirId === null ? servingPrimaries(view) : [shardOf(view, heirId)!.primary]
   // Afterwards nothing would show that they are missing.
   if (heirId !== null && model !== undefined) await copyFunctions(cluster, model, owners[0]!)
-  await deal(cluster, lost.slots, owners)
+  await deal(cluster, slots, owners)
   const gone = membersOf(lost).filter(node => heardFrom(node) === null)
   await forget(
     cluster,
     gone.map(({ id }) => id),
   )
   const caution = 'No lost node may start with its old files'
-  cluster.ports.warn(`The keys of the slots ${slotsText(lost.slots)} are lost. ${caution}.`)
+  if (slots.length > 0) cluster.ports.warn(`The keys of the slots ${slotsText(slots)} are lost. ${caution}.`)
   return owners[0]!.id
 }
 

@@ -1,5 +1,6 @@
 /* What the two registers settle, and the change between them and Redis's rule, with real nodes on virtual time. */
 import { describe, expect, test } from 'vitest'
+import { recover } from '../../../cli/cluster/recover.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualFiles } from '../world/disk.ts'
@@ -8,6 +9,7 @@ import type { Machine } from '../world/machine.ts'
 import { expectWhole, formed, logOf, timeUntilServed } from './formed.ts'
 import { Scene, SLOT } from './migration-scene.ts'
 import { clusterOf, idOf, PORT, type Shards, slotOf } from './shards.ts'
+import { useTool } from './tool.ts'
 import { Writer } from './writer.ts'
 
 const usesRegisters = (server: Machine): boolean => clusterOf(server).state.usesRegisters
@@ -142,6 +144,14 @@ describe('a target whose replica lacks the acceptance', () => {
     replica.node.replication.link.client!.transport.pause(false)
     scene.reach(source, 'success')
     expect([stageAt(source), scene.keysOf(source), scene.keysOf(replica)]).toEqual(['final', 0, 1])
+  })
+
+  test('is lost with its shard: fix leaves these slots to the source, which has their keys', async () => {
+    const { scene, replica, source, target } = accepted()
+    for (const server of [target, replica]) server.kill()
+    scene.world.run(20_000)
+    await useTool(scene, cluster => recover(cluster, [idOf(target)]))
+    expect(scene.ask(source, 'SCARD b')).toBe(':1')
   })
 
   test('is replaced: the slots return to the source, and the successor never serves them', () => {
