@@ -29,6 +29,8 @@ export interface HandshakeOptions {
   replid: string
   /** The first byte is 1. */
   offset: number
+  /** See `metadata-repair.ts`; null without a history to continue. */
+  metadataDigest: string | null
   /** Whether the primary is handing over to us: PSYNC ... FAILOVER. */
   failover: boolean
   /**
@@ -153,7 +155,9 @@ export class Handshake {
     if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
-    words.push(['capa', ['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'holdfast', 'capa', 'quorum']])
+    const capabilities = ['eof', 'psync2', 'holdfast', 'quorum']
+    if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
+    words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
     if (options.accepts !== null) words.push(['info', ['INFO']])
     return words

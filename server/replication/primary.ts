@@ -7,6 +7,7 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
+import { MetadataRepair } from './metadata-repair.ts'
 import { warnOfReplica } from './replica-dialect.ts'
 import { BulkChunk, ReplicaPeer } from './replica-peer.ts'
 import { maySpeakAsReplica } from './rights.ts'
@@ -35,6 +36,7 @@ export class Primary {
   readonly fullSync: FullSync
   private readonly wiring: Wiring
   private readonly around: PrimarySurroundings
+  private readonly repair: MetadataRepair
   private getAckWanted: boolean
   /** Since when there has been no replica; 0 while there is one. */
   private aloneSince: number
@@ -50,6 +52,7 @@ export class Primary {
       () => around.streamDb(),
       peer => this.drop(peer),
     )
+    this.repair = new MetadataRepair(wiring)
     this.getAckWanted = false
     this.aloneSince = 0
     this.pingedAt = 0
@@ -84,6 +87,7 @@ export class Primary {
     if (peer.knowsQuorum && this.wiring.consensus.governs) peer.window.received = peer.offset
     replicationLog.addReader(peer)
     server.reply.status(peer.psync2 ? `CONTINUE ${history.id}` : 'CONTINUE')
+    this.repair.continued(peer)
     stats.syncPartialOk++
     logger.notice(
       `Partial resynchronization request from ${peer.name} accepted. ` +
@@ -180,6 +184,7 @@ export class Primary {
 
   /** At the end of a turn: asks for offsets, and begins or continues a full sync. */
   work(): void {
+    this.repair.work()
     if (this.getAckWanted) {
       this.getAckWanted = false
       this.toStream(GETACK)

@@ -43,6 +43,8 @@ export class ReplicaPeer implements LogReader {
   isHoldfast: boolean
   isRedis8: boolean
   majorVersion: number
+  /** Null unless it has announced one (`metadata-repair.ts`). */
+  metadataDigest: string | null
   /** Null unless it has announced `capa quorum`: whether its user may speak as a member (`rights.ts`). */
   mayBeMember: (() => boolean) | null
   /** Its user may only read, as for a backup: it neither counts as a copy nor takes over. */
@@ -98,6 +100,7 @@ export class ReplicaPeer implements LogReader {
     this.isHoldfast = false
     this.isRedis8 = false
     this.majorVersion = 0
+    this.metadataDigest = null
     this.mayBeMember = null
     this.isReader = false
     this.onlyCommitted = false

@@ -59,6 +59,7 @@ export class Resync {
       port: wiring.ownPort(),
       replid: history.known ? history.id : '?',
       offset: history.known ? replicationLog.end + 1 : -1,
+      metadataDigest: history.known ? server.metadata.digest() : null,
       failover,
       accepts: !failover && guard.watches(address) ? accepts : null,
     }

@@ -110,6 +110,7 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
     else if (args.is(i + 1, 'HOLDFAST')) peer.isHoldfast = true
     else if (args.is(i + 1, 'QUORUM')) peer.mayBeMember = () => maySpeakAsMember(server, client)
     else if (args.is(i + 1, 'RDB-CHANNEL-REPL')) peer.isRedis8 = true
+    else peer.metadataDigest = /^metadata-(\w{40})$/.exec(args.text(i + 1, 64))?.[1] ?? peer.metadataDigest
   } else if (args.is(i, 'RDB-NO-COMPRESS') || args.is(i, 'RDB-NO-CHECKSUM')) {
     // Hints that would save the primary work: the replica reads the payload either way.
     peer.isRedis8 = true

@@ -6,8 +6,10 @@
  * Names and values hold bytes, as Latin-1.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
+import { sha1Into } from '../../../shared/bytes/sha1.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { type Change, type Entry, requestOf } from './format.ts'
+import { type Change, type Entry, fieldOf, requestOf } from './format.ts'
 import { KINDS, type Kind } from './kinds.ts'
 
 /** The most that `set` takes, because every snapshot writes all entries at once. A load takes any size. */
@@ -15,6 +17,7 @@ export const ENTRY_BYTES_MAX: number = 16 * 2 ** 20
 export const KIND_BYTES_MAX: number = 64 * 2 ** 20
 /** What an entry counts for beyond its name and value. */
 const OVERHEAD_BYTES = 128
+const SHA1_BYTES = 20
 
 /** What the metadata needs of its server. */
 interface MetadataHost {
@@ -24,6 +27,8 @@ interface MetadataHost {
   /** Counts a change, from any source but a snapshot, as a write. */
   changed(): void
 }
+
+type Listener = (names: ReadonlySet<string>) => void
 
 /** The entries of one kind. */
 interface Group {
@@ -35,13 +40,18 @@ function bytesOf(entry: Pick<Entry, 'name' | 'value'> | undefined): number {
   return entry === undefined ? 0 : OVERHEAD_BYTES + entry.name.length + entry.value.length
 }
 
+function replacement(entries: readonly Entry[]): Change[] {
+  return [{ does: 'CLEAR' }, ...entries.map((entry): Change => ({ ...entry, does: 'SET' }))]
+}
+
 export class Metadata {
   /** Set by the engine. */
   host!: MetadataHost
   /** The memory that the entries count for. */
   bytes = 0
   private readonly groups = new Map<string, Group>()
-  private readonly listeners = new Map<string, ((name: string) => void)[]>()
+  private readonly listeners = new Map<string, Listener[]>()
+  private knownDigest: string | null = null
 
   /** Undefined also for an entry of another version. */
   get(kind: Kind, name: string): string | undefined {
@@ -78,10 +88,11 @@ export class Metadata {
   }
 
   /**
-   * Calls `listener` after an entry has come, changed or gone, whatever the cause. That may be in the middle
-   * of a command or a load, and on a replica, so a listener only takes note.
+   * Calls `listener` with the names of entries that have been written or deleted, whatever the cause; after
+   * a snapshot, with all old and new ones. That may be in the middle of a command or a load, and on a
+   * replica, so a listener neither logs nor changes keys.
    */
-  listen(kind: Kind, listener: (name: string) => void): void {
+  listen(kind: Kind, listener: Listener): void {
     this.listeners.set(kind, [...(this.listeners.get(kind) ?? []), listener])
   }
 
@@ -107,7 +118,23 @@ export class Metadata {
 
   /** Takes the entries of a snapshot in place of ours. */
   replace(entries: readonly Entry[]): void {
-    this.change([{ does: 'CLEAR' }, ...entries.map(entry => ({ ...entry, does: 'SET' as const }))])
+    this.change(replacement(entries))
+  }
+
+  /** The requests that give a reader of the log our entries, whatever it has. They form one transaction. */
+  restatement(): Args[] {
+    return replacement(this.all()).map(requestOf)
+  }
+
+  /** 40 hex digits that depend on all entries, and not on their order. */
+  digest(): string {
+    if (this.knownDigest !== null) return this.knownDigest
+    const [sum, one] = [Buffer.alloc(SHA1_BYTES), Buffer.alloc(SHA1_BYTES)]
+    for (const entry of this.all()) {
+      sha1Into(one, 0, latin1Bytes(fieldOf(entry)))
+      for (let i = 0; i < SHA1_BYTES; i++) sum[i]! ^= one[i]!
+    }
+    return (this.knownDigest = sum.toString('hex'))
   }
 
   private find(kind: string, name: string): Entry | undefined {
@@ -120,26 +147,19 @@ export class Metadata {
     this.apply([change])
   }
 
-  /** The listeners hear of what differs afterwards, so an entry that goes and returns is no news. */
   private change(changes: readonly Change[]): void {
-    const before = new Map<string, Map<string, Entry | undefined>>()
+    const touched = new Map<string, Set<string>>()
     const put = (kind: string, name: string, entry: Entry | undefined): void => {
-      const olds = before.get(kind) ?? new Map<string, Entry | undefined>()
-      before.set(kind, olds)
-      if (!olds.has(name)) olds.set(name, this.find(kind, name))
+      touched.set(kind, (touched.get(kind) ?? new Set<string>()).add(name))
       this.put(kind, name, entry)
     }
     for (const change of changes) {
       if (change.does === 'CLEAR') for (const { kind, name } of this.all()) put(kind, name, undefined)
       else put(change.kind, change.name, change.does === 'SET' ? change : undefined)
     }
-    for (const [kind, olds] of before) {
-      for (const [name, old] of olds) {
-        const entry = this.find(kind, name)
-        if (entry?.value === old?.value && entry?.version === old?.version) continue
-        for (const listener of this.listeners.get(kind) ?? []) listener(name)
-      }
-    }
+    this.knownDigest = null
+    for (const [kind, names] of touched)
+      for (const listener of this.listeners.get(kind) ?? []) listener(names)
   }
 
   private put(kind: string, name: string, entry: Entry | undefined): void {

@@ -80,7 +80,7 @@ test('a full sync and the stream carry entries along a chain, also those that no
   const b = group.replica('b')
   const c = group.replica('c', 'b')
   const heard: string[] = []
-  metadataOf(c).listen('migration', name => heard.push(name))
+  metadataOf(c).listen('migration', names => heard.push(...names))
   expect(held(c)).toHaveLength(3)
   group.log(LATER[1]!)
   group.set(BYTES, 'second')
@@ -102,6 +102,30 @@ test.each(['disabled', 'swapdb', 'flush-before-load'])('a full sync replaces the
   group.ask(group.a, 'REPLICAOF', 'other', '6379')
   group.world.runUntil(() => group.a.node.replication.linkUp())
   expect([held(group.a), metadataOf(group.a).bytes]).toEqual([[], 0])
+})
+
+test.each([
+  ['lacks an entry', (): Change => ({ does: 'CLEAR' })],
+  ['has one too many', (): Change => LATER[0]!],
+])('a replica that continues from a file and %s gets those of its primary', (_, lapse) => {
+  const group = new Group()
+  const { a, world } = group
+  const b = group.replica('b')
+  const { replicationLog } = a.node.server
+  const resume = (): number => {
+    group.ask(b, 'SAVE')
+    const before = replicationLog.end
+    group.restart(b)
+    world.runUntil(() => b.node.replication.linkUp())
+    world.run(50)
+    return replicationLog.end - before
+  }
+  group.set('n', '1')
+  expect(resume()).toBe(0)
+  metadataOf(b).apply([lapse()])
+  resume()
+  expect(held(b)).toEqual(['migration n 1 1'])
+  expect(group.ask(a, 'INFO', 'stats')).toContain('sync_full:1\r\nsync_partial_ok:2')
 })
 
 describe('files', () => {

@@ -16,6 +16,7 @@ const options: HandshakeOptions = {
   port: 6380,
   replid: '?',
   offset: -1,
+  metadataDigest: null,
   failover: false,
   accepts: null,
 }
