@@ -3,6 +3,7 @@ import { formatHundredths } from '../../shared/bytes/double.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { counter, gauge, type InfoField, rows, type Sample } from '../../shared/info/field.ts'
 import type { Database } from '../keyspace/database.ts'
+import { shownExpiring } from '../keyspace/slot-table.ts'
 import type { LatencySeries } from '../observability/latency.ts'
 import type { Subject } from './subject.ts'
 
@@ -128,16 +129,17 @@ export const ERRORS: readonly InfoField<Subject>[] = [
 export const KEYSPACE: readonly InfoField<Subject>[] = [
   rows<Subject, Database>({
     read: s => s.server.keyspace.databases,
-    line: ({ index, table, expires, avgTtl }) => {
-      if (table.count === 0) return null
-      return `db${index}:keys=${table.count},expires=${expires.count},avg_ttl=${Math.floor(avgTtl)}`
+    line: db => {
+      const { index, table, avgTtl } = db
+      if (table.shown === 0) return null
+      return `db${index}:keys=${table.shown},expires=${shownExpiring(db)},avg_ttl=${Math.floor(avgTtl)}`
     },
     labels: ({ index }) => ({ db: `db${index}` }),
     metrics: [
-      gauge('redis_db_keys', 'Keys per database.', db => db.table.count),
-      gauge('redis_db_keys_expiring', 'Keys with an expiry per database.', db => db.expires.count),
+      gauge('redis_db_keys', 'Keys per database.', db => db.table.shown),
+      gauge('redis_db_keys_expiring', 'Keys with an expiry per database.', shownExpiring),
       gauge('redis_db_avg_ttl_seconds', 'Average time to live of keys with an expiry, seconds.', db => {
-        return db.table.count === 0 ? null : db.avgTtl / 1000
+        return db.table.shown === 0 ? null : db.avgTtl / 1000
       }),
     ],
   }),

@@ -2,9 +2,11 @@
  * Two questions about a server, each answered with a reason: whether it can do all the work of its role
  * (/readyz), and whether it should get clients (/servingz).
  */
+
 import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import type { Readiness } from '../../shared/info/readiness.ts'
 import { errors } from '../../shared/resp/errors.ts'
+import { shownExpiring } from '../keyspace/slot-table.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { type QuorumState, troubleOf } from '../quorum/trouble.ts'
 import type { PrimaryInfo } from './replication-view.ts'
@@ -115,7 +117,7 @@ function writeError({ context, server }: Subject): string | null {
     maxmemoryBytes > 0 &&
     !server.keyspace.state.isReplica &&
     server.countedMemory() > maxmemoryBytes &&
-    server.keyspace.databases.every(db => (volatile ? db.expires.count : db.table.count) === 0)
+    server.keyspace.databases.every(db => (volatile ? shownExpiring(db) : db.table.shown) === 0)
   return stuck ? errors.oom : context.engine.writesRefused()
 }
 

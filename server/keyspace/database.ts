@@ -249,11 +249,12 @@ export class Database implements ValueOwner {
   create(typeNumber: TypeNumber, len: number, expireAt: number): void {
     const meta = (typeNumber << TYPE_SHIFT) | this.state.newClock()
     const ref = this.records.create(meta, this.keyBuf, this.keyOff, this.keyLen, len, expireAt)
+    this.table.insert(this.hash, ref)
     if (expireAt >= 0) {
       this.expires.add(ref)
+      this.table.countExpiring(1)
       this.noteDate()
     }
-    this.table.insert(this.hash, ref)
     this.ref = ref
     this.tellNew()
   }
@@ -362,7 +363,6 @@ export class Database implements ValueOwner {
     records.load(ref)
     this.ref = ref
     this.enter(ref)
-    this.table.insert(this.hash, ref)
     if (!overwrote) this.tellNew()
   }
 
@@ -416,7 +416,6 @@ export class Database implements ValueOwner {
     records.rehouse(this.keyBuf, this.keyOff, this.keyLen, records.expireAt)
     this.ref = records.ref
     this.enter(this.ref)
-    this.table.insert(this.hash, this.ref)
     records.release(taken)
     this.tellNew()
   }
@@ -458,10 +457,12 @@ export class Database implements ValueOwner {
     if (destroyOld) this.records.destroy(old)
   }
 
-  /** Enters a record in the indexes it belongs to. */
+  /** Enters a record in the table, and in the indexes it belongs to. */
   private enter(ref: number): void {
+    this.table.insert(this.hash, ref)
     const meta = this.records.word0(ref)
     if ((meta & EXPIRES) !== 0) this.expires.add(ref)
+    if ((meta & EXPIRES) !== 0) this.table.countExpiring(1)
     if (isTimedHash(meta)) this.timedHashes.add(ref)
     if ((meta & EXPIRES) !== 0 || isTimedHash(meta)) this.noteDate()
   }
@@ -469,6 +470,7 @@ export class Database implements ValueOwner {
   private leave(ref: number): void {
     const meta = this.records.word0(ref)
     if ((meta & EXPIRES) !== 0) this.expires.remove(ref)
+    if ((meta & EXPIRES) !== 0) this.table.countExpiring(-1)
     if (isTimedHash(meta)) this.timedHashes.remove(ref)
   }
 
@@ -486,6 +488,7 @@ export class Database implements ValueOwner {
     if (had && expires) this.expires.replace(old, ref)
     else if (had) this.expires.remove(old)
     else if (expires) this.expires.add(ref)
+    if (had !== expires) this.table.countExpiring(expires ? 1 : -1)
     this.ref = ref
   }
 }

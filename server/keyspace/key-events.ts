@@ -70,6 +70,9 @@ type Stamp = (db: number, buf: Uint8Array, off: number, len: number) => void
 /** Hears of a new key, whose name is at `buf[off]`. */
 type NameWatch = (buf: Uint8Array, off: number) => void
 
+/** Whether clients must not hear of this event of a key; that of client-side caching is `invalidate`. */
+type Concealment = (event: string, buf: Uint8Array, off: number, len: number) => boolean
+
 /** Client-side caching; keys are latin1. */
 interface KeyTracking {
   touch(key: string, byCommand: boolean): void
@@ -97,6 +100,8 @@ export class KeyEvents {
   notices: KeyNotices | null
   waiters: KeyWaiters | null
   tracking: KeyTracking | null
+  /** Null unless slots are moving. */
+  conceals: Concealment | null
   /** See `watchNames`; -1 for none. */
   nameLength: number
   nameWatch: NameWatch | null
@@ -115,6 +120,7 @@ export class KeyEvents {
     this.notices = null
     this.waiters = null
     this.tracking = null
+    this.conceals = null
     this.nameLength = -1
     this.nameWatch = null
     this.stamp = null
@@ -173,7 +179,7 @@ export class KeyEvents {
   /** A key that held nothing now holds a value. */
   created(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
     const { wanted } = this
-    if ((wanted & NEW) !== 0) this.notices!.publish('new', db, copyOf(buf, off, len))
+    if ((wanted & NEW) !== 0) this.publish('new', db, buf, off, len)
     if ((wanted & (1 << (SHIFTS.created + typeNumber))) !== 0) this.waiters!.signalReady(db, buf, off, len)
   }
 
@@ -287,7 +293,8 @@ export class KeyEvents {
   touched(db: number, buf: Uint8Array, off: number, len: number, byCommand = true): void {
     if ((this.wanted & STAMPED) !== 0 && byCommand) this.stamp!(db, buf, off, len)
     if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, buf, off, len)
-    if ((this.wanted & TRACKED) !== 0) this.tracking!.touch(latin1(buf, off, len), byCommand)
+    if ((this.wanted & TRACKED) === 0 || this.conceals?.('invalidate', buf, off, len)) return
+    this.tracking!.touch(latin1(buf, off, len), byCommand)
   }
 
   /** A command puts a value of type `is` in the place of one of type `was`. */
@@ -298,12 +305,16 @@ export class KeyEvents {
 
   /** The fields of a hash that the event just reported concerns. */
   fieldsNoted(db: number, key: Uint8Array, event: string, fields: readonly Uint8Array[]): void {
-    this.notices!.publishFields(event, db, key, fields)
+    if (!this.conceals?.(event, key, 0, key.length)) this.notices!.publishFields(event, db, key, fields)
   }
 
   /** A further notification for a key whose change was already reported. */
   noted(db: number, buf: Uint8Array, off: number, len: number, cls: EventClass, event: string): void {
     if ((this.wanted & NOTIFIED) === 0 || !this.notices!.wants(cls)) return
-    this.notices!.publish(event, db, copyOf(buf, off, len))
+    this.publish(event, db, buf, off, len)
+  }
+
+  private publish(event: string, db: number, buf: Uint8Array, off: number, len: number): void {
+    if (!this.conceals?.(event, buf, off, len)) this.notices!.publish(event, db, copyOf(buf, off, len))
   }
 }

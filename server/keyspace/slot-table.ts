@@ -35,8 +35,17 @@ export function createTable(arena: Arena, bySlot: boolean): Table {
   return bySlot ? new SlotTable(arena) : new Table(arena)
 }
 
+/** The number of a database's keys that have an expiry and are not hidden. */
+export function shownExpiring({ table, expires }: { table: Table; expires: { count: number } }): number {
+  let count = expires.count
+  if (table instanceof SlotTable) for (const slot of table.hidden) count -= table.expiring[slot]!
+  return count
+}
+
 export class SlotTable extends Table {
   readonly counts: SlotCounts
+  /** For each slot, how many of its keys have an expiry. */
+  readonly expiring: Int32Array
   /**
    * The slot in which `find` looks first, or -1: routing has computed it for the request. It is only a guess.
    * A key that is found there needs no CRC; for any other the slot is computed.
@@ -64,6 +73,7 @@ export class SlotTable extends Table {
   constructor(arena: Arena) {
     super(arena)
     this.counts = new SlotCounts()
+    this.expiring = new Int32Array(SLOT_COUNT)
     this.expected = -1
     this.heads = new Int32Array(SLOT_COUNT).fill(EMPTY)
     this.directories = new Array(SLOT_COUNT)
@@ -199,7 +209,7 @@ export class SlotTable extends Table {
 
   /**
    * Hides the keys of a slot that is being imported, or emptied after an export, from SCAN, KEYS, DBSIZE,
-   * sampling and active expiry. Look-ups and snapshots see them.
+   * INFO, sampling and active expiry. Look-ups and snapshots see them.
    */
   setHidden(slot: number, hides: boolean): void {
     const { hidden, counts } = this
@@ -215,6 +225,10 @@ export class SlotTable extends Table {
 
   override isHidden(ref: number): boolean {
     return this.hiddenKeys > 0 && this.hidden.has(this.slotOf(ref))
+  }
+
+  override countExpiring(change: 1 | -1): void {
+    this.expiring[this.foundSlot]! += change
   }
 
   override get shown(): number {

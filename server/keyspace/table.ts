@@ -191,6 +191,9 @@ export class Table {
     return this.count
   }
 
+  /** The record that was found or inserted last has begun (1) or ceased (-1) to expire. */
+  countExpiring(_change: 1 | -1): void {}
+
   /** The hash of a record's key. */
   hashOf(ref: number): number {
     return hashOfKey(this.arena, ref)

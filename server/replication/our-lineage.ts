@@ -1,5 +1,6 @@
 /** Describes this server's data, so that its lineage guard can compare it with a primary's. */
 import { type Lineage, unknownLineage } from '../../shared/replication/lineage.ts'
+import { shownExpiring } from '../keyspace/slot-table.ts'
 import { onlyKeepalives } from './keepalives.ts'
 import type { Guarded } from './lineage-guard.ts'
 import type { Wiring } from './wiring.ts'
@@ -20,9 +21,10 @@ function ourLineage({ history, server }: Wiring): Lineage {
   lineage.secondId = history.secondId
   lineage.secondOffset = history.secondOffset
   lineage.offset = server.replicationLog.end
+  // As INFO counts them, which is what we know of the primary.
   for (const db of server.keyspace.databases) {
-    lineage.keys += db.table.count
-    lineage.volatileKeys += db.expires.count
+    lineage.keys += db.table.shown
+    lineage.volatileKeys += shownExpiring(db)
   }
   return lineage
 }

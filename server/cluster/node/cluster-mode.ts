@@ -19,6 +19,7 @@ import type { ClusterWorld } from '../world.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { leaveCluster } from './hand-over.ts'
+import { hideMovingSlots } from './hidden-slots.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
 import { ShardQuorum } from './shard-quorum.ts'
@@ -55,6 +56,7 @@ export class ClusterMode implements BusPort {
     this.role.cluster = cluster
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
     this.role.migrations = this.migrations
+    hideMovingSlots(server, cluster.topology, replication)
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))

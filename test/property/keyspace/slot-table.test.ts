@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/bucket-reader.ts'
 import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
 import { CopiedRecord, RecordCopies } from '../../../server/keyspace/record-copies.ts'
+import { EXPIRES } from '../../../server/keyspace/records.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { Shaker } from '../../support/shaker.ts'
@@ -52,6 +53,11 @@ class SlotWorld extends World {
       if (keys.length !== this.keyspace.keysInSlot(slot)) throw new Error(`slot ${slot} is miscounted`)
       listed.set(slot, keys.sort())
     }
+    const expiring = new Int32Array(SLOT_COUNT)
+    slots.each(ref => {
+      if ((this.keyspace.records.word0(ref) & EXPIRES) !== 0) expiring[slotOf(this.keyOf(ref))]!++
+    })
+    expect(expiring.findIndex((count, slot) => count !== slots.expiring[slot])).toBe(-1)
     const sorted = [...bySlot].sort(([a], [b]) => a - b).map(([slot, keys]) => [slot, keys.sort()])
     expect(JSON.stringify([...listed])).toBe(JSON.stringify(sorted))
   }

@@ -2,9 +2,12 @@
 import { describe, expect, test } from 'vitest'
 import { listMarkers, writeMarker } from '../../../server/cluster/migration/marker.ts'
 import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'
+import { requestOf } from '../../../server/engine/metadata/format.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { Scene, SLOT } from './migration-scene.ts'
+import { clusterOf, idOf } from './shards.ts'
 
 const NAME = latin1(markerKey(SLOT))
 const markersOf = ({ node }: Machine): number => listMarkers(node.server.metadata).length
@@ -50,6 +53,99 @@ test('the marker key of an earlier primary is converted by the replica that repl
   scene.until(() => scene.keysOf(replica) === 0)
   expect(replica.log.join('\n')).toMatch(/has moved to the metadata.*Cleaning up after an interrupted/s)
   expect(markersOf(replica)).toBe(0)
+})
+
+test('the stream of an import cannot change the metadata', () => {
+  const { source, target, world } = new Scene(3)
+  const { shardId } = clusterOf(target).topology.myself
+  const resp = (...words: string[]): string =>
+    `*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`
+  const change = requestOf({ does: 'SET', kind: 'forged', name: 'b', version: 1, value: '' })
+  const client = new VirtualClient(world, target.host)
+  client.ask(`CLUSTER SYNCSLOTS BEGIN ${idOf(source)} ${'0'.repeat(40)} ${idOf(target)} ${shardId} 3000-3999`)
+  client.write(resp('CLUSTER', 'SYNCSLOTS', 'DATA', resp('PING', change.text(1))))
+  world.run(200)
+  expect(client.replies).toEqual([expect.stringContaining("'ping' is no write")])
+  expect(target.node.server.metadata.all().filter(({ kind }) => kind === 'forged')).toEqual([])
+})
+
+describe('keys that are moving', () => {
+  const directives = ['notify-keyspace-events KEAn', 'enable-debug-command yes']
+
+  /** A client that hears of all events and invalidations. */
+  function listener({ world }: Scene, { host }: Machine): VirtualClient {
+    const client = new VirtualClient(world, host)
+    const id = client.ask('CLIENT ID')!.slice(1)
+    new VirtualClient(world, host).ask(`CLIENT TRACKING ON BCAST REDIRECT ${id}`)
+    client.ask('SUBSCRIBE __redis__:invalidate')
+    client.ask('PSUBSCRIBE __keyevent*')
+    return client
+  }
+
+  function shown(scene: Scene, server: Machine): string[] {
+    const words = (line: string): string => scene.ask(server, line)!.replaceAll(/[*$]\d+\r\n/g, '')
+    const counts = /keys=\d+,expires=\d+/.exec(words('INFO keyspace'))
+    return [...['DBSIZE', 'KEYS *', 'SCAN 0 COUNT 1000', 'RANDOMKEY'].map(words), String(counts)]
+  }
+
+  const ONLY_OWN = [':1', 'c', '0\r\nc', 'c', 'keys=1,expires=0']
+
+  test('are out of sight in the shard of the target until it has the slots', () => {
+    const scene = new Scene(6, directives)
+    const { source, target, servers, world } = scene
+    const replica = servers[4]!
+    scene.load(source, ['SET {b}expiring 1 EX 1000'])
+    scene.load(target, ['SET c own'])
+    world.run(50)
+    const listeners = [target, replica].map(server => listener(scene, server))
+    stalled(scene)
+    expect([scene.keysOf(replica), shown(scene, target), shown(scene, replica)]).toEqual([
+      302,
+      ONLY_OWN,
+      ONLY_OWN,
+    ])
+    expect(listeners.flatMap(({ replies }) => replies)).toEqual([])
+    scene.demand(replica, 'DEBUG RELOAD')
+    expect(shown(scene, replica)).toEqual(ONLY_OWN)
+    world.network.heal()
+    scene.reach(source, 'success')
+    expect(shown(scene, replica).at(-1)).toBe('keys=302,expires=1')
+    scene.load(target, ['DEL {b}1'])
+    world.run(50)
+    for (const { replies } of listeners) {
+      for (const channel of [':del', ':invalidate']) expect(replies.join()).toContain(channel)
+    }
+  })
+
+  test('stay out of sight when the roles change, until they are deleted', () => {
+    const scene = new Scene(6, directives)
+    const { target, servers, world } = scene
+    const replica = servers[4]!
+    scene.load(target, ['SET c own'])
+    stalled(scene)
+    const both = [target, replica]
+    scene.demand(replica, 'CLUSTER FAILOVER')
+    const sizes = new Set<number>()
+    world.runUntil(() => {
+      for (const { node } of both) sizes.add(node.server.keyspace.slots.shown)
+      return both.every(server => scene.keysOf(server) === 1 && markersOf(server) === 0)
+    })
+    expect([...sizes]).toEqual([1])
+    expect(both.map(({ node }) => node.server.keyspace.slots.hidden.size)).toEqual([0, 0])
+  })
+
+  test("leave the source's replica without events, and are invalidated", () => {
+    const scene = new Scene(6, directives)
+    const { source, servers, world } = scene
+    scene.fill()
+    world.run(50)
+    const { replies } = listener(scene, servers[3]!)
+    scene.begin()
+    scene.reach(source, 'success')
+    scene.until(() => scene.keysOf(servers[3]!) === 0)
+    expect(replies.join()).toContain('{b}299')
+    expect(replies.join()).not.toContain('__keyevent')
+  })
 })
 
 describe('no marker is left', () => {
