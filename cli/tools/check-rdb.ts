@@ -31,6 +31,9 @@ function describe(contents: Contents): string[] {
     ...[...byDb].map(([db, n]) => `  database ${db}: ${count(n, 'key')}`),
     ...[...byType].sort().map(([name, n]) => `  ${name}: ${count(n, 'key')}`),
     count(libraries.length, 'function library', 'function libraries'),
+    ...[...Map.groupBy(contents.metadata, ({ kind }) => kind)].map(([kind, { length }]) =>
+      readable(`${count(length, 'entry', 'entries')} of metadata of the kind ${kind}`),
+    ),
     ...contents.unsupported.describe().map(keys => `Holdfast cannot load ${keys}.`),
     ...[...contents.ignored].map(what => `Holdfast skips ${what}.`),
   ]

@@ -3,6 +3,7 @@
  * freed, so memory is bounded by the largest value.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/engine/metadata/format.ts'
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
 import { RdbError } from '../../server/rdb/rdb-error.ts'
 import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
@@ -44,6 +45,7 @@ export class Contents {
   readonly byType = new Map<string, number>()
   readonly byDb = new Map<number, number>()
   readonly libraries: Uint8Array[] = []
+  readonly metadata: Entry[] = []
   /** Keys of types that Holdfast lacks, which the counts above leave out, and other data that it skips. */
   readonly unsupported = new KeysByType()
   readonly ignored = new Set<string>()
@@ -140,7 +142,12 @@ function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader
     header(version) {
       contents.version = version
     },
-    aux: (name, value) => contents.aux.set(name, value),
+    aux(name, value) {
+      if (name !== METADATA_FIELD) return void contents.aux.set(name, value)
+      const entry = readField(value)
+      if (entry === null) throw new RdbError(MALFORMED, reader.offset)
+      contents.metadata.push(entry)
+    },
     selectDb(number) {
       db = number
     },
@@ -154,11 +161,12 @@ function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader
   }
   // A server skips collections without elements, too.
   const codecs = valueCodecs(new ValueBuilder(owner, values, limits), collection, () => {})
-  return new RdbReader(handler, {
+  const reader: RdbReader = new RdbReader(handler, {
     codecs,
     onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, db),
     onIgnored: what => contents.ignored.size < IGNORED_MAX && contents.ignored.add(what),
   })
+  return reader
 }
 
 /** The name of a key for a message: in quotes, and not too long. */

@@ -50,6 +50,14 @@ describe.each(readdirSync(files))('the files of %s', release => {
     expect(saved).toEqual(expect.arrayContaining(unasked.map(line => `sentinel ${line}`)))
   })
 
+  test.each(Object.keys(contents.imports ?? {}))('an interrupted import is undone: %s', async place => {
+    const { keys, importedSlot } = contents.imports[place]
+    const { ask } = await open(startHoldfast, place, 'redis.conf')
+    expect((await ask('KEYS *')).sort()).toEqual(keys)
+    await expect.poll(() => ask('CLUSTER', 'COUNTKEYSINSLOT', importedSlot)).toBe(0)
+    expect((await ask('KEYS *')).sort()).toEqual(keys)
+  })
+
   if (contents.member !== undefined) {
     test('the state of a member of a sync set', async () => {
       const { ask } = await open(startHoldfast, 'quorum', 'redis.conf')

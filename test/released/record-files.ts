@@ -1,9 +1,10 @@
 /*
  * Has a release write its files into files/<name>, with contents.json: what that release says they hold.
  *
- *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [quorum]
+ *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [quorum | import [first port]]
  *
- * With `quorum` it writes only the files of a member of a sync set.
+ * With `quorum` it writes only the files of a member of a sync set, with `import` only those of a node that
+ * imports slots.
  * The files are as the release wrote them, except that `.` replaces the path of their directory, and
  * `earlier` the ID of the boot. It needs the ports 17001 to 17004; files.test.ts replaces them by free
  * ones.
@@ -12,6 +13,7 @@ import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, write
 import { join, resolve } from 'node:path'
 import { fakeReboot } from '../support/reboot.ts'
 import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
+import { recordMigration } from './record-migration.ts'
 import { evaluate, run, until } from './tree.ts'
 
 const [root, name] = [resolve(process.argv[2]), process.argv[3]]
@@ -207,8 +209,12 @@ async function writeOthers() {
 }
 
 rmSync(top, { recursive: true, force: true })
-if (process.argv[4] !== 'quorum') await writeOthers()
-if (existsSync(join(root, 'server/quorum'))) await writeMember()
+const [only, firstPort = 17001] = process.argv.slice(4)
+if (only === undefined) await writeOthers()
+if (only !== 'import' && existsSync(join(root, 'server/quorum'))) await writeMember()
+if (only !== 'quorum' && existsSync(join(root, 'server/cluster'))) {
+  contents.imports = await recordMigration(root, top, Number(firstPort))
+}
 for (const path of globSync(join(top, '*/*.{conf,state}'))) {
   writeFileSync(path, readFileSync(path, 'latin1').replaceAll(join(path, '..'), '.'), 'latin1')
 }

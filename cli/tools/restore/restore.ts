@@ -167,6 +167,9 @@ async function inspect(
   }
   if (unsupported !== '') warn(`Leaving out ${unsupported}.`)
   for (const what of contents.ignored) warn(`Leaving out ${what}.`)
+  if (contents.metadata.some(({ kind }) => kind === 'migration')) {
+    warn(`${file.path} was saved during a migration: keys of the moving slots may be incomplete or old.`)
+  }
   return { contents, parts }
 }
 
