@@ -3,10 +3,10 @@
  * does, freeing flushed databases, large removed values and blocks of the log. The owner of the timer
  * calls `tick` at `hz`, then `slice` in each turn while it returns true; nothing here waits or blocks.
  */
-import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction.ts'
-import { ExpireCycle } from '../keyspace/expire-cycle.ts'
-import { FieldExpireCycle } from '../keyspace/field-expire-cycle.ts'
-import { OwnExpiryCycle } from '../keyspace/own-expiry-cycle.ts'
+import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction/eviction.ts'
+import { ExpireCycle } from '../keyspace/expiry/expire-cycle.ts'
+import { FieldExpireCycle } from '../keyspace/expiry/field-expire-cycle.ts'
+import { OwnExpiryCycle } from '../keyspace/expiry/own-expiry-cycle.ts'
 import { evictionPolicy, importRole } from './import-mode.ts'
 import type { Server } from './server.ts'
 import { SLICE_US } from './slices.ts'

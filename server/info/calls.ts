@@ -3,7 +3,7 @@ import { formatHundredths } from '../../shared/bytes/double.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { counter, gauge, type InfoField, rows, type Sample } from '../../shared/info/field.ts'
 import type { Database } from '../keyspace/database.ts'
-import { shownExpiring } from '../keyspace/slot-table.ts'
+import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import type { LatencySeries } from '../observability/latency.ts'
 import type { Subject } from './subject.ts'
 

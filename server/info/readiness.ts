@@ -6,7 +6,7 @@
 import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import type { Readiness } from '../../shared/info/readiness.ts'
 import { errors } from '../../shared/resp/errors.ts'
-import { shownExpiring } from '../keyspace/slot-table.ts'
+import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { type QuorumState, troubleOf } from '../quorum/trouble.ts'
 import type { PrimaryInfo } from './replication-view.ts'

@@ -15,9 +15,9 @@ import { type TypeNumber, typeOf } from '../values/type-numbers.ts'
 import { collectionType } from '../values/types.ts'
 import type { Database } from './database.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
-import { COPIED_MAX, hasStructure } from './record-copies.ts'
 import { BLOB, EXPIRES, isTimedHash, ownsBlocks, Records } from './records.ts'
-import type { Table } from './table.ts'
+import { COPIED_MAX, hasStructure } from './snapshot/record-copies.ts'
+import type { Table } from './table/table.ts'
 
 /** What a pass needs of the keyspace; see `keyspace.ts`. */
 interface Keyspace {

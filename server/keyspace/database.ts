@@ -13,13 +13,13 @@ import { RAW, UNSHARED } from '../values/string/string-forms.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import type { ValueOwner } from '../values/value-owner.ts'
 import type { DetachedRecord } from './detached-record.ts'
-import { ExpiryIndex } from './expiry-index.ts'
-import { FieldExpiryIndex } from './field-expiry-index.ts'
+import { ExpiryIndex } from './expiry/expiry-index.ts'
+import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import type { Presence } from './key-events.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
-import { createTable } from './slot-table.ts'
-import type { Table } from './table.ts'
+import { createTable } from './table/slot-table.ts'
+import type { Table } from './table/table.ts'
 
 /** Word 0 of a string that was changed in place. */
 function asRaw(meta: number): number {

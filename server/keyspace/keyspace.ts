@@ -13,12 +13,12 @@ import { Values } from '../values/values.ts'
 import { Compaction } from './compaction.ts'
 import { Database } from './database.ts'
 import { DetachedRecord } from './detached-record.ts'
-import { ExpiryIndex } from './expiry-index.ts'
-import { FieldExpiryIndex } from './field-expiry-index.ts'
+import { ExpiryIndex } from './expiry/expiry-index.ts'
+import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
 import { Records } from './records.ts'
-import { createTable, type SlotTable } from './slot-table.ts'
-import type { Table } from './table.ts'
+import { createTable, type SlotTable } from './table/slot-table.ts'
+import type { Table } from './table/table.ts'
 
 /** Segments that a flush frees at once: about 50,000 keys. The rest is left to slices. */
 const FLUSH_AT_ONCE = 16

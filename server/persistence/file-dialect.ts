@@ -1,6 +1,6 @@
 /** Chooses the dialect of files and payloads from the directive `rdb-dialect` and the features in use. */
 import type { Server } from '../engine/server.ts'
-import { anyFieldExpires } from '../keyspace/any-field-expires.ts'
+import { anyFieldExpires } from '../keyspace/expiry/any-field-expires.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
 import {
   type Dialect,

@@ -3,7 +3,7 @@
  * waits for the disk. Used for saves, and for the bases of append only files.
  */
 import type { Server } from '../engine/server.ts'
-import type { Snapshot } from '../keyspace/snapshot.ts'
+import type { Snapshot } from '../keyspace/snapshot/snapshot.ts'
 import type { ImageForm, ImageSink } from '../rdb/write/image.ts'
 import type { NewFile, WorkerFile } from './disk.ts'
 import { beginSnapshot, walkSlice } from './rdb-start.ts'

@@ -1,6 +1,6 @@
 /** The worker that makes the image of a snapshot, as the main thread sees it; implemented in server/io/. */
 import type { Transport } from '../../shared/ports/transport.ts'
-import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
+import type { SnapshotWorker } from '../keyspace/snapshot/snapshot-worker.ts'
 
 export interface ImageWorker extends SnapshotWorker {
   /** Whether it has done anything yet. */

@@ -4,11 +4,17 @@
  * image, large values). Such bytes may end in the middle of an entry. Output of the other sources then has to
  * wait, unless the rest of the entry is so short that it is held back instead.
  */
-import { BucketReader, COPIES_BYTES, ENOUGH_BYTES, type TableMap } from '../keyspace/bucket-reader.ts'
-import { CollectionCopies } from '../keyspace/collection-copies.ts'
-import { EntryStream, Uses } from '../keyspace/entry-stream.ts'
+
 import { KeyspaceState } from '../keyspace/keyspace-state.ts'
-import { CopiedRecord, hasStructure, RecordCopies } from '../keyspace/record-copies.ts'
+import {
+  BucketReader,
+  COPIES_BYTES,
+  ENOUGH_BYTES,
+  type TableMap,
+} from '../keyspace/snapshot/bucket-reader.ts'
+import { CollectionCopies } from '../keyspace/snapshot/collection-copies.ts'
+import { EntryStream, Uses } from '../keyspace/snapshot/entry-stream.ts'
+import { CopiedRecord, hasStructure, RecordCopies } from '../keyspace/snapshot/record-copies.ts'
 import { Arena } from '../memory/arena.ts'
 import { type ArenaMap, eachSegment } from '../memory/arena-map.ts'
 import { Gate } from '../memory/gate.ts'

@@ -10,7 +10,7 @@
  */
 import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { SLICE_US } from '../engine/slices.ts'
-import type { Snapshot } from '../keyspace/snapshot.ts'
+import type { Snapshot } from '../keyspace/snapshot/snapshot.ts'
 import { featuresInUse } from '../persistence/file-dialect.ts'
 import type { WorkerStream } from '../persistence/image-worker.ts'
 import { orderOf } from '../persistence/open-image.ts'

@@ -1,6 +1,6 @@
 /** Describes this server's data, so that its lineage guard can compare it with a primary's. */
 import { type Lineage, unknownLineage } from '../../shared/replication/lineage.ts'
-import { shownExpiring } from '../keyspace/slot-table.ts'
+import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import { onlyKeepalives } from './keepalives.ts'
 import type { Guarded } from './lineage-guard.ts'
 import type { Wiring } from './wiring.ts'

@@ -3,8 +3,8 @@
  * no snapshots, and discards that code at the first save.
  */
 import type { Server } from '../engine/server.ts'
-import { COPIED_MAX, RecordCopies } from '../keyspace/record-copies.ts'
-import type { SnapshotWorker } from '../keyspace/snapshot-worker.ts'
+import { COPIED_MAX, RecordCopies } from '../keyspace/snapshot/record-copies.ts'
+import type { SnapshotWorker } from '../keyspace/snapshot/snapshot-worker.ts'
 import { rdbImage } from '../persistence/open-image.ts'
 import { beginSnapshot, walkSlice } from '../persistence/rdb-start.ts'
 

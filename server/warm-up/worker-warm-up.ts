@@ -5,7 +5,7 @@
 import { writeLatin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { Records } from '../keyspace/records.ts'
-import { Table } from '../keyspace/table.ts'
+import { Table } from '../keyspace/table/table.ts'
 import { Arena } from '../memory/arena.ts'
 import { Gate } from '../memory/gate.ts'
 import { type ImageOrder, WorkerImage } from '../persistence/worker-image.ts'

@@ -5,7 +5,7 @@
  * nothing here. `import.ts` has the protocol.
  */
 import { copyOf } from '../../../shared/bytes/text.ts'
-import { Snapshot } from '../../keyspace/snapshot.ts'
+import { Snapshot } from '../../keyspace/snapshot/snapshot.ts'
 import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { Move } from '../core/slot-commit.ts'
 import { formatRanges } from '../slot-ranges.ts'

@@ -4,7 +4,7 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast, tellReclaimed } from '../../keyspace/field-expiry.ts'
+import { isPast, tellReclaimed } from '../../keyspace/expiry/field-expiry.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 
 /**

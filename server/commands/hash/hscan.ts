@@ -1,7 +1,7 @@
 /** HSCAN; NOVALUES is from Redis 7.4. */
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast } from '../../keyspace/field-expiry.ts'
+import { isPast } from '../../keyspace/expiry/field-expiry.ts'
 import { type ScanKind, scanCollection } from '../keys/scan-collection.ts'
 import { openToRead } from './open-hash.ts'
 

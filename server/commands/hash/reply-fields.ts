@@ -2,7 +2,7 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast } from '../../keyspace/field-expiry.ts'
+import { isPast } from '../../keyspace/expiry/field-expiry.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
 import { LargeFields } from './large-fields.ts'
 import { openToRead } from './open-hash.ts'

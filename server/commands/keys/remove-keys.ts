@@ -4,7 +4,7 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { prefetchKeys } from '../../keyspace/prefetch.ts'
+import { prefetchKeys } from '../../keyspace/table/prefetch.ts'
 
 export function removeKeys(ctx: ServerContext, args: Args): void {
   const { db } = ctx

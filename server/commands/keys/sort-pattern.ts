@@ -7,7 +7,7 @@
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { isPast } from '../../keyspace/field-expiry.ts'
+import { isPast } from '../../keyspace/expiry/field-expiry.ts'
 import { TYPE_BITS, TYPE_SHIFT, type } from '../../values/type-numbers.ts'
 
 const STAR = 0x2a

@@ -1,6 +1,6 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { prefetchKeys } from '../../keyspace/prefetch.ts'
+import { prefetchKeys } from '../../keyspace/table/prefetch.ts'
 import { type } from '../../values/type-numbers.ts'
 
 export const mget = command<ServerContext>({

@@ -1,7 +1,7 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { prefetchKeys } from '../../keyspace/prefetch.ts'
+import { prefetchKeys } from '../../keyspace/table/prefetch.ts'
 import { setPairs } from './set-pairs.ts'
 
 export const mset = command<ServerContext>({

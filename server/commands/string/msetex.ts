@@ -7,7 +7,7 @@ import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { prefetchKeys } from '../../keyspace/prefetch.ts'
+import { prefetchKeys } from '../../keyspace/table/prefetch.ts'
 import { EXPIRY_BAD, isExpiry, readExpiry } from './expiry-option.ts'
 
 const KEYS_MAX = 2 ** 31 - 1

@@ -4,9 +4,9 @@
  */
 import type { Worker } from 'node:worker_threads'
 import { copyOf } from '../../../shared/bytes/text.ts'
-import type { TableMap } from '../../keyspace/bucket-reader.ts'
-import { RecordCopies } from '../../keyspace/record-copies.ts'
 import type { Records } from '../../keyspace/records.ts'
+import type { TableMap } from '../../keyspace/snapshot/bucket-reader.ts'
+import { RecordCopies } from '../../keyspace/snapshot/record-copies.ts'
 import type { ArenaMap } from '../../memory/arena-map.ts'
 import { Gate } from '../../memory/gate.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'

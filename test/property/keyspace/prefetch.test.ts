@@ -1,6 +1,6 @@
 // Prefetching runs only in large tables. It must leave no trace, whatever was looked up before it.
 import { expect, it } from 'vitest'
-import { prefetchKeys } from '../../../server/keyspace/prefetch.ts'
+import { prefetchKeys } from '../../../server/keyspace/table/prefetch.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { World } from './world.ts'
 

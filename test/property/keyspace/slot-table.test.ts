@@ -1,10 +1,10 @@
 // The table of a cluster node, compared with a Map while slots appear, outgrow a segment, shrink and vanish.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/bucket-reader.ts'
-import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
-import { CopiedRecord, RecordCopies } from '../../../server/keyspace/record-copies.ts'
 import { EXPIRES } from '../../../server/keyspace/records.ts'
+import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/snapshot/bucket-reader.ts'
+import { CollectionCopies } from '../../../server/keyspace/snapshot/collection-copies.ts'
+import { CopiedRecord, RecordCopies } from '../../../server/keyspace/snapshot/record-copies.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { Shaker } from '../../support/shaker.ts'

@@ -2,7 +2,7 @@
 // seen. COMPACTION_RUNS=100 runs each property that often.
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { NodeWalk } from '../../../server/values/list/node-walk.ts'
 import { Shaker } from '../../support/shaker.ts'
 import { Scene } from '../../unit/engine/large-reply-scene.ts'

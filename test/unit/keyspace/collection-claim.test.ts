@@ -3,10 +3,10 @@
  * where the worker reads memory. Together, the two must have written the old data.
  */
 import { expect, test } from 'vitest'
-import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/bucket-reader.ts'
-import { CollectionCopies } from '../../../server/keyspace/collection-copies.ts'
-import { CopiedRecord, RecordCopies } from '../../../server/keyspace/record-copies.ts'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/snapshot/bucket-reader.ts'
+import { CollectionCopies } from '../../../server/keyspace/snapshot/collection-copies.ts'
+import { CopiedRecord, RecordCopies } from '../../../server/keyspace/snapshot/record-copies.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { Arena } from '../../../server/memory/arena.ts'
 import { eachSegment } from '../../../server/memory/arena-map.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'

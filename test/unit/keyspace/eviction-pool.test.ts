@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { EvictionPool } from '../../../server/keyspace/eviction-pool.ts'
+import { EvictionPool } from '../../../server/keyspace/eviction/eviction-pool.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 
 test('the pool gives the sixteen best keys, each once, whatever their lengths', () => {

@@ -1,7 +1,7 @@
 // Active expiry: what it deletes, reports and counts, and when it does nothing.
 import { beforeEach, describe, expect, it } from 'vitest'
 import { Upkeep } from '../../../server/engine/upkeep.ts'
-import { ExpireCycle } from '../../../server/keyspace/expire-cycle.ts'
+import { ExpireCycle } from '../../../server/keyspace/expiry/expire-cycle.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 let room: ServerRoom

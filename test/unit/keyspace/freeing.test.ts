@@ -3,8 +3,8 @@
 
 import { describe, expect, it } from 'vitest'
 import { Upkeep } from '../../../server/engine/upkeep.ts'
-import type { Eviction } from '../../../server/keyspace/eviction.ts'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import type { Eviction } from '../../../server/keyspace/eviction/eviction.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { ServerRoom } from '../commands/server-room.ts'

@@ -5,10 +5,10 @@
 
 import { createHash } from 'node:crypto'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
-import { FieldExpireCycle } from '../../../server/keyspace/field-expire-cycle.ts'
+import { FieldExpireCycle } from '../../../server/keyspace/expiry/field-expire-cycle.ts'
 import type { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
-import type { SnapshotWorker } from '../../../server/keyspace/snapshot-worker.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
+import type { SnapshotWorker } from '../../../server/keyspace/snapshot/snapshot-worker.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'

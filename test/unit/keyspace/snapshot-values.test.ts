@@ -2,7 +2,7 @@
 // start.
 
 import { describe, expect, test } from 'vitest'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { contents, leaked, PIECE, Subject, takeSnapshot, Written, WrittenCommands } from './snapshot-scene.ts'
 import { WorkerWritten } from './worker-written.ts'

@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'

@@ -1,7 +1,8 @@
 /** A snapshot by a worker that runs in this thread, whenever the test calls it. */
-import { RecordCopies } from '../../../server/keyspace/record-copies.ts'
+
 import type { Records } from '../../../server/keyspace/records.ts'
-import type { SnapshotWorker } from '../../../server/keyspace/snapshot-worker.ts'
+import { RecordCopies } from '../../../server/keyspace/snapshot/record-copies.ts'
+import type { SnapshotWorker } from '../../../server/keyspace/snapshot/snapshot-worker.ts'
 import type { ArenaMap } from '../../../server/memory/arena-map.ts'
 import { Gate } from '../../../server/memory/gate.ts'
 import { type WalkOrder, WorkerImage } from '../../../server/persistence/worker-image.ts'

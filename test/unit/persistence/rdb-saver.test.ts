@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import { Snapshot } from '../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import type { StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { errors } from '../../../shared/resp/errors.ts'

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
-import { RecordCopies } from '../../../server/keyspace/record-copies.ts'
+import { RecordCopies } from '../../../server/keyspace/snapshot/record-copies.ts'
 import { WorkerImage } from '../../../server/persistence/worker-image.ts'
 import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'

@@ -1,6 +1,6 @@
 // Expired fields are deleted even if no command accesses them, wherever their hash was moved meanwhile.
 import { describe, expect, it } from 'vitest'
-import { FieldExpireCycle } from '../../../../server/keyspace/field-expire-cycle.ts'
+import { FieldExpireCycle } from '../../../../server/keyspace/expiry/field-expire-cycle.ts'
 import { ServerRoom } from '../server-room.ts'
 
 class Room extends ServerRoom {

@@ -1,7 +1,7 @@
 // XADD IDMP and XNACK in one server: what is logged, when IDs are forgotten, and what becomes of the memory.
 import { expect, test } from 'vitest'
 import { Upkeep } from '../../../../server/engine/upkeep.ts'
-import { Snapshot } from '../../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../../server/keyspace/snapshot/snapshot.ts'
 import { OPTIONAL, OPTIONAL_NACK } from '../../../../server/log/optional-commands.ts'
 import { featuresInUse } from '../../../../server/persistence/file-dialect.ts'
 import { NO_FEATURES } from '../../../../server/rdb/dialect.ts'

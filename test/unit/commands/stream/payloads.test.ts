@@ -1,7 +1,7 @@
 // The state of streams that came after Redis 7.0, in every type of RDB: nothing is lost, and damage is
 // refused.
 import { describe, expect, test } from 'vitest'
-import { Snapshot } from '../../../../server/keyspace/snapshot.ts'
+import { Snapshot } from '../../../../server/keyspace/snapshot/snapshot.ts'
 import { dialectOf } from '../../../../server/rdb/dialect.ts'
 import { EXTRAS, extra } from '../../../../server/rdb/stream/stream-extras.ts'
 import { rdbForm } from '../../../../server/rdb/write/rdb-image.ts'

@@ -8,8 +8,8 @@
  * earlier (0 for a hash that has just come into the database) and is corrected when the hash reaches the top,
  * so most changes of a hash cost nothing here.
  */
-import { TimeHeap } from '../memory/time-heap.ts'
-import type { Records } from './records.ts'
+import { TimeHeap } from '../../memory/time-heap.ts'
+import type { Records } from '../records.ts'
 
 export class FieldExpiryIndex extends TimeHeap {
   private readonly records: Records

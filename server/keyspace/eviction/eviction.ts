@@ -4,14 +4,14 @@
  * true LRU, LRM, LFU or TTL order. Departs from Redis: candidates are drawn uniformly (Redis takes runs of
  * neighbouring keys), and the work is bounded by the number of keys per call, not by time.
  */
-import { copyOf } from '../../shared/bytes/text.ts'
-import type { Random } from '../../shared/ports/random.ts'
-import type { Database } from './database.ts'
+import { copyOf } from '../../../shared/bytes/text.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import type { Database } from '../database.ts'
+import type { Keyspace } from '../keyspace.ts'
+import type { KeyspaceState } from '../keyspace-state.ts'
+import { CLOCK_MASK, EXPIRES } from '../records.ts'
 import { type Candidate, EvictionPool } from './eviction-pool.ts'
-import type { Keyspace } from './keyspace.ts'
-import type { KeyspaceState } from './keyspace-state.ts'
 import { stampModified } from './modified-clock.ts'
-import { CLOCK_MASK, EXPIRES } from './records.ts'
 
 /** What eviction needs to know of the configuration and of memory use. */
 export interface EvictionHost {

@@ -8,10 +8,10 @@
  * The low eight bits of the hash choose a key's home bucket. A full bucket overflows into the next one of its
  * segment, and a search continues only if the overflow count requires it.
  */
-import { assert } from '../../shared/bytes/assert.ts'
-import { hashBytes } from '../../shared/bytes/hash.ts'
-import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
+import { hashBytes } from '../../../shared/bytes/hash.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import {
   BUCKET_BYTES,
   BUCKET_ENTRIES,
@@ -24,10 +24,10 @@ import {
   REFS,
   tagsOf,
   vacate,
-} from '../memory/buckets.ts'
+} from '../../memory/buckets.ts'
+import type { TableMap } from '../snapshot/bucket-reader.ts'
+import type { BucketVisitor } from '../snapshot/bucket-visitor.ts'
 import { ALL_ENTRIES, claimOpen, OVERFLOW_MASK, unclaimed, VERSION_MASK, withClaim } from './bucket-claim.ts'
-import type { TableMap } from './bucket-reader.ts'
-import type { BucketVisitor } from './bucket-visitor.ts'
 import { Directory } from './directory.ts'
 import { hashOfKey, sameKey, touchRecords } from './record-key.ts'
 import { countFill, eachRecord, emitHome, eraseClaims, sampleRecord } from './table-segments.ts'

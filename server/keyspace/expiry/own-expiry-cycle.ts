@@ -5,12 +5,12 @@
  *
  * If clients made fields of a hash expire, all its expired fields are deleted, including the primary's.
  */
-import { latin1Bytes } from '../../shared/bytes/text.ts'
-import { hasPassed } from '../values/has-passed.ts'
-import type { Database } from './database.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import type { Database } from '../database.ts'
+import type { Keyspace } from '../keyspace.ts'
+import { isTimedHash } from '../records.ts'
 import type { FieldExpireCycle } from './field-expire-cycle.ts'
-import type { Keyspace } from './keyspace.ts'
-import { isTimedHash } from './records.ts'
 
 const KEYS_PER_STEP = 64
 /** The most keys of a database that a cycle looks at; there are some ten cycles a second. */

@@ -1,6 +1,6 @@
 /** The best candidates for eviction among the keys that were sampled so far. Their memory is reused. */
-import { copyBytes, sameBytes } from '../../shared/bytes/copy.ts'
-import { viewedBuffer } from '../../shared/bytes/view.ts'
+import { copyBytes, sameBytes } from '../../../shared/bytes/copy.ts'
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 
 const SIZE = 16
 /** A longer key gets memory of its own, until its place is used again. */

@@ -5,10 +5,10 @@
  *
  * Nothing is decided or changed here: a wrong guess only costs a read.
  */
-import { hashBytes } from '../../shared/bytes/hash.ts'
-import type { Args } from '../../shared/resp/args.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { candidate } from '../memory/buckets.ts'
+import { hashBytes } from '../../../shared/bytes/hash.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { candidate } from '../../memory/buckets.ts'
 import type { Table } from './table.ts'
 
 /** A table with fewer entries is expected to be in the processor's cache. */

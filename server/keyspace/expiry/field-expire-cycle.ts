@@ -3,11 +3,11 @@
  * bounded number per step. Unlike keys, fields need no sampling: the index is ordered by expiry.
  */
 
-import { hasPassed } from '../values/has-passed.ts'
-import type { Hashes } from '../values/hash/hash.ts'
-import type { Database } from './database.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import type { Hashes } from '../../values/hash/hash.ts'
+import type { Database } from '../database.ts'
+import type { Keyspace } from '../keyspace.ts'
 import { reclaimFields } from './field-expiry.ts'
-import type { Keyspace } from './keyspace.ts'
 
 /** The most fields that a step deletes: far less than a millisecond's work. */
 const FIELDS_PER_STEP = 128

@@ -1,5 +1,5 @@
 /** Tells whether any hash has a field that expires, which decides the format of a snapshot. */
-import type { Keyspace } from './keyspace.ts'
+import type { Keyspace } from '../keyspace.ts'
 
 /** How many hashes are looked at; about a millisecond's work. */
 const LOOKS_MAX = 10_000

@@ -8,14 +8,14 @@
  * cannot be copied is left to the main thread, together with its bucket: long strings, streams, the largest
  * collections.
  */
-import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
-import { writeRoot } from '../values/value-owner.ts'
-import { claim, unclaimed } from './bucket-claim.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
+import { writeRoot } from '../../values/value-owner.ts'
+import { Records } from '../records.ts'
+import { claim, unclaimed } from '../table/bucket-claim.ts'
 import type { CollectionCopies } from './collection-copies.ts'
 import { COPIED_MAX, hasStructure, isCopied, type RecordCopies } from './record-copies.ts'
-import { Records } from './records.ts'
 
 /** A piece of work ends after this many bytes or buckets, which takes some 100 us. */
 export const ENOUGH_BYTES: number = 16 * 1024

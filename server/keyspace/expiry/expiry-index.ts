@@ -4,9 +4,9 @@
  * the last record moves there. Redis keeps a second hash table for this, with an entry and a stored time per
  * key.
  */
-import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import type { Records } from './records.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Records } from '../records.ts'
 
 const PAGE_SHIFT = 12
 const PAGE_SLOTS = 1 << PAGE_SHIFT

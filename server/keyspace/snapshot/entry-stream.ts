@@ -1,7 +1,7 @@
 /** Writes entries in any order of databases: a SELECTDB precedes each change of database. */
-import type { EntryHead, Image } from '../rdb/write/image.ts'
-import type { KeyspaceState } from './keyspace-state.ts'
-import { CLOCK_MASK } from './records.ts'
+import type { EntryHead, Image } from '../../rdb/write/image.ts'
+import type { KeyspaceState } from '../keyspace-state.ts'
+import { CLOCK_MASK } from '../records.ts'
 
 /** Computes the idle time or frequency that is saved with each key, depending on maxmemory-policy. */
 export class Uses {

@@ -6,12 +6,12 @@
  *             of the value
  *   key bytes, value bytes
  */
-import { copyBytes } from '../../shared/bytes/copy.ts'
-import { withView } from '../../shared/bytes/view.ts'
-import type { EntryHead } from '../rdb/write/image.ts'
-import { TYPE_BITS } from '../values/type-numbers.ts'
-import { LARGE, type ValueOwner, type View } from '../values/value-owner.ts'
-import type { Records } from './records.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
+import { withView } from '../../../shared/bytes/view.ts'
+import type { EntryHead } from '../../rdb/write/image.ts'
+import { TYPE_BITS } from '../../values/type-numbers.ts'
+import { LARGE, type ValueOwner, type View } from '../../values/value-owner.ts'
+import type { Records } from '../records.ts'
 
 const HEAD_BYTES = 24
 const TWO32 = 4294967296

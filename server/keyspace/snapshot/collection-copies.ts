@@ -4,16 +4,16 @@
  * (`Collection.copyBlocks`) and written from the copies once the claim of its bucket has proved them
  * consistent.
  */
-import type { Arena } from '../memory/arena.ts'
-import { BlockCopies } from '../memory/block-copies.ts'
-import { type EntryHead, type Image, type Shape, UNTIMED } from '../rdb/write/image.ts'
-import { partWriter } from '../rdb/write/write-part.ts'
-import { defaultLimits } from '../values/limits.ts'
-import { type, typeOf } from '../values/type-numbers.ts'
-import { collectionType } from '../values/types.ts'
-import { readRoot } from '../values/value-owner.ts'
-import { Values } from '../values/values.ts'
-import { isTimedHash, type Records } from './records.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { BlockCopies } from '../../memory/block-copies.ts'
+import { type EntryHead, type Image, type Shape, UNTIMED } from '../../rdb/write/image.ts'
+import { partWriter } from '../../rdb/write/write-part.ts'
+import { defaultLimits } from '../../values/limits.ts'
+import { type, typeOf } from '../../values/type-numbers.ts'
+import { collectionType } from '../../values/types.ts'
+import { readRoot } from '../../values/value-owner.ts'
+import { Values } from '../../values/values.ts'
+import { isTimedHash, type Records } from '../records.ts'
 
 export class CollectionCopies {
   /** Flyweights that read the copies. */

@@ -23,22 +23,22 @@
  * Backpressure: the owner calls `step` only while its consumer has room. What commands change meanwhile is
  * written anyway: at most the records they touch, once each, however long the consumer takes.
  */
-import { assert } from '../../shared/bytes/assert.ts'
-import { copyOf } from '../../shared/bytes/text.ts'
-import type { KeyDelay } from '../rdb/key-delay.ts'
-import { ChunkList } from '../rdb/write/chunk-list.ts'
-import type { EntryHead, ImageForm } from '../rdb/write/image.ts'
-import { walkValue } from '../rdb/write/value-walks.ts'
-import { type ValueWalk, WalkTools } from '../rdb/write/walk-tools.ts'
-import type { ValueOwner } from '../values/value-owner.ts'
-import { Values } from '../values/values.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
+import { copyOf } from '../../../shared/bytes/text.ts'
+import type { KeyDelay } from '../../rdb/key-delay.ts'
+import { ChunkList } from '../../rdb/write/chunk-list.ts'
+import type { EntryHead, ImageForm } from '../../rdb/write/image.ts'
+import { walkValue } from '../../rdb/write/value-walks.ts'
+import { type ValueWalk, WalkTools } from '../../rdb/write/walk-tools.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
+import { Values } from '../../values/values.ts'
+import type { Keyspace } from '../keyspace.ts'
+import { Records } from '../records.ts'
+import type { Table } from '../table/table.ts'
 import type { BucketVisitor } from './bucket-visitor.ts'
 import { EntryStream, Uses } from './entry-stream.ts'
-import type { Keyspace } from './keyspace.ts'
 import { isCopied } from './record-copies.ts'
-import { Records } from './records.ts'
 import type { SnapshotWorker } from './snapshot-worker.ts'
-import type { Table } from './table.ts'
 
 /** A step ends after this many buckets or bytes written. */
 const STEP_BUCKETS = 4

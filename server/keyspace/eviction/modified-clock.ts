@@ -2,7 +2,7 @@
  * The clock of the policies that evict the least recently modified keys. Lookups leave it alone, even those
  * for a change, since many of them change nothing (SET NX); it is set when a command reports a change.
  */
-import type { Keyspace } from './keyspace.ts'
+import type { Keyspace } from '../keyspace.ts'
 
 /** Sets the clock of a key, if it exists. The command goes on with the key that it has looked up last. */
 export function stampModified(

@@ -6,10 +6,10 @@
  *
  * The owner of the timer calls `step` until it returns false or the allowed time is spent; see `finish`.
  */
-import type { Random } from '../../shared/ports/random.ts'
-import { hasPassed } from '../values/has-passed.ts'
-import type { Database } from './database.ts'
-import type { Keyspace } from './keyspace.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import type { Database } from '../database.ts'
+import type { Keyspace } from '../keyspace.ts'
 
 /** Keys that a step samples at effort 1, and the percentage of expired keys that is tolerated. */
 const KEYS_PER_STEP = 20

@@ -2,10 +2,10 @@
  * The worker thread, as a snapshot sees it: it visits the buckets that it can (`BucketReader`) and writes the
  * whole file. What the main thread writes into its own image goes into the same stream, between entries.
  */
-import type { ArenaMap } from '../memory/arena-map.ts'
-import type { PartWriter } from '../rdb/write/walk-tools.ts'
+import type { ArenaMap } from '../../memory/arena-map.ts'
+import type { PartWriter } from '../../rdb/write/walk-tools.ts'
+import type { Records } from '../records.ts'
 import type { TableMap } from './bucket-reader.ts'
-import type { Records } from './records.ts'
 
 export interface SnapshotWorker extends PartWriter {
   /** Whether entries of large collections may be lent to it while it may read the arena. */

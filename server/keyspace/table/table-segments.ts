@@ -1,6 +1,6 @@
 /** Passes over the segments of a table (`table.ts`) that move no record. A segment has 2^`bits` buckets. */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_ENTRIES, BUCKET_WORDS, MAX_BITS, REFS } from '../memory/buckets.ts'
+import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { BUCKET_ENTRIES, BUCKET_WORDS, MAX_BITS, REFS } from '../../memory/buckets.ts'
 import { OVERFLOW_MASK } from './bucket-claim.ts'
 import type { Directory } from './directory.ts'
 import { hashOfKey } from './record-key.ts'

@@ -11,13 +11,13 @@
  * Cursors and positions are slot * 2^32 + those of `Table`, packed into 32 bits: a prefix of the hash never
  * reaches its low byte, which is free for the bucket.
  */
-import { assert } from '../../shared/bytes/assert.ts'
-import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_BYTES, BUCKET_ENTRIES, MAX_BITS } from '../memory/buckets.ts'
-import type { TableMap } from './bucket-reader.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
+import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { BUCKET_BYTES, BUCKET_ENTRIES, MAX_BITS } from '../../memory/buckets.ts'
+import { Records } from '../records.ts'
+import type { TableMap } from '../snapshot/bucket-reader.ts'
 import { Directory } from './directory.ts'
-import { Records } from './records.ts'
 import { SlotCounts } from './slot-counts.ts'
 import { MIN_BITS, Table } from './table.ts'
 import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'

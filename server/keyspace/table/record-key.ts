@@ -1,10 +1,10 @@
 /** Compares and hashes the key of a record in place, for the table. `records.ts` has the layout. */
-import { sameBytes } from '../../shared/bytes/copy.ts'
-import { hashBytes } from '../../shared/bytes/hash.ts'
-import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
-import { BUCKET_WORDS, REFS } from '../memory/buckets.ts'
-import { EXPIRES, LONG_KEY } from './records.ts'
+import { sameBytes } from '../../../shared/bytes/copy.ts'
+import { hashBytes } from '../../../shared/bytes/hash.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
+import { EXPIRES, LONG_KEY } from '../records.ts'
 
 /** The hash of a record's key. */
 export function hashOfKey(arena: Arena, ref: number): number {

@@ -3,7 +3,7 @@
  * segment has to split deeper than the prefixes reach, and halves when no segment needs their last bit any
  * more.
  */
-import { assert } from '../../shared/bytes/assert.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
 
 export class Directory {
   /** log2 of the directory's length. */

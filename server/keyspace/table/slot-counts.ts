@@ -2,7 +2,7 @@
  * The number of keys in each slot, with a sum for each group of 128 slots: a change costs two additions, and
  * a search at most 256 steps.
  */
-import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 
 const GROUP_SHIFT = 7
 const GROUP_MASK = (1 << GROUP_SHIFT) - 1

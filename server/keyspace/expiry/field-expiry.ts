@@ -3,10 +3,10 @@
  * paused server only hide them; our primary's stream and data that is being loaded see them as they are.
  */
 
-import { hasPassed } from '../values/has-passed.ts'
-import type { Hashes } from '../values/hash/hash.ts'
-import type { Database } from './database.ts'
-import type { KeyspaceState } from './keyspace-state.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import type { Hashes } from '../../values/hash/hash.ts'
+import type { Database } from '../database.ts'
+import type { KeyspaceState } from '../keyspace-state.ts'
 
 /** Whether a field with this time (0 for none) is invisible to the current client. */
 export function isPast(state: KeyspaceState, expiry: number): boolean {
