@@ -208,12 +208,12 @@ describe.each([false, true])('what the target has acknowledged stays (mixed: %s)
     scene.load(scene.source, ['SADD b old'])
     scene.begin()
     scene.reachClaim()
-    clusterOf(replica).bus.droppedType = -2
+    for (const server of servers) clusterOf(server).bus.droppedType = -2
     expect(scene.ask(target, 'SADD b new')).toBe(':1')
     world.run(10)
     target.kill()
     scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
-    clusterOf(replica).bus.droppedType = -1
+    for (const server of servers) clusterOf(server).bus.droppedType = -1
     scene.bootIn(target, 5000)
     expectMoved(scene, replica)
   })
