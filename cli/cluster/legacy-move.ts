@@ -8,6 +8,7 @@ import { linesOf } from '../tools/connect/fields.ts'
 import { Declined, type Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import type { LiveCluster } from './live-cluster.ts'
+import { lastResort } from './stops.ts'
 import { type ClusterView, heardFrom, type NodeView, shardOf } from './view.ts'
 
 /** Redis serves nobody while it sends them. */
@@ -82,35 +83,39 @@ async function sendKeys(
 /** A slot that a primary has marked as migrating or importing. */
 interface OpenSlot {
   readonly slot: number
-  readonly marked: readonly NodeView[]
+  /** The nodes with a mark, and where each expects the slot to go. */
+  readonly marks: readonly { readonly node: NodeView; readonly target: NodeView | undefined }[]
   readonly owner: NodeView | undefined
-  /** The primaries besides the owner that may have keys of it. */
+  /** The primaries besides the owner that may have keys of it; first the one that the owner names. */
   readonly targets: readonly NodeView[]
 }
 
 export function openSlots(view: ClusterView): OpenSlot[] {
-  const marks = view.shards.flatMap(({ primary: node }) => [
+  const all = view.shards.flatMap(({ primary: node }) => [
     ...node.line.importing.map(([slot]) => ({ slot, node, target: node })),
     ...node.line.migrating.map(([slot, id]) => ({ slot, node, target: shardOf(view, id)?.primary })),
   ])
-  return [...Map.groupBy(marks, ({ slot }) => slot)].map(([slot, own]) => {
+  return [...Map.groupBy(all, ({ slot }) => slot)].map(([slot, marks]) => {
     const owner = view.shards.find(({ slots }) => slots.includes(slot))?.primary
-    const targets = own.flatMap(({ target }) => (target === undefined || target === owner ? [] : [target]))
-    return { slot, marked: own.map(({ node }) => node), owner, targets: [...new Set(targets)] }
+    const targets = [...marks.filter(({ node }) => node === owner), ...marks].flatMap(({ target }) =>
+      target === undefined || target === owner ? [] : [target],
+    )
+    return { slot, marks, owner, targets: [...new Set(targets)] }
   })
 }
 
-/** Finishes the move, or removes the marks of one that is over. */
+/**
+ * Finishes the move, or removes the marks of one that is over. A slot that is open to several nodes stays
+ * open to the others: it goes from one to the next, and so gathers their keys.
+ */
 export async function closeSlot(cluster: LiveCluster, view: ClusterView, open: OpenSlot): Promise<void> {
-  const { slot, marked, owner, targets } = open
-  if (owner === undefined || targets.length > 1) {
-    const why = owner === undefined ? 'has no owner' : 'is open to several nodes'
-    throw new Mistake(`The slot ${slot} ${why}; "redis-cli --cluster fix" gathers its keys.`)
+  const { slot, marks, owner, targets } = open
+  if (owner === undefined) throw new Mistake(`The slot ${slot} has no owner. ${lastResort(view)}`)
+  const [first, ...later] = targets
+  if (first !== undefined) {
+    cluster.tell(`Finishing the move of slot ${slot} from ${owner.where} to ${first.where}.`)
+    await moveByKeys(cluster, view, owner, first, slot)
   }
-  const [target] = targets
-  if (target !== undefined) {
-    cluster.tell(`Finishing the move of slot ${slot} from ${owner.where} to ${target.where}.`)
-    await moveByKeys(cluster, view, owner, target, slot)
-  }
-  for (const node of marked) await attempt(cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, 'STABLE'))
+  for (const { node } of marks.filter(({ target }) => !later.some(each => each === target)))
+    await attempt(cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, 'STABLE'))
 }
