@@ -50,8 +50,7 @@ export class Connection extends HoldingConnection implements Accepted {
    */
   private leave(): void {
     this.gone()
-    if (this.keeps) this.afterKept.push(() => this.leave())
-    else closeAfterPeer(this.socket)
+    this.whenReleased(() => closeAfterPeer(this.socket))
   }
 
   get remoteHost(): string | undefined {
@@ -89,12 +88,12 @@ export class Connection extends HoldingConnection implements Accepted {
     this.socket.resume()
   }
 
-  send(buf: Uint8Array, start: number, end: number): boolean {
+  protected get writable(): boolean {
+    return this.socket.writable
+  }
+
+  protected sendNow(buf: Uint8Array, start: number, end: number): boolean {
     const socket = this.socket
-    if (this.keeps || this.barrier?.holds()) {
-      if (socket.writable) this.keep(buf, start, end)
-      return true
-    }
     if (this.isPlain && socket.writableLength === 0) return this.write(buf, start, end)
     // Other bytes wait, or TLS completes the write in a later round.
     if (socket.writable) writeCopy(socket, buf.subarray(start, end))
@@ -128,16 +127,17 @@ export class Connection extends HoldingConnection implements Accepted {
     return this.isPlain && !this.keeps ? this.pending() : Math.max(0, this.pending() - IN_TRANSIT_BYTES)
   }
 
-  drained(callback: () => void): void {
-    if (this.keeps) this.afterKept.push(() => this.drained(callback))
-    else if (this.socket.writableLength === 0) callback()
+  protected whenSent(callback: () => void): void {
+    if (this.socket.writableLength === 0) callback()
     else this.socket.once('drain', callback)
   }
 
-  end(linger = false): void {
-    if (!linger) this.reader = null
-    if (this.keeps) this.afterKept.push(() => this.end(linger))
-    else if (linger) this.socket.end()
+  protected stopReading(): void {
+    this.reader = null
+  }
+
+  protected endNow(linger: boolean): void {
+    if (linger) this.socket.end()
     else closeAfterSending(this.socket)
   }
 

@@ -1,4 +1,7 @@
-/** The part of an accepted connection that stores what is sent while its barrier holds it back. */
+/**
+ * The part of an accepted connection that stores what is sent while its barrier holds it back, and keeps
+ * everything that follows in order. Sockets, I/O threads and the simulation supply the rest.
+ */
 import type { Keeper, ReplyBarrier } from '../../ports/transport.ts'
 
 export abstract class HoldingConnection implements Keeper {
@@ -7,11 +10,18 @@ export abstract class HoldingConnection implements Keeper {
   /** Chunks that were sent but have to wait, their size in bytes, and what to do when they have left. */
   private readonly kept: Uint8Array[] = []
   protected keptBytes = 0
-  protected afterKept: (() => void)[] = []
+  private afterKept: (() => void)[] = []
 
   abstract destroy(): void
 
-  /** Sends a chunk that has waited. */
+  /** Whether bytes that are sent can still leave. */
+  protected abstract readonly writable: boolean
+  /** `Transport.send`, `drained` and `end`, when nothing is stored. */
+  protected abstract sendNow(buf: Uint8Array, start: number, end: number): boolean
+  protected abstract whenSent(callback: () => void): void
+  protected abstract endNow(linger: boolean): void
+  protected abstract stopReading(): void
+  /** Sends a chunk that has waited, which need not be copied. */
   protected abstract pass(bytes: Uint8Array): void
 
   /** Whether anything that was sent has to wait. */
@@ -19,8 +29,28 @@ export abstract class HoldingConnection implements Keeper {
     return this.kept.length > 0
   }
 
+  send(buf: Uint8Array, start: number, end: number): boolean {
+    if (!this.keeps && !this.barrier?.holds()) return this.sendNow(buf, start, end)
+    if (this.writable) this.keep(buf, start, end)
+    return true
+  }
+
+  drained(callback: () => void): void {
+    this.whenReleased(() => this.whenSent(callback))
+  }
+
+  end(linger = false): void {
+    if (!linger) this.stopReading()
+    this.whenReleased(() => this.endNow(linger))
+  }
+
+  protected whenReleased(act: () => void): void {
+    if (this.keeps) this.afterKept.push(() => this.whenReleased(act))
+    else act()
+  }
+
   /** Stores a copy, which waits. */
-  protected keep(buf: Uint8Array, start: number, end: number): void {
+  private keep(buf: Uint8Array, start: number, end: number): void {
     const copy = Buffer.allocUnsafe(end - start)
     copy.set(buf.subarray(start, end))
     this.kept.push(copy)

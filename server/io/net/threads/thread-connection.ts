@@ -52,7 +52,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   private events: ConnectionEvents | null = null
   /** Gets what arrives; null before `open` and after `end`. */
   private reader: ConnectionEvents | null = null
-  private writable = true
+  protected writable = true
   /** Bytes that the thread was given and has not reported as accepted by the system. */
   private underWay = 0
   private window = WINDOW
@@ -105,8 +105,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
 
   private leave(): void {
     this.gone()
-    if (this.keeps) this.afterKept.push(() => this.leave())
-    else this.finish(Order.leave)
+    this.whenReleased(() => this.finish(Order.leave))
   }
 
   private gone(): void {
@@ -148,9 +147,8 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
     this.order(Order.read, paused ? 0 : 1)
   }
 
-  send(buf: Uint8Array, start: number, end: number): boolean {
-    if (!this.keeps && !this.barrier?.holds()) this.reply(buf, start, end)
-    else if (this.writable) this.keep(buf, start, end)
+  protected sendNow(buf: Uint8Array, start: number, end: number): boolean {
+    this.reply(buf, start, end)
     return true
   }
 
@@ -185,16 +183,17 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
     return this.stalled && !this.keeps ? this.pending() : Math.max(0, this.pending() - IN_TRANSIT_BYTES)
   }
 
-  drained(callback: () => void): void {
-    if (this.keeps) this.afterKept.push(() => this.drained(callback))
-    else if (this.waiting === 0) callback()
+  protected whenSent(callback: () => void): void {
+    if (this.waiting === 0) callback()
     else this.afterDrain.push(callback)
   }
 
-  end(linger = false): void {
-    if (!linger) this.reader = null
-    if (this.keeps) this.afterKept.push(() => this.end(linger))
-    else this.finish(linger ? Order.linger : Order.end)
+  protected stopReading(): void {
+    this.reader = null
+  }
+
+  protected endNow(linger: boolean): void {
+    this.finish(linger ? Order.linger : Order.end)
   }
 
   refuse(message: Uint8Array): void {
