@@ -114,7 +114,7 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
   ],
   [
     'a handover that does not wait for the replica',
-    'lossless',
+    'lost',
     planWith([], ['failover', 1]),
     ({ node }, { world }) => {
       world.time.after(2500, () => {

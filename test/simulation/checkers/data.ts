@@ -2,6 +2,7 @@
 
 import type { Node } from '../../../server/node/create-node.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { unpadded } from '../scenarios/strains.ts'
 
 function lookUp({ server }: Node, key: string) {
   const db = server.keyspace.databases[0]!
@@ -24,7 +25,7 @@ export function listAt(node: Node, key: string): string[] {
   lists.seekEnd(true)
   do {
     lists.read()
-    elements.push(latin1(lists.element.bytes, lists.element.off, lists.element.len))
+    elements.push(unpadded(latin1(lists.element.bytes, lists.element.off, lists.element.len)))
   } while (lists.next())
   return elements
 }

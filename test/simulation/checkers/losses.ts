@@ -13,7 +13,7 @@ const MAJORITY_MIN = 2
 
 export class Losses {
   private readonly lists: readonly string[]
-  /** By disk: what its server had when its last process ended, and what it had whenever damage struck. */
+  /** By disk: what its server had when it was last looked at, and whenever damage struck. */
   private readonly lastHeld = new Map<VirtualDisk, string[]>()
   private readonly exposed = new Map<VirtualDisk, Set<string>>()
   private readonly elements = new Set<string>()
@@ -27,8 +27,8 @@ export class Losses {
     return this.from !== null
   }
 
-  /** A process that had loaded its data ends. */
-  ended(server: Machine): void {
+  /** Looks at the data of a process, which is about to end or may drop it. */
+  note(server: Machine): void {
     this.lastHeld.set(server.disk, this.heldBy(server))
   }
 

@@ -13,7 +13,9 @@ import type { Appliance } from '../scenarios/appliance.ts'
 import type { HistoryWatch, Write } from '../scenarios/application.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
+import { count, type Tally } from './excuses.ts'
 import { journalOf, tail } from './journal.ts'
+import { Successions } from './successions.ts'
 import { demand } from './violation.ts'
 
 const EVERYSEC_MS = 2200
@@ -41,6 +43,7 @@ interface Debt {
 
 export class PromiseChecker implements HistoryWatch {
   readonly writes: Write[] = []
+  readonly successions: Successions
   private readonly appliance: Appliance
   private readonly sent = new Map<Write, Before[]>()
   private readonly debts = new Map<VirtualDisk, Debt[]>()
@@ -51,6 +54,7 @@ export class PromiseChecker implements HistoryWatch {
 
   constructor(appliance: Appliance) {
     this.appliance = appliance
+    this.successions = new Successions(appliance, this.writes)
   }
 
   /** A server has loaded its data. */
@@ -58,6 +62,7 @@ export class PromiseChecker implements HistoryWatch {
     const { disk, node } = server
     const { store } = node.server
     const journal = journalOf(server)
+    this.successions.started(server)
     const newEra = (): void => void this.eras.set(disk, this.era(disk) + 1)
     if (!store.bool('appendonly')) newEra()
     for (const { id, era, powerLosses, why, survivesPowerLoss } of this.debts.get(disk) ?? []) {
@@ -80,6 +85,7 @@ export class PromiseChecker implements HistoryWatch {
 
   sending(write: Write): void {
     this.writes.push(write)
+    this.successions.sending(write)
     this.sent.set(
       write,
       this.appliance.servers.map(server => this.before(server)),
@@ -123,18 +129,21 @@ export class PromiseChecker implements HistoryWatch {
     }
   }
 
-  /** With the journal that all servers have at the end. `lossless`: every acknowledged write must be there. */
-  finish(journal: string, lossless: boolean): void {
-    for (const { id, outcome, server } of this.writes) {
+  /** With the journal that all servers have at the end. */
+  finish(journal: string, tally: Tally): void {
+    for (const write of this.writes) {
+      const { id, outcome, server } = write
       const at = journal.indexOf(id)
       demand(at === journal.lastIndexOf(id), 'once', () => `${id} is there twice`)
       demand(outcome !== 'refused' || at < 0, 'refused', () => `${id} was refused, but is there`)
-      const lost = outcome === 'acknowledged' && at < 0
+      if (outcome !== 'acknowledged' || at >= 0) continue
+      const excuse = this.successions.excuses.get(write)
       demand(
-        !lost || !lossless,
-        'lossless',
-        () => `${server.host} acknowledged ${id}, which is lost without any accident`,
+        excuse !== undefined,
+        'lost',
+        () => `${server.host} acknowledged ${id}, which no accident has taken`,
       )
+      count(tally, excuse!)
     }
   }
 

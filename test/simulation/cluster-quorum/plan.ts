@@ -1,6 +1,7 @@
 /* What a seed stands for in a cluster with quorum writes. Slots move in every run. */
 import type { ClusterSetup } from '../cluster/shards.ts'
 import type { Fault } from '../scenarios/plan.ts'
+import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SHARD_FAULTS, type ShardFaultKind } from './faults.ts'
 
@@ -9,7 +10,7 @@ export interface ShardPlan {
   readonly setup: ClusterSetup
   /** Kept apart from the other directives, which shrinking may leave out. */
   readonly shardMode: 'receipt' | 'fsync'
-  readonly faults: readonly Fault<ShardFaultKind>[]
+  readonly faults: readonly Fault<ShardFaultKind | Strain>[]
 }
 
 const FAULTS_END_MS = 2500
@@ -51,5 +52,6 @@ export function shardPlanOf(seed: number): ShardPlan {
   for (let atMs = 50; atMs < FAULTS_END_MS; atMs += random.between(0, random.pick([10, 100, 600, 1200]))) {
     faults.push({ atMs, kind: random.pick(kinds), ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })
   }
-  return { seed, setup, shardMode: random.pick(['receipt', 'fsync'] as const), faults }
+  const shardMode = random.pick(['receipt', 'fsync'] as const)
+  return { seed, setup, shardMode, faults: strained<ShardFaultKind | Strain>(seed, faults, QUORUM_STRAINS) }
 }

@@ -1,4 +1,5 @@
 /* A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the end. */
+import { listAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
@@ -10,12 +11,13 @@ import { idOf, slotOf } from '../cluster/shards.ts'
 import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
+import { isLimited, isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
 import type { ShardPlan } from './plan.ts'
 import { QuorumShards } from './quorum-shards.ts'
-import { type Habits, Journal, SlotClient } from './slot-client.ts'
+import { type Habits, Journal, largeListOf, SlotClient } from './slot-client.ts'
 
 const HEALING_MAX_MS = 60_000
 /** After this long the operator gives up on a shard that has no leader and has lost its majority. */
@@ -53,7 +55,7 @@ export class ShardRun {
     this.plan = plan
     this.shards = shards
     this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
-    this.losses = new Losses(this.lists)
+    this.losses = new Losses(this.allLists)
     const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
     this.damage = shards.keys.map(
       (_, shard) =>
@@ -88,6 +90,10 @@ export class ShardRun {
     }
   }
 
+  private get allLists(): string[] {
+    return [...this.lists, ...this.lists.map(largeListOf)]
+  }
+
   private damageAt(server: Machine): Damage {
     return this.damage[this.shards.shardOf(server)]!
   }
@@ -117,7 +123,10 @@ export class ShardRun {
     const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
     for (const { atMs, kind, ms, dice } of plan.faults) {
       world.time.after(atMs, () => {
-        const done = SHARD_FAULTS[kind]({ ...scene, dice: new SeededRandom(dice), ms })
+        const random = new SeededRandom(dice)
+        const done = isStrain(kind)
+          ? shards.strain(kind, random, ms)
+          : SHARD_FAULTS[kind]({ ...scene, dice: random, ms })
         world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
       })
     }
@@ -134,7 +143,7 @@ export class ShardRun {
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     return [
-      ...checkLists(journal.operations, new Map(lists.map(list => [list, this.read(list)])), loss),
+      ...checkLists(journal.operations, new Map(this.allLists.map(list => [list, this.read(list)])), loss),
       ...writers,
     ]
   }
@@ -174,6 +183,7 @@ export class ShardRun {
   }
 
   private unrest(): string | null {
+    if (this.shards.servers.some(isLimited)) return 'a node has a memory limit'
     return this.shards.setIllness() ?? this.operator.unfinished ?? movementAmong(this.shards.servers)
   }
 
@@ -188,7 +198,10 @@ export class ShardRun {
   private strayKeys(): string | null {
     const { shards } = this
     for (const server of shards.servers) {
-      const own = this.lists.filter(list => shards.shardOf(shards.owner(list)!) === shards.shardOf(server))
+      const own = this.allLists.filter(list => {
+        const owner = shards.owner(list)!
+        return shards.shardOf(owner) === shards.shardOf(server) && listAt(owner.node, list).length > 0
+      })
       const keys = server.node.server.keyspace.keys()
       if (keys !== own.length) return `${server.host} has ${keys} keys, and its shard ${own.length} lists`
     }

@@ -2,7 +2,7 @@
 import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
 import type { Operation } from '../checkers/operation.ts'
 import { PORT, type Shards } from '../cluster/shards.ts'
-import { elementsOf } from '../quorum/list-client.ts'
+import { askSwitching, elementsOf } from '../quorum/list-client.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
@@ -27,6 +27,11 @@ export class Journal {
 /** One that ends before the server gives up on a request, and one that ends after. */
 const TIMEOUTS_MS = [150, 1200]
 const STICKY_FAILURES_MAX = 8
+
+/** In the same slot. It has the large values, and is read only at the end. */
+export function largeListOf(list: string): string {
+  return `{${list}}large`
+}
 
 export class SlotClient {
   /** Makes its pauses that many times longer. */
@@ -80,39 +85,51 @@ export class SlotClient {
 
   /** Returns the reply, or '' if there is none. */
   private *request(server: Machine, isAsking: boolean): Task<string> {
-    const { habits, journal, life, list, random } = this
+    const { habits, journal, life, random } = this
+    const { manners } = this.shards
     const { network, time } = this.shards.world
     if (this.callers.get(server)?.isClosed !== false)
       this.callers.set(server, new Caller(network, life, server.host, PORT))
-    const element = random.chance(habits.appends) ? `${life.host}.${this.count++}` : null
+    const isAppend = random.chance(habits.appends)
+    const padding = isAppend ? manners.padding() : ''
+    const list = padding === '' ? this.list : largeListOf(this.list)
+    // The second goes without a quorum.
+    const count = isAppend ? (manners.switches() ? 2 : 1) : 0
+    const elements = Array.from({ length: count }, () => `${life.host}.${this.count++}`)
+    const before = [...(habits.readsReplicas ? ['READONLY'] : []), ...(isAsking ? ['ASKING'] : [])]
     const lines = [
-      ...(habits.readsReplicas ? ['READONLY'] : []),
-      ...(isAsking ? ['ASKING'] : []),
-      element === null ? `LRANGE ${list} 0 -1` : `RPUSH ${list} ${element}`,
+      ...before,
+      manners.phrase(isAppend ? `RPUSH ${list} ${elements[0]}${padding}` : `LRANGE ${list} 0 -1`),
     ]
     const [invokedAt, term] = [time.now, this.termOf(server)]
-    const replies = yield* this.callers.get(server)!.ask(lines, random.pick(TIMEOUTS_MS))
-    const reply = replies[lines.length - 1] ?? ''
-    const request = {
-      client: life.host,
-      server: server.host,
-      list,
-      invokedAt,
-      completedAt: time.now,
-      promised: true,
-    }
-    if (element !== null) {
+    const [caller, timeoutMs] = [this.callers.get(server)!, random.pick(TIMEOUTS_MS)]
+    const all = yield* count < 2
+      ? caller.ask(lines, timeoutMs)
+      : askSwitching(caller, lines, [`RPUSH ${list} ${elements[1]}`], timeoutMs)
+    const replies = all.slice(before.length)
+    const request = { client: life.host, server: server.host, list, invokedAt, completedAt: time.now }
+    for (const [at, element] of elements.entries()) {
+      const reply = replies[at] ?? ''
       journal.operations.push({
         ...request,
         kind: 'append',
+        promised: at === 0,
         element,
         outcome: reply === '' ? 'unknown' : reply.startsWith(':') ? 'acknowledged' : 'refused',
         length: reply.startsWith(':') ? Number(reply.slice(1)) : 0,
         term: this.termOf(server) === term ? term : null,
       })
-    } else if (reply.startsWith('*')) {
+    }
+    const [reply = ''] = replies
+    if (!isAppend && reply.startsWith('*')) {
       const fromPrimary = !habits.readsReplicas
-      journal.operations.push({ ...request, kind: 'read', elements: elementsOf(reply), fromPrimary })
+      journal.operations.push({
+        ...request,
+        kind: 'read',
+        promised: true,
+        elements: elementsOf(reply),
+        fromPrimary,
+      })
     }
     return reply
   }

@@ -6,15 +6,18 @@ import { allCommands } from '../../../server/commands/all.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
+import { isLimited, isStrain, type Strain } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { Judge } from './judge.ts'
 import { ghostsAmong, hasSlots, migrationsAt, movementAmong, OUTCOMES, primaryIdOf } from './observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from './operator.ts'
-import { type ClusterPlan, PLANNED } from './plan.ts'
+import { type ClusterPlan, isAccident } from './plan.ts'
 import { type ClusterFaultKind, RUN_FAULTS, type Scene, STRIKE_MS } from './run-faults.ts'
 import { clusterOf, idOf, Shards, slotOf } from './shards.ts'
 import { Traffic } from './traffic.ts'
 import { Wiretap } from './wiretap.ts'
+
+type Kind = ClusterFaultKind | Strain
 
 const HEALING_MAX_MS = 40_000
 const STEP_MS = 100
@@ -29,20 +32,11 @@ const TIMEOUTS = [
   'replica-lineage-guard-seconds 5',
 ]
 /** Without these a process starts sooner. */
-const UNUSED_GROUPS = [
-  'list',
-  'hash',
-  'set',
-  'sorted-set',
-  'stream',
-  'bitmap',
-  'hyperloglog',
-  'geo',
-  'scripting',
-]
+const UNUSED_GROUPS = ['list', 'hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo']
 const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 /** After these, not even `appendfsync always` keeps what was acknowledged. */
-const DAMAGING: readonly ClusterFaultKind[] = [
+const DAMAGING: readonly Kind[] = [
+  'eviction',
   'empty disk',
   'lost data',
   'full disk',
@@ -73,6 +67,7 @@ export class ClusterRun {
       server.onCreate = node => {
         hooks.created?.(node, server)
         wiretap.listenTo(server)
+        if (this.has(['eviction'])) this.judge.hearEvictions(server)
       }
       server.onReady = () => this.judge.reigns.started(server)
       server.onEnd = () => this.judge.reigns.ended(server)
@@ -111,7 +106,7 @@ export class ClusterRun {
     }
   }
 
-  private has(kinds: readonly ClusterFaultKind[]): boolean {
+  private has(kinds: readonly Kind[]): boolean {
     return this.plan.faults.some(({ kind }) => kinds.includes(kind))
   }
 
@@ -123,8 +118,10 @@ export class ClusterRun {
     for (const { atMs, kind, ms, dice } of plan.faults) {
       world.time.after(atMs, () => {
         const scene = { shards, operator, clients, emptied, dice: new SeededRandom(dice), ms }
-        judge.reigns.hasAccident ||= !PLANNED.includes(kind)
-        world.note('*', `FAULT ${kind}: ${RUN_FAULTS[kind](scene)} (${ms} ms)`)
+        judge.reigns.hasAccident ||= isAccident(kind)
+        const done = isStrain(kind) ? shards.strain(kind, scene.dice, ms) : RUN_FAULTS[kind](scene)
+        if (isStrain(kind)) for (const client of clients.values()) client.hurry()
+        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
       })
     }
     const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + STRIKE_MS + 1
@@ -198,6 +195,7 @@ export class ClusterRun {
       if (clusterOf(server).state.manual !== null) return `a manual failover at ${host} has not ended`
       const { replicationLog, keyspace, migratingKeys } = node.server
       if (migratingKeys.size + keyspace.slots.hidden.size > 0) return `${host} has paused or hidden slots`
+      if (isLimited(server)) return `${host} has a memory limit`
       if (node.gates.admission.diskError() !== null) return `${host} cannot write to its disk`
       const { end } = shards.primaryOf(server).node.server.replicationLog
       if (end !== replicationLog.end) return `${host} is behind its primary`

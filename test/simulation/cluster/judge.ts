@@ -1,4 +1,5 @@
 /* Watches a cluster without quorum writes from outside, and judges its history when it has healed. */
+import { latin1 } from '../../../shared/bytes/text.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { stringAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
@@ -48,6 +49,18 @@ export class Judge {
       if (isCertain && !moves.isOpen(write.slot)) this.receipts.push({ write, reign, turn: turn! })
     }
     return [write, acknowledged]
+  }
+
+  /** As a subscriber to its keyspace notifications would. */
+  hearEvictions({ node }: Machine): void {
+    const { events } = node.server.keyspace.state
+    const evicted = events.evicted.bind(events)
+    events.evicted = (db, key) => {
+      const mayEvict = node.server.store.text('maxmemory-policy').startsWith('allkeys-')
+      for (const write of this.ledger.writes)
+        if (mayEvict && write.key === latin1(key)) write.excuses.add('evicted')
+      evicted(db, key)
+    }
   }
 
   /** `isDurable`: the files have each write before its reply, and no fault has touched them. */

@@ -7,9 +7,10 @@ import { addReplica } from '../../../cli/cluster/grow.ts'
 import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
 import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { recover } from '../../../cli/cluster/recover.ts'
+import { reshard } from '../../../cli/cluster/reshard.ts'
 import { removeNodes } from '../../../cli/cluster/shrink.ts'
 import { stoppedShards, UNASSIGNED } from '../../../cli/cluster/stops.ts'
-import { heardFrom, membersOf } from '../../../cli/cluster/view.ts'
+import { heardFrom, membersOf, shardOf } from '../../../cli/cluster/view.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
@@ -79,6 +80,21 @@ export class Operator {
       if (from !== undefined && to !== undefined) await moveByKeys(cluster, view, from, to, slot)
     }
     this.run(cluster => move(cluster).finally(() => this.moving.delete(slot)), pauseMs)
+  }
+
+  /** With the loop of `rebalance`, which goes on through failovers and failures. */
+  reshard(slot: number, target: Machine): void {
+    if (this.isBusy) return
+    const id = idOf(target)
+    this.run(async cluster => {
+      const shard = shardOf(await cluster.read(), id)
+      const ids = shard === undefined ? [] : membersOf(shard).map(node => node.id)
+      await reshard(cluster, new Map([[id, 1]]), holdings => {
+        const from = holdings.find(({ slots }) => slots.includes(slot))
+        const to = holdings.find(each => ids.includes(each.id))
+        return from && to && !ids.includes(from.id) ? [{ from: from.id, to: to.id, slots: [slot] }] : []
+      })
+    })
   }
 
   /** Called a few times a second. `waitedMs`: since the faults have ended; 0 before. */

@@ -1,5 +1,6 @@
 /* What a seed stands for in cluster mode: the shape of a cluster, and the faults that happen to it. */
 import type { Fault } from '../scenarios/plan.ts'
+import { type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { type ClusterFaultKind, RUN_FAULTS } from './run-faults.ts'
 import type { ClusterSetup } from './shards.ts'
@@ -8,21 +9,22 @@ export interface ClusterPlan {
   readonly cluster: true
   readonly seed: number
   readonly setup: ClusterSetup
-  readonly faults: readonly Fault<ClusterFaultKind>[]
+  readonly faults: readonly Fault<ClusterFaultKind | Strain>[]
 }
 
 const FAULTS_END_MS = 2000
 const DURATIONS_MS = [5, 50, 300, 900, 1800]
 
 const MIGRATIONS: readonly ClusterFaultKind[] = ['migration', 'migration with a failover', 'moved keys']
-/** Under these alone, no acknowledged write may be lost. */
-export const PLANNED: readonly ClusterFaultKind[] = [
-  ...MIGRATIONS,
-  'failover',
-  'clock jump',
-  'save',
-  'full sync',
-]
+const PLANNED: readonly ClusterFaultKind[] = [...MIGRATIONS, 'failover', 'clock jump', 'save', 'full sync']
+
+/** They are drawn like strains. */
+const HARMLESS = ['reshard', 'memory limit', 'eviction', 'scripts'] as const
+
+/** Until the first such fault, no acknowledged write may be lost but by eviction. */
+export function isAccident(kind: ClusterFaultKind | Strain): boolean {
+  return ![...PLANNED, ...HARMLESS].some(each => each === kind)
+}
 
 const SHAPES: readonly Pick<ClusterSetup, 'shards' | 'servers' | 'spares'>[] = [
   { shards: 3, servers: 4 },
@@ -68,7 +70,9 @@ export function clusterPlanOf(seed: number): ClusterPlan {
   const nodeTimeoutMs = random.pick([600, 1000, 2000])
   const setup = { ...random.pick(SHAPES), nodeTimeoutMs, hasNames: random.chance(0.5), directives }
   const isPlanned = random.chance(0.2)
-  const all = isPlanned ? PLANNED : (Object.keys(RUN_FAULTS) as ClusterFaultKind[])
+  const all = isPlanned
+    ? PLANNED
+    : (Object.keys(RUN_FAULTS) as ClusterFaultKind[]).filter(kind => kind !== 'reshard')
   // A few kinds that meet often find more than all of them rarely.
   const kinds = Array.from({ length: random.between(1, 4) }, () => random.pick(all))
   const moves = isPlanned
@@ -79,5 +83,6 @@ export function clusterPlanOf(seed: number): ClusterPlan {
     const kind = random.pick(faults.length === 0 || random.chance(0.3) ? moves : kinds)
     faults.push({ atMs, kind, ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })
   }
-  return { cluster: true, seed, setup, faults }
+  const strains = isPlanned ? HARMLESS : [...HARMLESS, 'large values' as const]
+  return { cluster: true, seed, setup, faults: strained<ClusterFaultKind | Strain>(seed, faults, strains) }
 }

@@ -184,6 +184,12 @@ export const RUN_FAULTS = {
     scene.operator.moveKeys(move.slot, move.source, move.target)
     return `${move.slot} from ${move.source.host} to ${move.target.host}`
   },
+  reshard(scene) {
+    const move = chooseMove(scene)
+    if (move === null) return 'nothing'
+    scene.operator.reshard(move.slot, move.target)
+    return `${move.slot} to ${move.target.host}`
+  },
 } satisfies Record<string, (scene: Scene) => string>
 
 export type ClusterFaultKind = keyof typeof RUN_FAULTS

@@ -3,10 +3,12 @@ import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { beginStrain, Manners, type Strain } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
 import { Life } from '../world/life.ts'
 import { Machine } from '../world/machine.ts'
+import type { SeededRandom } from '../world/random.ts'
 import { World } from '../world/world.ts'
 
 export const PORT = 6379
@@ -46,6 +48,7 @@ export function slotOf(key: string): number {
 export class Shards {
   readonly world: World
   readonly setup: ClusterSetup
+  readonly manners: Manners
   readonly servers: Machine[] = []
   /** For each shard, a key in the slots that it begins with. */
   readonly keys: string[] = []
@@ -59,6 +62,7 @@ export class Shards {
   constructor(seed: number, setup: ClusterSetup) {
     this.world = new World(seed)
     this.setup = setup
+    this.manners = new Manners(this.world)
     this.operator = new Life(this.world.time, 'operator')
     for (let i = 0; i < setup.servers; i++) this.addServer()
     for (let shard = 0, n = 0; shard < setup.shards; n++) {
@@ -181,6 +185,16 @@ export class Shards {
       if (reply !== '+OK' && reply !== '+NOKEY') return false
     }
     return true
+  }
+
+  strain(kind: Strain, dice: SeededRandom, ms: number): string {
+    const { manners, servers, world } = this
+    return beginStrain(
+      { manners, servers, world, command: (...request) => this.command(request) },
+      kind,
+      dice,
+      ms,
+    )
   }
 
   bootIn(server: Machine, ms: number): void {

@@ -42,16 +42,21 @@ export class Traffic {
   }
 
   private *write(judge: Judge, tag: string): Task {
-    const { servers, world } = this.shards
+    const { manners, servers, world } = this.shards
     const { random } = world
     let server = this.shards.owner(tag)!
     let asked: Machine | null = null
-    let key = ''
+    let [key, padding] = ['', '']
     while (!this.stops) {
-      if (asked === null) key = `{${tag}}${random.below(2)}`
+      if (asked === null) padding = manners.padding()
+      // Nothing could be appended behind the padding.
+      if (asked === null) key = `{${tag}}${padding === '' ? random.below(2) : `large${padding.length}`}`
       const to: Machine = asked ?? (random.chance(0.1) ? random.pick(servers) : server)
       const [write, acknowledged] = judge.sending(key, to)
-      const lines: string[] = [...(asked === null ? [] : ['ASKING']), `APPEND ${write.key} ${write.id},`]
+      const lines: string[] = [
+        ...(asked === null ? [] : ['ASKING']),
+        manners.phrase(`APPEND ${key} ${write.id},${padding}`),
+      ]
       const reply: string = (yield* this.callerOf(to).ask(lines, TIMEOUT_MS))[lines.length - 1] ?? ''
       const [, redirect, host] = /^-(MOVED|ASK) \d+ (.*):/.exec(reply) ?? []
       const named = servers.find(each => each.host === host)
@@ -60,7 +65,7 @@ export class Traffic {
         this.acknowledged++
         if (asked === null) server = to
       } else if (redirect !== 'ASK') server = named ?? random.pick(servers)
-      if (/^-(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING) /.test(reply)) write.outcome = 'refused'
+      if (/^-(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|OOM) /.test(reply)) write.outcome = 'refused'
       asked = redirect === 'ASK' ? (named ?? null) : null
       yield* this.pause(this.burst-- > 0 || asked !== null ? BURST_PAUSE_MS : PAUSE_MS)
     }

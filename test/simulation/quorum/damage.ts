@@ -3,6 +3,7 @@
  * Only when these, with the members whose disks are gone, leave no majority may a set wait for its operator.
  */
 import type { Losses } from '../checkers/losses.ts'
+import { isLimited } from '../scenarios/strains.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
@@ -41,7 +42,7 @@ export class Damage {
   /** A process ends in any way. */
   ended(server: Machine): void {
     if (!server.isReady) return
-    this.losses.ended(server)
+    this.losses.note(server)
     const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
     // A server tries a failed disk again only once a second.
     const lags = this.mayLag(server.disk) || server.node.gates.admission.diskError() !== null
@@ -67,6 +68,12 @@ export class Damage {
     this.losses.accepted(this.time.now, this.group.servers(), [...this.used.keys()])
   }
 
+  /** It drops its data before a full sync, for lack of memory. */
+  private limited(server: Machine): void {
+    this.losses.note(server)
+    this.strike(server.disk)
+  }
+
   private strike(disk: VirtualDisk): void {
     this.damaged.set(disk, null)
     this.losses.damaged(disk)
@@ -77,6 +84,7 @@ export class Damage {
     const { now } = this.time
     for (const server of this.group.servers()) {
       const { disk } = server
+      if (isLimited(server)) this.limited(server)
       if (!disk.isSound) this.lastTrouble.set(disk, now)
       if (server.isReady && server.node.persistence.aof.state === 'off') this.unproven.add(disk)
       else if (this.unproven.has(disk) && this.keepsUp(server)) this.unproven.delete(disk)

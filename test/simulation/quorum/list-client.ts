@@ -2,13 +2,17 @@
 import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
 import type { Append, Operation } from '../checkers/operation.ts'
 import { type Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
+import { unpadded } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
 
-export const LISTS = ['x', 'y', 'z']
+const SMALL_LISTS = ['x', 'y', 'z']
+/** It has the large values, and is read only at the end. */
+const LARGE_LIST = 'large'
+export const LISTS = [...SMALL_LISTS, LARGE_LIST]
 
 export interface Habits {
   /**
@@ -42,9 +46,25 @@ export function elementsOf(reply: string): string[] {
   for (let header = reply.indexOf('$'); header >= 0; ) {
     const start = reply.indexOf('\n', header) + 1
     header = reply.indexOf('$', start)
-    elements.push(reply.slice(start, header < 0 ? reply.length : header - 2))
+    elements.push(unpadded(reply.slice(start, header < 0 ? reply.length : header - 2)))
   }
   return elements
+}
+
+/**
+ * One pipeline, in which the second requests go without a quorum. That must not release the replies to the
+ * first. Returns the replies to both.
+ */
+export function* askSwitching(
+  caller: Caller,
+  first: string[],
+  second: string[],
+  timeoutMs: number,
+): Task<string[]> {
+  const lines = [...first, 'CLIENT QUORUM OFF', ...second, 'CLIENT QUORUM DEFAULT']
+  const replies = yield* caller.ask(lines, timeoutMs)
+  if (replies[lines.length - 1] !== '+OK') caller.close()
+  return replies.slice(0, lines.length - 1).toSpliced(first.length, 1)
 }
 
 export class ListClient {
@@ -113,13 +133,24 @@ export class ListClient {
   /** One append, or two in a pipeline or a transaction. Returns whether all were acknowledged. */
   private *append(server: Machine): Task<boolean> {
     const { history, life, random } = this
-    const form = random.pick(['single', 'single', 'single', 'pipeline', 'transaction'])
+    const { manners } = this.appliance
+    const usual = random.pick(['single', 'single', 'single', 'pipeline', 'transaction'])
+    const form = !this.habits.optsOut && manners.switches() ? 'switch' : usual
     const begun = Array.from({ length: form === 'single' ? 1 : 2 }, () => this.begin())
+    const padding = manners.padding()
+    if (padding !== '') begun[0] = { ...begun[0]!, list: LARGE_LIST }
+    if (form === 'switch') begun[1] = { ...begun[1]!, promised: false }
     const elements = begun.map(() => `${life.host}${this.count++}`)
-    const lines = begun.map(({ list }, i) => `RPUSH ${list} ${elements[i]}`)
+    const lines = begun.map(({ list }, i) =>
+      manners.phrase(`RPUSH ${list} ${elements[i]}${i === 0 ? padding : ''}`),
+    )
     const before = termOf(server)
     const leased = history.isPromised
-    const replies = yield* form === 'transaction' ? this.transact(lines) : this.ask(lines)
+    const replies = yield* form === 'transaction'
+      ? this.transact(lines)
+      : form === 'switch'
+        ? askSwitching(this.caller!, [lines[0]!], [lines[1]!], random.pick(TIMEOUTS_MS))
+        : this.ask(lines)
     const term = termOf(server) === before ? before : null
     for (const [i, { client, list, invokedAt, promised }] of begun.entries()) {
       const reply = replies[i]
@@ -156,7 +187,11 @@ export class ListClient {
   /** Returns whether a primary has answered. */
   private *read(server: Machine): Task<boolean> {
     const { client, list, invokedAt, promised } = this.begin()
-    const [before, reply, after] = yield* this.ask(['ROLE', `LRANGE ${list} 0 -1`, 'ROLE'])
+    const [before, reply, after] = yield* this.ask([
+      'ROLE',
+      this.appliance.manners.phrase(`LRANGE ${list} 0 -1`),
+      'ROLE',
+    ])
     if (!reply?.startsWith('*')) return false
     const fromPrimary = before!.startsWith(IS_PRIMARY) && after?.startsWith(IS_PRIMARY) === true
     this.history.operations.push({
@@ -176,7 +211,7 @@ export class ListClient {
   private begin(): Pick<Operation, 'client' | 'list' | 'invokedAt' | 'promised'> {
     return {
       client: this.life.host,
-      list: this.random.pick(LISTS),
+      list: this.random.pick(SMALL_LISTS),
       invokedAt: this.appliance.world.time.now,
       promised: this.history.isPromised && !this.habits.optsOut,
     }

@@ -1,6 +1,7 @@
 /* What a seed stands for in the family of quorum runs. They are short and dense, because many have to run. */
 import { FAULTS } from '../scenarios/faults.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
+import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { QuorumSetup } from './deployment.ts'
 import { QUORUM_FAULTS, type QuorumFaultKind } from './faults.ts'
@@ -9,7 +10,7 @@ export interface QuorumPlan {
   readonly seed: number
   readonly setup: Setup
   readonly quorum: QuorumSetup
-  readonly faults: readonly Fault<QuorumFaultKind>[]
+  readonly faults: readonly Fault<QuorumFaultKind | Strain>[]
 }
 
 const FAULTS_END_MS = 1500
@@ -64,7 +65,12 @@ export function quorumPlanOf(seed: number): QuorumPlan {
     timeoutMs: random.pick([200, 600]),
     priorities: prioritiesOf(setup.servers, random),
   }
-  return { seed, setup, quorum, faults: faultsOf(random) }
+  return {
+    seed,
+    setup,
+    quorum,
+    faults: strained<QuorumFaultKind | Strain>(seed, faultsOf(random), QUORUM_STRAINS),
+  }
 }
 
 /** The same clients and faults without quorum writes. */

@@ -13,7 +13,7 @@ import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { Damage } from './damage.ts'
 import { Deployment } from './deployment.ts'
-import { beginFault } from './faults.ts'
+import { beginFault, type QuorumFaultKind } from './faults.ts'
 import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
 import type { QuorumPlan } from './plan.ts'
 import { infoAt, setIllness } from './status.ts'
@@ -68,7 +68,9 @@ export class QuorumRun extends Run {
     const { deployment, history, plan } = this
     const { world } = deployment
     const clients = this.start()
-    const end = this.schedule(plan.faults, (kind, dice, ms) => beginFault(deployment, kind, dice, ms))
+    const end = this.schedule<QuorumFaultKind>(plan.faults, (kind, dice, ms) =>
+      beginFault(deployment, kind, dice, ms),
+    )
     while (world.time.now <= Math.max(end, deployment.troubledUntil)) this.step()
     deployment.onElection.clear()
     world.note('*', 'the faults have ended')

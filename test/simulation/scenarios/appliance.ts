@@ -7,6 +7,7 @@ import { Machine } from '../world/machine.ts'
 import { SENTINEL_PORT, SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
 import type { Setup } from './plan.ts'
+import { Manners } from './strains.ts'
 
 export const SERVER_PORT = 6379
 const OPERATOR_TIMEOUT_MS = 10_000
@@ -14,6 +15,7 @@ const OPERATOR_TIMEOUT_MS = 10_000
 export class Appliance {
   readonly world: World
   readonly setup: Setup
+  readonly manners: Manners
   readonly servers: Machine[] = []
   readonly sentinels: SentinelMachine[]
   /** The lines that a server's new disk has after those of the setup; `index` counts the servers from 0. */
@@ -29,6 +31,7 @@ export class Appliance {
     const world = new World(seed)
     this.world = world
     this.setup = setup
+    this.manners = new Manners(world)
     this.operator = new Life(world.time, 'operator')
     for (let i = 0; i < setup.servers; i++) this.addServer()
     this.sentinels = Array.from({ length: setup.sentinels }, (_, i) => {

@@ -106,7 +106,11 @@ export class Application {
       syncedLocally: false,
       syncedReplicas: 0,
     }
-    const lines = ['MULTI', `APPEND journal ${id}`, ...random.pick(CHANGES)(random.below(4), id), 'EXEC']
+    const { manners } = this.appliance
+    const padding = manners.padding()
+    const changes =
+      padding === '' ? random.pick(CHANGES)(random.below(4), id) : [`SET large:0 ${id}${padding}`]
+    const lines = ['MULTI', manners.phrase(`APPEND journal ${id}`), ...changes, 'EXEC']
     this.watch.sending(write)
     const reply = (yield* caller.ask(lines, TIMEOUT_MS))[lines.length - 1]
     if (reply !== undefined) write.outcome = reply.startsWith('-') ? 'refused' : 'acknowledged'

@@ -7,8 +7,8 @@ import type { Violation } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import { Appliance } from './appliance.ts'
 import { Application } from './application.ts'
-import { FAULTS } from './faults.ts'
-import { isPlanned, type Plan } from './plan.ts'
+import { FAULTS, type FaultKind } from './faults.ts'
+import { isAccident, type Plan } from './plan.ts'
 import { type Hooks, Run } from './run.ts'
 
 const STEP_MS = 100
@@ -32,7 +32,11 @@ export class AsyncRun extends Run {
     for (const sentinel of appliance.sentinels) appliance.bootIn(sentinel, world.random.between(200, 250))
     this.await(() => illness(appliance))
     const applications = ['a', 'b'].map(name => new Application(appliance, name, promises))
-    const end = this.schedule(plan.faults, (kind, dice, ms) => FAULTS[kind].begin(appliance, dice, ms))
+    promises.successions.accidentAt =
+      world.time.now + Math.min(...plan.faults.filter(isAccident).map(({ atMs }) => atMs))
+    const end = this.schedule<FaultKind>(plan.faults, (kind, dice, ms) =>
+      FAULTS[kind].begin(appliance, dice, ms),
+    )
     while (world.time.now <= end) this.step()
     world.note('*', 'the faults have ended')
     const before = promises.writes.length
@@ -43,7 +47,7 @@ export class AsyncRun extends Run {
     for (const application of applications) application.stopping = true
     const busy = (): string | null => (applications.every(({ stopped }) => stopped) ? null : 'a client hangs')
     this.await(() => busy() ?? illness(appliance) ?? difference(appliance))
-    promises.finish(journalOf(appliance.primaries[0]!), isPlanned(plan))
+    promises.finish(journalOf(appliance.primaries[0]!), this.tally)
     return []
   }
 

@@ -4,6 +4,7 @@
  */
 import { SeededRandom } from '../world/random.ts'
 import { FAULTS, type FaultKind } from './faults.ts'
+import { isStrain, type Strain, strained } from './strains.ts'
 
 export interface Setup {
   readonly servers: number
@@ -16,7 +17,7 @@ export interface Setup {
   readonly lastNeverPromoted: boolean
 }
 
-export interface Fault<Kind extends string = FaultKind> {
+export interface Fault<Kind extends string = FaultKind | Strain> {
   /** Counted from the moment at which the appliance is healthy. */
   readonly atMs: number
   readonly kind: Kind
@@ -79,10 +80,11 @@ export function planOf(seed: number): Plan {
     // Often the next fault falls into the midst of what the last one has set off.
     atMs += random.between(0, random.pick([10, 100, 1200, 2500]))
   }
-  return { seed, setup, faults }
+  const strains: Strain[] = onlyPlanned ? ['scripts'] : ['memory limit', 'scripts', 'large values']
+  return { seed, setup, faults: strained(seed, faults, strains) }
 }
 
-/** Whether nothing happens but what an operator does on purpose, so that no write may be lost. */
-export function isPlanned({ faults }: Plan): boolean {
-  return faults.every(({ kind }) => FAULTS[kind].planned)
+/** Whether it is more than what an operator does on purpose, so that writes may be lost from then on. */
+export function isAccident({ kind }: Fault): boolean {
+  return isStrain(kind) ? kind !== 'scripts' : !FAULTS[kind].planned
 }

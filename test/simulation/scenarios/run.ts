@@ -12,6 +12,7 @@ import { SentinelMachine } from '../world/sentinel-machine.ts'
 import type { Appliance } from './appliance.ts'
 import { intervene } from './operator.ts'
 import type { Fault } from './plan.ts'
+import { beginStrain, isStrain, type Strain } from './strains.ts'
 
 /** The longest case: the lineage guard's 20 s, TILT, a failover that times out, and a repair after it. */
 const HEALING_MAX_MS = 90_000
@@ -102,13 +103,15 @@ export abstract class Run {
 
   /** `begin` says what a fault has done. Returns when the last one will have ended. */
   protected schedule<Kind extends string>(
-    faults: readonly Fault<Kind>[],
+    faults: readonly Fault<Kind | Strain>[],
     begin: (kind: Kind, dice: SeededRandom, ms: number) => string,
   ): number {
     const { world } = this.appliance
     for (const { atMs, kind, ms, dice } of faults) {
       world.time.after(atMs, () => {
-        world.note('*', `FAULT ${kind}: ${begin(kind, new SeededRandom(dice), ms)} (${ms} ms)`)
+        const random = new SeededRandom(dice)
+        const done = isStrain(kind) ? beginStrain(this.appliance, kind, random, ms) : begin(kind, random, ms)
+        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
       })
     }
     return world.time.now + Math.max(0, ...faults.map(({ atMs, ms }) => atMs + ms))

@@ -4,10 +4,11 @@
  * A lost packet is sent again, so it only delays what follows it.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { HoldingConnection } from '../../../shared/io/net/holding-connection.ts'
 import { type DialEvents, REFUSED } from '../../../shared/ports/dial.ts'
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Random } from '../../../shared/ports/random.ts'
-import type { Keeper, ReplyBarrier, Transport } from '../../../shared/ports/transport.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
 import type { VirtualClock } from './clock.ts'
 import type { Life } from './life.ts'
 
@@ -36,6 +37,8 @@ export class VirtualNetwork {
   private readonly lossy = new Set<string>()
   /** The hosts without power. */
   private readonly unplugged = new Set<string>()
+  /** By host: what it may send in a millisecond, over all its connections, and until when that is used up. */
+  readonly slowLinks = new Map<string, { bytesPerMs: number; busyUntil: number }>()
   private nextPort = 30_000
 
   constructor(time: VirtualClock, random: Random) {
@@ -67,7 +70,19 @@ export class VirtualNetwork {
     const cut = lossy.size > 0 && lossy.has(`${beside.get(from) ?? from}>${beside.get(to) ?? to}`)
     if (cut || this.unplugged.has(to) || (this.lostPerMille > 0 && random.below(1000) < this.lostPerMille)) {
       time.after(RETRANSMIT_MS, () => wanted() && this.carry(from, to, arrive, wanted))
-    } else time.after(0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
+    } else time.after(this.queueMs(from) + 0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
+  }
+
+  private queueMs(from: string): number {
+    return this.slowLinks.size === 0
+      ? 0
+      : Math.max(0, (this.slowLinks.get(from)?.busyUntil ?? 0) - this.time.now)
+  }
+
+  /** Bytes have got through, and a slow link makes the next ones wait for that. */
+  carried(from: string, bytes: number): void {
+    const link = this.slowLinks.get(from)
+    if (link !== undefined) link.busyUntil = Math.max(link.busyUntil, this.time.now) + bytes / link.bytesPerMs
   }
 
   /** Returns the function that stops listening; null if the address is in use. */
@@ -110,13 +125,12 @@ export class VirtualNetwork {
 }
 
 /** One end of a connection. */
-class Socket implements Accepted, Keeper {
+class Socket extends HoldingConnection implements Accepted {
   readonly fd = -1
   readonly remoteHost: string
   readonly addr: string
   readonly laddr: string
   peer: Socket | null = null
-  barrier: ReplyBarrier | null = null
   isClosed = false
   /** The system's reason, if it has closed the connection. */
   failure: string | null = null
@@ -131,11 +145,11 @@ class Socket implements Accepted, Keeper {
   private carrying = false
   /** Whether the end of the stream follows `underWay`. */
   private ended = false
-  private readonly kept: Buffer[] = []
   private readonly onDrained: (() => void)[] = []
   private readonly onClosed: (() => void)[] = []
 
   constructor(network: VirtualNetwork, life: Life, laddr: string, host: string, port: number) {
+    super()
     this.network = network
     this.life = life
     this.laddr = laddr
@@ -156,37 +170,33 @@ class Socket implements Accepted, Keeper {
     this.onClosed.push(callback)
   }
 
-  get keeps(): boolean {
-    return this.kept.length > 0
+  protected get writable(): boolean {
+    return !this.ended
   }
 
-  send(buf: Uint8Array, start: number, end: number): boolean {
-    if (!this.keeps && !this.barrier?.holds()) return this.write(buf, start, end)
-    this.kept.push(Buffer.from(buf.subarray(start, end)))
-    this.barrier!.keep(this)
-    return true
+  protected sendNow(buf: Uint8Array, start: number, end: number): boolean {
+    return this.write(buf, start, end)
   }
 
-  release(): void {
-    const bytes = this.kept.shift()
-    if (bytes !== undefined) this.write(bytes, 0, bytes.length)
+  protected pass(bytes: Uint8Array): void {
+    this.write(bytes, 0, bytes.length)
   }
 
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     if (this.ended) return true
     this.underWay += latin1(buf, start, end - start)
     this.transmit()
-    if (taken === undefined || this.pending() === 0) return true
+    if (taken === undefined || this.underWay.length <= WINDOW) return true
     this.onDrained.push(taken)
     return false
   }
 
   pending(): number {
-    return Math.max(0, this.underWay.length - WINDOW) + this.kept.reduce((sum, { length }) => sum + length, 0)
+    return Math.max(0, this.underWay.length - WINDOW) + this.keptBytes
   }
 
-  drained(callback: () => void): void {
-    if (this.pending() === 0) callback()
+  protected whenSent(callback: () => void): void {
+    if (this.underWay.length <= WINDOW) callback()
     else this.onDrained.push(callback)
   }
 
@@ -195,9 +205,12 @@ class Socket implements Accepted, Keeper {
     this.destroy()
   }
 
-  end(linger = false): void {
-    if (!linger) this.events = null
-    this.drained(() => {
+  protected stopReading(): void {
+    this.events = null
+  }
+
+  protected endNow(linger: boolean): void {
+    this.whenSent(() => {
       if (!linger) return this.destroy()
       this.ended = true
       this.transmit()
@@ -209,7 +222,6 @@ class Socket implements Accepted, Keeper {
     this.isClosed = true
     this.ended = true
     this.events = null
-    this.kept.length = 0
     this.onDrained.length = 0
     this.underWay = this.underWay.slice(0, WINDOW)
     this.life.atEnd.delete(this.destroy)
@@ -273,9 +285,10 @@ class Socket implements Accepted, Keeper {
     const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most
     READ_BUFFER.latin1Write(this.underWay, 0, n)
     this.underWay = this.underWay.slice(n)
+    this.network.carried(this.life.host, n)
     this.transmit()
     peer.events.data(READ_BUFFER, n)
-    if (this.onDrained.length === 0 || this.pending() > 0) return
+    if (this.onDrained.length === 0 || this.underWay.length > WINDOW) return
     for (const callback of this.onDrained.splice(0)) this.life.now(callback)
   }
 }

@@ -1,0 +1,132 @@
+/*
+ * What makes the work of a run harder while its faults happen, in all families: little memory, slow links, and
+ * clients with other manners. Strains are drawn apart from the faults, so the faults of a seed do not depend on
+ * them.
+ */
+import type { Machine } from '../world/machine.ts'
+import { SeededRandom } from '../world/random.ts'
+import type { World } from '../world/world.ts'
+import type { Fault } from './plan.ts'
+
+/** The share of the runs that have each strain. */
+const CHANCE = 0.15
+const DURATIONS_MS = [50, 300, 900]
+const LIFT_EVERY_MS = 100
+/** A large value is an ID and these. */
+const PADDING = '~'
+
+/** How the clients of a run write at present. Each question draws a number only during its strain. */
+export class Manners {
+  scriptsUntil = 0
+  switchesUntil = 0
+  /** The sizes of the large values that the next writes are to have. */
+  readonly sizes: number[] = []
+  private readonly world: World
+
+  constructor(world: World) {
+    this.world = world
+  }
+
+  /** A request with one key, or a script that makes it. With a shebang, a script is checked before it runs. */
+  phrase(line: string): string {
+    const { random, time } = this.world
+    if (time.now >= this.scriptsUntil || random.chance(0.3)) return line
+    const [name, key, ...words] = line.split(' ')
+    const [verb, shebang] = name === 'LRANGE' ? ['EVAL_RO', ''] : ['EVAL', random.pick(['', '#!lua\n'])]
+    return [verb, `${shebang}return(redis.call('${name}',KEYS[1],unpack(ARGV)))`, 1, key, ...words].join(' ')
+  }
+
+  /** Whether a write without quorum is to follow the next one at once, on the same connection. */
+  switches(): boolean {
+    return this.world.time.now < this.switchesUntil && this.world.random.chance(0.5)
+  }
+
+  /** What to append to the next value; mostly ''. */
+  padding(): string {
+    return PADDING.repeat(this.sizes.pop() ?? 0)
+  }
+}
+
+export function unpadded(value: string): string {
+  return value.endsWith(PADDING) ? value.slice(0, value.indexOf(PADDING)) : value
+}
+
+/** An appliance or a cluster. */
+interface Subject {
+  readonly world: World
+  readonly servers: readonly Machine[]
+  readonly manners: Manners
+  command(server: Machine, line: string): void
+}
+
+export function isLimited({ isReady, node }: Machine): boolean {
+  return isReady && node.server.settings.maxmemoryBytes > 0
+}
+
+/** Below what the servers use, or so little above that a large value or a full sync does not fit. */
+function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string): string {
+  const { servers, world } = subject
+  const some = servers.filter(({ isReady }) => isReady && dice.chance(0.5))
+  for (const server of some) {
+    const bytes = dice.chance(0.5) ? 1 : server.node.server.countedMemory() + dice.below(50_000)
+    subject.command(server, `CONFIG SET maxmemory-policy ${policy} maxmemory ${bytes}`)
+  }
+  // A request may come late, and a rewritten configuration brings the limit back after a restart.
+  const lift = (): void => {
+    for (const server of servers.filter(isLimited)) subject.command(server, 'CONFIG SET maxmemory 0')
+    world.time.after(LIFT_EVERY_MS, lift)
+  }
+  world.time.after(ms, lift)
+  return `${policy} at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
+}
+
+const STRAINS = {
+  'memory limit': (subject, dice, ms) => limit(subject, dice, ms, dice.pick(['noeviction', 'volatile-lru'])),
+  eviction: (subject, dice, ms) => limit(subject, dice, ms, dice.pick(['allkeys-lru', 'allkeys-random'])),
+  scripts({ manners, world }, _, ms) {
+    manners.scriptsUntil = world.time.now + ms
+    return 'clients use EVAL'
+  },
+  'CLIENT QUORUM'({ manners, world }, _, ms) {
+    manners.switchesUntil = world.time.now + ms
+    return 'clients switch it off and on'
+  },
+  'large values'({ manners, servers, world }, dice, ms) {
+    const bytesPerMs = dice.pick([100, 400, 2000])
+    const hosts = servers.filter(() => dice.chance(0.7)).map(({ host }) => host)
+    for (const host of hosts) world.network.slowLinks.set(host, { bytesPerMs, busyUntil: 0 })
+    world.time.after(ms, () => world.network.slowLinks.clear())
+    manners.sizes.push(dice.between(20_000, 70_000), dice.between(70_000, 300_000))
+    return `${bytesPerMs} bytes a ms from ${hosts.join(' ') || 'nobody'}`
+  },
+} satisfies Record<string, (subject: Subject, dice: SeededRandom, ms: number) => string>
+
+export type Strain = keyof typeof STRAINS
+
+/** For runs whose clients append to lists, which an eviction would end. */
+export const QUORUM_STRAINS: readonly Strain[] = ['memory limit', 'scripts', 'CLIENT QUORUM', 'large values']
+
+export function isStrain(kind: string): kind is Strain {
+  return Object.hasOwn(STRAINS, kind)
+}
+
+/** Says what it has done. */
+export function beginStrain(subject: Subject, kind: Strain, dice: SeededRandom, ms: number): string {
+  return STRAINS[kind](subject, dice, ms)
+}
+
+/** Adds some of these kinds, each shortly before one of the faults. */
+export function strained<Kind extends string>(
+  seed: number,
+  faults: readonly Fault<Kind>[],
+  kinds: readonly Kind[],
+): Fault<Kind>[] {
+  const random = new SeededRandom(seed ^ 0x5eed0000)
+  const strains = kinds
+    .filter(() => random.chance(CHANCE))
+    .map(kind => {
+      const atMs = Math.max(0, random.pick(faults).atMs - random.below(random.pick([5, 150])))
+      return { atMs, kind, ms: random.pick(DURATIONS_MS), dice: random.below(10_000) }
+    })
+  return [...strains, ...faults].sort((a, b) => a.atMs - b.atMs)
+}
