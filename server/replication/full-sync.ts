@@ -8,6 +8,7 @@
  * starts at once, because it needs no fork, and redundancy is worth more than one walk saved. A replica that
  * does not understand `$EOF:` needs the length first: its payload is collected in memory.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { SLICE_US } from '../engine/slices.ts'
 import type { Snapshot } from '../keyspace/snapshot/snapshot.ts'
@@ -305,6 +306,10 @@ export class FullSync {
     const { server } = this.wiring
     const seconds = (this.wiring.now() - this.startedAt) / 1000
     for (const peer of this.attached) {
+      assert(
+        this.peers.has(peer) && peer.state === 'send_bulk',
+        'a walk feeds only replicas that wait for it',
+      )
       peer.payloadBytes = bytes
       server.parts.observe.fullSync(seconds, bytes)
     }

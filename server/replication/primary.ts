@@ -3,6 +3,7 @@
  * the command log, whose blocks go to the sockets without copying. A replica may have replicas of its own:
  * then this side runs next to the link to our primary, and the log holds our primary's stream.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { FullSync } from './full-sync.ts'
@@ -246,6 +247,7 @@ export class Primary {
   }
 
   private goOnline(peer: ReplicaPeer): void {
+    assert(peer.state === 'send_bulk' && peer.bulkComplete, 'the stream follows a complete payload')
     peer.state = 'online'
     peer.ackAt = this.wiring.now()
     this.wiring.server.logger.notice(`Synchronization with replica ${peer.name} succeeded`)

@@ -2,6 +2,7 @@
  * One of our replicas: what it announced, its progress, and its position in the command log, from whose
  * blocks it is served. It has no buffers of its own except for the chunks of a full sync.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { LogReader } from '../log/command-log.ts'
 import { SendWindow } from './send-window.ts'
@@ -25,6 +26,7 @@ export class BulkChunk {
   }
 
   release(): void {
+    assert(this.users > 0, 'a chunk is released once by each replica')
     if (--this.users === 0) this.free?.(this.bytes)
   }
 }

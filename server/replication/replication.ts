@@ -26,6 +26,7 @@ import type { StreamPlace } from '../persistence/rdb-start.ts'
 import { Draining } from './draining.ts'
 import { Failover } from './failover.ts'
 import type { History } from './history.ts'
+import { checkInvariants } from './invariants.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
 import { type ReplicationWorld, Wiring } from './wiring.ts'
@@ -259,6 +260,7 @@ export class Replication {
   }
 
   private tellRole(): void {
+    checkInvariants(this.wiring, this.link, this.primary)
     this.wiring.consensus.roleChanged()
     for (const hear of this.onRole) hear()
     this.server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
@@ -294,6 +296,7 @@ export class Replication {
   /** Called about ten times a second, in a turn. */
   cron(): void {
     const now = this.wiring.now()
+    checkInvariants(this.wiring, this.link, this.primary)
     this.link.work()
     // A full sync may have been waiting for a delay that is over now.
     if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()

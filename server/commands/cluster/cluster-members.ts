@@ -164,6 +164,7 @@ function leave(ctx: NodeContext, cluster: Cluster, ...request: Request): void {
     server.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())
     // FLUSHALL may have been renamed, so it is not logged: a new history begins, with a new append only file.
+    replication.primary.dropAll()
     replication.history.renew()
     server.replicationLog.reset(0)
     server.onReplaced('CLUSTER RESET')
