@@ -10,6 +10,7 @@ const NATIVE_FROM = 64
 const TEXT_MAX = 2 ** 29 - 1024
 
 const latin1Slice = Buffer.prototype.latin1Slice
+const latin1Write = Buffer.prototype.latin1Write
 
 /**
  * `bytes[off, off + len)` as a string with one character per byte. It ends after TEXT_MAX bytes, so use it
@@ -25,7 +26,8 @@ export function latin1(bytes: Uint8Array, off = 0, len = bytes.length - off): st
 /** The bytes of a latin1 string, in a new array. */
 export function latin1Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length)
-  writeLatin1(bytes, 0, text)
+  if (text.length >= NATIVE_FROM) latin1Write.call(bytes as Buffer, text, 0, text.length)
+  else writeLatin1(bytes, 0, text)
   return bytes
 }
 

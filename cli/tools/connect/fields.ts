@@ -3,8 +3,12 @@
 export type Fields = Readonly<Record<string, string | undefined>>
 
 export function parseInfo(text: string): Fields {
-  const lines = [...text.matchAll(/^([^#:\r\n]+):(.*)$/gm)]
-  return Object.fromEntries(lines.map(([, name, value]) => [name, value]))
+  const fields: Record<string, string> = Object.create(null)
+  for (const line of text.split(/[\r\n]+/)) {
+    const colon = line.indexOf(':')
+    if (colon > 0 && line.lastIndexOf('#', colon) < 0) fields[line.slice(0, colon)] = line.slice(colon + 1)
+  }
+  return fields
 }
 
 /** The value of a line of INFO such as `keys=1,expires=0`. */
