@@ -1,7 +1,8 @@
 /* The runs of clusters with quorum writes notice nodes that break the promise. */
 import { expect, onTestFinished, test } from 'vitest'
+import type { Node } from '../../../server/node/create-node.ts'
 import { SWITCHES } from '../quorum/rules.ts'
-import { breaks } from '../scenarios/run-plan.ts'
+import { breaks, runPlan } from '../scenarios/run-plan.ts'
 import type { ShardPlan } from './plan.ts'
 
 const setup = {
@@ -25,4 +26,20 @@ test('a leader that confirms writes alone loses some', async () => {
   onTestFinished(SWITCHES['a write is confirmed when a majority has it']!())
   const seeds = Array.from({ length: 20 }, (_, n) => n + 1)
   expect(await breaks(seeds.map(planOf), ['lost'])).toBe(true)
+})
+
+test('a run goes on after the loss of a majority, which excuses no write that a member has kept', async () => {
+  // With these dice all lose their power.
+  const plan: ShardPlan = { ...planOf(1), faults: [{ atMs: 1800, kind: 'power loss', ms: 50, dice: 4 }] }
+  const { violation, tally } = await runPlan(plan)
+  expect(violation).toBe(null)
+  expect(tally['fix --accept-loss']).toBeGreaterThan(0)
+  const created = ({ server }: Node): void => {
+    const warning = server.logger.warning.bind(server.logger)
+    server.logger.warning = text => {
+      if (text.includes('going on with the data of this server')) server.keyspace.flushAll()
+      warning(text)
+    }
+  }
+  expect(await breaks([plan], ['lost'], { created })).toBe(true)
 })

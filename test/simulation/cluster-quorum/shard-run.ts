@@ -5,6 +5,7 @@ import { checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
+import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
@@ -66,7 +67,9 @@ export class ShardRun {
       if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
+    const commands = commandsWith('list', plan.faults)
     for (const server of shards.servers) {
+      server.commands = commands
       server.onCreate = node => hooks.created?.(node, server)
       server.onExit = () => shards.bootIn(server, 300)
       server.onReady = () => this.damageAt(server).started(server)

@@ -83,6 +83,23 @@ const BREAKS: [rule: string, what: string, ClusterFaultKind, (node: Node) => voi
     ({ cluster }) => pin(cluster!.state.facts.syncSet, 'isInCharge', false),
   ],
   [
+    'ownerless',
+    'the owner of a slot gives it up',
+    'clock jump',
+    ({ cluster, server }) =>
+      cluster!.onStep.push(() => {
+        const { topology } = cluster!
+        if (server.keyspace.keys() > 0 && topology.owner(0) !== null) topology.setOwner(0, null)
+      }),
+    DURABLE,
+  ],
+  [
+    'crash',
+    'a primary takes its keys for those of a replica',
+    'clock jump',
+    ({ server }) => pin(server.keyspace.state, 'isReplica', true),
+  ],
+  [
     'old data',
     'a node restarts empty, in spite of its file',
     'kill',

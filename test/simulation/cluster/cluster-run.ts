@@ -2,12 +2,12 @@
  * A cluster serves a client for each shard through the faults and migrations of a plan, and must then agree
  * again.
  */
-import { allCommands } from '../../../server/commands/all.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
 import { isLimited, isStrain, type Strain } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
+import { commandsWith } from './commands.ts'
 import { Judge } from './judge.ts'
 import { ghostsAmong, hasSlots, migrationsAt, movementAmong, OUTCOMES, primaryIdOf } from './observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from './operator.ts'
@@ -31,9 +31,6 @@ const TIMEOUTS = [
   'repl-ping-replica-period 1',
   'replica-lineage-guard-seconds 5',
 ]
-/** Without these a process starts sooner. */
-const UNUSED_GROUPS = ['list', 'hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo']
-const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 /** After these, not even `appendfsync always` keeps what was acknowledged. */
 const DAMAGING: readonly Kind[] = [
   'eviction',
@@ -58,19 +55,19 @@ export class ClusterRun {
     const { seed, setup } = plan
     const shards = new Shards(seed, { ...setup, directives: [...TIMEOUTS, ...setup.directives] })
     const wiretap = new Wiretap()
+    const commands = commandsWith('string', plan.faults)
     this.plan = plan
     this.shards = shards
     this.judge = new Judge(shards)
     this.operator = new Operator(shards, this.grounds(), this.tally)
     for (const server of shards.servers) {
-      server.commands = COMMANDS
+      server.commands = commands
       server.onCreate = node => {
         hooks.created?.(node, server)
         wiretap.listenTo(server)
         if (this.has(['eviction'])) this.judge.hearEvictions(server)
       }
-      server.onReady = () => this.judge.reigns.started(server)
-      server.onEnd = () => this.judge.reigns.ended(server)
+      this.judge.watch(server)
       // A node that cannot write its file does not start.
       server.onExit = () => shards.bootIn(server, RESTART_MS)
     }

@@ -32,6 +32,11 @@ export class Judge {
     shards.onRequest = (server, words) => this.moves.requested(server, words)
   }
 
+  watch(server: Machine): void {
+    server.onReady = () => this.reigns.started(server)
+    server.onEnd = () => this.reigns.ended(server)
+  }
+
   /** A write is about to be sent to a server. Returns it, and what to call if that acknowledges it. */
   sending(key: string, server: Machine): [Write, acknowledged: () => void] {
     const { ledger, moves, reigns } = this

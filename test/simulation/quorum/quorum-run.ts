@@ -155,7 +155,11 @@ export class QuorumRun extends Run {
     this.lastAcceptAt = now
     if (!deployment.servers.every(({ isReady }) => isReady) || !this.damage.hasNoMajority()) return
     const [best] = byLatestData(
-      deployment.servers.map(server => ({ server, address: server.host, info: parseInfo(infoAt(server)) })),
+      deployment.servers.map(server => ({
+        server,
+        address: server.host,
+        info: parseInfo(infoAt(server, 'replication', 'quorum')),
+      })),
     )
     count(this.tally, 'QUORUM ACCEPT-LOSS')
     this.damage.accepted()

@@ -6,8 +6,6 @@ import { Args } from '../../../shared/resp/args.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Deployment } from './deployment.ts'
 
-const REQUEST = Args.of('INFO', 'replication', 'quorum')
-
 interface Status {
   readonly mode: string
   readonly state: string
@@ -17,12 +15,12 @@ interface Status {
   readonly members: readonly string[]
 }
 
-export function infoAt({ node }: Machine): string {
-  return infoText(SECTIONS, new Subject(node.engine.ctx), REQUEST)
+export function infoAt({ node }: Machine, ...sections: string[]): string {
+  return infoText(SECTIONS, new Subject(node.engine.ctx), Args.of('INFO', ...sections))
 }
 
 export function statusOf(server: Machine): Status {
-  const text = infoAt(server)
+  const text = infoAt(server, 'quorum')
   const field = (name: string): string => text.split(`\nquorum_${name}:`)[1]?.split('\r', 1)[0] ?? 'missing'
   return {
     mode: field('mode'),
