@@ -3,7 +3,7 @@ import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { CorruptNodesFile, type NodeLine, type NodesFile } from '../nodes-file.ts'
 import { addMember, assignSlot, makeReplica, rename, slotsOf } from './members.ts'
-import { takeSlots } from './ownership.ts'
+import { greatest, takeSlots } from './ownership.ts'
 import { parseRegisters } from './registers.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Member } from './state.ts'
@@ -56,7 +56,10 @@ function restoreRegisters(state: ClusterState, text: string): boolean {
     register.clear()
     return false
   }
-  for (const { id, term } of registers.leaders) members.get(id)?.setTerm(term)
+  for (const { id, term } of registers.leaders) {
+    members.get(id)?.setTerm(term)
+    state.currentEpoch = greatest(state.currentEpoch, term)
+  }
   return true
 }
 
