@@ -132,7 +132,7 @@ export function giveUp(state: ClusterState, lost: readonly number[], winner: Mem
   const shard = myself.primary ?? myself
   const isElsewhere = winner?.shardId !== shard.shardId
   const mustStay = facts.syncSet.governs || (isElsewhere && (facts.syncSet.keepsShard || isImporting(state)))
-  state.hasNews ||= shard === myself
+  state.hasNews ||= shard === myself || !state.usesRegisters
   if (shard.slotCount === 0 && winner !== null && !mustStay) {
     log.notice(`Configuration change detected. Reconfiguring myself as a replica of ${winner.title}`)
     follow(state, winner)

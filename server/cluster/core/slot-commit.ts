@@ -117,7 +117,7 @@ export function claimSlots(state: ClusterState, slots: readonly number[]): void 
   state.log.notice(`Claiming ${slots.length} slots with configEpoch ${state.myself.configEpoch}`)
 }
 
-/** Whether the source's primary may still offer the slots, or its next epoch take them back. */
+/** Whether the source's shard may still offer the slots, or its next epoch take them back. */
 export function isContested(state: ClusterState, { slots, source }: Move): boolean {
   if (isShardGone(state, source)) return false
   const claim = primaryOfShard(state, source)?.claim
@@ -126,5 +126,8 @@ export function isContested(state: ClusterState, { slots, source }: Move): boole
   const isOffering = says(HoldfastFlag.offering)
   const isAtStake = (slot: number): boolean => isOffering || state.topology.owner(slot) === state.myself
   if (isOffering && says(HoldfastFlag.unrecorded)) return true
-  return slots.some(slot => hasSlot(claim.slots, slot) && isAtStake(slot))
+  // A replica that is being elected would claim what its header has.
+  const replicas = state.peers().filter(node => node.isReplica && node.shardId === source && !node.isFailing)
+  const claims = [claim, ...replicas.flatMap(node => node.claim ?? [])]
+  return claims.some(each => slots.some(slot => hasSlot(each.slots, slot) && isAtStake(slot)))
 }
