@@ -77,7 +77,8 @@ export function route(state: ClusterState, ranges: readonly Run[]): void {
   const { version } = topology
   for (const { first, last, entry } of ranges) {
     if (entry === null) continue
-    const leader = leaders.get(entry.shard) ?? null
+    const named = leaders.get(entry.shard)
+    const leader = named === undefined || named.isHearsay ? null : named
     for (let slot = first; slot <= last; slot++) {
       const owner = topology.owner(slot)
       if (entry.stage !== 'released') moveSlot(state, slot, leader)

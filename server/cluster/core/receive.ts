@@ -149,6 +149,7 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
     const isRepeated = link.isInbound && type === 'ping' && ++link.pings > 1
     if (isRepeated || packet.extensions.shardId !== undefined) sender.meetAgainAt = null
     sender.flags = (sender.flags & ~NodeFlag.noFailover) | (header.flags & NodeFlag.noFailover)
+    sender.isHearsay = false
     for (const entry of packet.gossip) hearGossip(state, sender, entry)
     hearRegisters(state, sender, packet.extensions.registers)
     hearRole(state, link, sender, header)
@@ -199,7 +200,7 @@ function hearGossip(state: ClusterState, sender: Member, entry: Gossip): void {
   if (!hasAddress || state.members.has(entry.id) || state.banned.has(entry.id)) return
   if (state.members.size >= MEMBERS_MAX) return
   const flags = entry.flags & (NodeFlag.primary | NodeFlag.replica | NodeFlag.noFailover)
-  Object.assign(addMember(state, entry.id, flags), placeOf(state, entry.ip, entry))
+  Object.assign(addMember(state, entry.id, flags), placeOf(state, entry.ip, entry), { isHearsay: true })
   changed(state)
 }
 

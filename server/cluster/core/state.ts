@@ -45,6 +45,8 @@ export class Member extends ClusterNode {
   offset = 0
   /** Whether it knows the extensions of Redis 7.2. Redis 7.0 logs a warning for each. */
   readsExtensions = false
+  /** We know it only from gossip, which lacks the host name by which clients may have to reach it. */
+  isHearsay = false
   /** Whether `shardId` comes from the node itself. */
   hasToldShard = false
   /** How often a lost link is dialled again without waiting for the next tick. */
