@@ -6,6 +6,7 @@ import type { ImageSink } from '../rdb/write/image.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
 import { annotation } from './aof/annotations.ts'
+import { offsetLine } from './aof/place-line.ts'
 import { commandForm } from './commands/command-image.ts'
 import { CommandWriter } from './commands/command-writer.ts'
 import type { Disk } from './disk.ts'
@@ -109,6 +110,7 @@ function commandImage(server: Server): Opening {
   return sink => {
     const writer = new CommandWriter(sink, mayLogEval(server.store))
     const { now } = server.keyspace.state
+    const { replicated, end } = server.replicationLog
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
     for (const entry of server.metadata.all()) {
       const request = requestOf({ does: 'SET', ...entry })
@@ -125,7 +127,10 @@ function commandImage(server: Server): Opening {
       get bytesWritten() {
         return writer.bytesWritten
       },
-      finish: () => writer.flush(),
+      finish() {
+        if (replicated) writer.raw(offsetLine(end), 0, offsetLine(end).length)
+        writer.flush()
+      },
     }
   }
 }

@@ -138,6 +138,12 @@ export class RdbLoader implements RdbHandler {
     return origin === undefined ? { db, id, offset } : { db, id, offset, origin }
   }
 
+  /** The replication offset of the base of an append only file; NaN if it does not say. */
+  get aofOffset(): number {
+    const offset = this.count('aof-offset')
+    return Number.isSafeInteger(offset) && offset >= 0 ? offset : Number.NaN
+  }
+
   /** An auxiliary field as a non-negative number, or -1. */
   private count(name: string): number {
     const text = this.auxiliary.get(name) ?? ''

@@ -68,6 +68,9 @@ export function openRdb(
   if (server.divergence.command !== null && !aofBase) writer.aux('repl-diverged', server.divergence.command)
   if (keepsValkeyDialect(server)) writer.aux(KEPT_DIALECT.name, KEPT_DIALECT.value)
   writer.aux('aof-base', aofBase ? '1' : '0')
+  // The next part says it too, but a loss of power may leave that one empty.
+  const log = server.replicationLog
+  if (aofBase && log.replicated) writer.aux('aof-offset', String(log.end))
   for (const entry of server.metadata.all()) writer.aux(METADATA_FIELD, fieldOf(entry))
   for (const code of server.functions.codes()) writer.functionLibrary(code)
   return writer

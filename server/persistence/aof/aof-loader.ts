@@ -190,7 +190,8 @@ export class AofLoader implements EntryTaker {
     })
     this.reader.skip(taken)
     if (image.done) {
-      this.valid = this.reader.at
+      this.offset = image.aofOffset
+      this.reach(this.reader.at)
       image.takeLibraries()
       this.engine.server.metadata.replace(image.metadata)
     }

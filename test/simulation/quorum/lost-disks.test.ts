@@ -197,3 +197,23 @@ test('a member that has lost the data of its epoch does not pass for the one wit
   expect([b, c].map(server => it.info(server, 'data_epoch'))).toEqual(['1', '1'])
   expect(it.ask(b, 'QUORUM ACCEPT-LOSS')).toContain(c.host)
 })
+
+test.each(['yes', 'no'])(
+  'a member that has kept only the base of its file knows its offset (aof-use-rdb-preamble %s)',
+  preamble => {
+    const it = new Trio(`quorum-writes receipt\nappendonly yes\naof-use-rdb-preamble ${preamble}`)
+    const [a, b] = it.servers
+    it.ask(a, 'SET kept 1')
+    it.world.run(50)
+    it.isolate(b)
+    const { end } = b.node.server.replicationLog
+    it.ask(b, 'BGREWRITEAOF')
+    it.world.run(200)
+    b.kill()
+    const { name } = b.node.persistence.aof.files.manifest.incremental.at(-1)!
+    b.disk.install(`/appendonlydir/${name}`, '')
+    b.boot()
+    it.world.runUntil(() => b.isReady)
+    expect([b.node.server.replicationLog.end, b.node.server.keyspace.keys()]).toEqual([end, 1])
+  },
+)

@@ -94,7 +94,8 @@ export class VirtualDisk {
     const inode = new Inode()
     inode.content = Buffer.from(text, 'latin1')
     inode.synced = inode.content
-    const directory = dir === '/' ? this.root : new Directory()
+    const known = dir === '/' ? this.root : this.root.names.get(dir.slice(1))
+    const directory = known instanceof Directory ? known : new Directory()
     for (const names of [directory.names, directory.synced]) names.set(base, inode)
     if (directory === this.root) return
     for (const names of [this.root.names, this.root.synced]) names.set(dir.slice(1), directory)
