@@ -51,8 +51,11 @@ export async function recover(cluster: LiveCluster, accepted: readonly string[])
   if (accepted.includes(UNASSIGNED)) await assignOwnerless(cluster)
   await readmit(cluster)
   for (const id of revived) await untilLeading(cluster, id)
-  if (accepted.length === 0) await untilNoneStopped(cluster)
-  else {
+  if (accepted.length === 0) {
+    await untilNoneStopped(cluster)
+    // An emptied primary has a shard to join only when its replica has taken over.
+    if (stoppedShards(before).length > 0) await readmit(cluster)
+  } else {
     const view = await cluster.untilView(view => {
       const shard = stoppedShards(view).find(each => revived.some(id => shardOf(view, id) === each))
       return shard === undefined ? null : { lacks: `the shard of ${shard.primary.where} does not serve` }

@@ -47,6 +47,11 @@ export function ghostsAmong(servers: readonly Machine[]): string[] {
   return [...listed.difference(new Set(servers.map(idOf)))]
 }
 
+/** Whether any server lists that node with slots. */
+export function isOwnerAmong(servers: readonly Machine[], id: string): boolean {
+  return servers.some(server => (clusterOf(server).node(id)?.slotCount ?? 0) > 0)
+}
+
 export function lacksAddress(server: Machine, of: Machine): boolean {
   return clusterOf(server).node(idOf(of))?.has(NodeFlag.noAddress) === true
 }

@@ -16,7 +16,15 @@ import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
-import { ghostsAmong, hasSlots, lacksAddress, openSlotsAt, ownerlessAmong, primaryIdOf } from './observer.ts'
+import {
+  ghostsAmong,
+  hasSlots,
+  isOwnerAmong,
+  lacksAddress,
+  openSlotsAt,
+  ownerlessAmong,
+  primaryIdOf,
+} from './observer.ts'
 import { idOf, PORT, type Shards } from './shards.ts'
 import { startTool } from './tool.ts'
 
@@ -139,6 +147,8 @@ export class Operator {
   }
 
   private readmit(ghosts: readonly string[]): void {
+    // A failover may be under way.
+    if (ghosts.some(id => isOwnerAmong(this.shards.servers, id))) return
     this.hasTriedFix = !this.hasTriedFix
     if (this.hasTriedFix) return this.take('fix: emptied node', cluster => recover(cluster, []))
     const orphans = this.shards.servers.filter(server => ghosts.includes(primaryIdOf(server) ?? ''))
@@ -146,8 +156,6 @@ export class Operator {
       server => [server, this.grounds.homeOf(server)] as const,
     )
     this.take('add-replica, remove-node', async cluster => {
-      // Their replicas are needed where they are.
-      if (stoppedShards(await cluster.read()).length > 0) return
       for (const [{ host }, home] of places)
         if (home !== undefined) await addReplica(cluster, { host, port: PORT }, idOf(home))
       await removeNodes(cluster, ghosts)

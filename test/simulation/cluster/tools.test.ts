@@ -1,0 +1,37 @@
+/* The code of `holdfast cluster`, in states that real processes reach only by chance. */
+import { expect, test } from 'vitest'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { VirtualClient } from '../world/client.ts'
+import { formed } from './formed.ts'
+import { ghostsAmong, movementAmong, primaryIdOf } from './observer.ts'
+import { idOf, PORT, slotOf } from './shards.ts'
+import { useTool } from './tool.ts'
+
+test('fix gathers the keys of a slot that is open to two nodes, and keeps the copies in use', async () => {
+  const { shards, world, key, a, b, c } = formed({ servers: 3 })
+  const slot = slotOf(key)
+  for (const target of [b, c]) shards.demand(target, `CLUSTER SETSLOT ${slot} IMPORTING ${idOf(a)}`)
+  const stale = new VirtualClient(world, b.host)
+  for (const pair of ['1 stale', '2 stale', '3 only'])
+    for (const line of ['ASKING', `SET {${key}}${pair}`]) stale.ask(line)
+  shards.demand(a, `MSET {${key}}1 kept {${key}}2 moved`)
+  shards.demand(a, `CLUSTER SETSLOT ${slot} MIGRATING ${idOf(c)}`)
+  shards.demand(a, `MIGRATE ${c.host} ${PORT} {${key}}2 0 1000`)
+  expect(b.node.server.keyspace.keys()).toBe(3)
+  await useTool(shards, cluster => recover(cluster, []))
+  expect(movementAmong(shards.servers)).toBe(null)
+  const values = shards.ask(shards.owner(key)!, `MGET {${key}}1 {${key}}2 {${key}}3`)
+  expect(values?.match(/[a-z]+/g)).toEqual(['kept', 'moved', 'only'])
+})
+
+test('fix gives an emptied primary its place, although the failover has not happened yet', async () => {
+  const { shards, world, a, ofA } = formed({ nodeTimeoutMs: 1000, directives: ['cluster-fast-failover no'] })
+  a.kill()
+  a.replaceDisk('cluster-enabled yes\ncluster-node-timeout 1000')
+  a.boot()
+  world.run(300)
+  expect(primaryIdOf(ofA)).not.toBe(null)
+  await useTool(shards, cluster => recover(cluster, []))
+  expect(primaryIdOf(a)).toBe(idOf(ofA))
+  expect(ghostsAmong(shards.servers)).toEqual([])
+})
