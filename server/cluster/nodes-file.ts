@@ -45,7 +45,7 @@ export interface NodesFile {
   readonly lastVoteEpoch: bigint
   /** Slots that their owners no longer claim. Redis and Valkey skip this variable, and the next. */
   readonly unclaimed: readonly number[]
-  /** See `core/registers.ts`; null while Redis's rule decides. */
+  /** See `core/ownership/registers.ts`; null while Redis's rule decides. */
   readonly registers: string | null
 }
 

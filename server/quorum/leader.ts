@@ -3,7 +3,7 @@
  * what the members confirm, and changes the sync set.
  */
 
-import type { ShardRecord } from '../cluster/core/shard-record.ts'
+import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'

@@ -1,5 +1,5 @@
 /** The sync set: the servers of which a majority must have a write, and elects the primary. */
-import type { ShardRecord } from '../cluster/core/shard-record.ts'
+import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 import type { QuorumMode } from '../config/settings.ts'
 
 export interface Address {

@@ -52,7 +52,7 @@ export const HoldfastFlag = {
   offering: 4,
 } as const
 
-/** What a header says of the sender's registers (`core/registers.ts`). */
+/** What a header says of the sender's registers (`core/ownership/registers.ts`). */
 export const Digest = {
   /** It has none: it is Redis, Valkey, or an earlier release. */
   none: 0,

@@ -2,7 +2,6 @@
 
 import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
-import { bumpEpoch, takeEpoch } from './epochs.ts'
 import { dial } from './links.ts'
 import {
   assignSlot,
@@ -18,7 +17,8 @@ import {
   slotsOf,
   startHandshake,
 } from './members.ts'
-import { giveUp, greatest, issue, releaseOwn, takeSlots } from './ownership.ts'
+import { bumpEpoch, takeEpoch } from './ownership/epochs.ts'
+import { giveUp, greatest, issue, releaseOwn, takeSlots } from './ownership/slots.ts'
 import { sendHeartbeat, tell } from './packets.ts'
 import { changed, claimed } from './saving.ts'
 import type { ClusterState } from './state.ts'

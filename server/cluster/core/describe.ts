@@ -1,7 +1,7 @@
 /** The state as lines of nodes.conf and CLUSTER NODES. */
 import { NodeFlag } from '../cluster-node.ts'
 import type { NodeLine, NodesFile } from '../nodes-file.ts'
-import { registersOf } from './registers.ts'
+import { registersOf } from './ownership/registers.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
 
 /** A time of the core by the wall clock; 0 for none. */

@@ -9,11 +9,11 @@
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { correct } from './claims.ts'
 import { announceFailure } from './detection.ts'
-import { replacePrimary } from './leaders.ts'
+import { correct } from './ownership/claims.ts'
+import { replacePrimary } from './ownership/leaders.ts'
+import { primaryOfShard } from './ownership/registers.ts'
 import { header, lacksRegisters, sendHeartbeat, tell } from './packets.ts'
-import { primaryOfShard } from './registers.ts'
 import { changed, send } from './saving.ts'
 import type { ClusterState, Election, Link, Member } from './state.ts'
 

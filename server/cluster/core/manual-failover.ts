@@ -9,8 +9,8 @@
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { bumpEpoch } from './epochs.ts'
-import { replacePrimary } from './leaders.ts'
+import { bumpEpoch } from './ownership/epochs.ts'
+import { replacePrimary } from './ownership/leaders.ts'
 import { header, sendHeartbeat } from './packets.ts'
 import { send } from './saving.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'

@@ -6,7 +6,7 @@
  * it.
  */
 import type { OpenSlot } from '../bus/packet.ts'
-import { primaryOfShard } from './registers.ts'
+import { primaryOfShard } from './ownership/registers.ts'
 import { changed } from './saving.ts'
 import type { ClusterState } from './state.ts'
 

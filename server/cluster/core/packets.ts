@@ -14,7 +14,7 @@ import {
 import { NodeFlag } from '../cluster-node.ts'
 import { wallTime } from './describe.ts'
 import { openSlotsOf } from './open-slots.ts'
-import { digestOf, registersOf } from './registers.ts'
+import { digestOf, registersOf } from './ownership/registers.ts'
 import { send } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 

@@ -8,7 +8,6 @@ import {
   type Packet,
 } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { hearUpdate } from './claims.ts'
 import { answered, markFailed } from './detection.ts'
 import { countVote, vote } from './election.ts'
 import { attribute, close, handshakeMs } from './links.ts'
@@ -25,9 +24,10 @@ import {
   startHandshake,
 } from './members.ts'
 import { hearOpenSlots } from './open-slots.ts'
+import { hearUpdate } from './ownership/claims.ts'
+import { hearDigest, hearRegisters } from './ownership/rules.ts'
 import { sendHeartbeat } from './packets.ts'
 import { hearRole } from './roles.ts'
-import { hearDigest, hearRegisters } from './rules.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 

@@ -1,12 +1,12 @@
 /** Everything that commands, migrations and the sync set may ask of the core. */
 import * as admin from './admin.ts'
-import { bumpEpoch } from './epochs.ts'
 import { accountForKeys } from './load.ts'
 import { failOver, handOver } from './manual-failover.ts'
 import { follow } from './members.ts'
 import { openLostSlots } from './open-slots.ts'
-import { adopt } from './shard-record.ts'
-import { askReplicas, claimSlots, drawVersion, publishMove, recallEntries } from './slot-commit.ts'
+import { bumpEpoch } from './ownership/epochs.ts'
+import { adopt } from './ownership/shard-record.ts'
+import { askReplicas, claimSlots, drawVersion, publishMove, recallEntries } from './ownership/slot-commit.ts'
 import type { ClusterState } from './state.ts'
 
 function announce(state: ClusterState): void {

@@ -1,11 +1,11 @@
 /** What a heartbeat says of its sender: its role, its epoch and its slots. */
 import { type Header, slotsIn } from '../bus/packet.ts'
-import { applyClaim, correct, hearUpdate, recallPromotion } from './claims.ts'
-import { resolveCollision } from './epochs.ts'
 import { follow, makePrimary, makeReplica, setEpoch } from './members.ts'
-import { rangesOf, route } from './ownership.ts'
+import { applyClaim, correct, hearUpdate, recallPromotion } from './ownership/claims.ts'
+import { resolveCollision } from './ownership/epochs.ts'
+import { primaryOfShard } from './ownership/registers.ts'
+import { rangesOf, route } from './ownership/slots.ts'
 import { bitmapOf, sendHeartbeat } from './packets.ts'
-import { primaryOfShard } from './registers.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
 export function hearRole(state: ClusterState, link: Link, sender: Member, header: Header): void {

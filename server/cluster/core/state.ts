@@ -9,7 +9,7 @@ import { ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { NodesFile } from '../nodes-file.ts'
 import type { Topology } from '../topology.ts'
 import type { Options } from './options.ts'
-import { SlotRegister } from './slot-register.ts'
+import { SlotRegister } from './ownership/slot-register.ts'
 
 export const NEVER: number = Number.NEGATIVE_INFINITY
 /** The time that a candidate has to win, and to tell us. */
@@ -238,7 +238,7 @@ export class ClusterState {
   readonly links = new Set<Link>()
   /** The IDs of forgotten nodes, and until when gossip must not bring them back. */
   readonly banned = new Map<string, number>()
-  /** Whether the registers decide who owns a slot, and not Redis's rule; see `rules.ts`. */
+  /** Whether the registers decide who owns a slot, and not Redis's rule; see `ownership/rules.ts`. */
   usesRegisters = true
   readonly register = new SlotRegister()
   /** Under Redis's rule: slots whose owner no longer claims them. Any claim on them wins. */

@@ -7,7 +7,7 @@
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { Snapshot } from '../../keyspace/snapshot/snapshot.ts'
 import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
-import type { Move } from '../core/slot-commit.ts'
+import type { Move } from '../core/ownership/slot-commit.ts'
 import { formatRanges } from '../slot-ranges.ts'
 import type { CommandStream, MigrationParts } from './job.ts'
 import { LogFilter } from './log-filter.ts'
@@ -201,7 +201,7 @@ export class SlotExport extends SlotOffer {
     const version = usesRegisters ? cluster.state.currentEpoch : null
     const ends = { shard: myself.shardId, peerId: node.id, peerShard: target }
     this.offering = { slots, source: myself.shardId, target, version }
-    writeMarker(engine.server.metadata, { slots, handover: { state: 'offered', name, version, ...ends } })
+    writeMarker(engine.server.metadata, { slots, commit: { state: 'offered', name, version, ...ends } })
     this.enter('offering')
     return true
   }

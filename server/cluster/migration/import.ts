@@ -3,8 +3,8 @@
  *
  *   BEGIN source name target shard ranges   The slots, which must be empty here, are hidden from clients.
  *   DATA bytes                              A piece of a stream of commands; it may end anywhere.
- *   COMMIT source name target shard slot    Take them (`claim.ts`), or refuse (`refusal.ts`). It is repeated,
- *     [version ranges]                      on any connection, until the outcome is known. The reply is
+ *   COMMIT source name target shard slot    Take them (`acceptance.ts`), or refuse (`refusal.ts`). Repeated
+ *     [version ranges]                      on any connection until the outcome is known. The reply is
  *                                           TAKING, DONE or ABORTED; with a version, the register decides.
  *
  * TRYAGAIN is no answer: this node is not the one that is meant, or is not ready.
@@ -23,11 +23,11 @@ import { slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import type { ClusterNode } from '../cluster-node.ts'
-import { SlotClaim } from './claim.ts'
+import { SlotAcceptance } from './acceptance.ts'
 import type { MigrationParts } from './job.ts'
 import { writeMarker } from './marker.ts'
 
-export class SlotImport extends SlotClaim {
+export class SlotImport extends SlotAcceptance {
   /** The source's connection. */
   readonly client: Client
   /** Runs the commands. */
@@ -46,7 +46,7 @@ export class SlotImport extends SlotClaim {
     this.applier.set(clientState.master)
     this.applier.parser.maxBulk = LOGGED_BULK_MAX
     for (const slot of slots) parts.engine.server.keyspace.slots.setHidden(slot, true)
-    writeMarker(parts.engine.server.metadata, { slots, handover: null })
+    writeMarker(parts.engine.server.metadata, { slots, commit: null })
     this.enter('receiving')
   }
 
@@ -120,7 +120,7 @@ export class SlotImport extends SlotClaim {
     if (this.applier.parser.heldBytes() > 0) this.end('failed', 'The stream ends inside a command')
     if (this.isOver) return
     const ends = { shard, peerId: source.id, peerShard: source.shardId }
-    writeMarker(engine.server.metadata, { slots, handover: { state: 'taken', name, version, ...ends } })
+    writeMarker(engine.server.metadata, { slots, commit: { state: 'taken', name, version, ...ends } })
     this.commit({ slots, source: source.shardId, target: shard, version }, 'claiming')
   }
 

@@ -5,7 +5,7 @@
 
 import type { Engine } from '../../engine/engine.ts'
 import type { Cluster } from '../cluster.ts'
-import { claimantOf } from '../core/slot-commit.ts'
+import { claimantOf } from '../core/ownership/slot-commit.ts'
 import { dropSlot } from '../routing/drop-slot.ts'
 import type { Topology } from '../topology.ts'
 import { readMarker, removeMarker } from './marker.ts'

@@ -12,7 +12,7 @@ import type { Metadata } from '../../engine/metadata/metadata.ts'
 import { formatRanges, parseRanges } from '../slot-ranges.ts'
 
 /** The last step of a migration, as one end has recorded it. */
-export interface Handover {
+export interface SlotCommit {
   readonly state: 'offered' | 'taken'
   readonly name: string
   /** The node at the other end, and its shard. */
@@ -26,12 +26,12 @@ export interface Handover {
 
 interface Marker {
   readonly slots: readonly number[]
-  readonly handover: Handover | null
+  readonly commit: SlotCommit | null
 }
 
-const HANDOVER = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (?:(\w{40}) (?:(\d{1,19})|-)|\d{1,19})$/
+const COMMIT = /^(offered|taken) (\w{40}) (\w{40}) (\w{40}) (?:(\w{40}) (?:(\d{1,19})|-)|\d{1,19})$/
 
-export function writeMarker(metadata: Metadata, { slots, handover: h }: Marker): void {
+export function writeMarker(metadata: Metadata, { slots, commit: h }: Marker): void {
   const own = h?.shard == null ? '0' : `${h.shard} ${h.version ?? '-'}`
   const more = h === null ? '' : `;${h.state} ${h.name} ${h.peerId} ${h.peerShard} ${own}`
   const refusal = metadata.set('migration', String(slots[0]), formatRanges(slots) + more)
@@ -59,11 +59,11 @@ export function parseMarker(text: string, first: number): Marker | null {
   const [ranges, more = ''] = text.split(';')
   const slots = parseRanges(ranges!)
   if (slots?.[0] !== first) return null
-  const fields = HANDOVER.exec(more) as
-    | [string, Handover['state'], string, string, string, string?, string?]
+  const fields = COMMIT.exec(more) as
+    | [string, SlotCommit['state'], string, string, string, string?, string?]
     | null
-  if (fields === null) return { slots, handover: null }
+  if (fields === null) return { slots, commit: null }
   const [, state, name, peerId, peerShard, shard = null, digits] = fields
   const version = digits === undefined ? null : BigInt(digits)
-  return { slots, handover: { state, name, peerId, peerShard, shard, version } }
+  return { slots, commit: { state, name, peerId, peerShard, shard, version } }
 }

@@ -4,11 +4,11 @@
  * that finds the record goes on from here, with the present primary of the target's shard.
  */
 import type { ClusterNode } from '../cluster-node.ts'
-import { primaryOfShard } from '../core/registers.ts'
-import { claimantOf, isDecided, isShardGone, isVersioned, type Move } from '../core/slot-commit.ts'
+import { primaryOfShard } from '../core/ownership/registers.ts'
+import { claimantOf, isDecided, isShardGone, isVersioned, type Move } from '../core/ownership/slot-commit.ts'
 import { formatRanges } from '../slot-ranges.ts'
 import { Job, type MigrationParts, PATIENCE_MS } from './job.ts'
-import type { Handover } from './marker.ts'
+import type { SlotCommit } from './marker.ts'
 import { type Answered, TargetLink } from './target-link.ts'
 
 export class SlotOffer extends Job {
@@ -22,11 +22,11 @@ export class SlotOffer extends Job {
   private hasLeft = false
 
   /** Takes on the record that an earlier primary has left. */
-  static resume(parts: MigrationParts, slots: readonly number[], handover: Handover): SlotOffer {
+  static resume(parts: MigrationParts, slots: readonly number[], commit: SlotCommit): SlotOffer {
     const { myself } = parts.cluster.topology
-    const job = new SlotOffer(parts, handover.name, slots, myself.id, handover.peerId)
+    const job = new SlotOffer(parts, commit.name, slots, myself.id, commit.peerId)
     job.commit(
-      { slots, source: myself.shardId, target: handover.peerShard, version: handover.version },
+      { slots, source: myself.shardId, target: commit.peerShard, version: commit.version },
       'committing',
     )
     return job

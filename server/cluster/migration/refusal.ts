@@ -3,7 +3,7 @@
  * version of that offer. A former primary of ours may have accepted it, and have been replaced before we got
  * that. Then the register gives us the slots although we lack their keys, and their requests wait.
  */
-import { isDecided, isShardGone, isVersioned, type Move } from '../core/slot-commit.ts'
+import { isDecided, isShardGone, isVersioned, type Move } from '../core/ownership/slot-commit.ts'
 import { Job, type MigrationParts } from './job.ts'
 import { writeMarker } from './marker.ts'
 import { SafePoint } from './safe-point.ts'
@@ -27,7 +27,7 @@ export class SlotRefusal extends Job {
       if (!cluster.hasStarted || !shardLog.mayLog()) return false
       if (!this.isLogged) {
         leftovers.clear(this.slots)
-        writeMarker(engine.server.metadata, { slots: this.slots, handover: null })
+        writeMarker(engine.server.metadata, { slots: this.slots, commit: null })
         this.isLogged = true
       }
       if (!this.refused.isReached('brief')) return false

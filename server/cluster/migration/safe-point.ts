@@ -6,7 +6,7 @@
  * lead. So after the wait for the stream, each replica that has not failed must answer a PING on the bus.
  */
 import type { Cluster } from '../cluster.ts'
-import { hasHeardReplicas, unaskedReplicas } from '../core/slot-commit.ts'
+import { hasHeardReplicas, unaskedReplicas } from '../core/ownership/slot-commit.ts'
 
 /** `brief` while requests wait; `thorough` before the other copy of the keys is deleted. */
 export type Patience = 'brief' | 'thorough'

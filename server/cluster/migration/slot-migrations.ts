@@ -2,9 +2,15 @@
 import type { Client } from '../../../shared/client/client.ts'
 import { Digest } from '../bus/packet.ts'
 import type { ClusterNode } from '../cluster-node.ts'
-import { primaryOfShard } from '../core/registers.ts'
-import { claimantOf, isDecided, isVersioned, type Move, openAcceptances } from '../core/slot-commit.ts'
-import { SlotClaim } from './claim.ts'
+import { primaryOfShard } from '../core/ownership/registers.ts'
+import {
+  claimantOf,
+  isDecided,
+  isVersioned,
+  type Move,
+  openAcceptances,
+} from '../core/ownership/slot-commit.ts'
+import { SlotAcceptance } from './acceptance.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
 import type { Job, MigrationParts } from './job.ts'
@@ -64,15 +70,15 @@ export class SlotMigrations {
     if (!cluster.topology.myself.isPrimary || keyspace.state.isReplica) return
     recallOutcomes(metadata, cluster)
     convertMarkerKeys(engine)
-    for (const { slots, handover } of listMarkers(metadata)) {
+    for (const { slots, commit } of listMarkers(metadata)) {
       const slot = slots[0]!
       if (leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
       // The data of another shard: from a backup, or of a replica that had moved and was promoted by force.
       const { shardId } = cluster.topology.myself
-      if (handover === null || (handover.shard ?? shardId) !== shardId || handover.peerShard === shardId)
+      if (commit === null || (commit.shard ?? shardId) !== shardId || commit.peerShard === shardId)
         leftovers.inspect(slot)
       else
-        this.add((handover.state === 'offered' ? SlotOffer : SlotClaim).resume(this.parts, slots, handover))
+        this.add((commit.state === 'offered' ? SlotOffer : SlotAcceptance).resume(this.parts, slots, commit))
     }
     this.isRecovered = true
     this.refuseUnlogged()
@@ -97,7 +103,7 @@ export class SlotMigrations {
   }
 
   get isTaking(): boolean {
-    return this.running.some(job => job instanceof SlotClaim && isHandingOver(job))
+    return this.running.some(job => job instanceof SlotAcceptance && isCommitting(job))
   }
 
   private jobOf(slot: number): Job | undefined {
@@ -130,7 +136,8 @@ export class SlotMigrations {
     return target.isPrimary ? this.mismatch(target.id) : 'ERR Target node is not a primary.'
   }
 
-  /** An asynchronous shard may forget its half of a handover, and so undo confirmed writes of the other. */
+  /** An asynchronous shard may forget its half of a slot commit, and so undo confirmed writes of the other.
+  /** */
   private mismatch(peerId: string): string | null {
     const { cluster } = this.parts
     const peer = cluster.node(peerId)
@@ -140,18 +147,18 @@ export class SlotMigrations {
   }
 
   beginExport(slots: readonly number[], target: ClusterNode): void {
-    this.add(new SlotExport(this.parts, slots, target, () => !this.isBeingHandedOver(slots)))
+    this.add(new SlotExport(this.parts, slots, target, () => !this.isBeingCommitted(slots)))
   }
 
   /** Whether SETSLOT would mix the keys of a migration with those that MIGRATE brings. */
   holds(slot: number): boolean {
     const { leftovers, shardLog } = this.parts
     const isDirty = leftovers.covers(slot) && !shardLog.mayLog()
-    return isDirty || this.isImporting(slot) || this.isBeingHandedOver([slot])
+    return isDirty || this.isImporting(slot) || this.isBeingCommitted([slot])
   }
 
-  private isBeingHandedOver(slots: readonly number[]): boolean {
-    return this.running.some(job => isHandingOver(job) && slots.some(slot => job.has(slot)))
+  private isBeingCommitted(slots: readonly number[]): boolean {
+    return this.running.some(job => isCommitting(job) && slots.some(slot => job.has(slot)))
   }
 
   /** Whether the source means this node, and it can answer for its shard. */
@@ -174,7 +181,7 @@ export class SlotMigrations {
       const isStale = job instanceof SlotImport && job.isOpen && job.sourceId === sourceId
       if (isStale && slots.some(slot => job.has(slot))) job.end('failed', 'The source has begun again')
     }
-    if (this.isBeingHandedOver(slots)) return 'TRYAGAIN An earlier migration of these slots has not ended'
+    if (this.isBeingCommitted(slots)) return 'TRYAGAIN An earlier migration of these slots has not ended'
     const obstacle = this.obstacle(slots) ?? this.mismatch(sourceId) ?? gates.writesRefused()
     if (obstacle !== null) return obstacle
     if (!this.isReadyFor(request)) return NOT_READY
@@ -211,7 +218,7 @@ export class SlotMigrations {
       if (refusal === undefined) job.accept(source, offer?.version ?? null)
       else job.end('failed', refusal)
     }
-    if (job instanceof SlotClaim && !job.isOver) {
+    if (job instanceof SlotAcceptance && !job.isOver) {
       job.asked()
       wake()
       return 'TAKING'
@@ -232,7 +239,7 @@ export class SlotMigrations {
   private refuseUnlogged(): void {
     const { cluster, engine } = this.parts
     for (const move of this.isRecovered ? openAcceptances(cluster.state) : []) {
-      const slots = move.slots.filter(slot => !this.isBeingHandedOver([slot]))
+      const slots = move.slots.filter(slot => !this.isBeingCommitted([slot]))
       if (slots.length === 0) continue
       for (const slot of slots) this.jobOf(slot)?.end('failed', 'An earlier migration has not ended')
       const sourceId = primaryOfShard(cluster.state, move.source)?.id ?? move.source
@@ -304,12 +311,12 @@ export class SlotMigrations {
   }
 }
 
-function isHandingOver({ isCommitted, isOver }: Job): boolean {
+function isCommitting({ isCommitted, isOver }: Job): boolean {
   return isCommitted && !isOver
 }
 
 function isOffer(job: Job): boolean {
-  return job instanceof SlotOffer && isHandingOver(job)
+  return job instanceof SlotOffer && isCommitting(job)
 }
 
 /** Ends a slice whose clock stands still. */

@@ -18,11 +18,11 @@ import type { EndpointType } from '../topology.ts'
 import type { ClusterWorld } from '../world.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
-import { leaveCluster } from './hand-over.ts'
 import { hideMovingSlots } from './hidden-slots.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
 import { ShardQuorum } from './shard-quorum.ts'
+import { leaveCluster } from './shutdown.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
 
 export class ClusterMode implements BusPort {

@@ -39,8 +39,8 @@ export function hideMovingSlots(server: Server, topology: Topology, replication:
 
   metadata.listen('migration', () => {
     stages.clear()
-    for (const { slots, handover } of listMarkers(metadata)) {
-      for (const slot of slots) stages.set(slot, handover?.state ?? 'importing')
+    for (const { slots, commit } of listMarkers(metadata)) {
+      for (const slot of slots) stages.set(slot, commit?.state ?? 'importing')
     }
     state.events.conceals = stages.size === 0 ? null : conceals
     refresh()

@@ -19,8 +19,14 @@ import type { Shard } from '../../quorum/shard.ts'
 import { usesIpv6, usesTls } from '../client-network.ts'
 import type { Cluster } from '../cluster.ts'
 import { whereIs } from '../core/advice.ts'
-import { primaryOfShard } from '../core/registers.ts'
-import { isSameRecord, keptSlots, recordOf, type ShardRecord, succeed } from '../core/shard-record.ts'
+import { primaryOfShard } from '../core/ownership/registers.ts'
+import {
+  isSameRecord,
+  keptSlots,
+  recordOf,
+  type ShardRecord,
+  succeed,
+} from '../core/ownership/shard-record.ts'
 import type { ClusterState, Member, SyncSetFacts } from '../core/state.ts'
 
 export class ShardQuorum implements Shard, SyncSetFacts {

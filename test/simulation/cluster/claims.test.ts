@@ -1,6 +1,6 @@
 /* Who owns a slot when claims cross, with real nodes on virtual time. */
 import { describe, expect, test } from 'vitest'
-import { claimantOf } from '../../../server/cluster/core/slot-commit.ts'
+import { claimantOf } from '../../../server/cluster/core/ownership/slot-commit.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { formed, logOf, type Six, timeUntilServed } from './formed.ts'

@@ -171,7 +171,7 @@ describe('no marker is left', () => {
     const scene = new Scene(3, ['appendonly yes'])
     const { target } = scene
     target.node.turns.begin()
-    writeMarker(target.node.server.metadata, { slots: [SLOT], handover: null })
+    writeMarker(target.node.server.metadata, { slots: [SLOT], commit: null })
     scene.demand(target, 'CLUSTER RESET')
     target.kill()
     target.boot()

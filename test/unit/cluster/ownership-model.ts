@@ -5,7 +5,7 @@
  * A shard is a primary with its view of the register and its log, and a replica with an older state of that
  * log. A failover continues from the replica's log, with no view at all. Data is a set of writes, as bits.
  */
-import { isLater, type SlotEntry, type Stage } from '../../../server/cluster/core/slot-register.ts'
+import { isLater, type SlotEntry, type Stage } from '../../../server/cluster/core/ownership/slot-register.ts'
 
 export const RULES = [
   'the source pauses the slot',

@@ -1,13 +1,13 @@
 /* The slot register, and the protocol that moves a slot. MODEL_MIGRATIONS=3 tries 1.4 million states. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parseRegisters } from '../../../server/cluster/core/registers.ts'
+import { parseRegisters } from '../../../server/cluster/core/ownership/registers.ts'
 import {
   type EntryRange,
   isLater,
   parseEntries,
   SlotRegister,
-} from '../../../server/cluster/core/slot-register.ts'
+} from '../../../server/cluster/core/ownership/slot-register.ts'
 import { explore, RULES } from './ownership-model.ts'
 
 const [A, B] = ['a'.repeat(40), 'b'.repeat(40)]

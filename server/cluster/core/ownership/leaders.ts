@@ -3,12 +3,12 @@
  * and then has all the shard's slots, also those that it has not heard of. The leader that it has replaced
  * follows it, whatever epochs or slots either has got meanwhile.
  */
-import { NodeFlag } from '../cluster-node.ts'
-import { assignSlot, follow, makePrimary, setEpoch, setShard, slotsOf } from './members.ts'
-import { greatest, rangesOf, route, versionOwnSlots } from './ownership.ts'
+import { NodeFlag } from '../../cluster-node.ts'
+import { assignSlot, follow, makePrimary, setEpoch, setShard, slotsOf } from '../members.ts'
+import { changed, claimed } from '../saving.ts'
+import { type ClusterState, type Member, NEVER } from '../state.ts'
 import { type Leadership, primaryOfShard } from './registers.ts'
-import { changed, claimed } from './saving.ts'
-import { type ClusterState, type Member, NEVER } from './state.ts'
+import { greatest, rangesOf, route, versionOwnSlots } from './slots.ts'
 
 /** `sender` may have founded another shard without a new term; of others only a later term counts. */
 export function mergeLeaders(

@@ -1,13 +1,13 @@
 /** What the two ends of an atomic slot migration publish, and what they learn from the bus. */
-import { HoldfastFlag, hasSlot } from '../bus/packet.ts'
-import { NodeFlag } from '../cluster-node.ts'
+import { HoldfastFlag, hasSlot } from '../../bus/packet.ts'
+import { NodeFlag } from '../../cluster-node.ts'
+import { sendHeartbeat } from '../packets.ts'
+import { changed } from '../saving.ts'
+import type { ClusterState, Member } from '../state.ts'
 import { bumpEpoch, takeEpoch } from './epochs.ts'
-import { FIRST_MOVE, greatest, issue, mergeEntries, rangesOf, takeSlots } from './ownership.ts'
-import { sendHeartbeat } from './packets.ts'
 import { primaryOfShard } from './registers.ts'
-import { changed } from './saving.ts'
 import { isLater, parseEntries, type SlotEntry, type Stage, slotsOfRange } from './slot-register.ts'
-import type { ClusterState, Member } from './state.ts'
+import { FIRST_MOVE, greatest, issue, mergeEntries, rangesOf, takeSlots } from './slots.ts'
 
 /** An offer of slots by one shard to another. */
 export interface Move {

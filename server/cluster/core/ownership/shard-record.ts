@@ -2,12 +2,12 @@
  * Between the bus and the record that a sync set keeps of its shard. A member is elected without the bus, and
  * its view of that may be old. So each leader records its slots, and the next one begins from that record.
  */
-import { formatRanges, parseRanges } from '../slot-ranges.ts'
+import { formatRanges, parseRanges } from '../../slot-ranges.ts'
+import { assignSlot, closeOpenSlots, makePrimary, releaseSlots, setShard, slotsOf } from '../members.ts'
+import type { ClusterState, Member } from '../state.ts'
 import { lead } from './leaders.ts'
-import { assignSlot, closeOpenSlots, makePrimary, releaseSlots, setShard, slotsOf } from './members.ts'
-import { greatest } from './ownership.ts'
 import { recallEntries } from './slot-commit.ts'
-import type { ClusterState, Member } from './state.ts'
+import { greatest } from './slots.ts'
 
 /** Slots are ranges as text, `0-99 200-200`; nodes are their IDs. */
 type SlotsByNode = readonly { readonly node: string; readonly slots: string }[]

@@ -2,9 +2,10 @@
  * Config epochs that are taken without a vote. Where the registers decide, they are only for Redis's tools,
  * and for a node of another maker that joins.
  */
-import { greatest, versionOwnSlots } from './ownership.ts'
-import { claimed } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
+
+import { claimed } from '../saving.ts'
+import type { ClusterState, Member } from '../state.ts'
+import { greatest, versionOwnSlots } from './slots.ts'
 
 export function takeEpoch(state: ClusterState, epoch = state.currentEpoch + 1n): void {
   state.myself.configEpoch = epoch

@@ -9,10 +9,10 @@
  *   shard-id:node-id:term,...;<the slot register>
  */
 import { createHash } from 'node:crypto'
-import { Digest, EPOCH_MAX } from '../bus/packet.ts'
-import { isNodeId } from '../names.ts'
+import { Digest, EPOCH_MAX } from '../../bus/packet.ts'
+import { isNodeId } from '../../names.ts'
+import type { ClusterState, Member } from '../state.ts'
 import { type EntryRange, parseEntries } from './slot-register.ts'
-import type { ClusterState, Member } from './state.ts'
 
 export interface Leadership {
   readonly shard: string
@@ -25,26 +25,33 @@ export interface Registers {
   readonly entries: readonly EntryRange[]
 }
 
-/** By shard: the primary with the highest term. One that it has replaced may still be listed as a primary. */
+/**
+ * Whether the node leads its shard before `other`, which it has replaced and which may still be listed as a
+ * primary. A replica that is reset is a primary before we hear its new shard, with a term of another shard.
+ */
+function outranks(node: Member, other: Member | undefined): boolean {
+  if (!node.isPrimary || node.termShard !== node.shardId) return false
+  return other === undefined || (node.term === other.term ? node.id > other.id : node.term > other.term)
+}
+
 export function leadersOf({ members }: ClusterState): Map<string, Member> {
   const leaders = new Map<string, Member>()
-  for (const node of members.values()) {
-    // A replica that is reset is a primary before we hear its new shard. Its term is not one of this shard.
-    if (!node.isPrimary || node.termShard !== node.shardId) continue
-    const other = leaders.get(node.shardId)
-    if (other === undefined || (node.term === other.term ? node.id > other.id : node.term > other.term))
-      leaders.set(node.shardId, node)
-  }
+  for (const node of members.values())
+    if (outranks(node, leaders.get(node.shardId))) leaders.set(node.shardId, node)
   return leaders
 }
 
 /** The present primary of a shard, as far as we know. */
 export function primaryOfShard(state: ClusterState, shardId: string): Member | null {
-  if (state.usesRegisters) return leadersOf(state).get(shardId) ?? null
-  // One that was replaced and has stayed a primary has no slots, but may have any epoch.
+  // By Redis's rule, one that was replaced and has stayed a primary has no slots, but may have any epoch.
   const rank = (node: Member): number => Number(node.isVoter || node.hasSyncSet)
-  const primaries = [...state.members.values()].filter(node => node.isPrimary && node.shardId === shardId)
-  return primaries.sort((a, b) => rank(b) - rank(a) || Number(b.configEpoch - a.configEpoch))[0] ?? null
+  const claimsMore = (node: Member, other: Member | undefined): boolean =>
+    node.isPrimary &&
+    (other === undefined || (rank(node) - rank(other) || node.configEpoch - other.configEpoch) > 0)
+  const isBetter = state.usesRegisters ? outranks : claimsMore
+  let best: Member | undefined
+  for (const node of state.members.values()) if (node.shardId === shardId && isBetter(node, best)) best = node
+  return best ?? null
 }
 
 export function registersOf(state: ClusterState): NonNullable<ClusterState['knownRegisters']> {

@@ -3,14 +3,14 @@
  * higher config epoch wins. A shard that loses its last slot follows the winner, which is how its nodes learn
  * of a failover.
  */
-import { type Header, hasSlot, slotsIn } from '../bus/packet.ts'
+import { type Header, hasSlot, slotsIn } from '../../bus/packet.ts'
+import { makePrimary, moveSlot, setEpoch } from '../members.ts'
+import { bitmapOf, sendUpdate } from '../packets.ts'
+import { changed } from '../saving.ts'
+import type { ClusterState, Link, Member } from '../state.ts'
 import { takeEpoch } from './epochs.ts'
 import { replacePrimary } from './leaders.ts'
-import { makePrimary, moveSlot, setEpoch } from './members.ts'
-import { giveUp } from './ownership.ts'
-import { bitmapOf, sendUpdate } from './packets.ts'
-import { changed } from './saving.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import { giveUp } from './slots.ts'
 
 type Claim = Pick<Header, 'configEpoch' | 'slots'>
 

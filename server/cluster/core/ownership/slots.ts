@@ -1,9 +1,9 @@
 /** From the slot register to the topology: each slot is served by the leader of the shard that owns it. */
-import { assignSlot, follow, moveSlot, slotsOf } from './members.ts'
+import { assignSlot, follow, moveSlot, slotsOf } from '../members.ts'
+import { changed, claimed } from '../saving.ts'
+import type { ClusterState, Member } from '../state.ts'
 import { leadersOf } from './registers.ts'
-import { changed, claimed } from './saving.ts'
 import { type EntryRange, isLater, type SlotEntry, slotsOfRange } from './slot-register.ts'
-import type { ClusterState, Member } from './state.ts'
 
 /** Versions below this come from ADDSLOTS in a new cluster; see `versionOwnSlots`. */
 export const FIRST_MOVE = 2n

@@ -6,9 +6,9 @@
  *
  *   shard-id,...;first-last:version:stage:shard[:source],...
  */
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { EPOCH_MAX } from '../bus/packet.ts'
-import { isNodeId } from '../names.ts'
+import { SLOT_COUNT } from '../../../../shared/bytes/key-slot.ts'
+import { EPOCH_MAX } from '../../bus/packet.ts'
+import { isNodeId } from '../../names.ts'
 
 /**
  * Within one version, each replaces those before it.

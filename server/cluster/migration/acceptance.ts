@@ -6,12 +6,12 @@
  * record, and so without some of the keys: that one refuses (`refusal.ts`), and the source serves again. So
  * the source keeps its keys until `final`, which is published when no successor can lack the record.
  */
-import { claimantOf, isContested, isDecided, isVersioned, type Move } from '../core/slot-commit.ts'
+import { claimantOf, isContested, isDecided, isVersioned, type Move } from '../core/ownership/slot-commit.ts'
 import { Job, type MigrationParts, PATIENCE_MS } from './job.ts'
-import type { Handover } from './marker.ts'
+import type { SlotCommit } from './marker.ts'
 import { SafePoint } from './safe-point.ts'
 
-export class SlotClaim extends Job {
+export class SlotAcceptance extends Job {
   readonly operation = 'IMPORT'
   private readonly accepted = new SafePoint(this.parts)
   private isPublished = false
@@ -19,11 +19,11 @@ export class SlotClaim extends Job {
   private isAsked = false
 
   /** Takes on the record that an earlier primary has left. */
-  static resume(parts: MigrationParts, slots: readonly number[], handover: Handover): SlotClaim {
+  static resume(parts: MigrationParts, slots: readonly number[], commit: SlotCommit): SlotAcceptance {
     const { myself } = parts.cluster.topology
-    const job = new SlotClaim(parts, handover.name, slots, handover.peerId, myself.id)
+    const job = new SlotAcceptance(parts, commit.name, slots, commit.peerId, myself.id)
     job.commit(
-      { slots, source: handover.peerShard, target: myself.shardId, version: handover.version },
+      { slots, source: commit.peerShard, target: myself.shardId, version: commit.version },
       'claiming',
     )
     return job

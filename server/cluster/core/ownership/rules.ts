@@ -3,14 +3,14 @@
  * Valkey or an earlier release. nodes.conf has the registers only while they decide, so a restart changes
  * nothing.
  */
-import { Digest } from '../bus/packet.ts'
-import { ID_LENGTH } from '../names.ts'
+import { Digest } from '../../bus/packet.ts'
+import { ID_LENGTH } from '../../names.ts'
+import { setShard } from '../members.ts'
+import { changed } from '../saving.ts'
+import type { ClusterState, Member } from '../state.ts'
 import { lead, mergeLeaders } from './leaders.ts'
-import { setShard } from './members.ts'
-import { greatest, mergeEntries } from './ownership.ts'
 import { parseRegisters, registersOf } from './registers.ts'
-import { changed } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
+import { greatest, mergeEntries } from './slots.ts'
 
 /** Whether that node lacks the registers, or has heard one that does. */
 function needsClaims({ digest, isFailing }: Member): boolean {
