@@ -16,6 +16,8 @@ export interface Write {
   outcome: 'unknown' | 'acknowledged' | 'refused'
   /** Why it may be lost. */
   readonly excuses: Set<Excuse>
+  /** Those that it has lost because a promoted replica had it. */
+  readonly revoked: Set<Excuse>
   /** Who has acknowledged it, and when. */
   receipt: string
 }
@@ -31,7 +33,15 @@ export class Ledger {
   /** A request is about to be sent. */
   add(key: string): Write {
     const id = `w${this.writes.length}`
-    const write: Write = { key, slot: slotOf(key), id, outcome: 'unknown', excuses: new Set(), receipt: '' }
+    const write: Write = {
+      key,
+      slot: slotOf(key),
+      id,
+      outcome: 'unknown',
+      excuses: new Set(),
+      revoked: new Set(),
+      receipt: '',
+    }
     this.writes.push(write)
     this.keys.add(key)
     return write

@@ -96,6 +96,7 @@ export class Moves {
     this.handovers.push(handover)
     this.reigns.serves(source, slot)
     if (source.replacedWith === null || !this.reigns.hasAccident) return
+    this.reinstate(slot)
     // Its successor cannot have the offer.
     const held = this.reigns.heldIn(source)
     const heirs = this.reigns.standing(source.shard).map(heir => this.reigns.heldIn(heir))
@@ -117,14 +118,16 @@ export class Moves {
         this.tear(slot, opening, former)
     }
     for (const handover of this.handovers) {
-      if (handover.source === former.shard && heir !== null && owns(heir.server, handover.slot))
-        runTask(this.doubt(handover, heir))
+      if (handover.source !== former.shard) continue
+      this.reinstate(handover.slot)
+      if (heir !== null && owns(heir.server, handover.slot)) runTask(this.doubt(handover, heir))
     }
   }
 
   private tear(slot: number, opening: Opening, struck: Reign): void {
     const { reigns } = this
     opening.isTorn = true
+    if (opening.sources.has(struck.shard)) this.reinstate(slot)
     const targets = [struck, ...reigns.standing()].filter(({ shard }) => opening.targets.has(shard))
     const moved = new Set(targets.flatMap(target => [...reigns.heldIn(target)].map(({ key }) => key)))
     const writes = this.ledger.writes.filter(write => write.slot === slot)
@@ -154,6 +157,12 @@ export class Moves {
     const lacking = this.ledger.writes.filter(write => write.slot === slot && !kept.has(write))
     handover.doubtful = new Set([...(handover.doubtful ?? []), ...lacking])
     if (handover.isTaken) this.excuse(lacking, 'lost offer')
+  }
+
+  /** A primary that has lost writes may give their slot away, although its successor has them. */
+  private reinstate(slot: number): void {
+    for (const write of this.ledger.writes.filter(each => each.slot === slot))
+      for (const excuse of write.revoked) write.excuses.add(excuse)
   }
 
   private excuse(writes: Iterable<Write>, excuse: Excuse): void {

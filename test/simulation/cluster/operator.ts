@@ -4,7 +4,7 @@
  * hide, what the cluster must get right by itself.
  */
 import { addReplica } from '../../../cli/cluster/grow.ts'
-import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
+import { moveByKeys, openSlots } from '../../../cli/cluster/legacy-move.ts'
 import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { recover } from '../../../cli/cluster/recover.ts'
 import { reshard } from '../../../cli/cluster/reshard.ts'
@@ -84,6 +84,8 @@ export class Operator {
     this.moving.add(slot)
     const move = async (cluster: LiveCluster): Promise<void> => {
       const view = await cluster.read()
+      // A second move would leave keys at the target of the first. No tool begins one.
+      if (openSlots(view).some(open => open.slot === slot)) return
       const [from, to] = ids.map(id => view.nodes.find(node => node.id === id && heardFrom(node) !== null))
       if (from !== undefined && to !== undefined) await moveByKeys(cluster, view, from, to, slot)
     }

@@ -135,8 +135,8 @@ export class Reigns {
     // A replica has saved what its primary had lost.
     for (const write of this.heldIn(heir)) {
       if (!owns(server, write.slot)) continue
-      write.excuses.delete('restart lacks it')
-      write.excuses.delete('successor lacks it')
+      for (const excuse of ['restart lacks it', 'successor lacks it'] as const)
+        if (write.excuses.delete(excuse)) write.revoked.add(excuse)
     }
     for (const former of formers) this.succeed(former, heir, 'successor lacks it')
   }
