@@ -67,8 +67,11 @@ export class SlotClient {
       shards.servers.find(({ host }) => reply.endsWith(` ${host}:${PORT}`))
     let server = random.pick(shards.servers)
     for (let failures = 0; !this.isStopping; ) {
-      let reply = yield* this.request(server, false)
-      if (reply.startsWith('-ASK')) reply = yield* this.request(named(reply) ?? server, true)
+      const isAppend = random.chance(habits.appends)
+      const padding = isAppend ? shards.manners.padding() : null
+      let reply = yield* this.request(server, padding, false)
+      // ASK is about one key, so the same request follows.
+      if (reply.startsWith('-ASK')) reply = yield* this.request(named(reply) ?? server, padding, true)
       else if (reply.startsWith('-MOVED')) server = named(reply) ?? random.pick(shards.servers)
       const hasFailed = !/^([:*]|-MOVED)/.test(reply)
       failures = hasFailed ? failures + 1 : 0
@@ -83,16 +86,15 @@ export class SlotClient {
     this.isStopped = true
   }
 
-  /** Returns the reply, or '' if there is none. */
-  private *request(server: Machine, isAsking: boolean): Task<string> {
+  /** Appends an element with that padding, or for null reads. Returns the reply, or '' if there is none. */
+  private *request(server: Machine, padding: string | null, isAsking: boolean): Task<string> {
     const { habits, journal, life, random } = this
     const { manners } = this.shards
     const { network, time } = this.shards.world
     if (this.callers.get(server)?.isClosed !== false)
       this.callers.set(server, new Caller(network, life, server.host, PORT))
-    const isAppend = random.chance(habits.appends)
-    const padding = isAppend ? manners.padding() : ''
-    const list = padding === '' ? this.list : largeListOf(this.list)
+    const isAppend = padding !== null
+    const list = padding ? largeListOf(this.list) : this.list
     // The second goes without a quorum.
     const count = isAppend ? (manners.switches() ? 2 : 1) : 0
     const elements = Array.from({ length: count }, () => `${life.host}.${this.count++}`)
