@@ -26,7 +26,7 @@ export function mergeLeaders(
       (node !== sender || (node.isPrimary && node.termShard === shard && node.shardId === shard))
     )
       continue
-    if (node === myself && (shard !== myself.shardId || !recall(state))) continue
+    if (node === myself && (shard !== myself.shardId || !recall(state, term))) continue
     makePrimary(state, node)
     setShard(state, node, shard)
     node.setTerm(term)
@@ -43,9 +43,11 @@ export function mergeLeaders(
 }
 
 /** We won an election while our disk failed, and have restarted without it. Returns whether we lead again. */
-function recall(state: ClusterState): boolean {
-  if (state.myself.isPrimary) return true
-  if (state.facts.syncSet.governs) return false
+function recall(state: ClusterState, term: bigint): boolean {
+  const { myself } = state
+  if (myself.isPrimary) return true
+  if (state.facts.syncSet.governs || term <= (primaryOfShard(state, myself.shardId)?.term ?? -1n))
+    return false
   state.log.warning('This node has won an election, which was not saved. It is the primary again.')
   state.startingAt = state.now
   state.hasNews = true
