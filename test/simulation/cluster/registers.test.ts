@@ -1,6 +1,7 @@
 /* What the two registers settle, and the change between them and Redis's rule, with real nodes on virtual time. */
 import { describe, expect, test } from 'vitest'
 import { recover } from '../../../cli/cluster/recover.ts'
+import { Digest } from '../../../server/cluster/bus/packet.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualFiles } from '../world/disk.ts'
@@ -222,6 +223,39 @@ describe("Redis's rule", () => {
     c.boot()
     shards.settle()
     expect([shards.owner(key), shards.servers.every(usesRegisters)]).toEqual([a, true])
+  })
+
+  test('has moved a slot that an old entry in the log does not take back, before its owner has entered it', () => {
+    const scene = new Scene(6)
+    const { source, target, servers, world } = scene
+    const [replica, last] = [servers[3]!, servers[5]!]
+    const move = (from: Machine, to: Machine): void => {
+      scene.begin('3000 3999', from, to)
+      scene.reach(from, 'success')
+    }
+    const announce = (): void => void clusterOf(last).request('announce')
+    move(source, target)
+    move(target, source)
+    scene.unupgraded.add(last)
+    announce()
+    scene.until(() => !usesRegisters(source) && !usesRegisters(target))
+    move(source, target)
+    scene.load(target, ['SET b new'])
+    scene.until(() => clusterOf(replica).topology.owner(SLOT)?.id === idOf(target))
+    for (const server of [target, servers[4]!]) server.pause(3000)
+    scene.unupgraded.clear()
+    // The target has not said that it has heard the old node, so it holds nobody back.
+    for (const server of servers.filter(each => each !== target)) {
+      for (const node of clusterOf(server).state.peers()) node.digest = Digest.waiting
+    }
+    world.network.cut(last.host, target.host)
+    announce()
+    world.runUntil(() => usesRegisters(replica))
+    scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
+    world.run(3100)
+    world.network.heal()
+    scene.settle()
+    expect(scene.ask(target, 'GET b')).toBe('$3\r\nnew')
   })
 
   test('may leave two primaries with one shard ID, and neither follows the other', () => {

@@ -76,6 +76,14 @@ export class SlotRegister {
     return changes
   }
 
+  /** The slots that have no entry. */
+  gaps(): number[] {
+    const ends = [...this.ranges, { first: SLOT_COUNT }]
+    return ends.flatMap(({ first }, at) =>
+      slotsOfRange({ first: (this.ranges[at - 1]?.last ?? -1) + 1, last: first - 1 }),
+    )
+  }
+
   clear(): void {
     this.keep([])
   }

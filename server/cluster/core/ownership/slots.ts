@@ -1,4 +1,5 @@
 /** From the slot register to the topology: each slot is served by the leader of the shard that owns it. */
+import { hasSlot } from '../../bus/packet.ts'
 import { assignSlot, follow, moveSlot, slotsOf } from '../members.ts'
 import { changed, claimed } from '../saving.ts'
 import type { ClusterState, Member } from '../state.ts'
@@ -17,7 +18,7 @@ export function mergeEntries(state: ClusterState, ranges: readonly EntryRange[])
   const { register, topology, myself } = state
   const ours = myself.shardId
   const isLeaving = (entry: SlotEntry | null): boolean => entry?.stage === 'accepted' && entry.source === ours
-  const changes = register.merge(ranges)
+  const changes = register.merge(withoutOutbid(state, ranges))
   if (changes.length === 0) return
   const foreign = changes.filter(({ entry }) => entry.shard !== ours && !isLeaving(entry))
   const lost = foreign.flatMap(change => {
@@ -39,6 +40,29 @@ export function mergeEntries(state: ClusterState, ranges: readonly EntryRange[])
   const isUndecided = register.ranges.some(({ entry }) => isLeaving(entry))
   const winner = moved === undefined || isUndecided ? null : topology.owner(moved)
   if (lost.length > 0) giveUp(state, lost, state.options.allowsReplicaMigration ? winner : null)
+}
+
+/**
+ * A slot moves while Redis's rule holds. We change to the registers before its new owner does, so it has no
+ * entry yet. Then an entry from before that time turns up, in our log or from a node that was down. It must
+ * not undo the move: until a slot has an entry, its owner's claim counts as one.
+ */
+function withoutOutbid(state: ClusterState, ranges: readonly EntryRange[]): readonly EntryRange[] {
+  const { register, topology, myself } = state
+  const claims = new Map<number, Member>()
+  for (const slot of register.gaps()) {
+    const owner = topology.owner(slot)
+    if (owner === null || owner === myself || state.unclaimed.has(slot)) continue
+    if (owner.claim === null || hasSlot(owner.claim.slots, slot)) claims.set(slot, owner)
+  }
+  if (claims.size === 0) return ranges
+  return ranges.flatMap(({ entry, ...range }) => {
+    const isBeaten = (owner?: Member): boolean =>
+      owner !== undefined && owner.shardId !== entry.shard && owner.configEpoch > entry.version
+    return slotsOfRange(range).flatMap(slot =>
+      isBeaten(claims.get(slot)) ? [] : { first: slot, last: slot, entry },
+    )
+  })
 }
 
 /** Enters something of our own for each slot, unless `make` returns null. It is saved before it is sent. */
