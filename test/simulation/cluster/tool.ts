@@ -7,6 +7,8 @@ import { PORT, type Shards } from './shards.ts'
 /** `--timeout` and `--wait`, in proportion to the node timeouts. */
 const TIMEOUT_MS = 1000
 const WAIT_MS = 3000
+/** Of MIGRATE: longer than any delay of its request, and shorter than the time that a cluster has to heal. */
+const MIGRATE_MS = 20_000
 
 type Work<T> = (cluster: LiveCluster) => Promise<T>
 
@@ -22,7 +24,11 @@ export async function startTool<T>(shards: Shards, work: Work<T>, pauseMs = 0): 
     if (pauseMs === 0 || !words.some(word => word === 'SETSLOT' || word === 'MIGRATE')) return void announce()
     return ports.sleep(world.random.between(1, pauseMs)).then(announce)
   })
-  const target = { ...bareTarget(servers.map(({ host }) => ({ host, port: PORT }))), timeoutMs: TIMEOUT_MS }
+  const target = {
+    ...bareTarget(servers.map(({ host }) => ({ host, port: PORT }))),
+    timeoutMs: TIMEOUT_MS,
+    patienceMs: MIGRATE_MS,
+  }
   const cluster = new LiveCluster(target, { ports, tell: ports.warn, waitMs: WAIT_MS })
   await ports.sleep(0)
   return work(cluster).finally(() => cluster.close())
