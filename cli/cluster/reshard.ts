@@ -136,11 +136,14 @@ function untilAtRest(cluster: LiveCluster, byNode: Weights): Promise<ClusterView
       if (pending !== null) return pending instanceof Mistake ? { lacks: pending.message } : pending
     }
     const dissenter = dissentersOnSlots(view).find(node => primaries.includes(node))
-    if (dissenter !== undefined) return { lacks: `${dissenter.where} disagrees about the slots' owners` }
     if (view.unassigned.length > 0) {
       const remedy = `Finish "holdfast cluster create", or bring their owner back. ${lastResort(view)}`
-      throw new Mistake(`No node has the slots ${slotsText(view.unassigned)}. ${remedy}`)
+      const lacks = `node has the slots ${slotsText(view.unassigned)}. ${remedy}`
+      // They may be on their way between two nodes; but after DELSLOTS the others name the old owner for good.
+      if (dissenter !== undefined) return { lacks: `no ${lacks.replace(/\.$/, '')}` }
+      throw new Mistake(`No ${lacks}`)
     }
+    if (dissenter !== undefined) return { lacks: `${dissenter.where} disagrees about the slots' owners` }
     const down = primaries.find(node => heardFrom(node)!.clusterInfo.cluster_state !== 'ok')
     return down === undefined ? null : { lacks: `${down.where} says that the cluster is down` }
   })
