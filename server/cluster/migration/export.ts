@@ -71,7 +71,9 @@ export class SlotExport extends SlotOffer {
       if (isError && line.startsWith('TRYAGAIN')) return
       this.heard()
       if (!isError) return this.enter('waiting-to-snapshot')
-      const isForeign = /^ERR (syntax error|unknown subcommand)/i.test(line)
+      const isForeign = /^ERR (syntax error|unknown subcommand|.*only allowed for internal clients)/i.test(
+        line,
+      )
       this.refused(isForeign ? FOREIGN : line + link.authRefusal)
     }
     const words = [this.sourceId, this.name, node.id, node.shardId, formatRanges(this.slots)]
