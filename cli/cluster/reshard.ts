@@ -139,7 +139,7 @@ function untilAtRest(cluster: LiveCluster, byNode: Weights): Promise<ClusterView
     if (view.unassigned.length > 0) {
       const remedy = `Finish "holdfast cluster create", or bring their owner back. ${lastResort(view)}`
       const lacks = `node has the slots ${slotsText(view.unassigned)}. ${remedy}`
-      // They may be on their way between two nodes; but after DELSLOTS the others name the old owner for good.
+      // They may be on their way between two nodes; after DELSLOTS the others name the old owner for good.
       if (dissenter !== undefined) return { lacks: `no ${lacks.replace(/\.$/, '')}` }
       throw new Mistake(`No ${lacks}`)
     }

@@ -14,7 +14,7 @@ import {
 import { NodeFlag } from '../cluster-node.ts'
 import { wallTime } from './describe.ts'
 import { openSlotsOf } from './open-slots.ts'
-import { digestOf, registersOf } from './ownership/registers.ts'
+import { digestOf, ownRegistersOf, registersOf } from './ownership/registers.ts'
 import { send } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -90,6 +90,8 @@ export function sendHeartbeat(
     extensions.openSlots = openSlotsOf(state)
   }
   if (lacksRegisters(state, node)) extensions.registers = registersOf(state).text
+  else if (node === null && state.usesRegisters && link.digest >= Digest.waiting)
+    extensions.registers = ownRegistersOf(state)
   send(state, link, {
     type,
     header: header(state, 0, holdfastFlags),

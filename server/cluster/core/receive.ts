@@ -41,6 +41,7 @@ export function receive(state: ClusterState, link: Link, packet: Packet): Member
   const sender = identify(state, link, packet)
   if (sender !== null) sender.dataReceived = state.now
   if (header === null || !link.isOpen) return sender
+  link.digest = header.digest
   if (sender !== null) {
     hearDigest(state, sender, header.digest)
     sender.offset = header.offset

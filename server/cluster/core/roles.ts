@@ -4,7 +4,7 @@ import { follow, makePrimary, makeReplica, setEpoch } from './members.ts'
 import { applyClaim, correct, hearUpdate, recallPromotion } from './ownership/claims.ts'
 import { resolveCollision } from './ownership/epochs.ts'
 import { primaryOfShard } from './ownership/registers.ts'
-import { rangesOf, route } from './ownership/slots.ts'
+import { route } from './ownership/slots.ts'
 import { bitmapOf, sendHeartbeat } from './packets.ts'
 import type { ClusterState, Link, Member } from './state.ts'
 
@@ -20,7 +20,7 @@ export function hearRole(state: ClusterState, link: Link, sender: Member, header
     makePrimary(state, sender)
     // It falls if the node has restarted without its last one, which does no harm here.
     setEpoch(state, sender, header.configEpoch)
-    route(state, rangesOf(state, slotsIn(header.slots, bitmapOf(state, sender))))
+    route(state, state.register.runsOf(slotsIn(header.slots, bitmapOf(state, sender))))
   }
   sender.agreedAt = !state.usesRegisters && correct(state, link, header) ? -1 : state.saving.latest
   if (header.primary === null) resolveCollision(state, sender)

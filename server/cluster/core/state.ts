@@ -105,6 +105,8 @@ export class Link {
   localIp = ''
   /** Inbound: the ID in its last header, for the packets that have none. */
   senderId = ''
+  /** That of its last header. */
+  digest = 0
   /** Outbound: it was dialled by the node's host name. */
   isByName = false
   /** Outbound: the node has answered on it, so it leads to the right one. */

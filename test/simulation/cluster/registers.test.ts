@@ -49,6 +49,17 @@ describe('a leader', () => {
     expect([shards.owner(key)?.host, shards.owner(shards.keys[1]!)?.host]).toEqual([b.host, ofA.host])
   })
 
+  test('is heard by a predecessor that all have forgotten', () => {
+    const { shards, world, key, a, b, c, ofA } = formed({ servers: 4 })
+    a.kill()
+    timeUntilServed(shards, ofA, key)
+    world.run(100)
+    for (const server of [b, c, ofA]) shards.demand(server, `CLUSTER FORGET ${idOf(a)}`)
+    a.boot()
+    world.run(3000)
+    expect(shards.ask(a, `SADD ${key} lost`)).toBe(`-MOVED ${slotOf(key)} ${ofA.host}:${PORT}`)
+  })
+
   test('that restarts without its election leads again', () => {
     const { shards, world, key, a, ofA } = formed({ servers: 4, directives: ['appendonly no'] })
     ofA.disk.room = 0

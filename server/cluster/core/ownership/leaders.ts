@@ -8,7 +8,7 @@ import { assignSlot, follow, makePrimary, setEpoch, setShard, slotsOf } from '..
 import { changed, claimed } from '../saving.ts'
 import { type ClusterState, type Member, NEVER } from '../state.ts'
 import { type Leadership, primaryOfShard } from './registers.ts'
-import { greatest, rangesOf, route, versionOwnSlots } from './slots.ts'
+import { greatest, route, versionOwnSlots } from './slots.ts'
 
 /** `sender` may have founded another shard without a new term; of others only a later term counts. */
 export function mergeLeaders(
@@ -89,7 +89,7 @@ export function lead(state: ClusterState): void {
   const rival = primaryOfShard(state, myself.shardId) ?? myself
   myself.setTerm(greatest(myself.configEpoch, myself.term, rival === myself ? 0n : rival.term + 1n))
   state.currentEpoch = greatest(state.currentEpoch, myself.term)
-  route(state, rangesOf(state, slotsOf(state, myself)))
+  route(state, state.register.runsOf(slotsOf(state, myself)))
   route(
     state,
     state.register.ranges.filter(({ entry }) => entry.shard === myself.shardId),

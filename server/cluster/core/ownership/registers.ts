@@ -12,7 +12,7 @@ import { createHash } from 'node:crypto'
 import { Digest, EPOCH_MAX } from '../../bus/packet.ts'
 import { isNodeId } from '../../names.ts'
 import type { ClusterState, Member } from '../state.ts'
-import { type EntryRange, parseEntries } from './slot-register.ts'
+import { type EntryRange, formatEntries, parseEntries } from './slot-register.ts'
 
 export interface Leadership {
   readonly shard: string
@@ -54,16 +54,30 @@ export function primaryOfShard(state: ClusterState, shardId: string): Member | n
   return best ?? null
 }
 
+function wordOf({ shardId, id, term }: Member): string {
+  return `${shardId}:${id}:${term}`
+}
+
 export function registersOf(state: ClusterState): NonNullable<ClusterState['knownRegisters']> {
   const { knownRegisters: known, saving } = state
   if (known?.at === saving.latest) return known
-  const leaders = [...leadersOf(state).values()].map(({ shardId, id, term }) => `${shardId}:${id}:${term}`)
-  const text = `${leaders.sort()};${state.register.text}`
+  const text = `${[...leadersOf(state).values()].map(wordOf).sort()};${state.register.text}`
   const digest =
     text === known?.text
       ? known.digest
       : Math.max(Digest.least, createHash('sha1').update(text).digest().readUIntBE(0, Digest.bytes))
   return (state.knownRegisters = { at: saving.latest, text, digest })
+}
+
+/**
+ * The part about our own shard, for a node that knows us while we do not know it. It may be a primary that
+ * was replaced and forgotten while it was down, and would go on serving our slots.
+ */
+export function ownRegistersOf(state: ClusterState): string {
+  const { shardId } = state.myself
+  const leader = primaryOfShard(state, shardId)
+  const entries = state.register.ranges.filter(({ entry }) => entry.shard === shardId)
+  return `${leader === null ? '' : wordOf(leader)};${formatEntries(entries)}`
 }
 
 /** What our header says. */

@@ -7,7 +7,7 @@ import type { ClusterState, Member } from '../state.ts'
 import { bumpEpoch, takeEpoch } from './epochs.ts'
 import { primaryOfShard } from './registers.ts'
 import { isLater, parseEntries, type SlotEntry, type Stage, slotsOfRange } from './slot-register.ts'
-import { FIRST_MOVE, greatest, issue, mergeEntries, rangesOf, takeSlots } from './slots.ts'
+import { FIRST_MOVE, greatest, issue, mergeEntries, takeSlots } from './slots.ts'
 
 /** An offer of slots by one shard to another. */
 export interface Move {
@@ -50,7 +50,7 @@ export function publishMove(state: ClusterState, move: Move, stage: Stage): void
 /** Whether the register has its outcome, or something later. Only if `isVersioned`. */
 export function isDecided(state: ClusterState, move: Move): boolean {
   const final = entryOf(move, 'final')
-  return rangesOf(state, move.slots).every(({ entry }) => !isLater(final, entry))
+  return state.register.runsOf(move.slots).every(({ entry }) => !isLater(final, entry))
 }
 
 /** The offers that a primary of our shard has accepted, and whose outcome is open. */

@@ -35,6 +35,10 @@ export interface EntryRange {
   readonly entry: SlotEntry
 }
 
+export interface Run extends Omit<EntryRange, 'entry'> {
+  readonly entry: SlotEntry | null
+}
+
 /** The IDs of the shards only make the order total. */
 export function isLater(a: SlotEntry, b: SlotEntry | null): boolean {
   if (b === null) return true
@@ -76,12 +80,29 @@ export class SlotRegister {
     return changes
   }
 
-  /** The slots that have no entry. */
-  gaps(): number[] {
-    const ends = [...this.ranges, { first: SLOT_COUNT }]
-    return ends.flatMap(({ first }, at) =>
-      slotsOfRange({ first: (this.ranges[at - 1]?.last ?? -1) + 1, last: first - 1 }),
-    )
+  /** These slots as ranges, each with the entry that it has. */
+  runsOf(slots: readonly number[]): Run[] {
+    const read = reader(this.ranges)
+    const sorted = Uint16Array.from(slots).sort()
+    const runs: Run[] = []
+    for (let at = 0; at < sorted.length; at++) {
+      const first = sorted[at]!
+      const [entry, end] = read(first)
+      while (sorted[at]! < end && sorted[at + 1] === sorted[at]! + 1) at++
+      runs.push({ first, last: sorted[at]!, entry })
+    }
+    return runs
+  }
+
+  /** The ranges of slots that have no entry. */
+  gaps(): Run[] {
+    const firsts = [...this.ranges.map(({ first }) => first), SLOT_COUNT]
+    const gaps = firsts.map((next, at) => ({
+      first: (this.ranges[at - 1]?.last ?? -1) + 1,
+      last: next - 1,
+      entry: null,
+    }))
+    return gaps.filter(({ first, last }) => first <= last)
   }
 
   clear(): void {
@@ -121,7 +142,7 @@ export function slotsOfRange({ first, last }: Pick<EntryRange, 'first' | 'last'>
   return slots
 }
 
-function formatEntries(ranges: readonly EntryRange[]): string {
+export function formatEntries(ranges: readonly EntryRange[]): string {
   const shards = new Map<string, number>()
   const numberOf = (id: string): number => shards.get(id) ?? shards.set(id, shards.size).size - 1
   const words = ranges.map(({ first, last, entry: { version, stage, shard, source } }) => {

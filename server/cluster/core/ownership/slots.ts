@@ -4,7 +4,7 @@ import { assignSlot, follow, moveSlot, slotsOf } from '../members.ts'
 import { changed, claimed } from '../saving.ts'
 import type { ClusterState, Member } from '../state.ts'
 import { leadersOf } from './registers.ts'
-import { type EntryRange, isLater, type SlotEntry, slotsOfRange } from './slot-register.ts'
+import { type EntryRange, isLater, type Run, type SlotEntry, slotsOfRange } from './slot-register.ts'
 
 /** Versions below this come from ADDSLOTS in a new cluster; see `versionOwnSlots`. */
 export const FIRST_MOVE = 2n
@@ -50,10 +50,16 @@ export function mergeEntries(state: ClusterState, ranges: readonly EntryRange[])
 function withoutOutbid(state: ClusterState, ranges: readonly EntryRange[]): readonly EntryRange[] {
   const { register, topology, myself } = state
   const claims = new Map<number, Member>()
-  for (const slot of register.gaps()) {
-    const owner = topology.owner(slot)
-    if (owner === null || owner === myself || state.unclaimed.has(slot)) continue
-    if (owner.claim === null || hasSlot(owner.claim.slots, slot)) claims.set(slot, owner)
+  for (const gap of register.gaps()) {
+    for (const { owner, first, last } of topology.ranges()) {
+      for (
+        let slot = Math.max(first, gap.first);
+        owner !== myself && slot <= Math.min(last, gap.last);
+        slot++
+      )
+        if (!state.unclaimed.has(slot) && (owner.claim === null || hasSlot(owner.claim.slots, slot)))
+          claims.set(slot, owner)
+    }
   }
   if (claims.size === 0) return ranges
   return ranges.flatMap(({ entry, ...range }) => {
@@ -72,26 +78,13 @@ export function issue(
   make: (before: SlotEntry | null) => SlotEntry | null,
 ): void {
   if (!state.usesRegisters) return
-  const ranges = rangesOf(state, slots).flatMap(({ first, last, entry: before }) => {
+  const ranges = state.register.runsOf(slots).flatMap(({ first, last, entry: before }) => {
     const entry = make(before)
     return entry !== null && isLater(entry, before) ? [{ first, last, entry }] : []
   })
   if (ranges.length === 0) return
   mergeEntries(state, ranges)
   claimed(state)
-}
-
-type Run = { readonly first: number; last: number; readonly entry: SlotEntry | null }
-
-/** These slots as ranges, each with the entry that it has. */
-export function rangesOf({ register }: ClusterState, slots: readonly number[]): Run[] {
-  const runs: Run[] = []
-  for (const slot of Uint16Array.from(slots).sort()) {
-    const [run, entry] = [runs.at(-1), register.get(slot)]
-    if (run?.last === slot - 1 && run.entry === entry) run.last = slot
-    else runs.push({ first: slot, last: slot, entry })
-  }
-  return runs
 }
 
 /** Makes the topology say what the registers say. That undoes what DELSLOTS and SETSLOT have told only us. */
@@ -105,6 +98,8 @@ export function route(state: ClusterState, ranges: readonly Run[]): void {
     const leader = named === undefined || named.isHearsay ? null : named
     for (let slot = first; slot <= last; slot++) {
       const owner = topology.owner(slot)
+      // The registers have just begun to decide, and that shard's leader has not told its term yet.
+      if (named === undefined && owner?.shardId === entry.shard) continue
       if (entry.stage !== 'released') moveSlot(state, slot, leader)
       // As in Redis, the others go on sending clients there until the slot has a new owner.
       else if (owner === myself || owner?.shardId === entry.shard)
