@@ -3,7 +3,10 @@
  * each, whatever its length; this is several times faster for up to a few hundred bytes, and writes the
  * result to a given buffer.
  */
+import { createHash } from 'node:crypto'
 
+/** From this many bytes on, node:crypto is faster. */
+const NATIVE_FROM = 512
 const BLOCK = 64
 /** Position of the message's length in the last block. */
 const LENGTH_AT = 56
@@ -16,6 +19,8 @@ const lastBlock = new Uint8Array(BLOCK)
 
 /** Writes the 20 bytes of the digest of data[from, to) to out[at...]; `out` may be the data itself. */
 export function sha1Into(out: Uint8Array, at: number, data: Uint8Array, from = 0, to = data.length): void {
+  if (to - from >= NATIVE_FROM)
+    return out.set(createHash('sha1').update(data.subarray(from, to)).digest(), at)
   for (let i = 0; i < 5; i++) state[i] = INITIAL[i]!
   finish(out, at, data, from, to, to - from)
 }

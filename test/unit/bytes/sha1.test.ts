@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
 
 test('the digest of every length around the block’s, wherever it lies', () => {
-  const bytes = Buffer.from(Array.from({ length: 400 }, (_, i) => (i * 131 + 7) & 255))
-  for (let length = 0; length < 300; length++) {
+  const bytes = Buffer.from(Array.from({ length: 700 }, (_, i) => (i * 131 + 7) & 255))
+  for (let length = 0; length < 600; length++) {
     const out = Buffer.alloc(24, 1)
     sha1Into(out, 3, bytes, 9, 9 + length)
     const wanted = createHash('sha1')
