@@ -65,6 +65,12 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
     return this.owners[slot] === (this.myself.primary ?? this.myself)
   }
 
+  /** Whether the slot is migrating or importing. */
+  isOpen(slot: number): boolean {
+    const { migrating, importing } = this
+    return migrating.size + importing.size > 0 && (migrating.has(slot) || importing.has(slot))
+  }
+
   /** Where clients find a node, without the port. '' tells them to use the host that they asked. */
   endpoint(node: ClusterNode, ipv6: boolean): string {
     if (this.endpointType === 'ip') return node.clientIp(ipv6)
@@ -99,9 +105,7 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   }
 
   private changed(slot: number): void {
-    const settled =
-      this.owners[slot] === this.myself && !this.migrating.has(slot) && !this.importing.has(slot)
-    this.settled[slot] = settled ? 1 : 0
+    this.settled[slot] = this.owners[slot] === this.myself && !this.isOpen(slot) ? 1 : 0
     this.version++
   }
 }

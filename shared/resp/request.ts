@@ -1,5 +1,4 @@
 /** Requests that this process sends to others. */
-import { latin1Bytes } from '../bytes/text.ts'
 
 /** A command and its arguments; a string has one character per byte. */
 export type Words = readonly (string | Uint8Array)[]
@@ -12,11 +11,12 @@ export function encodeRequest(words: Words): Uint8Array {
     text += `$${word.length}\r\n`
     if (typeof word === 'string') text += `${word}\r\n`
     else {
-      parts.push(latin1Bytes(text), word)
+      parts.push(Buffer.from(text, 'latin1'), word)
       text = '\r\n'
     }
   }
-  return parts.length === 0 ? latin1Bytes(text) : Buffer.concat([...parts, latin1Bytes(text)])
+  const rest = Buffer.from(text, 'latin1')
+  return parts.length === 0 ? rest : Buffer.concat([...parts, rest])
 }
 
 /** `user` is '' for the default user. */

@@ -9,7 +9,7 @@ import type { Timers } from '../../../shared/ports/timers.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { decode, MalformedPacket } from './decode.ts'
 import { decodeLogin, type Login } from './login.ts'
-import type { Packet } from './packet.ts'
+import type { Header, Packet } from './packet.ts'
 import { PacketReader } from './packet-reader.ts'
 import { SecretExchange } from './secret.ts'
 
@@ -34,6 +34,7 @@ export class BusConnection {
   private readonly timers: Pick<Timers, 'soon'>
   private readonly reader = new PacketReader()
   private exchange: SecretExchange | null = null
+  private lastHeader: Header | null = null
   private isClosed = false
   private queue: Buffer[] = []
   /** How many of `queue` have left. */
@@ -86,8 +87,9 @@ export class BusConnection {
   }
 
   private take(bytes: Buffer): void {
-    const packet = decode(bytes)
+    const packet = decode(bytes, this.lastHeader)
     if (packet !== null) {
+      this.lastHeader = packet.header ?? this.lastHeader
       this.release()
       return this.events.packet(packet)
     }

@@ -70,20 +70,18 @@ export function packetLength(prefix: Buffer, publicationMax: number): number {
 /**
  * Reads a packet of the length that `packetLength` has returned; null for a type that we have no use for.
  * A channel and its message are views of `bytes`.
+ * @param last the link's last header; if the slots are the same, they are shared and not copied
  * @throws MalformedPacket
  */
-export function decode(bytes: Buffer): Packet | null {
+export function decode(bytes: Buffer, last: Header | null = null): Packet | null {
   const type = typeOf(bytes)
   if (type === undefined || type === 'module') return null
-  if (type === 'publish' || type === 'publishshard') return readPublication(type, bytes)
+  if (type === 'publish' || type === 'publishshard') return readPublication(type, bytes, last)
   check(!isLight(bytes), 'a packet lacks the full header that its type needs')
-  const header = readHeader(bytes)
+  const header = readHeader(bytes, last)
+  if (type === 'ping' || type === 'pong' || type === 'meet') return readHeartbeat(type, header, bytes)
   const body = bytes.subarray(HEADER_BYTES)
   switch (type) {
-    case 'ping':
-    case 'pong':
-    case 'meet':
-      return readHeartbeat(type, header, bytes)
     case 'fail':
       checkLength(body, ID_LENGTH)
       return { type, header, node: readId(body, 0) }
@@ -102,13 +100,16 @@ function checkLength(bytes: Buffer, expected: number): void {
   check(bytes.length === expected, 'the length of a packet does not match its contents')
 }
 
-function readHeader(bytes: Buffer): Header {
+function readHeader(bytes: Buffer, last: Header | null): Header {
+  const slotsEnd = HeaderAt.slots + BITMAP_BYTES
+  const isRepeated =
+    last !== null && bytes.compare(last.slots, 0, BITMAP_BYTES, HeaderAt.slots, slotsEnd) === 0
   const isOurs = bytes.readUInt16BE(HeaderAt.holdfastMark) === HOLDFAST_MARK
   return {
     sender: readId(bytes, HeaderAt.sender),
     currentEpoch: readEpoch(bytes, HeaderAt.currentEpoch),
     configEpoch: readEpoch(bytes, HeaderAt.configEpoch),
-    slots: copyOf(bytes, HeaderAt.slots, BITMAP_BYTES),
+    slots: isRepeated ? last.slots : copyOf(bytes, HeaderAt.slots, BITMAP_BYTES),
     offset: readCount(bytes, HeaderAt.offset),
     primary: bytes[HeaderAt.primary] === 0 ? null : readId(bytes, HeaderAt.primary),
     ip: readAddress(bytes, HeaderAt.ip),
@@ -180,8 +181,8 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   }
 }
 
-function readPublication(type: Publication['type'], bytes: Buffer): Publication {
-  const header = isLight(bytes) ? null : readHeader(bytes)
+function readPublication(type: Publication['type'], bytes: Buffer, last: Header | null): Publication {
+  const header = isLight(bytes) ? null : readHeader(bytes, last)
   const start = (header === null ? PREFIX_BYTES : HEADER_BYTES) + 8
   check(bytes.length >= start, 'a packet ends before its channel')
   const channelEnd = start + bytes.readUInt32BE(start - 8)
@@ -214,6 +215,7 @@ function readCount(bytes: Buffer, at: number): number {
 
 /** Up to the first zero, or `most` bytes. */
 function readText(bytes: Buffer, at: number, most: number): string {
-  const length = bytes.subarray(at, at + most).indexOf(0)
-  return latin1(bytes, at, length < 0 ? most : length)
+  let length = 0
+  while (length < most && bytes[at + length] !== 0) length++
+  return latin1(bytes, at, length)
 }

@@ -48,9 +48,14 @@ export function encode(packet: Packet): Buffer {
   }
 }
 
+/** From Node's pool, which `Buffer.alloc` does not use. */
+function zeros(length: number): Buffer {
+  return Buffer.allocUnsafe(length).fill(0)
+}
+
 /** A packet with its header, and zeros for its body. */
 function begin({ type, header }: Packet, bodyBytes: number): Buffer {
-  const bytes = Buffer.allocUnsafe((header === null ? PREFIX_BYTES : HEADER_BYTES) + bodyBytes).fill(0)
+  const bytes = zeros((header === null ? PREFIX_BYTES : HEADER_BYTES) + bodyBytes)
   writeLatin1(bytes, 0, SIGNATURE)
   bytes.writeUInt32BE(bytes.length, HeaderAt.length)
   bytes.writeUInt16BE(VERSION, HeaderAt.version)
@@ -104,10 +109,10 @@ function encodeHeartbeat(packet: Heartbeat): Buffer {
 function encodeExtensions(extensions: Extensions): Buffer[] {
   const encoded: Buffer[] = []
   const add = (name: keyof Extensions, text: string, spareBytes: number): Buffer => {
-    const bytes = Buffer.alloc(EXTENSION_HEADER_BYTES + Math.ceil((text.length + spareBytes) / 8) * 8)
+    const bytes = zeros(EXTENSION_HEADER_BYTES + Math.ceil((text.length + spareBytes) / 8) * 8)
     bytes.writeUInt16BE(ExtensionType[name], bytes.writeUInt32BE(bytes.length))
     encoded.push(bytes)
-    return bytes.subarray(writeLatin1(bytes, EXTENSION_HEADER_BYTES, text))
+    return bytes.subarray(EXTENSION_HEADER_BYTES + bytes.write(text, EXTENSION_HEADER_BYTES, 'latin1'))
   }
   for (const name of Object.keys(ExtensionType) as (keyof Extensions)[]) {
     const value = extensions[name]

@@ -230,6 +230,7 @@ const NO_SLOTS = new Uint8Array(BITMAP_BYTES)
 /** In ascending order. */
 export function slotsIn(bitmap: Uint8Array, except: Uint8Array = NO_SLOTS): number[] {
   const slots: number[] = []
+  if (Buffer.compare(bitmap, except) === 0) return slots
   for (let at = 0; at < BITMAP_BYTES; at++) {
     const bits = bitmap[at]! & ~except[at]!
     if (bits !== 0) for (let bit = 0; bit < 8; bit++) if (((bits >> bit) & 1) !== 0) slots.push(8 * at + bit)

@@ -77,7 +77,7 @@ export function moveMember(state: ClusterState, node: Member, place: Place, isVe
 }
 
 export function assignSlot(state: ClusterState, slot: number, owner: Member | null): void {
-  if (state.unclaimed.delete(slot)) state.bitmap = null
+  if (state.unclaimed.size > 0 && state.unclaimed.delete(slot)) state.bitmap = null
   state.topology.setOwner(slot, owner)
 }
 
@@ -86,7 +86,7 @@ export function moveSlot(state: ClusterState, slot: number, owner: Member | null
   const { topology, myself } = state
   const hasMoved = owner !== topology.owner(slot)
   assignSlot(state, slot, owner)
-  if (!hasMoved || owner === null) return
+  if (!hasMoved || owner === null || !topology.isOpen(slot)) return
   const isOurs = owner.shardId === myself.shardId
   if (!isOurs && topology.migrating.has(slot)) topology.setMigrating(slot, null)
   if (topology.importing.has(slot)) topology.setImporting(slot, isOurs ? null : owner)

@@ -30,7 +30,8 @@ export function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): U
   const slots = new Uint8Array(BITMAP_BYTES)
   for (const { owner, first, last } of topology.ranges()) {
     if (owner !== node) continue
-    for (let at = first >> 3; at <= last >> 3; at++) {
+    slots.fill(0xff, (first >> 3) + 1, last >> 3)
+    for (const at of [first >> 3, last >> 3]) {
       slots[at]! |= (0xff << Math.max(0, first - 8 * at)) & (0xff >> Math.max(0, 8 * at + 7 - last))
     }
   }

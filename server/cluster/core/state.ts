@@ -301,11 +301,16 @@ export class ClusterState {
 
   /** The other nodes whose IDs we know. */
   peers(): Member[] {
-    return [...this.members.values()].filter(node => !node.has(NodeFlag.myself | NodeFlag.handshake))
+    const peers: Member[] = []
+    for (const node of this.members.values())
+      if (!node.has(NodeFlag.myself | NodeFlag.handshake)) peers.push(node)
+    return peers
   }
 
   voters(): Member[] {
-    return [...this.members.values()].filter(node => node.isVoter)
+    const voters: Member[] = []
+    for (const node of this.members.values()) if (node.isVoter) voters.push(node)
+    return voters
   }
 
   /** The smallest majority of the voters. */

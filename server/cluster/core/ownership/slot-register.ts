@@ -83,7 +83,8 @@ export class SlotRegister {
   /** These slots as ranges, each with the entry that it has. */
   runsOf(slots: readonly number[]): Run[] {
     const read = reader(this.ranges)
-    const sorted = Uint16Array.from(slots).sort()
+    const isSorted = slots.every((slot, at) => at === 0 || slots[at - 1]! <= slot)
+    const sorted = isSorted ? slots : slots.toSorted((a, b) => a - b)
     const runs: Run[] = []
     for (let at = 0; at < sorted.length; at++) {
       const first = sorted[at]!
