@@ -4,24 +4,15 @@
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import {
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, cpSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
+import { scratchDirectory } from '../../support/scratch.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const image = mkdtempSync(join(tmpdir(), 'holdfast-image-'))
+const image = scratchDirectory('holdfast-image-')
 
 interface Step {
   word: string

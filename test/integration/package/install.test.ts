@@ -5,23 +5,21 @@
 import {
   copyFileSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
+import { scratchDirectory } from '../../support/scratch.ts'
 import { ask, eventually, outputOf, root, start, usersEnv } from './processes.ts'
 
-const top = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-install-')))
+const top = scratchDirectory('holdfast-install-')
 afterAll(() => rmSync(top, { recursive: true }))
 
 /** A slow registry may take minutes. */
