@@ -15,10 +15,14 @@ const programs = ['test/support/programs.ts', 'test/support/starts.ts']
 export const computing = ['unit', 'unit-server', 'property', 'simulation', 'chart']
 const lowPriorityTimeout = 20 * minute
 
-/** Loading a whole server takes longer than most of these files, so they share their modules. */
+/** Loading their modules takes longer than most of these files, so they share them. */
 const sharing = [
+  'acl',
+  'bytes',
   'cluster',
+  'command',
   'commands',
+  'config',
   'engine',
   'keyspace',
   'migration',
@@ -26,6 +30,8 @@ const sharing = [
   'persistence',
   'rdb',
   'replication',
+  'resp',
+  'sentinel',
   'values',
 ]
 const ofServer = `test/unit/{${sharing}}/**/*.test.ts`

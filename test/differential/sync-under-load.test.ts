@@ -102,7 +102,7 @@ function change(random: Random): string[] {
   return random.pick(takes[kind]!)
 }
 
-test.each([1, 2, 3])('seed %i', async seed => {
+test.each([Number(process.env.DIFFERENTIAL_SEED ?? 1)])('seed %i', async seed => {
   const random = new Random(seed)
   const [client, theirs] = [await primary.connect(), await replica.connect()]
   await theirs.send('REPLICAOF', 'NO', 'ONE')

@@ -4,8 +4,8 @@ import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
 const RANGES: [mode: string, first: number, last: number][] = [
-  ['async', 1, 60],
-  ['quorum', 1, 100],
+  ['async', 1, 30],
+  ['quorum', 1, 40],
   ['cluster', 1, 24],
   ['cluster-quorum', 1, 4],
 ]

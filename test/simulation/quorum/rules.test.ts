@@ -9,6 +9,7 @@ const FIRST_SEEDS = {
   'a promise ends the old epoch': 278,
   'the candidate gets the most advanced data': 7,
   "data has an epoch only with that epoch's first entry": 342,
+  'a majority agrees to each change of the set': 22,
   'a new leader waits for the end of the old lease': 182,
   'a primary without a lease does not reply': 44,
 }

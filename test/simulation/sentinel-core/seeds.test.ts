@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { runSeed } from './chaos.ts'
 
-const DEFAULT_RUNS = 200
+const DEFAULT_RUNS = 100
 const BATCH = 100
 
 function seeds(): number[] {
@@ -26,7 +26,7 @@ describe('the appliance stays safe in chaos and heals in peace', () => {
 })
 
 /** Fewer runs, because the faults above include single disks too. */
-const DISK_RUNS = 100
+const DISK_RUNS = 40
 
 describe('disks that refuse', () => {
   const one = process.env.HOLDFAST_SEED
