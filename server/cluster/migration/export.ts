@@ -56,6 +56,10 @@ export class SlotExport extends SlotOffer {
     this.begin()
   }
 
+  override get isOffered(): boolean {
+    return this.offering !== null
+  }
+
   override remaining(): number {
     return this.queuedBytes + (this.log?.lag ?? 0)
   }
@@ -236,6 +240,6 @@ export class SlotExport extends SlotOffer {
 
   protected override release(): boolean {
     this.stopStream()
-    return super.release() && this.offering !== null
+    return super.release() && this.isOffered
   }
 }

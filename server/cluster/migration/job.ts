@@ -100,6 +100,11 @@ export abstract class Job {
     return this.move !== null
   }
 
+  /** Whether the log has its offer or the answer to it, so that its end deletes the keys of lost slots. */
+  get isOffered(): boolean {
+    return this.isCommitted
+  }
+
   protected commit(move: Move, state: string): void {
     assert(!this.isCommitted && !this.isOver, 'a migration is committed once')
     this.move = move

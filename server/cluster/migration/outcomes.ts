@@ -15,6 +15,15 @@ export function logOutcomes(metadata: Metadata, { state }: Cluster): void {
   assert(metadata.set('slots', shardId, state.register.text) === null, 'the register fits into the metadata')
 }
 
+/**
+ * Under Redis's rule a slot passes to a node with a low config epoch, which later becomes its version. A
+ * failover long after that would recall the old entry, and take the slot back. So the entries in the log end
+ * with the registers.
+ */
+export function forgetOutcomes(metadata: Metadata): void {
+  for (const [name] of metadata.entries('slots')) metadata.delete('slots', name)
+}
+
 export function recallOutcomes(metadata: Metadata, cluster: Cluster): void {
   const text = metadata.get('slots', cluster.topology.myself.shardId)
   if (text !== undefined) cluster.request('recallEntries', text)

@@ -18,7 +18,7 @@ import { Leftovers } from './leftovers.ts'
 import { listMarkers, readMarker } from './marker.ts'
 import { convertMarkerKeys } from './marker-keys.ts'
 import { SlotOffer } from './offer.ts'
-import { recallOutcomes } from './outcomes.ts'
+import { forgetOutcomes, recallOutcomes } from './outcomes.ts'
 import { SlotRefusal } from './refusal.ts'
 
 /** What BEGIN and COMMIT have in common; see `import.ts`. */
@@ -136,8 +136,7 @@ export class SlotMigrations {
     return target.isPrimary ? this.mismatch(target.id) : 'ERR Target node is not a primary.'
   }
 
-  /** An asynchronous shard may forget its half of a slot commit, and so undo confirmed writes of the other.
-  /** */
+  /** An asynchronous shard may forget its half of a slot commit, and so undo the other's confirmed writes. */
   private mismatch(peerId: string): string | null {
     const { cluster } = this.parts
     const peer = cluster.node(peerId)
@@ -155,6 +154,16 @@ export class SlotMigrations {
     const { leftovers, shardLog } = this.parts
     const isDirty = leftovers.covers(slot) && !shardLog.mayLog()
     return isDirty || this.isImporting(slot) || this.isBeingCommitted([slot])
+  }
+
+  /**
+   * Our own slots that are in a slot commit. If an operator released one, neither end would own it, and each
+   * would delete its copy of the keys.
+   */
+  slotsAtStake(): number[] {
+    const { topology } = this.parts.cluster
+    const offered = this.running.flatMap(job => (job.isOffered && !job.isOver ? job.slots : []))
+    return offered.filter(slot => topology.owner(slot) === topology.myself)
   }
 
   private isBeingCommitted(slots: readonly number[]): boolean {
@@ -286,11 +295,13 @@ export class SlotMigrations {
 
   /** Called several times a second, in a turn, outside scripts. */
   tick(): void {
+    const { cluster, engine, leftovers, shardLog } = this.parts
+    if (!cluster.state.usesRegisters && shardLog.mayLog()) forgetOutcomes(engine.server.metadata)
     for (const job of this.running) if (!job.isOver) job.tick()
     for (const job of this.running)
       if (job.outcome !== null && !(job instanceof SlotRefusal)) this.ended[job.operation][job.outcome]++
     this.running = this.running.filter(({ isOver }) => !isOver)
-    this.parts.leftovers.tick()
+    leftovers.tick()
   }
 
   /** Works for about `budgetUs`; true when there is more to do at once. */

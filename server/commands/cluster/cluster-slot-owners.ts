@@ -58,7 +58,11 @@ export const slotOwnerSubcommands: Command<NodeContext>[] = [
     summary: 'Makes this node give up all its slots. It must hold no keys.',
     complexity: 'O(N) for N slots.',
     flags: CHANGES,
-    run: (ctx, _, cluster) => change(ctx, cluster, 'flushSlots'),
+    run(ctx, _, cluster) {
+      const [moving] = ctx.node.slotMigrations!.slotsAtStake()
+      if (moving !== undefined) return ctx.reply.error(beingMoved(moving))
+      change(ctx, cluster, 'flushSlots')
+    },
   }),
   subcommand({
     name: 'SETSLOT',
@@ -71,6 +75,10 @@ export const slotOwnerSubcommands: Command<NodeContext>[] = [
     run: setSlot,
   }),
 ]
+
+function beingMoved(slot: number): string {
+  return `ERR Slot ${slot} is being moved by CLUSTER MIGRATESLOTS.`
+}
 
 /** `width`: the number of arguments for a range. */
 function assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void {
@@ -92,6 +100,8 @@ function assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'de
       slots.add(slot)
     }
   }
+  const moving = ctx.node.slotMigrations!.slotsAtStake().find(slot => slots.has(slot))
+  if (moving !== undefined) return reply.error(beingMoved(moving))
   change(ctx, cluster, way === 'add' ? 'addSlots' : 'deleteSlots', [...slots])
 }
 
@@ -109,9 +119,7 @@ function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
     if (args.argc === argc + 1) return reply.error('ERR Missing timeout value')
     if (readTimeoutMs(ctx, args, argc + 1) < 0) return
   }
-  if (ctx.node.slotMigrations!.holds(slot)) {
-    return reply.error(`ERR Slot ${slot} is being moved by CLUSTER MIGRATESLOTS.`)
-  }
+  if (ctx.node.slotMigrations!.holds(slot)) return reply.error(beingMoved(slot))
   if (argc === 4 && args.is(3, 'STABLE')) change(ctx, cluster, 'closeSlot', slot)
   else if (argc !== 5) reply.error(INVALID_ACTION)
   else if (args.is(3, 'MIGRATING')) change(ctx, cluster, 'openSlot', slot, 'migrating', readId(args, 4))

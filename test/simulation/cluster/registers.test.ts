@@ -13,6 +13,8 @@ import { clusterOf, idOf, PORT, type Shards, slotOf } from './shards.ts'
 import { useTool } from './tool.ts'
 import { Writer } from './writer.ts'
 
+const BEING_MOVED = `-ERR Slot ${SLOT} is being moved by CLUSTER MIGRATESLOTS.`
+
 const usesRegisters = (server: Machine): boolean => clusterOf(server).state.usesRegisters
 const stageAt = (server: Machine) => clusterOf(server).state.register.get(SLOT)?.stage
 const stallStream = (replica: Machine) => replica.node.replication.link.client!.transport.pause(true)
@@ -158,6 +160,17 @@ describe('a target whose replica lacks the acceptance', () => {
     expect([stageAt(source), scene.keysOf(source), scene.keysOf(replica)]).toEqual(['final', 0, 1])
   })
 
+  test('cannot be told to give the slots up, which would delete both copies', () => {
+    const { scene, replica, source, target } = accepted()
+    expect(scene.ask(target, `CLUSTER DELSLOTS 6000 ${SLOT}`)).toBe(BEING_MOVED)
+    replica.node.replication.link.client!.transport.pause(false)
+    scene.reach(source, 'success')
+    scene.reach(target, 'success')
+    scene.demand(target, `CLUSTER DELSLOTS 6000 ${SLOT}`)
+    scene.world.run(500)
+    expect(scene.keysOf(target)).toBe(1)
+  })
+
   test('is lost with its shard: fix leaves these slots to the source, which has their keys', async () => {
     const { scene, replica, source, target } = accepted()
     for (const server of [target, replica]) server.kill()
@@ -179,6 +192,21 @@ describe('a target whose replica lacks the acceptance', () => {
     expect([scene.ask(source, 'SCARD b'), scene.keysOf(replica)]).toEqual([':1', 0])
   })
 })
+
+test.each([`DELSLOTSRANGE 0 ${SLOT}`, 'FLUSHSLOTS'])(
+  'a source that has logged its offer refuses %s',
+  words => {
+    const scene = new Scene(6)
+    scene.begin(`${SLOT} ${SLOT}`)
+    scene.reach(scene.source, 'offering')
+    scene.servers[3]!.pause(100)
+    expect([scene.ask(scene.source, `CLUSTER ${words}`), scene.job(scene.source)!.state]).toEqual([
+      BEING_MOVED,
+      'offering',
+    ])
+    scene.reach(scene.source, 'success')
+  },
+)
 
 test('a source offers nothing while its replica may have replaced it', () => {
   const scene = new Scene(6)
@@ -247,6 +275,7 @@ describe("Redis's rule", () => {
     const announce = (): void => void clusterOf(last).request('announce')
     move(source, target)
     move(target, source)
+    const oldEntries = clusterOf(source).state.register.text
     scene.unupgraded.add(last)
     announce()
     scene.until(() => !usesRegisters(source) && !usesRegisters(target))
@@ -263,10 +292,33 @@ describe("Redis's rule", () => {
     announce()
     world.runUntil(() => usesRegisters(replica))
     scene.demand(replica, 'CLUSTER FAILOVER TAKEOVER')
+    clusterOf(replica).request('recallEntries', oldEntries)
     world.run(3100)
     world.network.heal()
     scene.settle()
     expect(scene.ask(target, 'GET b')).toBe('$3\r\nnew')
+  })
+
+  test('has given a slot to a low epoch, and a later failover recalls no entry from before', () => {
+    const scene = new Scene(6)
+    const { source, target, servers, world } = scene
+    const [third, replica, last] = [servers[2]!, servers[4]!, servers[5]!]
+    scene.begin()
+    scene.reach(source, 'success')
+    scene.unupgraded.add(last)
+    scene.until(() => !servers.some(usesRegisters))
+    for (const server of [target, third]) scene.demand(server, `CLUSTER DELSLOTS ${SLOT}`)
+    clusterOf(target).request('announce')
+    world.run(50)
+    scene.demand(third, `CLUSTER ADDSLOTS ${SLOT}`)
+    scene.settle()
+    scene.demand(third, 'SET b new')
+    scene.unupgraded.clear()
+    scene.until(() => servers.every(usesRegisters))
+    scene.demand(replica, 'CLUSTER FAILOVER')
+    scene.until(() => target.node.replication.isReplica())
+    scene.settle()
+    expect(scene.ask(third, 'GET b')).toBe('$3\r\nnew')
   })
 
   test('may leave two primaries with one shard ID, and neither follows the other', () => {
