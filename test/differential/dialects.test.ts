@@ -195,6 +195,33 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
     await reset(...replicas)
   })
 
+  test('every peer passes over the metadata in the stream, in a full sync and in a file', async () => {
+    const all = Object.values(peers)
+    const primary = await startHoldfast()
+    await reset(...all)
+    await follow(primary, ...all)
+    // The first key with the name of an old marker adds an entry.
+    await send(
+      primary,
+      'MULTI',
+      `SET holdfast:slot-migration:${'0'.repeat(14)} mine`,
+      'EXEC',
+      'INCR later',
+      'SAVE',
+    )
+    expect(readFileSync(join(primary.directory, 'dump.rdb'), 'latin1')).toContain('holdfast-metadata')
+    await expectCopies(primary, ...all)
+    expect(await info(primary, 'sync_full')).toBe(String(all.length))
+    await reset(...all)
+    await follow(primary, ...all)
+    await expectCopies(primary, ...all)
+    await reset(...all)
+    for (const peer of all) {
+      await load(primary, peer)
+      expect(await held(peer), peer.maker).toEqual(await held(primary))
+    }
+  })
+
   test('by default Redis 7.0 reads files and syncs, unless a later feature is in use', async () => {
     const old = peers.redis!
     await reset(ours, old)

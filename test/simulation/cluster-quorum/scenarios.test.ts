@@ -42,6 +42,30 @@ describe('the mode', () => {
     expect(it.migrate(it.a[0], it.b[0])).toContain(refusal)
     expect(it.migrate(it.b[0], it.a[0], '16000 16000')).toContain(refusal)
   })
+
+  test('allows no atomic migration while a replica runs an earlier release', () => {
+    const it = new Scene()
+    it.unupgraded.add(it.a[1])
+    it.world.run(1500)
+    expect(it.migrate(it.a[0], it.b[0])).toContain(`The replica ${idOf(it.a[1])} runs an earlier release`)
+  })
+
+  test.each([
+    [`GETKEYSINSLOT ${SLOT} 1`, `*1\r\n$1\r\n${KEY}`],
+    [`COUNTKEYSINSLOT ${SLOT}`, ':1'],
+  ])('lets CLUSTER %s show a key only when it is committed', (words, reply) => {
+    const it = new Scene(1)
+    const [leader, ...others] = it.a
+    const [writer, reader] = [0, 1].map(() => new VirtualClient(it.world, leader.host))
+    for (const server of others) server.pause(150)
+    writer.send(`SET ${KEY} 1`)
+    it.world.run(20)
+    reader.send(`CLUSTER ${words}`)
+    it.world.run(80)
+    expect(reader.replies).toEqual([])
+    it.world.run(200)
+    expect(reader.replies).toEqual([reply])
+  })
 })
 
 describe('failovers', () => {

@@ -4,7 +4,7 @@ import { listMarkers, writeMarker } from '../../../server/cluster/migration/mark
 import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'
 import { requestOf } from '../../../server/engine/metadata/format.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
-import { VirtualClient } from '../world/client.ts'
+import { request, VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { Scene, SLOT } from './migration-scene.ts'
 import { clusterOf, idOf } from './shards.ts'
@@ -53,6 +53,30 @@ test('the marker key of an earlier primary is converted by the replica that repl
   scene.until(() => scene.keysOf(replica) === 0)
   expect(replica.log.join('\n')).toMatch(/has moved to the metadata.*Cleaning up after an interrupted/s)
   expect(markersOf(replica)).toBe(0)
+})
+
+test('the successors of earlier primaries finish the slot commit that their marker keys describe', () => {
+  const scene = new Scene(6, ['enable-debug-command yes'])
+  const { source, target, servers, world } = scene
+  const heirs = [servers[3]!, servers[4]!]
+  for (const [end, state, peer] of [
+    [source, 'offered', target],
+    [target, 'taken', source],
+  ] as const) {
+    const { id, shardId, configEpoch } = clusterOf(peer).topology.myself
+    const text = `${SLOT}-${SLOT};${state} ${'a'.repeat(40)} ${id} ${shardId} ${configEpoch}`
+    new VirtualClient(world, end.host).write(request(['DEBUG', 'REPLICATE', 'SET', NAME, text]))
+    scene.load(end, ['DEBUG REPLICATE SET b moved'])
+  }
+  scene.until(() => heirs.every(heir => scene.keysOf(heir) === 2))
+  for (const end of [source, target]) end.kill()
+  for (const heir of heirs) scene.demand(heir, 'CLUSTER FAILOVER TAKEOVER')
+  for (const heir of heirs) scene.reach(heir, 'success')
+  expect(scene.ask(heirs[1]!, 'GET b')).toBe('$5\r\nmoved')
+  expect(heirs.map(heir => [scene.keysOf(heir), markersOf(heir)])).toEqual([
+    [0, 0],
+    [1, 0],
+  ])
 })
 
 test('the stream of an import cannot change the metadata', () => {
