@@ -142,7 +142,6 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
         true,
       )
       link.isAnswered = true
-      link.pongs++
       link.isByName = false
       answered(state, sender)
     }

@@ -113,9 +113,8 @@ export class Link {
   isAnswered = false
   /** The node's other link has brought a newer claim than this one has so far. */
   lags = false
-  /** The number of PINGs on it; outbound, also that of their answers. */
+  /** The number of PINGs on it. */
   pings = 0
-  pongs = 0
   /** Outbound: when we last sent a PING while none was unanswered. */
   askedAt = NEVER
   lastPacketAt: number

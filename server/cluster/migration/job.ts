@@ -164,7 +164,7 @@ export abstract class Job {
   /** Time has passed. */
   protected abstract pass(elapsedMs: number): void
 
-  /** Gives up what the job holds; returns whether the slots have a marker. */
+  /** Gives up what the job holds; returns whether the slots are to be cleaned up. */
   protected abstract release(): boolean
 
   /** The slot commit has its outcome. Ends the job as soon as no successor could have missed that. */
@@ -196,9 +196,9 @@ export abstract class Job {
     if (outcome === 'success') logger.notice(text)
     else logger.warning(`${text} ${message}`)
     this.pause([])
-    const isMarked = this.release()
-    this.enter(isMarked ? 'cleaning-up' : outcome)
-    if (isMarked) leftovers.add(this.slots, () => this.enter(outcome))
+    const hasLeftovers = this.release()
+    this.enter(hasLeftovers ? 'cleaning-up' : outcome)
+    if (hasLeftovers) leftovers.add(this.slots, () => this.enter(outcome))
   }
 
   /** Its slots that are not ours. */

@@ -39,7 +39,8 @@ export class SlotRefusal extends Job {
 
   protected pass(): void {}
 
+  /** Also if the outcome came before the marker: the slots were hidden from the start. */
   protected release(): boolean {
-    return this.isLogged
+    return true
   }
 }

@@ -13,6 +13,7 @@ import {
 import { SlotAcceptance } from './acceptance.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
+import { checkInvariants } from './invariants.ts'
 import type { Job, MigrationParts } from './job.ts'
 import { Leftovers } from './leftovers.ts'
 import { listMarkers, readMarker } from './marker.ts'
@@ -306,6 +307,12 @@ export class SlotMigrations {
 
   /** Works for about `budgetUs`; true when there is more to do at once. */
   slice(budgetUs: number): boolean {
+    const hasMore = this.work(budgetUs)
+    checkInvariants(this.running, this.parts.engine.server.migratingKeys.pausedSlots)
+    return hasMore
+  }
+
+  private work(budgetUs: number): boolean {
     const { clock } = this.parts.engine.server.parts
     const untilUs = clock.monotonicUs() + budgetUs
     for (let steps = 0; steps < STEPS_MAX; steps++) {
