@@ -14,6 +14,8 @@ import type { Node } from './layout.ts'
 
 /** A server saves its data before it ends. */
 const stopPatienceMs = 120_000
+/** It goes on instead while it cannot save, or while a full sync has left it without an append only file. */
+const askAgainMs = 3000
 
 export class NodeProcess {
   readonly node: Node
@@ -54,11 +56,13 @@ export class NodeProcess {
     if (!child) return
     const ended = new Promise<void>(resolve => child.once('exit', () => resolve()))
     child.kill('SIGTERM')
+    const reminder = setInterval(() => child.kill('SIGTERM'), askAgainMs)
     const impatience = setTimeout(() => {
-      console.log(`${this.node.name} does not stop; killing it.`)
+      console.log(`${this.node.name} does not stop; killing it. See ${this.node.logPath}`)
       child.kill('SIGKILL')
     }, stopPatienceMs)
     await ended
+    clearInterval(reminder)
     clearTimeout(impatience)
   }
 
