@@ -50,8 +50,8 @@ async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Tar
       if (denied === null) return
     }
   }
-  const how =
-    kind === 'sentinel' ? '--sentinel-password or HOLDFAST_SENTINEL_PASSWORD' : '-a or HOLDFAST_PASSWORD'
+  // What was expected to be a sentinel may be a server, and does not say so before the login.
+  const how = `-a or HOLDFAST_PASSWORD${kind === 'sentinel' ? ', or for sentinels --sentinel-password' : ''}`
   if (denied === null) throw new NoPassword(`${peer.where} needs a password; give it with ${how}.`)
   throw new Refused(`${peer.where} ${denied}; check ${how}.`)
 }
