@@ -12,7 +12,7 @@ import { idOf, slotOf } from '../cluster/shards.ts'
 import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
-import { isLimited, isStrain } from '../scenarios/strains.ts'
+import { isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
@@ -186,8 +186,8 @@ export class ShardRun {
   }
 
   private unrest(): string | null {
-    if (this.shards.servers.some(isLimited)) return 'a node has a memory limit'
-    return this.shards.setIllness() ?? this.operator.unfinished ?? movementAmong(this.shards.servers)
+    const { shards, operator } = this
+    return shards.setIllness() ?? shards.shortage() ?? operator.unfinished ?? movementAmong(shards.servers)
   }
 
   private silenceSince(moment: number): string | null {

@@ -5,7 +5,7 @@
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
-import { isLimited, isStrain, type Strain } from '../scenarios/strains.ts'
+import { isStrain, type Strain } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { commandsWith } from './commands.ts'
 import { Judge } from './judge.ts'
@@ -185,15 +185,14 @@ export class ClusterRun {
   /** Null if the cluster is whole, no slot is moving, and the replicas have everything. */
   private unrest(): string | null {
     const { shards } = this
-    const trouble = shards.illness() ?? this.operator.unfinished ?? movementAmong(shards.servers)
+    const trouble =
+      shards.illness() ?? shards.shortage() ?? this.operator.unfinished ?? movementAmong(shards.servers)
     if (trouble !== null) return trouble
     for (const server of shards.servers) {
       const { host, node } = server
       if (clusterOf(server).state.manual !== null) return `a manual failover at ${host} has not ended`
       const { replicationLog, keyspace, migratingKeys } = node.server
       if (migratingKeys.size + keyspace.slots.hidden.size > 0) return `${host} has paused or hidden slots`
-      if (isLimited(server)) return `${host} has a memory limit`
-      if (node.gates.admission.diskError() !== null) return `${host} cannot write to its disk`
       const { end } = shards.primaryOf(server).node.server.replicationLog
       if (end !== replicationLog.end) return `${host} is behind its primary`
     }

@@ -3,7 +3,7 @@ import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { beginStrain, Manners, type Strain } from '../scenarios/strains.ts'
+import { beginStrain, isLimited, Manners, type Strain } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
 import { Life } from '../world/life.ts'
@@ -250,6 +250,15 @@ export class Shards {
     return odd < 0
       ? null
       : `${servers[0]!.host} and ${servers[odd]!.host} disagree:\n${views[0]}\n${views[odd]}`
+  }
+
+  /** Null unless a node lacks memory or its disk. It tries a failed disk again only once a second. */
+  shortage(): string | null {
+    for (const server of this.servers) {
+      if (isLimited(server)) return `${server.host} has a memory limit`
+      if (server.node.gates.admission.diskError() !== null) return `${server.host} cannot write to its disk`
+    }
+    return null
   }
 
   /** Itself, if it follows none of them. */
