@@ -33,6 +33,7 @@ export class Cluster {
   /** Called after each step, outside a turn. */
   readonly onStep: (() => void)[] = []
   private readonly world: ClusterWorld
+  private readonly createTimes = new WeakMap<Link, number>()
   private awaitingSave: { readonly change: number; done(failure: string | null): void }[] = []
 
   constructor(options: Options, world: ClusterWorld) {
@@ -128,10 +129,10 @@ export class Cluster {
     return node === this.state.myself ? this.state.facts.offset() : node.offset
   }
 
-  /** A time of the core by the wall clock. */
-  wallTime(time: number): number {
+  /** By the wall clock. Programs tell links apart by it, so it is converted and rounded only once. */
+  createTime(link: Link): number {
     advanceTo(this.state, this.world.now())
-    return wallTime(this.state, time)
+    return this.createTimes.getOrInsert(link, wallTime(this.state, link.createdAt))
   }
 
   /** The text of CLUSTER INFO. */

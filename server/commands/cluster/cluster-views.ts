@@ -165,7 +165,7 @@ function replyLinks({ reply }: NodeContext, _: Args, cluster: Cluster): void {
     replyFields(reply, {
       direction: link.isInbound ? 'from' : 'to',
       node: link.node!.id,
-      'create-time': cluster.wallTime(link.createdAt),
+      'create-time': cluster.createTime(link),
       events: `${link.isOpen ? 'r' : ''}${unsent > 0 || !link.isOpen ? 'w' : ''}`,
       'send-buffer-allocated': unsent,
       'send-buffer-used': unsent,

@@ -11,6 +11,14 @@ import type { Machine } from '../world/machine.ts'
 import { formed, logOf } from './formed.ts'
 import { clusterOf, idOf, PORT, slotOf } from './shards.ts'
 
+test('CLUSTER LINKS always tells the same create-time for a link', () => {
+  const { shards, a } = formed({ servers: 3 })
+  const times = () => shards.ask(a, 'CLUSTER LINKS')!.match(/create-time\r\n:\d+/g)
+  const first = times()
+  expect(first).toHaveLength(4)
+  for (let n = 0; n < 20; n++) expect(times()).toEqual(first)
+})
+
 test('MEET is repeated if the other node has given up its handshake', () => {
   const { shards, world, a } = formed({ shards: 1, servers: 1, nodeTimeoutMs: 1000 })
   const joiner = shards.addServer()
