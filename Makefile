@@ -25,10 +25,10 @@ check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(LINT)
 	@$(BIN)/vitest run --project style
 
-test: $(INSTALLED) ## every check and test; installs the real servers to compare with when it can
+test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; make test SUITE=long runs the longest ones
 	@.ci/prepare
 	@$(LINT)
-	@$(BIN)/node .ci/test.ts
+	@$(BIN)/node .ci/test.ts "$(SUITE)"
 
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts

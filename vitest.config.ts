@@ -39,6 +39,18 @@ const ofServer = `test/unit/{${sharing}}/**/*.test.ts`
 /** The tests that only render the chart. */
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
+/** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
+export const long = [
+  'test/integration/clients/job-queues.test.ts',
+  'test/integration/clients/word-list-freeze.test.ts',
+  'test/integration/cluster/migration-guide.test.ts',
+  'test/integration/helm/cluster-pods-tls.test.ts',
+  'test/integration/helm/image.test.ts',
+  'test/integration/helm/sentinel-pods-tls.test.ts',
+  'test/integration/lab/lab.test.ts',
+  'test/integration/package/install-from-git.test.ts',
+]
+
 /** The tests of sockets, which run a second time with I/O threads. */
 const ofSockets = [
   'test/integration/security/{connections,socket-limits}.test.ts',
@@ -113,7 +125,8 @@ export default defineConfig({
       project('chart', { timeout: lowPriorityTimeout, include: [ofChart] }),
       project('differential', { timeout: 2 * minute, globalSetup: programs }),
       project('released', { timeout: 2 * minute, globalSetup: programs }),
-      project('integration', { timeout: 2 * minute, globalSetup: programs, exclude: [ofChart] }),
+      project('integration', { timeout: 2 * minute, globalSetup: programs, exclude: [ofChart, ...long] }),
+      project('long', { timeout: 2 * minute, globalSetup: programs, include: long }),
       project('threaded', {
         timeout: 2 * minute,
         globalSetup: programs,

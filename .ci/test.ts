@@ -1,5 +1,6 @@
 /*
- * Runs every vitest project and ends with one plain line, `N passed, N failed`, the form CI reads.
+ * Runs every vitest project but `long`, or with that argument only this one. It ends with one plain line,
+ * `N passed, N failed`, the form CI reads.
  *
  * Two runs of vitest work side by side. Tests that start processes spend much of their time waiting, so the
  * tests that only compute run beside them at a low priority, on the processor time that is left.
@@ -15,7 +16,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { bundle } from '../bundle/bundle.ts'
-import { computing } from '../vitest.config.ts'
+import { computing, long } from '../vitest.config.ts'
 
 const root = join(import.meta.dirname, '..')
 const limitMinutes = 20
@@ -41,6 +42,12 @@ interface Outcome {
   skipped: number
   /** A description of each failure. */
   failures: string[]
+}
+
+const [, , suite = ''] = process.argv
+if (suite !== '' && suite !== 'long') {
+  console.error('SUITE must be long, or not set.')
+  process.exit(2)
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-test-'))
@@ -118,15 +125,21 @@ const limit = setTimeout(() => {
   endGroups('SIGKILL')
 }, limitMinutes * 60_000)
 
-const others = computing.map(name => `!${name}`)
-const [first, second] = await Promise.all([run(others, 'foreground'), run(computing, 'background')])
+const others = [...computing, 'long'].map(name => `!${name}`)
+const outcomes = await Promise.all(
+  suite === 'long'
+    ? [run(['long'], 'foreground')]
+    : [run(others, 'foreground'), run(computing, 'background')],
+)
 clearTimeout(limit)
 rmSync(folder, { recursive: true })
 
-const failures = [...first.failures, ...second.failures]
+if (suite === '') console.log(['Not run; make test SUITE=long runs these:', ...long].join('\n  '))
+const total = (field: 'passed' | 'skipped'): number => outcomes.reduce((sum, each) => sum + each[field], 0)
+const failures = outcomes.flatMap(each => each.failures)
 for (const failure of failures) console.log(`FAILED ${failure.split('\n', shownLines).join('\n')}\n`)
-const skipped = first.skipped + second.skipped
+const skipped = total('skipped')
 if (skipped > 0) console.log(`${skipped} SKIPPED${process.env.CI ? ', which is a failure in CI' : ''}`)
 const failed = failures.length + (process.env.CI ? skipped : 0)
-console.log(`${first.passed + second.passed} passed, ${failed} failed`)
+console.log(`${total('passed')} passed, ${failed} failed`)
 process.exitCode = failed === 0 ? 0 : 1
