@@ -52,8 +52,14 @@ export class Leftovers {
     this.parts.wake()
   }
 
+  /**
+   * We lead a sync set and have no lease, and another node of our shard announces a later term. The topology
+   * names that node until we answer, but the keys are still the shard's only ones. So a change of the leader
+   * makes no slot foreign: only the slot register does.
+   */
   private isForeign(slot: number): boolean {
     const { topology } = this
+    if (this.parts.cluster.state.register.get(slot)?.shard === topology.myself.shardId) return false
     return topology.owner(slot) !== topology.myself && !topology.importing.has(slot)
   }
 

@@ -47,6 +47,33 @@ test('a replica does not follow the slots that its shard has given away', () => 
   expect(clusterOf(c).topology.myself.primary?.id).toBe(idOf(a))
 })
 
+test.each([
+  ['offering', 'the registers'],
+  ['committing', 'the registers'],
+  ['offering', "Redis's rule"],
+  ['committing', "Redis's rule"],
+])("an emptied node's takeover costs an isolated leader no keys that it is %s, under %s", (state, rule) => {
+  const it = new Scene(3)
+  if (rule !== 'the registers') it.unupgraded.add(it.nodesOf(2)[1])
+  it.world.run(1000)
+  const [leader, member, emptied] = it.a
+  const { topology } = clusterOf(leader)
+  it.demand(leader, `SET ${KEY} 1`)
+  it.empty(emptied, true)
+  it.migrate(leader, it.b[0])
+  it.reach(() => it.job(leader)!.state === state)
+  it.cut([leader], [member, emptied])
+  if (state === 'committing') it.b[0].kill()
+  it.until(() => leader.node.quorum.state === 'isolated')
+  // It has not heard the leader, and so knows of no sync set.
+  emptied.boot()
+  it.world.runUntil(() => emptied.isReady)
+  it.demand(emptied, 'CLUSTER FAILOVER TAKEOVER')
+  it.world.runUntil(() => topology.owner(SLOT) !== topology.myself)
+  it.heal()
+  expect(it.ask(it.owner(KEY)!, `GET ${KEY}`)).toBe(ONE)
+})
+
 test('a shard that is gone is named, with the command that gives it up, once the stop has lasted', () => {
   const it = new Scene(3)
   const [other] = it.b
