@@ -3,6 +3,7 @@
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
 import type { NodeLine } from '../../server/cluster/nodes-file.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { shareSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
@@ -66,9 +67,11 @@ export function membersOf({ primary, replicas }: Shard): NodeView[] {
 export function viewOf(found: readonly NodeView[]): ClusterView {
   const nodes = found.toSorted((a, b) => (a.where < b.where ? -1 : 1))
   const primaries = nodes.filter(({ line }) => has(line, NodeFlag.primary))
+  const byEpoch = primaries.toSorted((a, b) => Number(a.line.configEpoch - b.line.configEpoch))
+  const homes = new Map(nodes.map(node => [node, primaryOf(node, byEpoch)]))
   const owners: (NodeView | undefined)[] = new Array(SLOT_COUNT).fill(undefined)
-  for (const node of primaries.toSorted((a, b) => Number(a.line.configEpoch - b.line.configEpoch))) {
-    for (const [first, last] of node.line.slots) owners.fill(node, first, last + 1)
+  for (const node of byEpoch) {
+    for (const [first, last] of node.line.slots) owners.fill(homes.get(node), first, last + 1)
   }
   const slots = new Map<NodeView | undefined, number[]>()
   for (let slot = 0; slot < SLOT_COUNT; ) {
@@ -77,13 +80,27 @@ export function viewOf(found: readonly NodeView[]): ClusterView {
     slots.set(owner, own)
     while (slot < SLOT_COUNT && owners[slot] === owner) own.push(slot++)
   }
-  const shards = primaries.map(primary => ({
-    primary,
-    replicas: nodes.filter(({ line }) => has(line, NodeFlag.replica) && line.primary === primary.id),
-    slots: slots.get(primary) ?? [],
-  }))
+  const shards = primaries
+    .filter(node => homes.get(node) === node)
+    .map(primary => ({
+      primary,
+      replicas: nodes.filter(node => node !== primary && homes.get(node) === primary),
+      slots: slots.get(primary) ?? [],
+    }))
   shards.sort((a, b) => (a.slots[0] ?? SLOT_COUNT) - (b.slots[0] ?? SLOT_COUNT))
   return { nodes, shards, unassigned: slots.get(undefined) ?? [] }
+}
+
+/**
+ * A shard loses its majority just after a failover. The former primary has no leader to follow, and goes on
+ * calling itself a primary; yet it may have the latest data. So the members of a sync set are one shard.
+ * @param primaries by their config epochs
+ */
+function primaryOf(node: NodeView, primaries: readonly NodeView[]): NodeView | undefined {
+  const named = primaries.find(each => each === node || each.id === node.line.primary)
+  const info = heardFrom(named ?? node)?.info ?? {}
+  const latest = primaries.findLast(each => each === named || shareSyncSet(info, heardFrom(each)?.info ?? {}))
+  return latest === named || latest === undefined ? named : primaryOf(latest, primaries)
 }
 
 export function shardOf({ shards }: ClusterView, id: string): Shard | undefined {

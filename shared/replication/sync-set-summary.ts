@@ -47,6 +47,15 @@ function numberIn({ info }: ServerInfo, name: string): number {
   return Number(info?.[name]) || 0
 }
 
+/** Whether each of two servers has the other in its sync set. */
+export function shareSyncSet(one: Info, other: Info): boolean {
+  const lists = (info: Info, { quorum_member_id: id }: Info): boolean =>
+    Array.from({ length: Number(info.quorum_members) || 0 }).some((_, i) =>
+      info[`quorum_member${i}`]?.startsWith(`id=${id},`),
+    )
+  return lists(one, other) && lists(other, one)
+}
+
 /** The servers that have a sync set, the one with the latest data first. Equal ones keep their order. */
 export function byLatestData<Server extends ServerInfo>(servers: readonly Server[]): Server[] {
   const keys = ['quorum_generation', 'quorum_data_epoch', 'master_repl_offset', 'quorum_intact']
