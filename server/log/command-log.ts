@@ -52,13 +52,13 @@ export class CommandLog {
    */
   backlog: boolean
   recorded: boolean
-  /** Number of slot migrations that read the log, which is active for them too. */
+  /** Number of other readers, for which the log is active too: slot migrations, and backups. */
   exports: number
   /** Those of the file that is being recorded. */
   differences: FileDifferences | null
   private foreign: boolean
   /** Called when the retained bytes were discarded, because they are no longer the history of the data. */
-  onReset: () => void
+  readonly onReset: (() => void)[]
   /** Returns an unused block's memory to the system. */
   letGo: (memory: ArrayBuffer) => void
   /** Bytes of history to keep (repl-backlog-size). */
@@ -73,7 +73,8 @@ export class CommandLog {
   private slowest: number
   /** Dropped blocks, the oldest first, with the offset of their end. */
   private readonly spare: { block: Uint8Array; end: number }[]
-  private spareMax: number
+  /** The last step of each reader that moves in steps, bytes. */
+  private readonly steps: Map<LogReader, number>
   /** Blocks that a reader may still be sending after it has left; they become garbage. */
   private readonly lent: WeakSet<Uint8Array>
 
@@ -87,7 +88,7 @@ export class CommandLog {
     this.exports = 0
     this.differences = null
     this.foreign = false
-    this.onReset = () => {}
+    this.onReset = []
     this.letGo = () => {}
     this.keep = 1024 * 1024
     this.selected = -1
@@ -95,7 +96,7 @@ export class CommandLog {
     this.base = 0
     this.readers = new Set()
     this.spare = []
-    this.spareMax = SPARE_MAX
+    this.steps = new Map()
     this.lent = new WeakSet()
     this.slowest = Number.POSITIVE_INFINITY
   }
@@ -151,7 +152,7 @@ export class CommandLog {
     this.end = offset
     this.openAt = -1
     this.selected = -1
-    this.onReset()
+    for (const tell of this.onReset) tell()
   }
 
   addReader(reader: LogReader): void {
@@ -164,6 +165,7 @@ export class CommandLog {
   removeReader(reader: LogReader, readUntil: number = this.end): void {
     const { base, spare } = this
     this.readers.delete(reader)
+    this.steps.delete(reader)
     while (spare.length > 0 && spare.at(-1)!.end >= reader.offset) spare.pop()
     for (const [index, block] of this.blocks.entries()) {
       const from = base + index * BLOCK
@@ -202,14 +204,16 @@ export class CommandLog {
   }
 
   /** A reader that moves in steps has made one: as many blocks as it has left will be needed again soon. */
-  readerStepped(bytes: number): void {
+  readerStepped(reader: LogReader, bytes: number): void {
     this.trim()
-    this.spareMax = SPARE_MAX + Math.max(0, Math.floor((2 * bytes) / BLOCK))
+    this.steps.set(reader, bytes)
   }
 
   /** Returns one of the blocks that a slow reader needed to the system; false when none is left. */
   release(): boolean {
-    if (!this.hasSpare(this.spareMax)) return false
+    if (!this.hasSpare(SPARE_MAX)) return false
+    const step = Math.max(0, ...this.steps.values())
+    if (!this.hasSpare(SPARE_MAX + Math.floor((2 * step) / BLOCK))) return false
     this.letGo(this.spare.shift()!.block.buffer as ArrayBuffer)
     return true
   }

@@ -24,14 +24,13 @@ export class Retention implements LogReader {
     const before = this.offset
     this.offset = Math.min(log.end, Math.max(before, needed, earliest, log.start))
     if (before < 0) log.addReader(this)
-    else log.readerStepped(this.offset - before)
+    else log.readerStepped(this, this.offset - before)
   }
 
   end(): void {
     const { replicationLog } = this.server
     if (this.offset < 0) return
     replicationLog.removeReader(this, this.offset)
-    replicationLog.readerStepped(0)
     this.offset = -1
   }
 }

@@ -68,7 +68,7 @@ export class Aof implements LogFile, Rewritten {
     this.refused = false
     this.onStarted = null
     server.confirmation.file = this
-    server.replicationLog.onReset = () => this.replaced()
+    server.replicationLog.onReset.push(() => this.replaced())
     server.store.onPrepare(['appendonly'], () => this.prepareSwitch(), { last: true })
     server.store.onChange('aof-disable-auto-gc', () => {
       if (this.state === 'on' && this.isSettled) this.files.clean()
