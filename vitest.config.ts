@@ -41,6 +41,7 @@ const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
 /** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
 export const long = [
+  'test/integration/**/*.long.test.ts',
   'test/integration/clients/job-queues.test.ts',
   'test/integration/clients/word-list-freeze.test.ts',
   'test/integration/cluster/migration-guide.test.ts',

@@ -5,7 +5,7 @@
 
 import { seedHash } from '../shared/bytes/hash.ts'
 import { parseCommandLine, usage } from '../shared/config/command-line.ts'
-import { withoutEffect } from '../shared/config/store.ts'
+import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { readStdin } from '../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../shared/io/disk/files.ts'
@@ -20,8 +20,10 @@ import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { SystemTimers } from '../shared/io/timers.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
-import type { RoleLetter } from '../shared/ports/log.ts'
+import type { Log, RoleLetter } from '../shared/ports/log.ts'
 import type { ProcessInfo } from '../shared/ports/process.ts'
+import type { StorePort } from './backup/store.ts'
+import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
@@ -110,6 +112,7 @@ async function run(given: Given, build: Build): Promise<void> {
     log.warning('Failed to configure TLS. Check logs for more info.')
     process.exit(1)
   }
+  const backupStore = await openBackupStore(store, log)
   const configured = cluster === null ? config : { ...config, clusterCode: cluster.clusterCode }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
@@ -124,6 +127,7 @@ async function run(given: Given, build: Build): Promise<void> {
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     threads: systemThreads,
+    backupStore,
   })
   const { engine, turns, replication } = node
   role = () => (node.server.keyspace.state.isReplica ? 'S' : 'M')
@@ -156,6 +160,15 @@ async function run(given: Given, build: Build): Promise<void> {
       if (store.bool('warm-up')) warmUp(node, build)
     },
   })
+}
+
+async function openBackupStore(store: ConfigStore, log: Log): Promise<StorePort | undefined> {
+  for (const [name, reason] of idleBackupDirectives(store)) log.notice(withoutEffect(name, reason))
+  if (store.text('backup-to') === '') return undefined
+  const opened = (await import('./io/backup/threaded-store.ts')).storeOf(store)
+  if (typeof opened !== 'string') return opened
+  log.warning(opened)
+  process.exit(1)
 }
 
 /** Connects the node to what a process has only once: its memory, threads, title and score. */

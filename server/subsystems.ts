@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+import type { BackupStatus } from './backup/status.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
@@ -16,6 +17,8 @@ export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly persistence: Persistence
+  /** Null without `backup-to`. */
+  readonly backups: { status(): BackupStatus } | null
   readonly scripting: Scripting
   readonly migrations: Migrations
   /** Null without a cluster. */

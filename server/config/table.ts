@@ -6,6 +6,7 @@
 import type { Directive } from '../../shared/config/directive.ts'
 import { tlsDirectives } from '../../shared/config/tls.ts'
 import { advanced, holdfast } from './directives/advanced.ts'
+import { backup } from './directives/backup.ts'
 import { cluster } from './directives/cluster.ts'
 import { dataStructures } from './directives/data-structures.ts'
 import { general } from './directives/general.ts'
@@ -25,6 +26,7 @@ export const directives: readonly Directive[] = [
   ...memoryLimits,
   ...replication,
   ...persistence,
+  ...backup,
   ...security,
   ...dataStructures,
   ...observability,

@@ -109,6 +109,8 @@ export class Server implements ReplySink {
   broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
   /** The threads that serve connections. Set by the network. */
   ioThreads: () => readonly ThreadFigures[] = () => []
+  /** Called before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Set by backups. */
+  beforeFlush: (db: number, keys: number) => void = () => {}
   /** Set by scripting. */
   functions!: FunctionLibraries
   /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */

@@ -1,6 +1,7 @@
 /** All INFO fields of the server, in the sections and the order of INFO. */
 
 import type { Section } from '../../shared/info/info.ts'
+import { BACKUP } from './backup.ts'
 import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
 import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
@@ -20,7 +21,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'TLS', usual: false, fields: CERTIFICATES },
   { title: 'Clients', usual: true, fields: CLIENTS },
   { title: 'Memory', usual: true, fields: MEMORY },
-  { title: 'Persistence', usual: true, fields: PERSISTENCE },
+  { title: 'Persistence', usual: true, fields: [...PERSISTENCE, ...BACKUP] },
   { title: 'Threads', usual: false, fields: THREADS },
   { title: 'Stats', usual: true, fields: STATS },
   { title: 'Replication', usual: true, fields: REPLICATION },

@@ -32,6 +32,8 @@ interface Asked {
   readonly fix: boolean
   /** Seconds since 1970. */
   readonly until: number
+  /** Whether a file so far has had a timestamp. */
+  isDated?: boolean
 }
 
 /** A file to check; `kind` is its name in the report. Only the last one may be cut off. */
@@ -62,7 +64,10 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
     accessSync(asked.path)
     engine.server.setLoading(true)
     const check = asked.path.endsWith('.manifest') ? checkManifest : checkSingle
-    return check(asked, engine) ? 0 : 1
+    if (!check(asked, engine)) return 1
+    if (asked.isDated || asked.until === Number.POSITIVE_INFINITY) return 0
+    say(`Nothing was cut off: ${asked.path} has no timestamps, because aof-timestamp-enabled was off.`)
+    return 1
   } catch (error) {
     const hasReason = error instanceof ManifestError || error instanceof FileError
     if (!hasReason && (error as NodeJS.ErrnoException).errno === undefined) throw error
@@ -96,7 +101,8 @@ function checkManifest(asked: Asked, engine: Engine): boolean {
 }
 
 /** Whether the file is complete, possibly after cutting off its end. */
-function checkPart(part: Part, { fix, until }: Asked, engine: Engine): boolean {
+function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
+  const { fix, until } = asked
   const { path, kind } = part
   const { size } = statSync(path)
   if (size === 0) {
@@ -105,6 +111,7 @@ function checkPart(part: Part, { fix, until }: Asked, engine: Engine): boolean {
   }
   const loader = new AofLoader(engine, until)
   const reason = load(path, loader)
+  asked.isDated ||= loader.firstTimestamp > 0
   if (reason instanceof AofError) {
     say(
       `${path} holds data that Holdfast lacks: ${reason.message}. That is no damage, and nothing is cut off.`,

@@ -8,6 +8,7 @@
 
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
+import { Backups } from '../backup/backups.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
@@ -110,10 +111,14 @@ export function createNode(
   const ClusterMode = clusterCode?.ClusterMode
   const clusterMode = routing && ClusterMode ? new ClusterMode(clusterParts, routing.router, ports) : null
   const cluster = clusterMode?.cluster ?? null
+  const backups = ports.backupStore
+    ? new Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
+    : null
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
     clusterMode?.shutdownStep ?? finalFailover(replication, turns, listeners, network),
+    ...(backups === null ? [] : [backups.shutdownStep]),
     waitForReplicas(replication, turns),
     awaitRewrites(configFile, turns),
     awaitFirstBase(aof, turns, log),
@@ -124,6 +129,7 @@ export function createNode(
     replication,
     quorum,
     persistence,
+    backups,
     scripting,
     migrations,
     routing,

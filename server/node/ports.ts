@@ -12,6 +12,7 @@ import type { Process } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import type { StorePort } from '../backup/store.ts'
 import type { WorkerFile } from '../persistence/disk.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
@@ -34,6 +35,8 @@ export interface NodePorts {
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null
+  /** Where `backup-to` leads; without it there are no backups. */
+  readonly backupStore?: StorePort | undefined
 }
 
 export interface ServerNetwork extends Network {

@@ -205,7 +205,7 @@ export class PrimaryLink {
     this.resync.start()
   }
 
-  private send(bytes: Uint8Array): void {
+  send(bytes: Uint8Array): void {
     this.transport?.send(bytes, 0, bytes.length)
   }
 

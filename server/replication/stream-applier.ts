@@ -11,6 +11,7 @@ import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { type Change, isMetadata, MALFORMED, readRequest } from '../engine/metadata/format.ts'
+import { isNote, type Note, readNote } from '../log/backup-notes.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
 import { shown } from './handshake.ts'
 import type { Wiring } from './wiring.ts'
@@ -29,6 +30,8 @@ export class StreamApplier {
   private tail: Uint8Array[]
   /** The changes of the metadata that wait for the end of their transaction. */
   private readonly changes: Change[]
+  /** The notes for backups that are not in the log yet, with their ends. */
+  private readonly notes: [Note | null, number][] = []
 
   constructor(wiring: Wiring, client: Client) {
     this.deferredBytes = 0
@@ -91,6 +94,7 @@ export class StreamApplier {
         break
       }
       if (isMetadata(parser.args)) wrong = this.note(readRequest(parser.args))
+      else if (isNote(parser.args)) this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
       else this.run(unwrapOptional(parser.args), isChecked)
       if (wrong !== null || server.divergence.command !== null) break
       if (client.has(clientState.multi)) continue
@@ -101,6 +105,10 @@ export class StreamApplier {
     server.clients.current = null
     server.keyspace.state.applying = false
     this.log(bytes, n, applied)
+    while (this.notes.length > 0 && this.notes[0]![1] <= applied) {
+      const [note, noteEnd] = this.notes.shift()!
+      if (note !== null) this.wiring.onNote(note, noteEnd)
+    }
     if (wrong === null) return
     server.logger.warning(`Protocol error from master: ${shown(wrong)}. Discarding the cached master state.`)
     // Earlier bytes may be wrong as well.

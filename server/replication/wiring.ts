@@ -9,10 +9,12 @@ import type { Transport } from '../../shared/ports/transport.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
+import type { Note } from '../log/backup-notes.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
 import { History } from './history.ts'
+import type { ReplicaPeer } from './replica-peer.ts'
 
 /** Events of a connection to the primary; none follows `closed`. */
 export interface LinkEvents {
@@ -61,6 +63,9 @@ export class Wiring {
   consensus: Consensus = NO_CONSENSUS
   /** Whether our primary is known to be at its address; set in cluster mode. */
   isPrimaryConfirmed: () => boolean = () => true
+  /** Set by backups: a note of our primary is in the log, before offset `end`; a replica has reported. */
+  onNote: (note: Note, end: number) => void = () => {}
+  onReport: (peer: ReplicaPeer, text: string) => void = () => {}
 
   constructor(server: Server) {
     this.server = server

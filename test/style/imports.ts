@@ -33,7 +33,7 @@ const floors: Record<string, string[][]> = {
     ['quorum'],
     ['info'],
     ['commands'],
-    ['node', 'cluster/node'],
+    ['node', 'cluster/node', 'backup'],
     ['control', 'warm-up'],
     ['io'],
   ],

@@ -20,6 +20,7 @@ export const flushall = command<ServerContext>({
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
     const { keyspace } = ctx.server
+    ctx.server.beforeFlush(-1, keyspace.keys())
     ctx.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())
     ctx.server.onReplaced('FLUSHALL')

@@ -19,6 +19,7 @@ export const flushdb = command<ServerContext>({
   ],
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
+    ctx.server.beforeFlush(ctx.db.index, ctx.db.table.count)
     ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1
     ctx.reply.ok()
   },

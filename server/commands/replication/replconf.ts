@@ -16,6 +16,8 @@ import type { NodeContext } from '../../subsystems.ts'
 
 /** Redis's limit for the length of a host name. */
 const HOST_MAX = 256
+/** Of a report on backups, which has the place of an offset (server/backup/appointment.ts). */
+const REPORT_MAX = 1024
 
 export const replconf = command<NodeContext>({
   name: 'REPLCONF',
@@ -69,8 +71,8 @@ function answerMember({ client, node, reply, server }: NodeContext, args: Args):
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
-  if (Number.isNaN(offset)) return
   const peer = ReplicaPeer.of(ctx.client)
+  if (Number.isNaN(offset)) return replication.wiring.onReport(peer, args.text(i + 1, REPORT_MAX))
   peer.hasFile = i + 3 < args.argc && args.is(i + 2, 'FACK')
   const next = i + (peer.hasFile ? 4 : 2)
   const received = next + 1 < args.argc && args.is(next, 'RECEIVED') ? args.integer(next + 1) : -1

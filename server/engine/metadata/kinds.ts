@@ -10,13 +10,15 @@ interface KindRow {
   readonly isOfShard: boolean
 }
 
-export type Kind = 'migration' | 'slots' | 'marker-names'
+export type Kind = 'migration' | 'slots' | 'backup-slots' | 'marker-names'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
   migration: { version: 1, isOfShard: true },
   /** server/cluster/migration/outcomes.ts */
   slots: { version: 1, isOfShard: true },
+  /** server/backup/slot-claim.ts */
+  'backup-slots': { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
 }

@@ -43,5 +43,6 @@ function planned(store: ConfigStore): number {
   const control = store.number('control-port') > 0 ? store.list('control-bind').length : 0
   const log = store.bool('appendonly') ? 1 : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
-  return listening + unix + control + log + threads + LINK
+  const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
+  return listening + unix + control + log + threads + backups + LINK
 }

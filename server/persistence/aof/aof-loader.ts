@@ -64,6 +64,9 @@ export class AofLoader implements EntryTaker {
   image: RdbLoader | null
   /** Number of commands that were skipped because they are about keys of types that we lack. */
   skippedCommands: number
+  /** With `until`: the first timestamp, or 0; and whether commands come before it. */
+  firstTimestamp = 0
+  hasUndated = false
   private readonly engine: Engine
   private readonly client: Client
   /** The first bytes of the file, until its form is known. */
@@ -232,7 +235,10 @@ export class AofLoader implements EntryTaker {
   }
 
   takeAnnotation(line: Args, end: number): void {
-    this.done = this.until !== Number.POSITIVE_INFINITY && writtenAt(line) > this.until
+    const time = this.until === Number.POSITIVE_INFINITY ? 0 : writtenAt(line)
+    if (this.firstTimestamp === 0) this.hasUndated = this.commandsTaken > 0
+    this.firstTimestamp ||= time
+    this.done = time > this.until
     if (this.done) return
     this.place = readPlace(line)
     this.diverged = readDiverged(line) ?? this.diverged

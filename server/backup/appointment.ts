@@ -1,0 +1,105 @@
+/**
+ * How a primary chooses its shard's archiver: a replica that can go on without a new snapshot, or else
+ * itself. The choice travels in the log, so it needs no lease: a server that misses it has nothing new to
+ * archive either. Replicas report in this form, which every other primary ignores:
+ *
+ *   REPLCONF ACK "backup name held-from uploaded archived-offset snapshot-time problem"
+ */
+import type { Progress } from '../log/backup-notes.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+
+/** A replica reports at least this often. */
+export const REPORT_MS = 1000
+const SILENCE_MS = 3 * REPORT_MS
+/** An archiver that fails or stands still for this long is replaced, and not chosen again for a while. */
+const PATIENCE_MS = 10_000
+const BARRED_MS = 60_000
+const FORM = /^backup (\w{8}) (\d{1,16}) (-1|\d{1,16}) (\d{1,16}) (\d{1,15}) ([ -~]*)/
+
+export interface Report {
+  readonly name: string
+  readonly heldFrom: number
+  /** -1 unless it is archiving; only then the rest has a meaning. */
+  readonly uploaded: number
+  readonly progress: Progress | null
+  readonly problem: string
+}
+
+export function reportText({ name, heldFrom, uploaded, progress, problem }: Report): string {
+  const words = [name, heldFrom, uploaded, progress?.offset ?? 0, progress?.snapshotMs ?? 0]
+  return `backup ${words.join(' ')} ${problem}`
+}
+
+interface Candidate extends Report {
+  readonly heardAt: number
+  barredUntil: number
+}
+
+/** What the primary knows of itself. Times are monotonic ms. */
+interface Situation {
+  readonly now: number
+  /** The offset from which a successor has to go on; null if it needs a new snapshot anyway. */
+  readonly archived: number | null
+  /** The end of the last mark that can be archived. */
+  readonly safeUntil: number
+  /** It is in the middle of work that a successor would have to repeat. */
+  readonly isBusy: boolean
+}
+
+export class Appointment {
+  /** Null while the primary archives. */
+  replica: ReplicaPeer | null = null
+  private readonly peers: ReadonlySet<ReplicaPeer>
+  private readonly candidates = new WeakMap<ReplicaPeer, Candidate>()
+  /** When the chosen replica was last seen to do its work, and how far it was. */
+  private well = { at: 0, uploaded: -1 }
+
+  constructor(peers: ReadonlySet<ReplicaPeer>) {
+    this.peers = peers
+  }
+
+  /** The last one of the chosen replica. */
+  get report(): Report | null {
+    return this.replica && this.candidates.get(this.replica)!
+  }
+
+  hear(peer: ReplicaPeer, text: string, now: number): void {
+    const [, name, heldFrom, uploaded, offset, snapshotMs, problem] = FORM.exec(text) ?? []
+    if (name === undefined || problem === undefined || peer.isReader) return
+    this.candidates.set(peer, {
+      name,
+      heldFrom: Number(heldFrom),
+      uploaded: Number(uploaded),
+      progress: offset === '0' ? null : { offset: Number(offset), snapshotMs: Number(snapshotMs) },
+      problem,
+      heardAt: now,
+      barredUntil: this.candidates.get(peer)?.barredUntil ?? 0,
+    })
+  }
+
+  isVacant(now: number): boolean {
+    return this.replica === null || !this.isAvailable(this.replica, now)
+  }
+
+  review({ now, archived, safeUntil, isBusy }: Situation): void {
+    if (this.replica === null ? isBusy : this.keeps(this.replica, now, safeUntil)) return
+    const fits = (peer: ReplicaPeer): boolean =>
+      this.isAvailable(peer, now) && this.candidates.get(peer)!.heldFrom <= (archived ?? Infinity)
+    this.replica = this.peers.values().find(fits) ?? null
+    this.well = { at: now, uploaded: -1 }
+  }
+
+  private keeps(peer: ReplicaPeer, now: number, safeUntil: number): boolean {
+    const candidate = this.candidates.get(peer)!
+    const { problem, uploaded } = candidate
+    if (problem === '' && (uploaded > this.well.uploaded || uploaded >= safeUntil))
+      this.well = { at: now, uploaded }
+    if (now - this.well.at > PATIENCE_MS) candidate.barredUntil = now + BARRED_MS
+    return this.isAvailable(peer, now)
+  }
+
+  private isAvailable(peer: ReplicaPeer, now: number): boolean {
+    const candidate = this.peers.has(peer) ? this.candidates.get(peer) : undefined
+    return candidate !== undefined && now - candidate.heardAt < SILENCE_MS && now >= candidate.barredUntil
+  }
+}

@@ -1,0 +1,251 @@
+/**
+ * One server's time as the archiver of its shard. It has three tasks, so that neither a large snapshot nor
+ * the deletion of old ones holds up the log.
+ */
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { flagBit } from '../../shared/command/entry.ts'
+import type { Engine } from '../engine/engine.ts'
+import type { Server } from '../engine/server.ts'
+import type { Progress } from '../log/backup-notes.ts'
+import { runTask, type Task } from '../node/scheduler/task.ts'
+import type { Turns } from '../node/scheduler/turns.ts'
+import type { Replication } from '../replication/replication.ts'
+import type { HeldLog, HeldMark } from './held-log.ts'
+import { Lane } from './lane.ts'
+import {
+  flushName,
+  partName,
+  type SnapshotContent,
+  type StoredSnapshot,
+  segmentName,
+  snapshotName,
+  snapshotsIn,
+} from './layout.ts'
+import { BLOCK_BYTES, prune, pruneFormerShards } from './retention.ts'
+import type { SnapshotFile } from './snapshot-file.ts'
+import { StoreError, type StorePort } from './store.ts'
+
+/** A segment leaves this often, and earlier with this many bytes. Stores charge for each request. */
+const SEGMENT_MS = 1000
+const EARLY_BYTES = 2 * 2 ** 20
+const PART_BYTES = 8 * 2 ** 20
+/** A new primary archives until a replica is ready, and leaves a snapshot that is due to that one. */
+const STAND_IN_MS = 5000
+/** A restore runs the log since a snapshot, so there is a new one when that is this many times its size. */
+const LOG_PER_SNAPSHOT = 4
+const LOG_BYTES_MIN = 256 * 2 ** 20
+/** How often it looks whether the store still has its snapshot. */
+const CHECK_MS = 60_000
+const SNAPSHOT_RETRY_MAX_MS = 300_000
+
+export interface ArchiverParts {
+  readonly engine: Engine
+  readonly replication: Replication
+  readonly turns: Turns
+  readonly store: StorePort
+  readonly held: HeldLog
+  readonly file: SnapshotFile
+  /** Whether the cluster has that shard; null without a cluster. */
+  readonly isMember: ((shard: string) => boolean) | null
+}
+
+export class Archiver {
+  readonly shard: string
+  /** The end of the last segment, or where the first will begin. */
+  uploaded: number
+  progress: Progress | null
+  /** The process is about to end: segments leave at once. */
+  isHurried = false
+  isSnapshotting = false
+  private readonly parts: ArchiverParts
+  private readonly server: Server
+  private readonly lanes: Readonly<Record<'log' | 'snapshots' | 'retention', Lane>>
+  private readonly since: number
+  private snapshot: StoredSnapshot | null = null
+  private segments = 0
+  private segmentsAtSnapshot = 0
+  /** The place of the running snapshot, and the first mark after it. */
+  private taken: { readonly offset: number; mark: HeldMark | undefined } | null = null
+  private isPruneDue = false
+
+  /** Goes on from `progress`, if the log since then is held; otherwise from the last mark. */
+  constructor(parts: ArchiverParts, shard: string, progress: Progress | null) {
+    const lane = (): Lane => new Lane(parts.store, parts.turns)
+    this.parts = parts
+    this.server = parts.engine.server
+    this.shard = shard
+    this.lanes = { log: lane(), snapshots: lane(), retention: lane() }
+    this.since = parts.turns.nowMs()
+    this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
+    this.uploaded = this.progress?.offset ?? parts.held.last!.offset
+    for (const task of [this.archiveLog(), this.takeSnapshots(), this.retain()]) runTask(task)
+  }
+
+  get problem(): string {
+    return this.lanes.log.problem || this.lanes.snapshots.problem
+  }
+
+  tick(): void {
+    if (this.taken !== null) this.taken.mark ??= this.parts.held.markAfter(this.taken.offset)
+    this.parts.file.tick()
+    for (const lane of Object.values(this.lanes)) lane.tick()
+  }
+
+  stop(): void {
+    for (const lane of Object.values(this.lanes)) lane.stop()
+    this.parts.file.discard()
+  }
+
+  private get safeUntil(): number {
+    return this.parts.held.safeUntil(this.server.confirmation.commit.offset)
+  }
+
+  private advance(): void {
+    this.progress = this.snapshot && { offset: this.uploaded, snapshotMs: this.snapshot.timeMs }
+  }
+
+  /**
+   * Null if this store lacks that snapshot, or we cannot read it: the last archiver had another directory or
+   * another key, or somebody has emptied the bucket.
+   */
+  private *find(lane: Lane, timeMs: number): Task<StoredSnapshot | null> {
+    const listed = snapshotsIn(yield* lane.ask('list', `${this.shard}/snapshots/`))
+    const snapshot = listed.find(each => each.timeMs === timeMs)
+    try {
+      if (snapshot === undefined) throw new StoreError('The last snapshot is not in the store', true)
+      yield* lane.ask('get', `${this.shard}/${snapshotName(snapshot)}`)
+      return snapshot
+    } catch (error) {
+      if (!(error instanceof StoreError && error.isUnreadable)) throw error
+      this.server.logger.warning(`Backup: ${error.message}. Taking a new snapshot.`)
+      return null
+    }
+  }
+
+  // The log -------------------------------------------------------------------------------------------------
+
+  private *archiveLog(): Task {
+    const { progress } = this
+    const { turns } = this.parts
+    const lane = this.lanes.log
+    if (progress !== null) this.snapshot = yield* lane.retrying(() => this.find(lane, progress.snapshotMs))
+    for (let dueAt = 0; ; this.segments++) {
+      this.advance()
+      yield* lane.until(() => {
+        const bytes = this.safeUntil - this.uploaded
+        const isAwaited = this.isHurried || this.uploaded <= (this.taken?.offset ?? -1)
+        return bytes >= EARLY_BYTES || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
+      })
+      const limit = this.safeUntil
+      const begunAt = turns.nowMs()
+      this.uploaded = yield* lane.retrying(() => this.putSegment(limit))
+      if (this.uploaded === limit) dueAt = begunAt + SEGMENT_MS
+    }
+  }
+
+  /** Returns its end. */
+  private *putSegment(limit: number): Task<number> {
+    const { shard, lanes } = this
+    const isFirst = this.segments === 0 && this.snapshot === null
+    const { segment, content, flushes } = this.parts.held.cut(this.uploaded, limit, isFirst)
+    yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
+    for (const flush of flushes) yield* lanes.log.ask('put', `${shard}/${flushName(flush)}`, Buffer.alloc(0))
+    return segment.end
+  }
+
+  // Snapshots -----------------------------------------------------------------------------------------------
+
+  private *takeSnapshots(): Task {
+    const { turns } = this.parts
+    const lane = this.lanes.snapshots
+    // A store that takes no segment is not worth a snapshot.
+    yield* lane.until(() => this.segments > 0)
+    for (;;) {
+      const checkAt = turns.nowMs() + CHECK_MS
+      yield* lane.until(() => this.isSnapshotDue() || turns.nowMs() >= checkAt)
+      this.isSnapshotting = this.isSnapshotDue()
+      this.snapshot = yield* this.isSnapshotting
+        ? lane.retrying(() => this.putSnapshot(), SNAPSHOT_RETRY_MAX_MS)
+        : lane.retrying(() => this.find(lane, this.snapshot!.timeMs))
+      this.isSnapshotting = false
+      this.advance()
+    }
+  }
+
+  private isSnapshotDue(): boolean {
+    const { snapshot, parts } = this
+    const { store } = this.server
+    if (snapshot === null) return true
+    if (!parts.replication.isReplica() && parts.turns.nowMs() - this.since < STAND_IN_MS) return false
+    const logBytes = this.uploaded - snapshot.offset + BLOCK_BYTES * (this.segments - this.segmentsAtSnapshot)
+    const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshot.bytes)
+    // History is deleted from one snapshot to the next.
+    const bounded = Math.max(snapshot.bytes, store.number('backup-max-size') / LOG_PER_SNAPSHOT || usual)
+    const ageMs = parts.held.last!.timeMs - snapshot.timeMs
+    return logBytes > Math.min(usual, bounded) || ageMs >= 1000 * store.number('backup-snapshot-interval')
+  }
+
+  private *putSnapshot(): Task<StoredSnapshot> {
+    const { server, shard } = this
+    const { file, held, replication } = this.parts
+    const lane = this.lanes.snapshots
+    yield* lane.until(() => file.mayBegin && this.lanes.log.problem === '')
+    const taken = { offset: server.replicationLog.end, mark: undefined as HeldMark | undefined }
+    const [keys, db] = [server.keyspace.keys(), replication.streamDb()]
+    const upload = `${held.last!.timeMs}.${server.random.hex(8)}`
+    this.taken = taken
+    this.segmentsAtSnapshot = this.segments
+    const bytes = yield* file.write(lane)
+    const parts = Math.ceil(bytes / PART_BYTES)
+    for (let index = 0; index < parts; index++) {
+      const at = index * PART_BYTES
+      yield* lane.retrying(function* () {
+        const part = yield* file.read(lane, at, Math.min(PART_BYTES, bytes - at))
+        yield* lane.ask('put', `${shard}/${partName(upload, index)}`, part)
+      })
+    }
+    file.discard()
+    // It may show writes that a failover undoes. The log is archived only when that cannot happen.
+    yield* lane.until(() => taken.mark !== undefined && this.uploaded > taken.offset)
+    const { timeMs, timeline } = taken.mark!
+    const snapshot = { timeMs, timeline, offset: taken.offset, keys, bytes, upload }
+    const databases = server.keyspace.databases.length
+    const text = JSON.stringify({ parts, db, databases, renamed: this.renamed() } satisfies SnapshotContent)
+    yield* lane.retrying(() => lane.ask('put', `${shard}/${snapshotName(snapshot)}`, Buffer.from(text)))
+    server.logger.notice(`Backup: a snapshot of ${keys} keys and ${bytes} bytes is in the store.`)
+    this.isPruneDue = true
+    return snapshot
+  }
+
+  /** Only names that the log may have: the others are meant to be secret. */
+  private renamed(): SnapshotContent['renamed'] {
+    return this.server.store.fileLines('rename-command').filter(([, to]) => {
+      const entry = this.parts.engine.commands.get(lowerCase(to!))
+      return (
+        entry?.name === 'function' || ((entry?.flags ?? 0) & (flagBit.write | flagBit.may_replicate)) !== 0
+      )
+    })
+  }
+
+  private *retain(): Task {
+    const { logger, store } = this.server
+    const { held, isMember } = this.parts
+    const lane = this.lanes.retention
+    for (;;) {
+      yield* lane.until(() => this.isPruneDue)
+      this.isPruneDue = false
+      const limits = {
+        nowMs: held.last!.timeMs,
+        retentionMs: 1000 * store.number('backup-retention'),
+        bytesMax: store.number('backup-max-size'),
+      }
+      try {
+        yield* prune(lane, this.shard, limits)
+        if (isMember !== null) yield* pruneFormerShards(lane, isMember, limits)
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error
+        logger.warning(`Backup: old backups stay until after the next snapshot. ${error.message}.`)
+      }
+    }
+  }
+}

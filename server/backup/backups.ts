@@ -1,0 +1,340 @@
+/**
+ * Continuous backups as a part of a node (docs/internals/backups.md). A primary puts marks into its log and
+ * appoints an archiver; every server holds the log that is not archived yet; the appointed one uploads it.
+ */
+import { Args } from '../../shared/resp/args.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import type { Engine } from '../engine/engine.ts'
+import type { Server } from '../engine/server.ts'
+import { type Flush, type Mark, type Note, type Progress, textOfNote } from '../log/backup-notes.ts'
+import { FileDisk } from '../node/disk/file-disk.ts'
+import type { NodePorts } from '../node/ports.ts'
+import type { Background } from '../node/scheduler/background.ts'
+import type { Task } from '../node/scheduler/task.ts'
+import type { Turns } from '../node/scheduler/turns.ts'
+import type { ShutdownStep } from '../node/shutdown/shutdown.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import type { Replication } from '../replication/replication.ts'
+import { Appointment, REPORT_MS, reportText } from './appointment.ts'
+import { Archiver, type ArchiverParts } from './archiver.ts'
+import { HeldLog } from './held-log.ts'
+import { UNSHARDED } from './layout.ts'
+import { claimant, logClaim } from './slot-claim.ts'
+import { SnapshotFile } from './snapshot-file.ts'
+import type { BackupStatus } from './status.ts'
+import type { StorePort } from './store.ts'
+
+/** The time between two marks while there are writes. */
+const MARK_MS = 100
+/** Without writes. A little more than between the PINGs for replicas, each of which causes a mark. */
+export const IDLE_MARK_MS = 12_000
+/** Times go on rising after a clock was set back by less than this. After more, a new history begins. */
+const SET_BACK_MAX_MS = 60_000
+/** How long a shutdown waits for the last mark to be committed, and then to be stored. */
+const COMMIT_WAIT_MS = 300
+const SHUTDOWN_WAIT_MS = 2000
+const PROBLEM_MAX = 500
+
+interface Parts {
+  readonly engine: Engine
+  readonly replication: Replication
+  readonly quorum: Quorum
+  readonly cluster: Cluster | null
+  readonly turns: Turns
+  readonly background: Background
+}
+
+export class Backups {
+  private readonly parts: Parts & ArchiverParts
+  private readonly server: Server
+  private readonly held: HeldLog
+  private readonly appointment: Appointment
+  private readonly name: string
+  private readonly location: string
+  private archiver: Archiver | null = null
+  private progress: Progress | null = null
+  private restorableMs = 0
+  private problem = ''
+  /** Of this time as a primary; null before its first mark. */
+  private tenure: { readonly timeline: string; readonly sinceMs: number; markedAt: number } | null = null
+  private claimedVersion = -1
+  private reported = { text: '', at: 0 }
+  /** A shutdown has passed its last upload. */
+  private isClosed = false
+
+  constructor(parts: Parts, { files, threads, timers }: NodePorts, store: StorePort) {
+    const { background, cluster, engine, replication, turns } = parts
+    const { server } = engine
+    const to = server.store.path('backup-to')
+    const disk = new FileDisk(turns, files, threads, () => server.store.bool('rdb-save-incremental-fsync'))
+    const isMember =
+      cluster && ((id: string) => cluster.state.members.values().some(node => node.shardId === id))
+    this.server = server
+    this.held = new HeldLog(server.replicationLog)
+    this.parts = {
+      ...parts,
+      store,
+      isMember,
+      held: this.held,
+      file: new SnapshotFile(server, disk, files, background),
+    }
+    this.appointment = new Appointment(replication.primary.peers)
+    this.name = server.runId.slice(0, 8)
+    this.location = to.startsWith('s3://') ? to : files.resolve(to)
+    server.replicationLog.mode({ exports: server.replicationLog.exports + 1 })
+    server.replicationLog.onReset.push(() => this.forget())
+    server.beforeFlush = (db, keys) => this.noteFlush(db, keys)
+    replication.wiring.onNote = (note, end) => this.take(note, end)
+    replication.wiring.onReport = (peer, text) => this.appointment.hear(peer, text, turns.nowMs())
+    replication.onRole.push(() => this.endTenure())
+    timers.every(MARK_MS, () => turns.outsideScript(this.tick))
+  }
+
+  status(): BackupStatus {
+    const { location, problem, restorableMs, server } = this
+    const shard = {
+      archiver: this.appointment.replica?.name ?? null,
+      restorableMs,
+      ageMs: Math.max(0, this.nowMs - (restorableMs || (this.tenure?.sinceMs ?? server.startedAt))),
+      snapshotMs: this.progress?.snapshotMs ?? 0,
+    }
+    const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
+    return {
+      location,
+      problem,
+      isArchiving: this.archiver !== null,
+      heldBytes: this.held.bytes,
+      shard: leads ? shard : null,
+    }
+  }
+
+  readonly shutdownStep: ShutdownStep = ({ now }) => this.finish(now)
+
+  /** The last writes reach the store, unless that fails or is slow. */
+  private *finish(isUrgent: boolean): Task<boolean> {
+    const { turns } = this.parts
+    turns.outsideScript(this.tick)
+    const { archiver } = this
+    if (archiver !== null && !isUrgent && this.server.busy === null) {
+      const safeUntil = (): number => this.held.safeUntil(this.server.confirmation.commit.offset)
+      const { offset } = this.held.last!
+      yield* turns.until(() => safeUntil() >= offset, turns.nowMs() + COMMIT_WAIT_MS)
+      const end = safeUntil()
+      archiver.isHurried = true
+      archiver.tick()
+      const isOver = (): boolean =>
+        archiver !== this.archiver || archiver.uploaded >= end || archiver.problem !== ''
+      yield* turns.until(isOver, turns.nowMs() + SHUTDOWN_WAIT_MS)
+    }
+    this.isClosed = true
+    this.relieve()
+    return true
+  }
+
+  private get nowMs(): number {
+    return Math.floor(this.server.keyspace.state.now)
+  }
+
+  private get shard(): string | undefined {
+    return this.parts.cluster === null ? UNSHARDED : claimant(this.server.metadata)
+  }
+
+  private readonly tick = (): void => {
+    const { held, server } = this
+    const isReplica = this.parts.replication.isReplica()
+    this.isClosed &&= server.shuttingDown
+    if (server.loading || this.isClosed) return
+    if (server.divergence.command !== null) return this.forget()
+    if (held.bytes > server.store.number('backup-buffer-size')) this.overflow()
+    this.observe()
+    if (!isReplica && this.mayMark()) this.lead()
+    this.obey()
+    if (isReplica) this.report()
+  }
+
+  // Every server --------------------------------------------------------------------------------------------
+
+  /** A note is in the log, and `end` is the offset after it. */
+  private take(note: Note, end: number): void {
+    const { held } = this
+    if (note.kind === 'flush') return held.addFlush(note)
+    if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
+    if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
+    if (note.archiver !== this.name) this.relieve()
+    if (this.archiver === null) this.progress = note.progress
+  }
+
+  /** Takes note of the archiver's work. */
+  private observe(): void {
+    const { held } = this
+    const worker = this.archiver ?? this.appointment.report
+    if (worker !== null && worker.uploaded >= 0) {
+      const hasAdvanced = (worker.progress?.offset ?? 0) > (this.progress?.offset ?? 0)
+      this.progress = worker.progress
+      // A successor that has not failed yet is no sign that the store is back.
+      if (worker.problem !== '' || hasAdvanced) this.complain(worker.problem)
+    } else if (this.parts.replication.isReplica()) this.problem = ''
+    if (this.archived === null) return
+    const next = held.markAfter(this.archived)
+    if (next !== undefined)
+      this.restorableMs = Math.max(this.restorableMs, held.markAfter(this.archived - 1)!.timeMs)
+    else this.restorableMs = this.isMarked ? this.nowMs : Math.max(this.restorableMs, held.last!.timeMs)
+  }
+
+  private get isMarked(): boolean {
+    return this.held.last?.offset === this.server.replicationLog.end
+  }
+
+  /** The offset from which this server could go on archiving without a new snapshot. */
+  private get archived(): number | null {
+    return this.progress !== null && this.held.hasMarkAt(this.progress.offset) ? this.progress.offset : null
+  }
+
+  private complain(text: string): void {
+    const problem = text.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
+    if (problem === this.problem) return
+    this.problem = problem
+    if (problem === '') this.server.logger.notice('Backup: archiving works again.')
+    else this.server.logger.warning(`Backup: ${problem}. Trying again.`)
+  }
+
+  /** Archives if the last mark says so, and lets go of what no archiver needs. */
+  private obey(): void {
+    const { held, shard } = this
+    if (this.archiver?.shard !== shard) this.relieve()
+    if (
+      this.archiver === null &&
+      (held.last?.archiver === this.name || this.isLeftAlone) &&
+      shard !== undefined
+    ) {
+      this.server.logger.notice(`Backup: this server archives to ${this.location}.`)
+      this.archiver = new Archiver(this.parts, shard, this.progress)
+    }
+    const { archiver } = this
+    archiver?.tick()
+    // A successor begins at what the primary has announced, which is less than has been uploaded.
+    const announced = held.last?.progress?.offset
+    held.releaseUntil(
+      archiver === null ? (announced ?? -1) : Math.min(archiver.uploaded, announced ?? Infinity),
+    )
+  }
+
+  /** A primary that has lost its replicas, and with them its lease, can log no appointment. */
+  private get isLeftAlone(): boolean {
+    const { quorum, turns } = this.parts
+    return quorum.state === 'isolated' && this.archived !== null && this.appointment.isVacant(turns.nowMs())
+  }
+
+  private relieve(): void {
+    this.archiver?.stop()
+    this.archiver = null
+  }
+
+  private overflow(): void {
+    if (this.archiver !== null && this.archived !== null) {
+      this.server.logger.warning(
+        'Backup: more than backup-buffer-size is waiting for the store, and is given up. ' +
+          'The history has a gap until the next snapshot.',
+      )
+    }
+    this.relieve()
+    this.held.clear()
+  }
+
+  /** The log is no longer the history of the data. */
+  private forget(): void {
+    this.relieve()
+    this.held.clear()
+    this.endTenure()
+    this.progress = null
+    this.restorableMs = 0
+  }
+
+  private endTenure(): void {
+    this.tenure = null
+    this.claimedVersion = -1
+    this.appointment.replica = null
+  }
+
+  // A primary -----------------------------------------------------------------------------------------------
+
+  /** Not where others compare offsets, and not on a primary whose data or slots may be out of date. */
+  private mayMark(): boolean {
+    const { cluster, quorum } = this.parts
+    const { keyspace, pauses } = this.server
+    if (pauses.frozen || pauses.has('failover') || pauses.has('shutdown')) return false
+    if (quorum.enforced && quorum.state !== 'leader') return false
+    if (cluster === null) return true
+    const { facts, myself } = cluster.state
+    if (!myself.isPrimary || !facts.migrations.isRecovered || !facts.syncSet.mayTakeEpoch()) return false
+    return (
+      this.shard !== undefined || myself.slotCount + keyspace.keys() + cluster.topology.importing.size > 0
+    )
+  }
+
+  private lead(): void {
+    const { appointment, archiver, held, server } = this
+    const { cluster, turns } = this.parts
+    const now = turns.nowMs()
+    if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.forget()
+    if (cluster !== null) this.claim(cluster)
+    this.tenure ??= { timeline: server.random.hex(16), sinceMs: this.nowMs, markedAt: -Infinity }
+    const safeUntil = held.safeUntil(server.confirmation.commit.offset)
+    const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
+    appointment.review({ now, archived: this.archived, safeUntil, isBusy })
+    const chosen = appointment.report?.name ?? this.name
+    // The first segment and the first snapshot each wait for a mark.
+    const isAwaited = (held.last?.progress ?? null) === null && this.problem === ''
+    const isDue =
+      !this.isMarked || held.last!.archiver !== chosen || now - this.tenure.markedAt >= IDLE_MARK_MS
+    if (!isDue && !isAwaited) return
+    this.tenure.markedAt = now
+    this.mark(this.tenure.timeline, chosen)
+  }
+
+  private claim({ topology }: Cluster): void {
+    if (topology.version === this.claimedVersion && this.shard === topology.myself.shardId) return
+    this.claimedVersion = topology.version
+    logClaim(this.server.metadata, topology)
+  }
+
+  private mark(timeline: string, archiver: string): void {
+    const { confirmation, replicationLog } = this.server
+    const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
+    const needsQuorum = confirmation.commit.isEnforced
+    const mark: Mark = { kind: 'mark', timeMs, timeline, archiver, needsQuorum, progress: this.progress }
+    const bytes = encodeRequest(['PING', textOfNote(mark)])
+    replicationLog.append(bytes, 0, bytes.length)
+    this.parts.replication.wake()
+    this.take(mark, replicationLog.end)
+  }
+
+  private noteFlush(db: number, keys: number): void {
+    const { loading, replicationLog } = this.server
+    if (keys === 0 || loading || this.tenure === null) return
+    const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
+    const flush: Flush = { kind: 'flush', timeMs, offset: replicationLog.committed, db, keys }
+    this.parts.engine.propagation.write(
+      Math.max(0, replicationLog.selected),
+      Args.of('PING', textOfNote(flush)),
+    )
+    this.held.addFlush(flush)
+  }
+
+  // A replica -----------------------------------------------------------------------------------------------
+
+  /** Only a true copy offers itself, and with quorum writes only one that is told what is committed. */
+  private report(): void {
+    const { held, name, problem, progress, server } = this
+    const { replication, turns } = this.parts
+    const isCopy = server.store.bool('replica-read-only') && server.store.bool('replica-ignore-maxmemory')
+    if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
+    if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
+    const uploaded = this.archiver?.uploaded ?? -1
+    const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem })
+    if (text === this.reported.text && turns.nowMs() - this.reported.at < REPORT_MS) return
+    this.reported = { text, at: turns.nowMs() }
+    replication.link.send(encodeRequest(['REPLCONF', 'ACK', text]))
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * The part of the log that may not be in the store yet, with its notes. Every server holds it, so that any of
+ * them can go on where the archiver has stopped. It begins at the end of its first mark.
+ */
+import type { Flush, Mark } from '../log/backup-notes.ts'
+import type { CommandLog, LogReader } from '../log/command-log.ts'
+import { hourOf, type Segment, type SegmentIndex, type StoredFlush } from './layout.ts'
+
+/** A segment ends at the first mark after this many bytes. They are copied in one step. */
+const SEGMENT_BYTES = 8 * 2 ** 20
+/** Each is a request to the store, and some applications flush all the time. */
+const FLUSHES_PER_SEGMENT = 8
+/** What a note counts for against `backup-buffer-size`. */
+const NOTE_BYTES = 1024
+
+export interface HeldMark extends Mark {
+  /** After it. */
+  readonly offset: number
+}
+
+export interface Cut {
+  readonly segment: Segment
+  readonly content: Uint8Array
+  readonly flushes: readonly StoredFlush[]
+}
+
+export class HeldLog implements LogReader {
+  /** -1 while nothing is held. */
+  offset = -1
+  private readonly marks: HeldMark[] = []
+  private flushes: Flush[] = []
+  private readonly log: CommandLog
+
+  constructor(log: CommandLog) {
+    this.log = log
+  }
+
+  get last(): HeldMark | undefined {
+    return this.marks.at(-1)
+  }
+
+  get bytes(): number {
+    if (this.offset < 0) return 0
+    return this.log.end - this.offset + NOTE_BYTES * (this.marks.length + this.flushes.length)
+  }
+
+  /** `offset` must still be in the log. */
+  addMark(mark: Mark, offset: number): void {
+    this.marks.push({ ...mark, offset })
+    if (this.offset >= 0) return
+    this.offset = offset
+    this.log.addReader(this)
+  }
+
+  addFlush(flush: Flush): void {
+    if (this.offset >= 0) this.flushes.push(flush)
+  }
+
+  hasMarkAt(offset: number): boolean {
+    return this.markAfter(offset - 1)?.offset === offset
+  }
+
+  markAfter(offset: number): HeldMark | undefined {
+    return this.marks.find(mark => mark.offset > offset)
+  }
+
+  /** The end of the last mark that no failover can undo, as far as the mode promises that; or -1. */
+  safeUntil(committed: number): number {
+    return this.marks.findLast(mark => !mark.needsQuorum || mark.offset <= committed)?.offset ?? -1
+  }
+
+  /** The next segment. There must be a mark at `start`, and a later one at `limit`. */
+  cut(start: number, limit: number, isFirst: boolean): Cut {
+    const { marks } = this
+    const from = marks.findIndex(mark => mark.offset > start)
+    const { timeline, timeMs: firstMs } = marks[from]!
+    const belongs = (mark: HeldMark | undefined): boolean =>
+      mark?.timeline === timeline && mark.offset <= limit && hourOf(mark.timeMs) === hourOf(firstMs)
+    let to = from
+    while (belongs(marks[to + 1]) && marks[to]!.offset - start < SEGMENT_BYTES) to++
+    const { offset: end, timeMs: lastMs } = marks[to]!
+    const index: SegmentIndex = marks.slice(from, to + 1).map(mark => [mark.timeMs, mark.offset])
+    const pieces: Uint8Array[] = [Buffer.from(`${JSON.stringify(index)}\n`)]
+    for (let at = start; at < end; at += pieces.at(-1)!.length) pieces.push(this.log.read(at, end - at))
+    const flushes = this.flushes.filter(({ offset }) => offset >= start && offset < end)
+    return {
+      segment: { firstMs, lastMs, timeline, start, end, parent: marks[from - 1]!.timeline, isFirst },
+      content: Buffer.concat(pieces),
+      flushes: flushes.slice(0, FLUSHES_PER_SEGMENT).map(flush => ({ ...flush, timeline })),
+    }
+  }
+
+  /** Nothing before the mark at that offset is needed any more. */
+  releaseUntil(offset: number): void {
+    if (offset <= this.offset || !this.hasMarkAt(offset)) return
+    const step = offset - this.offset
+    this.marks.splice(
+      0,
+      this.marks.findIndex(mark => mark.offset === offset),
+    )
+    this.flushes = this.flushes.filter(flush => flush.offset >= offset)
+    this.offset = offset
+    this.log.readerStepped(this, step)
+  }
+
+  clear(): void {
+    if (this.offset >= 0) this.log.removeReader(this, this.offset)
+    this.offset = -1
+    this.marks.length = 0
+    this.flushes = []
+  }
+}

@@ -1,0 +1,69 @@
+/** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
+import { type Task, waitFor } from '../node/scheduler/task.ts'
+import type { Turns } from '../node/scheduler/turns.ts'
+import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
+
+const RETRY_MIN_MS = 100
+const RETRY_MAX_MS = 5000
+
+export class Lane {
+  /** Why the step that is being tried again has failed; '' while none is. */
+  problem = ''
+  private readonly store: StorePort
+  private readonly turns: Turns
+  private isStopped = false
+  private recheck: (() => void) | null = null
+
+  constructor(store: StorePort, turns: Turns) {
+    this.store = store
+    this.turns = turns
+  }
+
+  stop(): void {
+    this.isStopped = true
+  }
+
+  /** Like `waitFor`, but goes on in a turn, outside scripts, and never after `stop`. */
+  wait<T = void>(begin: (resume: (value: T) => void) => void): Task<T> {
+    return waitFor<T>(resume =>
+      begin(value => this.turns.outsideScript(() => this.isStopped || resume(value))),
+    )
+  }
+
+  sleep(ms: number): Task {
+    return this.wait(resume => this.turns.timers.after(ms, resume))
+  }
+
+  /** The condition is looked at now, and at each `tick`. */
+  *until(holds: () => boolean): Task {
+    while (!holds()) yield* this.wait(resume => (this.recheck = resume))
+  }
+
+  tick(): void {
+    const { recheck } = this
+    this.recheck = null
+    recheck?.()
+  }
+
+  /** @throws StoreError */
+  *ask<V extends Verb>(verb: V, name: string, bytes: Uint8Array | null = null): Task<StoreResults[V]> {
+    const result = yield* this.wait<StoreResults[V] | StoreError>(done => this.store(verb, name, bytes, done))
+    if (result instanceof StoreError) throw result
+    return result
+  }
+
+  /** Repeats a step until it throws no StoreError, with pauses that grow up to `pauseMaxMs`. */
+  *retrying<T>(step: () => Task<T>, pauseMaxMs = RETRY_MAX_MS): Task<T> {
+    for (let pauseMs = RETRY_MIN_MS; ; pauseMs = Math.min(2 * pauseMs, pauseMaxMs)) {
+      try {
+        const result = yield* step()
+        this.problem = ''
+        return result
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error
+        this.problem = error.message
+      }
+      yield* this.sleep(pauseMs)
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * The objects of a backup, in a folder for each shard. Their names say enough to plan a restore, so there is
+ * no index that two servers could both write. Times are ms since 1970.
+ *
+ *   log/<hour>/<last time>-<first time>-<timeline>-<start>-<end>-<timeline at the start>-<first|next>
+ *   snapshots/<time>-<timeline>-<offset>-<keys>-<bytes>-<upload>
+ *   parts/<upload>/<number>
+ *   flushes/<time>-<timeline>-<offset>-<db|all>-<keys>
+ */
+import type { Flush } from '../log/backup-notes.ts'
+import type { Listed } from './store.ts'
+
+/** The folder of a deployment without cluster mode; a shard's has its ID. */
+export const UNSHARDED = 'main'
+export const HOUR_MS = 3_600_000
+
+export function isShardFolder(name: string): boolean {
+  return name === UNSHARDED || /^[0-9a-f]{40}$/.test(name)
+}
+
+/** The log from one mark to a later one. All marks after its start are of one timeline and one hour. */
+export interface Segment {
+  readonly firstMs: number
+  readonly lastMs: number
+  readonly timeline: string
+  readonly start: number
+  readonly end: number
+  /** The timeline of the mark at `start`. */
+  readonly parent: string
+  /** Archiving began here, so the lack of an earlier segment is no damage. */
+  readonly isFirst: boolean
+}
+
+/** Its time and timeline are those of the first mark after its offset. */
+export interface StoredSnapshot {
+  readonly timeMs: number
+  readonly timeline: string
+  readonly offset: number
+  readonly keys: number
+  /** Of its RDB file. */
+  readonly bytes: number
+  /** The folder of that file's parts: a time, a dot and a random word. */
+  readonly upload: string
+}
+
+/** The content of a snapshot's object, in JSON. It is written after the parts. */
+export interface SnapshotContent {
+  readonly parts: number
+  /** What is needed to run the log that follows: its selected database, and the server's configuration. */
+  readonly db: number
+  readonly databases: number
+  readonly renamed: readonly (readonly string[])[]
+}
+
+export interface StoredFlush extends Omit<Flush, 'kind'> {
+  readonly timeline: string
+}
+
+/** A segment's content is a line of JSON with the time and the end of each mark, and then the log. */
+export type SegmentIndex = readonly (readonly [timeMs: number, offset: number])[]
+
+export function hourOf(timeMs: number): number {
+  return timeMs - (timeMs % HOUR_MS)
+}
+
+/** The time with which every name but that of a part begins; NaN for a name that is not ours. */
+export function timeIn(name: string): number {
+  return Number(/^\d{1,15}(?=$|[-.]\w{8})/.exec(name)?.[0])
+}
+
+export function segmentName({ firstMs, lastMs, timeline, start, end, parent, isFirst }: Segment): string {
+  const words = [lastMs, firstMs, timeline, start, end, parent, isFirst ? 'first' : 'next']
+  return `log/${hourOf(lastMs)}/${words.join('-')}`
+}
+
+export function snapshotName({ timeMs, timeline, offset, keys, bytes, upload }: StoredSnapshot): string {
+  return `snapshots/${[timeMs, timeline, offset, keys, bytes, upload].join('-')}`
+}
+
+export function partName(upload: string, index: number): string {
+  return `parts/${upload}/${index}`
+}
+
+export function flushName({ timeMs, timeline, offset, db, keys }: StoredFlush): string {
+  return `flushes/${[timeMs, timeline, offset, db < 0 ? 'all' : db, keys].join('-')}`
+}
+
+/** The words of the names that have a form, in the order of their times. */
+function wordsIn(listed: readonly Listed[], form: RegExp): string[][] {
+  const found = listed.filter(({ name }) => form.test(name)).map(({ name }) => name.split('-'))
+  return found.sort((a, b) => Number(a[0]) - Number(b[0]))
+}
+
+export function segmentsIn(listed: readonly Listed[]): Segment[] {
+  return wordsIn(listed, /^\d+-\d+-\w{16}-\d+-\d+-\w{16}-(first|next)$/).map(words => ({
+    lastMs: Number(words[0]),
+    firstMs: Number(words[1]),
+    timeline: words[2]!,
+    start: Number(words[3]),
+    end: Number(words[4]),
+    parent: words[5]!,
+    isFirst: words[6] === 'first',
+  }))
+}
+
+export function snapshotsIn(listed: readonly Listed[]): StoredSnapshot[] {
+  return wordsIn(listed, /^\d+-\w{16}-\d+-\d+-\d+-\d+\.\w{8}$/).map(words => ({
+    timeMs: Number(words[0]),
+    timeline: words[1]!,
+    offset: Number(words[2]),
+    keys: Number(words[3]),
+    bytes: Number(words[4]),
+    upload: words[5]!,
+  }))
+}
+
+export function flushesIn(listed: readonly Listed[]): StoredFlush[] {
+  return wordsIn(listed, /^\d+-\w{16}-\d+-(all|\d+)-\d+$/).map(words => ({
+    timeMs: Number(words[0]),
+    timeline: words[1]!,
+    offset: Number(words[2]),
+    db: words[3] === 'all' ? -1 : Number(words[3]),
+    keys: Number(words[4]),
+  }))
+}

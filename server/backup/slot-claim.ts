@@ -1,0 +1,44 @@
+/**
+ * The slots of a shard, as an entry of its metadata. The bus is not in order with the log, so a restore could
+ * not tell from it whether the keys of a slot are complete. The entry is brought up to date before each mark.
+ */
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { formatRanges, parseRanges } from '../cluster/slot-ranges.ts'
+import type { Topology } from '../cluster/topology.ts'
+import type { Metadata } from '../engine/metadata/metadata.ts'
+
+/** The entry has the ranges of each, with semicolons between them. Any other slot is `foreign`. */
+const STATED = ['owned', 'migrating', 'importing', 'unassigned'] as const
+
+export type SlotState = (typeof STATED)[number] | 'foreign'
+
+function stateOf(topology: Topology, slot: number): SlotState {
+  const owner = topology.owner(slot)
+  if (owner?.shardId === topology.myself.shardId) return topology.migrating.has(slot) ? 'migrating' : 'owned'
+  if (topology.importing.has(slot)) return 'importing'
+  return owner === null ? 'unassigned' : 'foreign'
+}
+
+/** On a primary. */
+export function logClaim(metadata: Metadata, topology: Topology): void {
+  const { shardId } = topology.myself
+  const slots = Map.groupBy(new Uint8Array(SLOT_COUNT).keys(), slot => stateOf(topology, slot))
+  const text = STATED.map(state => formatRanges(slots.get(state) ?? [])).join(';')
+  for (const [name] of metadata.entries('backup-slots'))
+    if (name !== shardId) metadata.delete('backup-slots', name)
+  if (metadata.get('backup-slots', shardId) !== text) metadata.set('backup-slots', shardId, text)
+}
+
+/** The shard whose data this is. */
+export function claimant(metadata: Metadata): string | undefined {
+  return metadata.entries('backup-slots')[0]?.[0]
+}
+
+/** By slot. */
+export function readClaim(metadata: Metadata): SlotState[] {
+  const states = new Array<SlotState>(SLOT_COUNT).fill('foreign')
+  const texts = metadata.entries('backup-slots')[0]?.[1].split(';') ?? []
+  for (const [i, state] of STATED.entries())
+    for (const slot of parseRanges(texts[i] ?? '') ?? []) states[slot] = state
+  return states
+}

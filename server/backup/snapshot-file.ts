@@ -1,0 +1,91 @@
+/**
+ * The RDB file of a snapshot on its way to the store. It is written to the local disk first: a walk that
+ * waited for the store would hold up saves and full syncs, and keep old values in memory.
+ */
+import { attempt } from '../../shared/disk/attempt.ts'
+import { FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import type { Server } from '../engine/server.ts'
+import type { Background } from '../node/scheduler/background.ts'
+import type { Task } from '../node/scheduler/task.ts'
+import type { Disk } from '../persistence/disk.ts'
+import type { ImageFile } from '../persistence/image-file.ts'
+import { beginRdbFile } from '../persistence/open-image.ts'
+import type { Lane } from './lane.ts'
+import { StoreError } from './store.ts'
+
+export class SnapshotFile {
+  private readonly server: Server
+  private readonly disk: Disk
+  private readonly files: Files
+  private readonly wake: () => void
+  private image: ImageFile | null = null
+  private file: OpenFile | null = null
+
+  constructor(server: Server, disk: Disk, files: Files, background: Background) {
+    this.server = server
+    this.disk = disk
+    this.files = files
+    this.wake = background.add({ slice: us => this.image?.slice(us) ?? false })
+  }
+
+  get mayBegin(): boolean {
+    const { keyspace, loading, shuttingDown } = this.server
+    return !keyspace.snapshotRunning && !loading && !shuttingDown
+  }
+
+  /** The walk may have been waiting for a delay that is over now. */
+  tick(): void {
+    if (this.image !== null) this.wake()
+  }
+
+  /**
+   * Writes the data as it is now, and returns the size of the file.
+   * @throws StoreError
+   */
+  *write(lane: Lane): Task<number> {
+    const { disk, files, server, wake } = this
+    // Servers may share a directory; and the next start replaces what a crash has left.
+    const name = files.resolve(
+      `temp-backup-${server.store.number('port') || server.store.number('tls-port')}`,
+    )
+    const failure = yield* lane.wait<string | null>(ended => {
+      this.image = beginRdbFile(
+        server,
+        disk,
+        { temporary: `${name}.part`, name },
+        { place: null, wake, ended },
+      )
+      wake()
+    })
+    this.image = null
+    if (failure !== null) throw new StoreError(`Cannot write the snapshot ${name}: ${failure}`)
+    const size = attempt(() => {
+      this.file = files.openNow(name, 'read')
+      files.removeNow(name)
+      return this.file.infoNow().size
+    })
+    if (size instanceof FileError) throw new StoreError(`Cannot open the snapshot ${name}: ${size.message}`)
+    return size
+  }
+
+  /** @throws StoreError */
+  *read(lane: Lane, position: number, length: number): Task<Uint8Array> {
+    const bytes = Buffer.allocUnsafeSlow(length)
+    for (let filled = 0; filled < length; ) {
+      const read = yield* lane.wait<number | FileError>(resume =>
+        this.file!.read(bytes.subarray(filled), position + filled, (error, n) => resume(error ?? n)),
+      )
+      if (read instanceof FileError) throw new StoreError(`Cannot read the snapshot: ${read.message}`)
+      if (read === 0) throw new StoreError('Cannot read the snapshot: its file has become shorter')
+      filled += read
+    }
+    return bytes
+  }
+
+  discard(): void {
+    this.image?.stop()
+    this.file?.close()
+    this.image = null
+    this.file = null
+  }
+}

@@ -1,0 +1,114 @@
+/** Continuous backups. Secrets are in files, so that no command can show them. */
+import { type DirectiveFlag, directive, type Kind, Refusal } from '../../../shared/config/directive.ts'
+import { memory, oneLine, text } from '../../../shared/config/kinds.ts'
+import type { ConfigStore } from '../../../shared/config/store.ts'
+
+const SECONDS: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 }
+const flags: DirectiveFlag[] = ['immutable']
+
+export const DEFAULT_REGION = 'us-east-1'
+
+/** Of `90`, `90s`, `15m`, `6h` or `7d`; NaN for any other text. */
+export function secondsIn(duration: string): number {
+  const [, number, unit = ''] = /^(\d{1,9})([smhd]?)$/.exec(duration) ?? []
+  return Number(number) * SECONDS[unit]!
+}
+
+const duration: Kind = {
+  word: 'duration',
+  many: false,
+  parse: ([value]) =>
+    secondsIn(value!) > 0 ? [value!] : new Refusal('it must be a time such as 90s, 15m, 6h or 7d'),
+  number: ([value]) => secondsIn(value!),
+  lines: (value, initial) => oneLine(value[0]!, value, initial),
+}
+
+/** This and the next two return why a value is invalid, or null. */
+export function checkLocation(value: string): string | null {
+  const isBucket = /^s3:\/\/[a-z0-9][a-z0-9._-]{1,61}[a-z0-9](\/[\w=-][\w.=-]*)*\/?$/.test(value)
+  if (isBucket || !/^\w+:\/|[\r\n]/.test(value)) return null
+  return 'it must be a directory, or s3://bucket/prefix with only letters, digits and . _ - ='
+}
+
+export function checkEndpoint(value: string): string | null {
+  if (value === '' || (/^https?:\/\/[\w.:[\]-]+(\/[\w./-]*)?$/.test(value) && URL.canParse(value)))
+    return null
+  return 'it must be a URL such as https://host:9000, without a login'
+}
+
+export function checkRegion(value: string): string | null {
+  return /^[\w-]{1,64}$/.test(value) ? null : 'it must be a name such as eu-west-1'
+}
+
+export const backup = [
+  directive({
+    name: 'backup-to',
+    kind: text({ check: checkLocation }),
+    default: '',
+    flags,
+    about: 'a directory or `s3://bucket/prefix` for [continuous backups](backups.md)',
+  }),
+  directive({
+    name: 'backup-s3-endpoint',
+    kind: text({ check: checkEndpoint }),
+    default: '',
+    flags,
+    about: "the URL of the store; without it, Amazon's for the region",
+  }),
+  directive({
+    name: 'backup-s3-region',
+    kind: text({ check: checkRegion }),
+    default: DEFAULT_REGION,
+    flags,
+    about: 'the region of the bucket',
+  }),
+  directive({
+    name: 'backup-credentials-file',
+    kind: text(),
+    default: '',
+    flags,
+    about: 'the file with the credentials for the bucket',
+  }),
+  directive({
+    name: 'backup-key-file',
+    kind: text(),
+    default: '',
+    flags,
+    about: 'the file with the key that encrypts backups',
+  }),
+  directive({
+    name: 'backup-snapshot-interval',
+    kind: duration,
+    default: '6h',
+    about: 'the longest time between two snapshots for the backup',
+  }),
+  directive({
+    name: 'backup-retention',
+    kind: duration,
+    default: '7d',
+    flags: ['protected'],
+    about: 'how far back a restore can go',
+  }),
+  directive({
+    name: 'backup-max-size',
+    kind: memory(0),
+    default: '0',
+    flags: ['protected'],
+    about: "above this size a shard's oldest backups are deleted early; 0 for no limit",
+  }),
+  directive({
+    name: 'backup-buffer-size',
+    kind: memory(2 ** 20),
+    default: '128mb',
+    about: 'the most memory, outside `maxmemory`, for the log that waits for the store',
+  }),
+]
+
+/** Those that are set and have no effect, with the reason. */
+export function idleBackupDirectives(store: ConfigStore): [name: string, reason: string][] {
+  const to = store.text('backup-to')
+  const set = backup.filter(({ name, initial }) => store.text(name) !== initial[0]).map(({ name }) => name)
+  if (to === '') return set.map(name => [name, 'backup-to is not set'])
+  const ofBucket = to.startsWith('s3://') ? [] : set.filter(name => /-s3-|-credentials-/.test(name))
+  return ofBucket.map(name => [name, 'backup-to is a directory'])
+}

@@ -1,0 +1,63 @@
+/** The fields of INFO persistence about continuous backups, and their metrics. Without `backup-to`, none. */
+import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { field, gauge, hundredths, type InfoField, status } from '../../shared/info/field.ts'
+import type { Subject } from './subject.ts'
+
+type Status = ReturnType<NonNullable<Subject['context']['node']['backups']>['status']>
+
+function ofServer<Value>(read: (status: Status) => Value | null): (subject: Subject) => Value | null {
+  return ({ context: { node } }) => node.backups && read(node.backups.status())
+}
+
+function ofShard<Value>(
+  read: (shard: NonNullable<Status['shard']>) => Value,
+): (subject: Subject) => Value | null {
+  return ofServer(({ shard }) => shard && read(shard))
+}
+
+export const BACKUP: readonly InfoField<Subject>[] = [
+  field(
+    'backup_location',
+    ofServer(({ location }) => fromUtf8(location)),
+  ),
+  field(
+    'backup_archiving',
+    ofServer(({ isArchiving }) => isArchiving),
+    gauge('holdfast_backup_archiving', '1 on the server that writes the backups of its shard.'),
+  ),
+  status(
+    'backup_status',
+    ofServer(({ problem }) => problem === ''),
+    gauge('holdfast_backup_status', '0 while archiving fails, on the archiver and on its primary.'),
+  ),
+  field(
+    'backup_problem',
+    ofServer(({ problem }) => problem || null),
+  ),
+  field(
+    'backup_buffer_bytes',
+    ofServer(({ heldBytes }) => heldBytes),
+    gauge('holdfast_backup_buffer_bytes', 'Memory for the log that may not be in the store yet.'),
+  ),
+  field(
+    'backup_archiver',
+    ofShard(({ archiver }) => archiver ?? 'self'),
+  ),
+  field(
+    'backup_restorable_time_ms',
+    ofShard(({ restorableMs }) => restorableMs),
+  ),
+  hundredths(
+    'backup_age_seconds',
+    ofShard(({ ageMs }) => ageMs / 1000),
+    gauge('holdfast_backup_age_seconds', 'The age of the last moment that can be restored.'),
+  ),
+  field(
+    'backup_last_snapshot_time',
+    ofShard(({ snapshotMs }) => Math.floor(snapshotMs / 1000)),
+    gauge(
+      'holdfast_backup_last_snapshot_timestamp_seconds',
+      'When the last snapshot in the store was taken.',
+    ),
+  ),
+]

@@ -1,0 +1,32 @@
+/** The program of the thread that `threaded-store.ts` starts. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { StoreError, type Verb } from '../../backup/store.ts'
+import { openStore } from './open-store.ts'
+
+export interface StoreRequest {
+  readonly id: number
+  readonly verb: Verb
+  readonly name: string
+  readonly bytes: Uint8Array | null
+}
+
+export type StoreAnswer = { readonly id: number } & (
+  | { readonly result: unknown }
+  | { readonly failure: string; readonly isUnreadable: boolean }
+)
+
+const store = openStore(workerData.options, workerData.keys)
+
+async function answer({ id, verb, name, bytes }: StoreRequest): Promise<StoreAnswer> {
+  try {
+    return { id, result: (await store[verb](name, bytes!)) ?? null }
+  } catch (error) {
+    return {
+      id,
+      failure: (error as Error).message,
+      isUnreadable: error instanceof StoreError && error.isUnreadable,
+    }
+  }
+}
+
+parentPort!.on('message', async request => parentPort!.postMessage(await answer(request)))

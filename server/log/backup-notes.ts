@@ -1,0 +1,78 @@
+/**
+ * What a primary adds to its log for backups (docs/internals/backups.md). A note changes no data, and other
+ * servers pass over it:
+ *
+ *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time"
+ *   PING "holdfast-backup flush time offset db keys"
+ *
+ * A reader ignores other notes, and further words.
+ */
+import type { Args } from '../../shared/resp/args.ts'
+
+const PREFIX = 'holdfast-backup '
+const TEXT_MAX = 256
+const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})/
+const FLUSH = /^flush (\d{1,15}) (\d{1,16}) (-1|\d{1,10}) (\d{1,15})/
+
+/** How far a shard can be restored. */
+export interface Progress {
+  /** The store has the log from a snapshot up to the mark that ends here. */
+  readonly offset: number
+  readonly snapshotMs: number
+}
+
+/** A moment that can be restored. It stands between transactions. */
+export interface Mark {
+  readonly kind: 'mark'
+  /** By the primary's wall clock. */
+  readonly timeMs: number
+  /** Names one server's time as the primary; with an offset, it names one state of the data. */
+  readonly timeline: string
+  /** The server that is to archive, by the beginning of its run ID. */
+  readonly archiver: string
+  /** Whether it counts only when it is committed. */
+  readonly needsQuorum: boolean
+  readonly progress: Progress | null
+}
+
+export interface Flush {
+  readonly kind: 'flush'
+  readonly timeMs: number
+  /** Before the command, or the transaction that has it. */
+  readonly offset: number
+  /** -1 for FLUSHALL. */
+  readonly db: number
+  readonly keys: number
+}
+
+export type Note = Mark | Flush
+
+/** The argument of its PING. */
+export function textOfNote(note: Note): string {
+  const words =
+    note.kind === 'flush'
+      ? [note.offset, note.db, note.keys]
+      : [
+          note.timeline,
+          note.archiver,
+          note.needsQuorum ? 'quorum' : 'async',
+          note.progress?.offset ?? 0,
+          note.progress?.snapshotMs ?? 0,
+        ]
+  return `${PREFIX}${note.kind} ${note.timeMs} ${words.join(' ')}`
+}
+
+export function isNote(args: Args): boolean {
+  return args.argc === 2 && args.is(0, 'PING') && args.text(1, PREFIX.length) === PREFIX
+}
+
+/** For a request for which `isNote` holds. */
+export function readNote(args: Args): Note | null {
+  const text = args.text(1, TEXT_MAX).slice(PREFIX.length)
+  const flush = FLUSH.exec(text)?.map(Number)
+  if (flush) return { kind: 'flush', timeMs: flush[1]!, offset: flush[2]!, db: flush[3]!, keys: flush[4]! }
+  const [, time, timeline, archiver, mode, offset, snapshot] = MARK.exec(text) ?? []
+  if (timeline === undefined || archiver === undefined) return null
+  const progress = offset === '0' ? null : { offset: Number(offset), snapshotMs: Number(snapshot) }
+  return { kind: 'mark', timeMs: Number(time), timeline, archiver, needsQuorum: mode === 'quorum', progress }
+}
