@@ -20,7 +20,7 @@ interface Aim {
 }
 
 const HINT = /(?<=["`])holdfast ([a-z][^"`\n]*)(?=["`])/g
-const WITH_TARGET = ['status', 'failover', 'relocate', 'quorum-writes', 'backup', 'restore']
+const WITH_TARGET = ['status', 'failover', 'relocate', 'quorum-writes', 'backup', 'backups', 'restore']
 /** The subcommands of `cluster` whose first argument is a node of the cluster. */
 const WITH_NODE = ['check', 'fix', 'rebalance', 'add-shard', 'add-replica', 'remove-shard', 'remove-node']
 const ADDRESS = /:\d+(,|$)/

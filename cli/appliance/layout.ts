@@ -172,3 +172,6 @@ function sentinelConfig(port: number, primaryPort: number): string {
   ]
   return `${lines.join('\n')}\n`
 }
+
+/** The folder of the data directory in which a new appliance keeps its history. */
+export const BACKUPS = 'backups'

@@ -1,6 +1,8 @@
 /* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
+import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
+import { addBackups } from '../backups/index.ts'
 import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
 
@@ -11,6 +13,7 @@ export function addTools(program: Command): void {
     addRelocate,
     addQuorumWrites,
     addBackup,
+    addBackups,
     addRestore,
     addCli,
     addCheck,
@@ -86,18 +89,22 @@ function addBackup(program: Command): void {
 }
 
 function addRestore(program: Command): void {
-  const summary = 'load an RDB file into a running primary and its replicas, or into a cluster'
+  const summary = 'load a file, or a moment of the backups, into a running primary or a cluster'
   const command = tool(program, 'restore', summary, '0 everything was restored, 1 otherwise')
-    .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
+    .argument(
+      '[file]',
+      'an RDB file, plain or in gzip; - for stdin; an append only directory; none for backups',
+    )
     .argument('[target]', 'a primary, its sentinels, or a node of a cluster')
-    .addOption(new Option('--replace', 'delete all keys and functions first').conflicts('merge'))
+    .addOption(new Option('--replace', 'delete all keys and functions first').conflicts(['merge', 'match']))
     .option('--merge', 'keep the keys and functions that the file does not have')
+    .option('--dry-run', 'check everything, say what would happen, and change nothing')
     .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
     .option('-q, --quiet', 'print only errors')
     .action((file, target, flags) =>
       run(async () => (await import('./restore/restore.ts')).restore(file, target, flags)),
     )
-  addTargetFlags(command)
+  addTargetFlags(addMomentFlags(addMatchFlag(command)))
 }
 
 function addCli(program: Command): void {

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
+import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
 import { Mistake } from '../mistake.ts'
 import { orCannot, sentence } from './failure.ts'
 import { OpenFile } from './rdb-file.ts'
@@ -38,15 +39,25 @@ function* piecesOf(file: OpenFile): Generator<Buffer> {
 
 type Fill = (pieces: AsyncIterable<Buffer>) => Promise<void>
 
-async function copyOf(name: string, read: (fill: Fill) => Promise<void>): Promise<OpenFile> {
+function copyOf(name: string, read: (fill: Fill) => Promise<void>): Promise<OpenFile> {
+  return temporaryFile(name, sink =>
+    read(async pieces => {
+      for await (const piece of pieces) sink(piece, piece.length)
+    }),
+  )
+}
+
+/** A file with what `write` passes to its sink. `name` is what messages call it. */
+export async function temporaryFile(
+  name: string,
+  write: (sink: RdbSink) => Promise<void>,
+): Promise<OpenFile> {
   const writing = <T>(act: () => T) => orCannot(`copy ${name} to ${tmpdir()} (TMPDIR)`, act)
   const temporary = join(tmpdir(), `holdfast-${randomUUID()}`)
   const fd = writing(() => openSync(temporary, 'wx+', 0o600))
   unlinkSync(temporary)
   try {
-    await read(async pieces => {
-      for await (const piece of pieces) writing(() => writeFileSync(fd, piece))
-    })
+    await write((chunk, length) => writing(() => writeFileSync(fd, chunk.subarray(0, length))))
     return new OpenFile(name, fd)
   } catch (error) {
     closeSync(fd)

@@ -17,6 +17,7 @@ import { systemRandom } from '../../shared/io/system.ts'
 import { Mistake } from '../mistake.ts'
 import { orCannot } from './failure.ts'
 import { KeysByType } from './keys-by-type.ts'
+import type { KeyFilter } from './restore/key-filter.ts'
 
 const PIECE_BYTES = 256 * 1024
 const IGNORED_MAX = 32
@@ -98,9 +99,10 @@ export async function readRdb(
   file: OpenFile,
   afterPiece: (done: number) => void | Promise<void>,
   visit: (key: Visited) => void = () => {},
+  filter: KeyFilter | null = null,
 ): Promise<Contents> {
   const contents = new Contents()
-  const reader = readerFor(contents, visit)
+  const reader = readerFor(contents, visit, filter)
   try {
     while (!reader.done) {
       const piece = file.read(contents.length)
@@ -116,7 +118,7 @@ export async function readRdb(
   return contents
 }
 
-function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader {
+function readerFor(contents: Contents, visit: (key: Visited) => void, filter: KeyFilter | null): RdbReader {
   const keyspace = new Keyspace(1, systemRandom)
   const { values, limits } = keyspace
   const owner = keyspace.newDetached()
@@ -124,6 +126,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void): RdbReader
   const now = Date.now()
   let db = 0
   const found = (typeName: string, key: Visited) => {
+    if (filter !== null && !filter(key.key, 0, key.key.length)) return
     contents.keys++
     if (key.expireAtMs >= 0) contents.expiring++
     if (key.expireAtMs >= 0 && key.expireAtMs < now) contents.expired++

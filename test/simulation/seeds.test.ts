@@ -8,6 +8,7 @@ const RANGES: [mode: string, first: number, last: number][] = [
   ['quorum', 1, 40],
   ['cluster', 1, 24],
   ['cluster-quorum', 1, 4],
+  ['backup', 1, 3],
 ]
 
 test.each(RANGES)('the %s seeds from %i to %i keep all rules', async (mode, first, last) => {

@@ -274,6 +274,7 @@ export class Destination {
 
 /** What a file demands of a server. */
 export interface Needs {
+  keys: number
   /** The least memory that its keys take. */
   bytes: number
   longestString: number

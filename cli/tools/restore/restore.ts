@@ -3,7 +3,8 @@
  * cluster. They arrive as ordinary writes, so the replicas and the append only file get them too. The price
  * is that clients see the keys arrive one by one.
  *
- * The file is read twice: nothing is changed before all of it has proved sound.
+ * The file is read twice: nothing is changed before all of it has proved sound. A moment of the backups, or
+ * an append only file, is first made into such a file.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
@@ -13,19 +14,18 @@ import { Mistake } from '../../mistake.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
-import type { TargetFlags } from '../flags.ts'
-import { openInput } from '../input-file.ts'
 import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
-import { type Contents, damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
+import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
 import { Destination, InCluster, type Needs } from './destination.ts'
+import { keyFilter } from './key-filter.ts'
+import { type Origin, type OriginFlags, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
 
-interface RestoreFlags extends TargetFlags {
+interface RestoreFlags extends OriginFlags {
   readonly replace?: boolean
   readonly merge?: boolean
-  readonly skipUnsupported?: boolean
-  readonly quiet?: boolean
+  readonly dryRun?: boolean
 }
 
 /** What one primary has got. */
@@ -46,51 +46,122 @@ const RETRY_MS = 250
 const NO_REPLACE =
   'A cluster is restored file by file, so without --replace: send FLUSHALL to each primary, and use --merge.'
 
+/** The primaries of a target, with a connection to each. */
+class Destinations implements Disposable {
+  readonly all: Destination[] = []
+  /** Whether sentinels have named the primary, and so would name its successor. */
+  isFollowed = false
+
+  async open(target: Target, { isWhole }: Origin, flags: RestoreFlags): Promise<void> {
+    const { address, through } = await locate(target)
+    const single = await attempt(Destination.open(address, target))
+    this.isFollowed = through !== null
+    if (single instanceof InCluster) {
+      if (flags.replace && !isWhole) throw new Mistake(NO_REPLACE)
+      for (const primary of await primariesWith(address, target))
+        this.all.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
+    } else if (single instanceof Mistake) throw single
+    else this.all.push(single)
+  }
+
+  async refuseToOverwrite({ isWhole }: Origin, flags: RestoreFlags): Promise<void> {
+    for (const destination of overwrites(flags) ? [] : this.all) {
+      const holdings = await destination.holdings()
+      // A flush leaves the functions.
+      if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
+      const replace = destination.isShard && !isWhole ? '' : '--replace deletes them, '
+      const ways = `${replace}--merge overwrites those that the ${isWhole ? 'backup' : 'file'} has`
+      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const { wire } of this.all) wire.close()
+  }
+}
+
+function overwrites({ replace, merge, match }: RestoreFlags): boolean {
+  return replace === true || merge === true || match !== undefined
+}
+
 export async function restore(
-  path: string,
-  argument: string | undefined,
+  first: string | undefined,
+  second: string | undefined,
   flags: RestoreFlags,
 ): Promise<number> {
-  if (path.includes('://')) throw new Mistake('The file comes first: "holdfast restore <file> [target]".')
-  const read = flags.replace || flags.merge ? readCertainTarget : readTarget
-  const target = read(argument, flags, 'server')
+  const origin = originOf(first, second, flags)
+  const target = (overwrites(flags) ? readCertainTarget : readTarget)(origin.targetArgument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
-  using file = await openInput(path)
-  const { address, through } = await locate(target)
-  const destinations: Destination[] = []
-  try {
-    const single = await attempt(Destination.open(address, target))
-    if (single instanceof InCluster) {
-      if (flags.replace) throw new Mistake(NO_REPLACE)
-      for (const primary of await primariesWith(address, target)) {
-        destinations.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
-      }
-    } else if (single instanceof Mistake) throw single
-    else destinations.push(single)
-    const contents = await prepare(file, destinations, flags)
-    const flag = flags.merge || single instanceof InCluster ? '--merge' : '--replace'
-    const again = `The restore is incomplete; run it again with ${flag}.`
-    process.once('SIGINT', () => {
-      warn(again)
-      process.kill(process.pid, 'SIGINT')
-    })
-    let result = await attempt(transfer(file, destinations, flags))
-    for (let tries = 1; result instanceof Mistake; tries++) {
-      const follows = through !== null && tries < MAX_TRIES && (await destinations[0]!.isGone())
-      const next = follows ? await nextPrimary(target) : null
-      if (next === null) throw new Mistake(`${result.message} ${again}`)
-      destinations[0]!.wire.close()
-      destinations[0] = next
-      // The new primary may lack any part of what the old one had accepted.
-      warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
-      const functions = next.loadFunctions(contents.libraries, flags.replace === true)
-      result = await attempt(functions.then(() => transfer(file, destinations, flags)))
-    }
-    if (!flags.quiet) print(...result.map(outcome => summary(contents, outcome)))
-    return exitCodes.ok
-  } finally {
-    for (const { wire } of destinations) wire.close()
+  if (origin.isBuilt) {
+    using early = new Destinations()
+    await early.open(target, origin, flags)
+    await early.refuseToOverwrite(origin, flags)
   }
+  using file = await origin.open(target)
+  using destinations = new Destinations()
+  await destinations.open(target, origin, flags)
+  await destinations.refuseToOverwrite(origin, flags)
+  const { contents, parts } = await inspect(file, destinations.all, flags)
+  for (const { destination, needs } of parts)
+    await destination.dryRun(contents, needs, flags.replace === true)
+  await destinations.refuseToOverwrite(origin, flags)
+  const keepsFunctions = flags.match !== undefined || (flags.beforeFlush && !flags.replace && !flags.from)
+  const libraries = keepsFunctions ? [] : contents.libraries
+  if (flags.dryRun) {
+    for (const { destination, needs } of flags.quiet ? [] : parts)
+      print(await forecast(destination, needs, flags))
+    return exitCodes.ok
+  }
+  const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
+  const how = [...origin.again, ...(flags.match ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
+  const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
+  const outcomes = await write({ file, libraries, again }, destinations, target, flags)
+  if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
+  return exitCodes.ok
+}
+
+async function forecast(
+  destination: Destination,
+  { keys }: Needs,
+  { replace }: RestoreFlags,
+): Promise<string> {
+  const holdings = await destination.holdings()
+  const fate = replace ? `, after deleting its ${holdings}` : `, which holds ${holdings}`
+  return `Would restore ${count(keys, 'key')} to ${destination.wire.where}${holdings === null ? '' : fate}.`
+}
+
+interface Load {
+  readonly file: OpenFile
+  readonly libraries: readonly Uint8Array[]
+  /** What to say if it stops half way. */
+  readonly again: string
+}
+
+/** The first change is that of the functions, all or none on each primary. */
+async function write(
+  { file, libraries, again }: Load,
+  { all, isFollowed }: Destinations,
+  target: Target,
+  flags: RestoreFlags,
+): Promise<Outcome[]> {
+  for (const destination of all) await destination.loadFunctions(libraries, flags.replace === true)
+  process.once('SIGINT', () => {
+    warn(again)
+    process.kill(process.pid, 'SIGINT')
+  })
+  let result = await attempt(transfer(file, all, flags))
+  for (let tries = 1; result instanceof Mistake; tries++) {
+    const follows = isFollowed && tries < MAX_TRIES && (await all[0]!.isGone())
+    const next = follows ? await nextPrimary(target) : null
+    if (next === null) throw new Mistake(`${result.message} ${again}`)
+    all[0]!.wire.close()
+    all[0] = next
+    // The new primary may lack any part of what the old one had accepted.
+    warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
+    const functions = next.loadFunctions(libraries, flags.replace === true)
+    result = await attempt(functions.then(() => transfer(file, all, flags)))
+  }
+  return result
 }
 
 /** Waits until the sentinels name a server that is a primary; null if they do not in time. */
@@ -104,43 +175,19 @@ async function nextPrimary(target: Target): Promise<Destination | null> {
   return null
 }
 
-/** Checks the file and the servers. Its last step is the first change: the functions, all or none on each. */
-async function prepare(
-  file: OpenFile,
-  destinations: readonly Destination[],
-  flags: RestoreFlags,
-): Promise<Contents> {
-  const refuseToOverwrite = async () => {
-    for (const destination of flags.replace || flags.merge ? [] : destinations) {
-      const holdings = await destination.holdings()
-      if (holdings === null) continue
-      const replace = destination.isShard ? '' : '--replace deletes them, '
-      const ways = `${replace}--merge overwrites those that the file has`
-      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
-    }
-  }
-  await refuseToOverwrite()
-  const { contents, parts } = await inspect(file, destinations, flags)
-  for (const { destination, needs } of parts)
-    await destination.dryRun(contents, needs, flags.replace === true)
-  await refuseToOverwrite()
-  for (const destination of destinations)
-    await destination.loadFunctions(contents.libraries, flags.replace === true)
-  return contents
-}
-
 async function inspect(
   file: OpenFile,
   destinations: readonly Destination[],
-  { quiet = false, skipUnsupported }: RestoreFlags,
+  { quiet = false, skipUnsupported, match }: RestoreFlags,
 ) {
   const parts = destinations.map(destination => {
-    const needs: Needs = { bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
+    const needs: Needs = { keys: 0, bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
     return { destination, needs }
   })
   const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
     const { destination, needs } = parts.find(part => part.destination.takes(key))!
     if (destination.hasPassed(expireAtMs)) return
+    needs.keys++
     needs.bytes += bytes
     if (value instanceof Uint8Array) {
       needs.longestString = Math.max(needs.longestString, value.length)
@@ -156,10 +203,10 @@ async function inspect(
       needs.samples.set(form, { what: keyText(key), features, payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }
-  const contents = await withProgress(progress, advance => readRdb(file, advance, visit))
+  const contents = await withProgress(progress, advance => readRdb(file, advance, visit, keyFilter(match)))
   if (contents.damage !== null) throw new Mistake(damageText(file.path, contents))
   if (contents.length < file.size && file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)) {
-    throw new Mistake(`${file.path} is an append only file; start a server on it, and back that up.`)
+    throw new Mistake(`${file.path} is an append only file; name it uncompressed, and ending in .aof.`)
   }
   const unsupported = contents.unsupported.describe().join('; ')
   if (unsupported !== '' && !skipUnsupported) {
@@ -176,7 +223,7 @@ async function inspect(
 async function transfer(
   file: OpenFile,
   destinations: readonly Destination[],
-  { replace, quiet = false }: RestoreFlags,
+  { replace, match, quiet = false }: RestoreFlags,
 ): Promise<Outcome[]> {
   if (replace) for (const destination of destinations) await destination.empty()
   const parts = destinations.map(destination => ({
@@ -202,7 +249,7 @@ async function transfer(
       }
       advance(done)
     }
-    return readRdb(file, afterPiece, visit)
+    return readRdb(file, afterPiece, visit, keyFilter(match))
   })
   for (const { requests } of parts) await requests.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
@@ -213,7 +260,7 @@ async function transfer(
   return outcomes
 }
 
-function summary({ libraries }: Contents, done: Outcome): string {
+function summary(libraries: readonly Uint8Array[], done: Outcome): string {
   const functions =
     libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
   const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''

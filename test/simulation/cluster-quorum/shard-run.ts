@@ -34,6 +34,7 @@ const CLIENTS: Record<string, Habits> = {
 
 export class ShardRun {
   private readonly plan: ShardPlan
+  private readonly hooks: Hooks
   private readonly shards: QuorumShards
   private readonly lists: string[]
   private readonly journal = new Journal()
@@ -54,6 +55,7 @@ export class ShardRun {
     ]
     const shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
     this.plan = plan
+    this.hooks = hooks
     this.shards = shards
     this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
     this.losses = new Losses(this.allLists)
@@ -145,10 +147,9 @@ export class ShardRun {
     await this.until(() => this.unrest() ?? this.strayKeys())
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
-    return [
-      ...checkLists(journal.operations, new Map(this.allLists.map(list => [list, this.read(list)])), loss),
-      ...writers,
-    ]
+    const [{ operations }, final] = [journal, new Map(this.allLists.map(list => [list, this.read(list)]))]
+    this.hooks.ended?.({ world, servers: shards.servers, operations, lists: final, hasLoss: loss !== null })
+    return [...checkLists(operations, final, loss), ...writers]
   }
 
   /** Without faults a migration succeeds, whatever earlier ones have left. */

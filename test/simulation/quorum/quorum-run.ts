@@ -78,7 +78,9 @@ export class QuorumRun extends Run {
     for (const client of clients) client.stop()
     this.await(() => this.illness() ?? difference(deployment))
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
-    return [...checkLists(history.operations, this.finalLists(), loss), ...checkWriters(history.operations)]
+    const [{ operations }, lists] = [history, this.finalLists()]
+    this.hooks.ended?.({ world, servers: deployment.servers, operations, lists, hasLoss: loss !== null })
+    return [...checkLists(operations, lists, loss), ...checkWriters(operations)]
   }
 
   protected acknowledged(): number {

@@ -1,4 +1,5 @@
 /* The families of plans, and how a plan of any of them is run. */
+import { type BackupPlan, backupPlanOf, runWithBackups } from '../backup/backup-run.ts'
 import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
@@ -9,7 +10,7 @@ import { AsyncRun } from './async-run.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
-export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan
+export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
@@ -17,9 +18,11 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['quorum', quorumPlanOf],
   ['cluster', clusterPlanOf],
   ['cluster-quorum', shardPlanOf],
+  ['backup', backupPlanOf],
 ])
 
 export async function runPlan(plan: AnyPlan, hooks: Hooks = {}): Promise<Outcome> {
+  if ('backups' in plan && !hooks.ended) return runWithBackups(plan, own => runPlan(plan, own))
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()

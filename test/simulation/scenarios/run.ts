@@ -4,11 +4,13 @@
  */
 import type { Node } from '../../../server/node/create-node.ts'
 import type { Tally } from '../checkers/excuses.ts'
+import type { Operation } from '../checkers/operation.ts'
 import { SentinelChecker } from '../checkers/sentinels.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
+import type { World } from '../world/world.ts'
 import type { Appliance } from './appliance.ts'
 import { intervene } from './operator.ts'
 import type { Fault } from './plan.ts'
@@ -32,12 +34,22 @@ export interface Outcome {
   readonly tally: Tally
 }
 
+/** What the clients of a run with quorum writes were told, and what the lists are when it has healed. */
+export interface Ending {
+  readonly world: World
+  readonly servers: readonly Machine[]
+  readonly operations: readonly Operation[]
+  readonly lists: ReadonlyMap<string, readonly string[]>
+  readonly hasLoss: boolean
+}
+
 /** Called with each process of each server, so that a test can break it or switch one of its rules off. */
 export interface Hooks {
   /** The node exists and has not started. */
   created?(node: Node, server: Machine): void
   /** It has loaded its data. */
   ready?(server: Machine, appliance: Appliance): void
+  ended?(ending: Ending): void
 }
 
 export abstract class Run {
@@ -45,7 +57,7 @@ export abstract class Run {
   protected readonly votes = new SentinelChecker()
   protected readonly tally: Tally = {}
   protected healedAfterMs = 0
-  private readonly hooks: Hooks
+  protected readonly hooks: Hooks
 
   constructor(appliance: Appliance, hooks: Hooks) {
     const { votes } = this

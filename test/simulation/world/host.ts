@@ -7,8 +7,9 @@ import type { VirtualClock } from './clock.ts'
 import { Life } from './life.ts'
 import type { VirtualNetwork } from './network.ts'
 import { SeededRandom } from './random.ts'
+import type { VirtualStore } from './store.ts'
 
-const EPOCH_MS = 1_700_000_000_000
+export const EPOCH_MS = 1_700_000_000_000
 /** How far the monotonic clock advances at each reading, so that work in slices has slices. */
 const US_PER_READING = 2
 const NO_INCLUDES = { read: () => '', glob: () => [] }
@@ -37,6 +38,7 @@ export interface Surroundings {
   readonly time: VirtualClock
   readonly random: SeededRandom
   readonly network: VirtualNetwork
+  readonly store: VirtualStore
   /** Adds a line to the trace. */
   note(who: string, text: string): void
 }
@@ -51,7 +53,7 @@ export abstract class Host {
   uptimeMs = 0
   /** How often a process was stopped here. */
   pauses = 0
-  protected readonly world: Surroundings
+  readonly world: Surroundings
   protected life: Life | null = null
 
   constructor(world: Surroundings, host: string) {

@@ -59,7 +59,8 @@ export class Machine extends Host {
     const ports = this.ports(life)
     const config = { ...defaultConfig(this.commands), chunkMib: 1, clusterCode }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
-    this.node = createNode(config, ports)
+    const backupStore = config.store.text('backup-to') === '' ? undefined : this.world.store.portOf(life)
+    this.node = createNode(config, { ...ports, backupStore })
     this.onCreate(this.node)
     this.node.start({
       ready: () => {

@@ -7,11 +7,13 @@ import { VirtualClock } from './clock.ts'
 import { Machine } from './machine.ts'
 import { VirtualNetwork } from './network.ts'
 import { SeededRandom } from './random.ts'
+import { VirtualStore } from './store.ts'
 
 export class World {
   readonly time = new VirtualClock()
   readonly random: SeededRandom
   readonly network: VirtualNetwork
+  readonly store: VirtualStore
   /** The log lines of all machines, in order, each with its time and host. */
   readonly trace: string[] = []
   /** Called with each of them. */
@@ -20,6 +22,7 @@ export class World {
   constructor(seed: number) {
     this.random = new SeededRandom(seed)
     this.network = new VirtualNetwork(this.time, this.random)
+    this.store = new VirtualStore(this.time, this.random)
   }
 
   note(who: string, text: string): void {

@@ -1,0 +1,121 @@
+/** `holdfast backups list`, `verify` and `export`. */
+import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
+import { spelled } from '../hints.ts'
+import { readTarget, type Target } from '../tools/connect/target.ts'
+import { exitCodes } from '../tools/failure.ts'
+import type { TargetFlags } from '../tools/flags.ts'
+import { writeNewFiles } from '../tools/new-file.ts'
+import { count, print, printJson, size, table, warn } from '../tools/output.ts'
+import { keyFilter } from '../tools/restore/key-filter.ts'
+import type { MomentFlags, StoreFlags } from './flags.ts'
+import { flushText } from './moment.ts'
+import { type Rebuilt, rebuild } from './rebuild.ts'
+import type { ShardHistory } from './shard-history.ts'
+import { chooseMoment, momentText, withSource } from './source.ts'
+import { timeText } from './times.ts'
+
+/** Of the snapshots and of the flushes, without --json. */
+const SHOWN_MAX = 10
+
+export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {
+  readonly match?: readonly string[]
+  readonly json?: boolean
+  readonly force?: boolean
+  readonly quiet?: boolean
+}
+
+async function describe(history: ShardHistory) {
+  const flushes = await history.flushes()
+  const { periods, damage } = await history.survey()
+  return {
+    shard: history.shard,
+    periods: periods.map(({ fromMs, untilMs }) => ({ from: timeText(fromMs), until: timeText(untilMs) })),
+    snapshots: history.snapshots.map(({ timeMs, keys, bytes }) => ({ time: timeText(timeMs), keys, bytes })),
+    flushes: flushes.map(flush => ({
+      time: timeText(flush.timeMs),
+      command: flushText(flush),
+      keys: flush.keys,
+    })),
+    damage,
+  }
+}
+
+function lastOf(title: string, rows: readonly string[][]): string[] {
+  const more = rows.length > SHOWN_MAX ? ` (the last ${SHOWN_MAX} of ${rows.length})` : ''
+  return rows.length === 0
+    ? []
+    : [`${title}${more}:`, ...table(rows.slice(-SHOWN_MAX).map(row => ['', ...row]))]
+}
+
+export function list(argument: string | undefined, flags: BackupsFlags): Promise<number> {
+  return withSource(
+    flags,
+    () => readTarget(argument, flags, 'server'),
+    async ({ location, histories, lag }) => {
+      const shards = await Promise.all(histories.map(describe))
+      const lines = shards.flatMap(({ periods, snapshots, flushes, damage }, at) => [
+        '',
+        `Moments${histories[at]!.ofShard} that can be restored:`,
+        ...periods.map(({ from, until }) => `  ${from} to ${until}`),
+        ...lastOf(
+          'Snapshots',
+          snapshots.map(({ time, keys, bytes }) => [time, count(keys, 'key'), size(bytes)]),
+        ),
+        ...lastOf(
+          'Flushes',
+          flushes.map(({ time, command, keys }) => [time, command, count(keys, 'key')]),
+        ),
+        ...damage,
+      ])
+      if (flags.from === undefined && shards.some(({ flushes }) => flushes.length > 0))
+        lines.push('', spelled('"holdfast restore --before-flush" undoes the last flush.'))
+      if (flags.json) printJson({ location, shards })
+      else print(`Backups in ${location}`, ...lines)
+      if (lag !== null) warn(lag)
+      return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
+    },
+  )
+}
+
+/** Writes the moment that the flags name as RDB. `text` says what that is: `3 keys as of ...`. */
+export function writeMoment(
+  flags: BackupsFlags,
+  target: () => Target,
+  sink: RdbSink,
+): Promise<Rebuilt & { text: string }> {
+  return withSource(flags, target, async source => {
+    const moment = await chooseMoment(source, flags)
+    const { match, partial: isPartial = false, quiet = false } = flags
+    const rebuilt = await rebuild(moment, { sink, filter: keyFilter(match), isPartial, quiet })
+    for (const line of rebuilt.warnings) warn(line)
+    const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
+    const shards = rebuilt.points.length > 1 ? ` of ${rebuilt.points.length} shards` : ''
+    return { ...rebuilt, text: `${keys}${shards} ${momentText(moment)}` }
+  })
+}
+
+export async function verify(argument: string | undefined, flags: BackupsFlags): Promise<number> {
+  const { text } = await writeMoment(
+    flags,
+    () => readTarget(argument, flags, 'server'),
+    () => {},
+  )
+  if (!flags.quiet) print(`The backup is sound: loaded ${text}.`)
+  return exitCodes.ok
+}
+
+export async function exportTo(
+  path: string,
+  argument: string | undefined,
+  flags: BackupsFlags,
+): Promise<number> {
+  const { text } = await writeNewFiles([path], flags.force === true, ([write]) =>
+    writeMoment(
+      flags,
+      () => readTarget(argument, flags, 'server'),
+      (chunk, length) => write!(chunk.subarray(0, length)),
+    ),
+  )
+  if (!flags.quiet) print(`Saved ${path}: ${text}.`)
+  return exitCodes.ok
+}

@@ -1,0 +1,45 @@
+/** The flags that name backups, and a moment in them. */
+import { type Command, Option } from 'commander'
+
+export interface StoreFlags {
+  readonly from?: string
+  readonly s3Endpoint?: string
+  readonly s3Region?: string
+  readonly credentialsFile?: string
+  readonly keyFile?: string
+}
+
+export interface MomentFlags {
+  readonly at?: string
+  readonly beforeFlush?: boolean
+  readonly partial?: boolean
+}
+
+export function addStoreFlags(command: Command): Command {
+  return command
+    .optionsGroup('Backups:')
+    .option('--from <location>', "a directory or s3://bucket/prefix (default: the target's backup-to)")
+    .addOption(new Option('--s3-endpoint <url>', 'the URL of the store').env('HOLDFAST_BACKUP_S3_ENDPOINT'))
+    .addOption(new Option('--s3-region <name>', 'the region of the bucket').env('HOLDFAST_BACKUP_S3_REGION'))
+    .addOption(
+      new Option('--credentials-file <file>', 'the credentials for it').env(
+        'HOLDFAST_BACKUP_CREDENTIALS_FILE',
+      ),
+    )
+    .addOption(
+      new Option('--key-file <file>', 'the key of encrypted backups').env('HOLDFAST_BACKUP_KEY_FILE'),
+    )
+}
+
+/** With the flags of the store. */
+export function addMomentFlags(command: Command): Command {
+  return addStoreFlags(command)
+    .option('--at <time>', 'the moment: 2026-03-01T14:30:00Z, 14:30, "10m ago", Unix seconds or latest')
+    .option('--before-flush', 'just before the last FLUSHALL or FLUSHDB; with --at, the last up to then')
+    .option('--partial', 'of a cluster, take what there is if some shards lack that moment')
+}
+
+export function addMatchFlag(command: Command): Command {
+  const collect = (value: string, before: string[] = []): string[] => [...before, value]
+  return command.option('--match <pattern>', 'only the keys that match, as in SCAN; may be repeated', collect)
+}

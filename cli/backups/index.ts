@@ -1,0 +1,42 @@
+/* `holdfast backups` and its subcommands. */
+import type { Command } from 'commander'
+import { addTargetFlags } from '../tools/flags.ts'
+import { run, tool, withoutSecrets } from '../tools/subcommand.ts'
+import { addMatchFlag, addMomentFlags, addStoreFlags } from './flags.ts'
+
+const TARGET = 'a server, its sentinels, or a node of a cluster; not needed with --from'
+
+export function addBackups(program: Command): void {
+  const commands = () => import('./commands.ts')
+  const backups = withoutSecrets(program.command('backups'))
+    .description('list, verify or export what the servers have archived')
+    .helpOption('--help')
+  const list = withoutSecrets(backups.command('list', { isDefault: true }))
+    .description('show the times that can be restored, and the flushes (the default)')
+    .addHelpText('afterAll', '\nExit code: 0 listed, 2 a segment is missing, 1 otherwise.')
+    .argument('[target]', TARGET)
+    .option('--json', 'print JSON, with all snapshots and flushes')
+    .action((target, flags) => run(async () => (await commands()).list(target, flags)))
+  const verify = tool(
+    backups,
+    'verify',
+    'load a moment, by default the latest, and change nothing',
+    '0 it can be restored, 1 otherwise',
+  )
+    .argument('[target]', TARGET)
+    .option('-q, --quiet', 'print only errors')
+    .action((target, flags) => run(async () => (await commands()).verify(target, flags)))
+  const save = tool(
+    backups,
+    'export',
+    'write a moment, by default the latest, as one RDB file',
+    '0 the file is complete and on disk, 1 otherwise',
+  )
+    .argument('<file>', 'the file to write')
+    .argument('[target]', TARGET)
+    .option('-f, --force', 'overwrite the file if it exists')
+    .option('-q, --quiet', 'print only errors')
+    .action((file, target, flags) => run(async () => (await commands()).exportTo(file, target, flags)))
+  for (const each of [addStoreFlags(list), addMomentFlags(verify), addMomentFlags(addMatchFlag(save))])
+    addTargetFlags(each)
+}

@@ -1,0 +1,109 @@
+/** Makes one RDB stream of a whole deployment at a moment. It needs the memory of one shard at a time. */
+import { UNSHARDED } from '../../server/backup/layout.ts'
+import type { Entry } from '../../server/engine/metadata/format.ts'
+import type { Database } from '../../server/keyspace/database.ts'
+import type { RdbSink, RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
+import { slotsText } from '../cluster/view.ts'
+import { Mistake } from '../mistake.ts'
+import { withProgress } from '../tools/progress.ts'
+import type { KeyFilter } from '../tools/restore/key-filter.ts'
+import { type Moment, outsideHistory } from './moment.ts'
+import { bytesOf, Replay, type Witness } from './replay.ts'
+import { beginRdb, writeKeys } from './scratch-server.ts'
+import type { Point } from './shard-history.ts'
+import { ShardPart, SlotMerge } from './slot-merge.ts'
+import { LATEST, timeText } from './times.ts'
+
+/** The most by which the clocks of two primaries may differ. */
+const SKEW_MS = 5000
+
+interface Options {
+  readonly sink: RdbSink
+  readonly filter: KeyFilter | null
+  /** Whether slots may be missing, or older than was asked. */
+  readonly isPartial: boolean
+  readonly quiet: boolean
+}
+
+export interface Rebuilt {
+  readonly keys: number
+  /** The points that were used, the latest first. */
+  readonly points: readonly Point[]
+  readonly metadata: readonly Entry[]
+  /** Sentences. */
+  readonly warnings: readonly string[]
+}
+
+/** @throws Mistake or StoreError */
+export async function rebuild(moment: Moment, options: Options): Promise<Rebuilt> {
+  const point = moment.points[0]!
+  if (point.history.shard !== UNSHARDED) return rebuildCluster(moment, options)
+  const [{ server }] = await load(point, Number.POSITIVE_INFINITY, options, () => null)
+  const writer = beginRdb(server, options.sink, true)
+  const keys = writeKeys(server, writer, matcherOf(options))
+  writer.eof()
+  return { keys, points: [point], metadata: server.metadata.all(), warnings: [] }
+}
+
+function matcherOf({ filter }: Options): (db: Database) => boolean {
+  return ({ records }) => filter === null || filter(records.bytes, records.keyAt, records.keyLength)
+}
+
+async function load<W extends Witness | null>(
+  point: Point,
+  startMs: number,
+  { quiet }: Options,
+  witnessOf: (replay: Replay) => W,
+): Promise<[Replay, W]> {
+  const { history, damage } = point
+  if (damage !== null) throw damage
+  const route = await history.routeTo(point, startMs)
+  const replay = await Replay.open(history, route)
+  const witness = witnessOf(replay)
+  let done = 0
+  const progress = { label: `Loading the backup${history.ofShard}`, total: bytesOf(route), quiet }
+  await withProgress(progress, advance => replay.run(witness, bytes => advance((done += bytes))))
+  return [replay, witness]
+}
+
+async function rebuildCluster({ askedMs, points: all }: Moment, options: Options): Promise<Rebuilt> {
+  const horizonMs =
+    Math.min(...all.filter(({ isCurrent }) => isCurrent).map(({ timeMs }) => timeMs)) - SKEW_MS
+  const merge = new SlotMerge(horizonMs, matcherOf(options))
+  const points: Point[] = []
+  const warnings: string[] = []
+  let writer: RdbWriter | undefined
+  let metadata: Entry[] | undefined
+  let keys = 0
+  for (const point of all.filter(({ history }) => history.shard !== UNSHARDED)) {
+    const missing = merge.missing.length
+    if (!point.isCurrent && missing === 0) break
+    if (point.damage !== null && options.isPartial) continue
+    const partOf = ({ server }: Replay): ShardPart => new ShardPart(merge, server, point.isCurrent)
+    const [{ server }, part] = await load(point, horizonMs, options, partOf)
+    writer ??= beginRdb(server, options.sink, false)
+    metadata ??= server.metadata.all()
+    keys += part.write(writer, point.timeMs)
+    if (!point.isCurrent && merge.missing.length === missing) continue
+    points.push(point)
+    if (point.isCurrent) continue
+    if (askedMs !== LATEST && !options.isPartial) throw outsideHistory(askedMs, point)
+    warnings.push(
+      `The keys${point.history.ofShard} are older: its history ends at ${timeText(point.timeMs)}.`,
+    )
+  }
+  if (writer === undefined || metadata === undefined) throw all[0]!.damage
+  const { missing, moving, torn } = merge
+  const lack = `No shard has a backup of the slots ${slotsText(missing)} at that moment`
+  if (missing.length > 0 && !options.isPartial)
+    throw new Mistake(`${lack}; choose another with --at, or go without them with --partial.`)
+  if (missing.length > 0) warnings.push(`${lack}.`)
+  if (moving.length > 0)
+    warnings.push(
+      `The slots ${slotsText(moving)} were moving; their keys may be as of ${timeText(horizonMs)}.`,
+    )
+  if (torn.length > 0) warnings.push(`Keys that had left the slots ${slotsText(torn)} by then are missing.`)
+  keys += merge.finish(writer)
+  writer.eof()
+  return { keys, points, metadata, warnings }
+}

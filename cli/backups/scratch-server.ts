@@ -1,0 +1,67 @@
+/** A server without clients or files, in which a tool runs a log; and its keys as RDB. */
+import type { Engine } from '../../server/engine/engine.ts'
+import type { Server } from '../../server/engine/server.ts'
+import { offlineParts } from '../../server/io/offline-parts.ts'
+import type { Database } from '../../server/keyspace/database.ts'
+import { defaultConfig } from '../../server/node/config.ts'
+import { createNode } from '../../server/node/create-node.ts'
+import { offlinePorts } from '../../server/node/offline-node.ts'
+import { featuresInUse } from '../../server/persistence/file-dialect.ts'
+import { type Dialect, dialectFor, TARGETS } from '../../server/rdb/dialect.ts'
+import type { Image } from '../../server/rdb/write/image.ts'
+import { rdbForm } from '../../server/rdb/write/rdb-image.ts'
+import { type RdbSink, RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
+import { REDIS_VERSION } from '../../shared/command/version.ts'
+
+export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
+  fieldExpiry: true,
+  idempotency: true,
+  nack: true,
+})
+
+/** No key expires in it: the log has the deletions. */
+export function scratchEngine(
+  directives: Readonly<Record<string, string>>,
+  renamed: readonly (readonly string[])[] = [],
+): Engine {
+  const config = defaultConfig()
+  for (const [name, value] of Object.entries(directives)) config.store.put(name, [value])
+  for (const [from, to] of renamed) config.commands.rename(from!, to!)
+  const { engine } = createNode(config, offlinePorts(offlineParts()))
+  engine.turn(Date.now())
+  engine.server.setLoading(true)
+  return engine
+}
+
+/** @param isAll whether no keys of other servers follow, so that the file needs only the features of these */
+export function beginRdb({ functions, keyspace }: Server, sink: RdbSink, isAll: boolean): RdbWriter {
+  const dialect = isAll ? dialectFor(TARGETS.auto, featuresInUse(keyspace)) : ANY_FEATURES
+  const writer = new RdbWriter(sink, { dialect, compression: false })
+  writer.header()
+  writer.aux('redis-ver', REDIS_VERSION)
+  for (const code of functions.codes()) writer.functionLibrary(code)
+  return writer
+}
+
+/** Writes the key whose record `db` has loaded. */
+export function writeKey(image: Image, db: Database): void {
+  image.head(db.records, -1, -1)
+  image.write(db)
+}
+
+/** Returns their number. `takes` finds the key in `db.records`. */
+export function writeKeys({ keyspace }: Server, writer: RdbWriter, takes: (db: Database) => boolean): number {
+  const image = rdbForm(writer)(keyspace.values)
+  let keys = 0
+  for (const db of keyspace.databases.filter(({ table }) => table.count > 0)) {
+    image.select(db.index)
+    image.resizeDb(db.table.count, 0)
+    db.table.each(ref => {
+      db.records.load(ref)
+      if (!takes(db)) return
+      writeKey(image, db)
+      keys++
+    })
+  }
+  return keys
+}

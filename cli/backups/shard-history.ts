@@ -1,0 +1,222 @@
+/** The backups of one shard. A week of log has half a million segments, so hours are listed as needed. */
+import { IDLE_MARK_MS } from '../../server/backup/backups.ts'
+import {
+  flushesIn,
+  isShardFolder,
+  type Segment,
+  type SegmentIndex,
+  type StoredFlush,
+  type StoredSnapshot,
+  segmentName,
+  segmentsIn,
+  snapshotsIn,
+  timeIn,
+  UNSHARDED,
+} from '../../server/backup/layout.ts'
+import type { ObjectStore } from '../../server/io/backup/object-store.ts'
+import { Mistake } from '../mistake.ts'
+import { readAhead } from './read-ahead.ts'
+import { needsPredecessor, type Period, snapshotsWithin, Timelines } from './timelines.ts'
+import { timeText } from './times.ts'
+
+/** For this long after its last mark, a shard may just have had no writes. */
+export const QUIET_MS: number = IDLE_MARK_MS + 3000
+
+/** A state of the shard's data. */
+export interface Point {
+  readonly history: ShardHistory
+  readonly segment: Segment
+  readonly offset: number
+  readonly timeMs: number
+  /** Whether it stands for the time that was asked for; if not, that lies in a gap or after the end. */
+  readonly isCurrent: boolean
+  /** Why it cannot be restored. That matters only if the shard is needed. */
+  readonly damage: Mistake | null
+}
+
+/** The log of a segment, up to an offset. */
+interface Piece {
+  readonly segment: Segment
+  readonly until: number
+}
+
+/** The way to a point. Without a snapshot, the pieces are all that lead there. */
+export interface Route {
+  readonly snapshot: StoredSnapshot | undefined
+  readonly pieces: readonly Piece[]
+}
+
+export class ShardHistory {
+  readonly store: ObjectStore
+  readonly shard: string
+  readonly snapshots: readonly StoredSnapshot[]
+  private readonly timelines = new Timelines()
+  private readonly hours: readonly number[]
+  private readonly listed = new Set<number>()
+
+  private constructor(store: ObjectStore, shard: string, snapshots: StoredSnapshot[], hours: number[]) {
+    this.store = store
+    this.shard = shard
+    this.snapshots = snapshots
+    this.hours = hours
+  }
+
+  /** Those that have a snapshot. */
+  static async allIn(store: ObjectStore): Promise<ShardHistory[]> {
+    const all: ShardHistory[] = []
+    for (const shard of (await store.list(''))
+      .map(({ name }) => name)
+      .filter(isShardFolder)
+      .sort()) {
+      const snapshots = snapshotsIn(await store.list(`${shard}/snapshots/`))
+      const hours = (await store.list(`${shard}/log/`))
+        .map(({ name }) => timeIn(name))
+        .filter(Number.isFinite)
+      if (snapshots.length > 0)
+        all.push(
+          new ShardHistory(
+            store,
+            shard,
+            snapshots,
+            hours.sort((a, b) => a - b),
+          ),
+        )
+    }
+    return all
+  }
+
+  /** With a space before it, or ''. */
+  get ofShard(): string {
+    return this.shard === UNSHARDED ? '' : ` of the shard ${this.shard.slice(0, 10)}`
+  }
+
+  async flushes(): Promise<StoredFlush[]> {
+    const all = flushesIn(await this.store.list(`${this.shard}/flushes/`))
+    return all.sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
+  }
+
+  async survey(): Promise<{ periods: Period[]; damage: string[] }> {
+    await this.list(this.hours)
+    const { periods, orphans } = this.timelines.survey(this.snapshots)
+    return { periods, damage: orphans.map(orphan => `${this.lackBefore(orphan)}.`) }
+  }
+
+  async read(segment: Segment): Promise<{ index: SegmentIndex; log: Uint8Array }> {
+    const content = await this.store.get(`${this.shard}/${segmentName(segment)}`)
+    const end = content.indexOf(10)
+    return {
+      index: JSON.parse(Buffer.from(content.subarray(0, end)).toString()),
+      log: content.subarray(end + 1),
+    }
+  }
+
+  /** The last point up to a time that has a snapshot before it. */
+  async pointAt(timeMs: number): Promise<Point | null> {
+    await this.listAround(timeMs)
+    for (const baseless = new Set<Segment>(); ; ) {
+      const segment = this.timelines.at(timeMs, baseless)
+      if (segment === undefined) {
+        if (await this.listBefore(timeMs)) continue
+        return null
+      }
+      const isWithin = timeMs < segment.lastMs
+      const index = isWithin ? (await this.read(segment)).index : [[segment.lastMs, segment.end] as const]
+      const [markMs, offset] = index.findLast(([ms]) => ms <= timeMs)!
+      const point = { history: this, segment, offset, timeMs: markMs, isCurrent: true, damage: null }
+      const { snapshot, pieces } = await this.routeTo(point)
+      if (snapshot !== undefined) return timeMs <= segment.lastMs ? point : this.extended(point, timeMs)
+      const first = pieces[0]!.segment
+      if (needsPredecessor(first, this.snapshots)) return { ...point, damage: this.missingBefore(first) }
+      for (const piece of pieces) baseless.add(piece.segment)
+    }
+  }
+
+  /** @throws Mistake */
+  async pointBefore({ timeline, offset, timeMs }: StoredFlush): Promise<Point> {
+    await this.listAround(timeMs)
+    const segment = this.timelines.leadingTo(timeline, offset + 1)
+    const flush = `the flush at ${timeText(timeMs)}`
+    if (segment === undefined)
+      throw new Mistake(`The segment of the log${this.ofShard} with ${flush} is missing.`)
+    const point = { history: this, segment, offset, timeMs, isCurrent: true, damage: null }
+    const { snapshot, pieces } = await this.routeTo(point)
+    if (snapshot !== undefined) return point
+    if (needsPredecessor(pieces[0]!.segment, this.snapshots)) throw this.missingBefore(pieces[0]!.segment)
+    throw new Mistake(
+      `No snapshot${this.ofShard} leads to ${flush}; "holdfast backups" lists what can be restored.`,
+    )
+  }
+
+  /** From the last snapshot that is not later than `startMs`; if there is none, from the first. */
+  async routeTo(point: Point, startMs = Number.POSITIVE_INFINITY): Promise<Route> {
+    const pieces: Piece[] = []
+    let snapshot: StoredSnapshot | undefined
+    let needed: number | undefined
+    let piece: Piece | null = { segment: point.segment, until: point.offset }
+    while (piece !== null) {
+      const { segment, until }: Piece = piece
+      const within = snapshotsWithin(segment, this.snapshots).filter(({ offset }) => offset <= until)
+      const early = within.findLast(({ timeMs }) => timeMs <= startMs)
+      pieces.push(piece)
+      if (within.length > 0) [snapshot, needed] = [early ?? within[0], pieces.length]
+      if (early !== undefined) break
+      piece = await this.pieceBefore(segment)
+    }
+    return { snapshot, pieces: pieces.slice(0, needed).reverse() }
+  }
+
+  private async pieceBefore({ parent, start, isFirst, firstMs }: Segment): Promise<Piece | null> {
+    do {
+      const segment = this.timelines.leadingTo(parent, start)
+      if (segment !== undefined) return { segment, until: start }
+    } while (!isFirst && (await this.listBefore(firstMs)))
+    return null
+  }
+
+  /** Judges whether the end of a segment stands for a later time. */
+  private extended(point: Point, timeMs: number): Point {
+    const later = this.timelines.after(point.segment)
+    if (later.some(({ start }) => start <= point.offset)) return point
+    const [next] = later.sort((a, b) => a.start - b.start)
+    if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
+    return { ...point, isCurrent: next === undefined && timeMs - point.timeMs <= QUIET_MS }
+  }
+
+  private lackBefore({ firstMs }: Segment): string {
+    return `A segment of the log${this.ofShard} is missing before ${timeText(firstMs)}`
+  }
+
+  private missingBefore(segment: Segment): Mistake {
+    return new Mistake(`${this.lackBefore(segment)}; "holdfast backups" lists what can still be restored.`)
+  }
+
+  private listAround(timeMs: number): Promise<void> {
+    const at = this.hours.findLastIndex(hour => hour <= timeMs)
+    return this.list(this.hours.slice(Math.max(0, at - 1), at + 2))
+  }
+
+  /** Lists one more hour; false if none is left. */
+  private async listBefore(timeMs: number): Promise<boolean> {
+    const hour = this.hours.findLast(each => each <= timeMs && !this.listed.has(each))
+    if (hour !== undefined) await this.list([hour])
+    return hour !== undefined
+  }
+
+  /** A listing may show a segment that arrives meanwhile and not the one before. The last hour has two. */
+  private async list(hours: readonly number[]): Promise<void> {
+    const once = async (hour: number) => segmentsIn(await this.store.list(`${this.shard}/log/${hour}/`))
+    const settled = async (hour: number): Promise<Segment[]> => {
+      const first = await once(hour)
+      if (hour !== this.hours.at(-1)) return first
+      return (await once(hour)).filter(({ lastMs }) => lastMs <= (first.at(-1)?.lastMs ?? 0))
+    }
+    const found = await Array.fromAsync(
+      readAhead(
+        hours.filter(hour => !this.listed.has(hour)),
+        settled,
+      ),
+    )
+    for (const hour of hours) this.listed.add(hour)
+    this.timelines.add(found.flatMap(([, segments]) => segments))
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * Puts the shards of a cluster together. Their points are never quite the same moment. So a key that was
+ * moving may be at both ends, or at neither: the source has deleted it, and the target has not got it yet.
+ *
+ * A slot that some shard owns, and is not giving away, comes from that shard alone. For any other slot, each
+ * key comes from the first of: the source; the target; what a shard has deleted or left since the *horizon*,
+ * which lies before all points.
+ */
+import { readClaim, type SlotState } from '../../server/backup/slot-claim.ts'
+import { listMarkers } from '../../server/cluster/migration/marker.ts'
+import type { Server } from '../../server/engine/server.ts'
+import type { Database } from '../../server/keyspace/database.ts'
+import type { Image } from '../../server/rdb/write/image.ts'
+import { rdbForm } from '../../server/rdb/write/rdb-image.ts'
+import { RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
+import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import type { Witness } from './replay.ts'
+import { ANY_FEATURES, writeKey, writeKeys } from './scratch-server.ts'
+
+/** Any other copy has the time at which its shard last had the slot as its rank. */
+const AT_SOURCE = Number.POSITIVE_INFINITY
+const AT_TARGET = Number.MAX_SAFE_INTEGER
+
+interface Copy {
+  readonly slot: number
+  readonly key: string
+  readonly rank: number
+  /** In RDB, as Latin-1. */
+  readonly entry: string
+}
+
+/** What the shards so far have of a slot. */
+class Slot {
+  /** Its states at their points. */
+  readonly states = new Set<SlotState>()
+  /** The last times since the horizon at which one had all its keys, and was giving them away; or 0. */
+  wholeMs = 0
+  migratingMs = 0
+  isWritten = false
+  copies: Map<string, Copy> | null = null
+
+  get isCovered(): boolean {
+    return this.wholeMs + this.migratingMs > 0 || this.states.has('unassigned')
+  }
+
+  keep(copy: Copy): void {
+    if (this.states.has('owned')) return
+    this.copies ??= new Map()
+    if (copy.rank >= (this.copies.get(copy.key)?.rank ?? 0)) this.copies.set(copy.key, copy)
+  }
+}
+
+type Filter = (db: Database) => boolean
+
+export class SlotMerge {
+  readonly slots: readonly Slot[] = Array.from({ length: SLOT_COUNT }, () => new Slot())
+  readonly horizonMs: number
+  readonly matches: Filter
+
+  constructor(horizonMs: number, matches: Filter) {
+    this.horizonMs = horizonMs
+    this.matches = matches
+  }
+
+  /** No shard so far has said anything of them. */
+  get missing(): number[] {
+    return this.where(slot => !slot.isCovered)
+  }
+
+  /** Their keys may be as old as the horizon. */
+  get moving(): number[] {
+    return this.where(slot => slot.wholeMs + slot.migratingMs > 0 && !slot.states.has('owned'))
+  }
+
+  /** They have been moving since before the horizon, and the shard that got their keys is not known. */
+  get torn(): number[] {
+    return this.where(slot => slot.migratingMs > 0 && slot.wholeMs === 0 && !slot.states.has('importing'))
+  }
+
+  /** After the last shard: writes the keys of the slots without an owner, and returns their number. */
+  finish(writer: RdbWriter): number {
+    const copies = this.slots.flatMap(slot =>
+      slot.states.has('owned') ? [] : [...(slot.copies?.values() ?? [])],
+    )
+    for (const { entry } of copies) writer.raw(Buffer.from(entry, 'latin1'), 0, entry.length)
+    return copies.length
+  }
+
+  private where(holds: (slot: Slot) => boolean): number[] {
+    return [...this.slots.keys()].filter(index => holds(this.slots[index]!))
+  }
+}
+
+/** Watches the log of one shard run, and then adds its keys. */
+export class ShardPart implements Witness {
+  private readonly merge: SlotMerge
+  private readonly server: Server
+  /** Null for all. A shard whose history had ended counts only for slots that no other has. */
+  private readonly only: ReadonlySet<number> | null
+  private readonly image: Image
+  private encoded = ''
+  private claim: readonly SlotState[] = []
+  /** The slots whose atomic import is not complete. */
+  private incomplete = new Set<number>()
+  private readonly heldMs = new Float64Array(SLOT_COUNT)
+  /** Since the last mark; null before the horizon. */
+  private deleted: Copy[] | null = null
+
+  constructor(merge: SlotMerge, server: Server, isCurrent: boolean) {
+    const { metadata, keyspace } = server
+    const sink = (chunk: Uint8Array, length: number): void => void (this.encoded += latin1(chunk, 0, length))
+    this.merge = merge
+    this.server = server
+    this.only = isCurrent ? null : new Set(merge.missing)
+    this.image = rdbForm(new RdbWriter(sink, { dialect: ANY_FEATURES, checksum: false }))(keyspace.values)
+    metadata.listen('backup-slots', () => (this.claim = readClaim(metadata)))
+    metadata.listen('migration', () => {
+      this.incomplete = new Set(listMarkers(metadata).flatMap(({ commit, slots }) => (commit ? [] : slots)))
+    })
+  }
+
+  interval(fromMs: number, untilMs: number): void {
+    if (untilMs >= this.merge.horizonMs) this.atMark(fromMs)
+  }
+
+  deletion(args: Args): void {
+    const db = this.server.keyspace.databases[0]!
+    for (let i = 1; this.deleted !== null && i < args.argc; i++) {
+      if (db.peek(args, i) === 0 || !this.merge.matches(db)) continue
+      const slot = slotOf(db)
+      if (this.counts(slot) && !this.incomplete.has(slot))
+        this.deleted.push(this.copy(db, slot, this.heldMs[slot]!))
+    }
+  }
+
+  /** At its point: writes the keys of the slots that it owns, and returns their number. */
+  write(writer: RdbWriter, timeMs: number): number {
+    const { claim, merge } = this
+    this.atMark(timeMs)
+    const wasWritten = merge.slots.map(({ isWritten }) => isWritten)
+    for (const [slot, state] of claim.entries()) if (this.counts(slot)) merge.slots[slot]!.states.add(state)
+    return writeKeys(this.server, writer, db => {
+      const slot = slotOf(db)
+      const state = claim[slot]
+      if (wasWritten[slot] || !this.counts(slot)) return false
+      if (state === 'owned') merge.slots[slot]!.isWritten = true
+      else if (merge.matches(db) && (state !== 'foreign' || !this.incomplete.has(slot))) {
+        const rank =
+          state === 'migrating' ? AT_SOURCE : state === 'importing' ? AT_TARGET : this.heldMs[slot]!
+        merge.slots[slot]!.keep(this.copy(db, slot, rank))
+      }
+      return state === 'owned' && merge.matches(db)
+    })
+  }
+
+  private counts(slot: number): boolean {
+    return this.only?.has(slot) ?? true
+  }
+
+  /** In a slot that is still the shard's own, a deletion was meant. */
+  private atMark(timeMs: number): void {
+    const { claim, merge } = this
+    for (const copy of this.deleted ?? [])
+      if (claim[copy.slot] !== 'owned') merge.slots[copy.slot]!.keep(copy)
+    this.deleted = []
+    for (let index = 0; index < claim.length; index++) {
+      const state = claim[index]
+      if (state === 'foreign' || state === 'unassigned' || !this.counts(index)) continue
+      const slot = merge.slots[index]!
+      this.heldMs[index] = timeMs
+      if (state === 'owned') slot.wholeMs = Math.max(slot.wholeMs, timeMs)
+      if (state === 'migrating') slot.migratingMs = Math.max(slot.migratingMs, timeMs)
+    }
+  }
+
+  private copy(db: Database, slot: number, rank: number): Copy {
+    const key = latin1(db.records.bytes, db.records.keyAt, db.records.keyLength)
+    this.encoded = ''
+    writeKey(this.image, db)
+    this.image.flush()
+    return { slot, key, rank, entry: this.encoded }
+  }
+}
+
+function slotOf({ records }: Database): number {
+  return keySlot(records.bytes, records.keyAt, records.keyLength)
+}

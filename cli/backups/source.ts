@@ -1,0 +1,130 @@
+/** Finds the backups that the operator means: by `--from`, or by asking the deployment. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { StoreError } from '../../server/backup/store.ts'
+import {
+  checkEndpoint,
+  checkLocation,
+  checkRegion,
+  DEFAULT_REGION,
+} from '../../server/config/directives/backup.ts'
+import type { StoreOptions } from '../../server/io/backup/object-store.ts'
+import { openStore } from '../../server/io/backup/open-store.ts'
+import { readKeys } from '../../server/io/backup/secret-files.ts'
+import { BACKUPS } from '../appliance/layout.ts'
+import { primariesWith } from '../cluster/primaries.ts'
+import { Mistake } from '../mistake.ts'
+import { parsePairs } from '../tools/connect/fields.ts'
+import { locate } from '../tools/connect/locate.ts'
+import { Session } from '../tools/connect/session.ts'
+import type { Target } from '../tools/connect/target.ts'
+import { attempt, sentence } from '../tools/failure.ts'
+import { warn } from '../tools/output.ts'
+import type { MomentFlags, StoreFlags } from './flags.ts'
+import { flushText, type Moment, momentAt, momentBeforeFlush } from './moment.ts'
+import { ShardHistory } from './shard-history.ts'
+import { readTime, timeText } from './times.ts'
+
+/** How long a tool waits for the last writes to reach the store. */
+const CATCH_UP_MS = 5000
+const POLL_MS = 100
+
+interface Source {
+  readonly location: string
+  readonly histories: readonly ShardHistory[]
+  /** Why the store lacks the last writes of the deployment; null if it has them, or none was asked. */
+  readonly lag: string | null
+}
+
+type Told = Partial<StoreOptions> & Pick<Source, 'location' | 'lag'>
+
+/** Runs `work`, in which an error of the store is a Mistake. */
+export async function withSource<T>(
+  flags: StoreFlags,
+  target: () => Target,
+  work: (source: Source) => Promise<T>,
+): Promise<T> {
+  const told: Told = flags.from ? { location: flags.from, lag: null } : await askOrLook(target())
+  const options = {
+    location: checked('--from', told.location, checkLocation),
+    endpoint: checked('--s3-endpoint', flags.s3Endpoint ?? told.endpoint ?? '', checkEndpoint),
+    region: checked('--s3-region', flags.s3Region ?? told.region ?? DEFAULT_REGION, checkRegion),
+    credentialsFile: flags.credentialsFile ?? told.credentialsFile ?? '',
+    keyFile: flags.keyFile ?? told.keyFile ?? '',
+  }
+  const { location, keyFile } = options
+  if (!location.startsWith('s3://') && !existsSync(location))
+    throw new Mistake(told.lag ?? `There is no directory ${location} on this machine.`)
+  try {
+    const histories = await ShardHistory.allIn(openStore(options, keyFile === '' ? [] : readKeys(keyFile)))
+    if (histories.length === 0) throw new Mistake(told.lag ?? `There are no backups in ${location}.`)
+    return await work({ location, histories, lag: told.lag })
+  } catch (error) {
+    throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
+  }
+}
+
+export function chooseMoment({ histories, lag }: Source, { at, beforeFlush }: MomentFlags): Promise<Moment> {
+  // The last flush may not be in the store, and an earlier one would be taken for it.
+  if (lag !== null && beforeFlush && at === undefined) throw new Mistake(`${lag} Name a time with --at.`)
+  if (lag !== null) warn(lag)
+  return (beforeFlush ? momentBeforeFlush : momentAt)(histories, readTime(at ?? 'latest'))
+}
+
+/** Such as `as of 2026-03-01T14:30:00.000Z`. */
+export function momentText({ flush, points }: Moment): string {
+  if (flush === null) return `as of ${timeText(points[0]!.timeMs)}`
+  return `from just before the ${flushText(flush)} at ${timeText(flush.timeMs)}`
+}
+
+function checked(flag: string, value: string, check: (value: string) => string | null): string {
+  const reason = check(value)
+  if (reason !== null) throw new Mistake(`${flag} is invalid: ${reason}.`)
+  return value
+}
+
+/** The history of an appliance can be read while that is stopped. */
+async function askOrLook(target: Target): Promise<Told> {
+  const { appliance } = target
+  const location = appliance?.running.length === 0 ? join(appliance.data, BACKUPS) : ''
+  if (existsSync(location)) return { location, lag: null }
+  const located = await attempt(locate(target))
+  if (located instanceof Mistake) throw new Mistake(`${located.message} Or name the backups with --from.`)
+  const info = await Session.with(located.address, 'server', target, session => session.info('cluster'))
+  const primaries =
+    info.cluster_enabled === '1' ? await primariesWith(located.address, target) : [{ ...located, target }]
+  const all = await Promise.all(primaries.map(each => Session.with(each.address, 'server', each.target, ask)))
+  return all.find(({ lag }) => lag !== null) ?? all[0]!
+}
+
+/** A server on another machine does not get to name files of this one. */
+async function ask(session: Session): Promise<Told> {
+  const { backup_location: location } = await session.info('persistence')
+  if (location === undefined)
+    throw new Mistake(`${session.where} has no backup-to, and so no backups; name others with --from.`)
+  const config = parsePairs(await session.request(['CONFIG', 'GET', 'backup-*', 'dir']))
+  const isHere = 'path' in session.address || /^(127\.|::1$)/.test(session.remoteIp)
+  const file = (path = ''): string =>
+    !isHere || path === '' ? '' : path.startsWith('/') ? path : join(config.dir!, path)
+  return {
+    location,
+    endpoint: config['backup-s3-endpoint'] ?? '',
+    region: config['backup-s3-region'] ?? DEFAULT_REGION,
+    credentialsFile: file(config['backup-credentials-file']),
+    keyFile: file(config['backup-key-file']),
+    lag: await catchUp(session),
+  }
+}
+
+async function catchUp(session: Session): Promise<string | null> {
+  const nowMs = Number((await session.info('server')).server_time_usec) / 1000
+  for (const deadline = performance.now() + CATCH_UP_MS; ; await sleep(POLL_MS)) {
+    const info = await session.info('persistence')
+    if (!(Number(info.backup_restorable_time_ms) <= nowMs + 1)) return null
+    if (performance.now() < deadline) continue
+    const why = info.backup_problem === undefined ? '' : `: ${info.backup_problem}`
+    const seconds = Math.ceil(Number(info.backup_age_seconds))
+    return `The backups lack the last ${seconds} s of ${session.where}${why}.`
+  }
+}

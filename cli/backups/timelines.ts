@@ -1,0 +1,94 @@
+/**
+ * How the segments of a shard fit together. A failover begins a timeline that branches off the last one.
+ * Segments may overlap where the archiver has changed.
+ */
+import type { Segment, StoredSnapshot } from '../../server/backup/layout.ts'
+
+/** A time in which every mark can be restored. */
+export interface Period {
+  readonly fromMs: number
+  untilMs: number
+}
+
+export class Timelines {
+  /** The segments of each, by their ends. */
+  private readonly timelines = new Map<string, Segment[]>()
+
+  add(segments: readonly Segment[]): void {
+    for (const [timeline, more] of Map.groupBy(segments, each => each.timeline))
+      this.timelines.set(
+        timeline,
+        more.concat(this.of(timeline)).sort((a, b) => a.end - b.end),
+      )
+  }
+
+  of(timeline: string): readonly Segment[] {
+    return this.timelines.get(timeline) ?? []
+  }
+
+  /** A segment that has the byte before this offset. */
+  leadingTo(timeline: string, offset: number): Segment | undefined {
+    const segments = this.of(timeline)
+    let low = 0
+    for (let high = segments.length; low < high; ) {
+      const middle = (low + high) >>> 1
+      if (segments[middle]!.end < offset) low = middle + 1
+      else high = middle
+    }
+    while (low < segments.length && segments[low]!.start >= offset) low++
+    return segments[low]
+  }
+
+  /** The segments that go on after this one, at once or after a gap. */
+  after({ timeline, end }: Segment): Segment[] {
+    const later = [...this.timelines.values()].flat()
+    return later.filter(each => each.parent === timeline && (each.timeline !== timeline || each.end > end))
+  }
+
+  /**
+   * The segment with the last mark up to a time. Without quorum writes, a primary that has been replaced may
+   * go on for a while. So the timeline counts whose descendants last longest, and of those the youngest.
+   */
+  at(timeMs: number, excluded: ReadonlySet<Segment>): Segment | undefined {
+    const youngestFirst = [...this.timelines.values()].sort((a, b) => b[0]!.firstMs - a[0]!.firstMs)
+    const reach = new Map<string, number>()
+    for (const segments of youngestFirst) {
+      const { timeline, parent } = segments[0]!
+      const untilMs = Math.max(reach.get(timeline) ?? 0, segments.at(-1)!.lastMs)
+      for (const each of [timeline, parent]) reach.set(each, Math.max(reach.get(each) ?? 0, untilMs))
+    }
+    const fits = (segment: Segment): boolean => segment.firstMs <= timeMs && !excluded.has(segment)
+    const candidates = youngestFirst.flatMap(segments => segments.findLast(fits) ?? [])
+    return candidates.sort((a, b) => reach.get(b.timeline)! - reach.get(a.timeline)!)[0]
+  }
+
+  /** The periods, in order, and the segments before which one is missing. */
+  survey(snapshots: readonly StoredSnapshot[]): { periods: Period[]; orphans: Segment[] } {
+    const periodOf = new Map<Segment | undefined, Period | undefined>()
+    const orphans: Segment[] = []
+    for (const segment of [...this.timelines.values()].flat().sort((a, b) => a.start - b.start)) {
+      const before = this.leadingTo(segment.parent, segment.start)
+      if (before === undefined && needsPredecessor(segment, snapshots)) orphans.push(segment)
+      let period = periodOf.get(before)
+      const [snapshot] = period === undefined ? snapshotsWithin(segment, snapshots) : []
+      if (snapshot !== undefined) period = { fromMs: snapshot.timeMs, untilMs: 0 }
+      if (period !== undefined) period.untilMs = Math.max(period.untilMs, segment.lastMs)
+      periodOf.set(segment, period)
+    }
+    const periods = [...new Set(periodOf.values())].filter(period => period !== undefined)
+    return { periods: periods.sort((a, b) => a.fromMs - b.fromMs), orphans }
+  }
+}
+
+export function snapshotsWithin(segment: Segment, snapshots: readonly StoredSnapshot[]): StoredSnapshot[] {
+  const { timeline, start, end } = segment
+  return snapshots.filter(each => each.timeline === timeline && each.offset >= start && each.offset < end)
+}
+
+/** The log before the oldest snapshot is deleted. */
+export function needsPredecessor(
+  { isFirst, firstMs }: Segment,
+  [oldest]: readonly StoredSnapshot[],
+): boolean {
+  return !isFirst && oldest !== undefined && oldest.timeMs < firstMs
+}

@@ -1,0 +1,100 @@
+/** Turns an append only file into RDB, by running it in a server of our own. The files are only read. */
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { AofError } from '../../../server/persistence/aof/aof-error.ts'
+import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
+import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
+import type { RdbSink } from '../../../server/rdb/write/rdb-writer.ts'
+import { withView } from '../../../shared/bytes/view.ts'
+import { beginRdb, scratchEngine, writeKeys } from '../../backups/scratch-server.ts'
+import { LATEST, timeText } from '../../backups/times.ts'
+import { Mistake } from '../../mistake.ts'
+import { orCannot, sentence } from '../failure.ts'
+import { warn } from '../output.ts'
+import { withProgress } from '../progress.ts'
+import { OpenFile } from '../rdb-file.ts'
+
+/** The file does not say how many its server had. */
+const DATABASES = 1024
+
+interface Options {
+  readonly untilMs: number
+  readonly skipsUnsupported: boolean
+  readonly quiet: boolean
+}
+
+function partsOf(path: string): string[] {
+  if (!path.endsWith('.manifest')) return [path]
+  try {
+    const { base, incremental } = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
+    return [...(base === null ? [] : [base]), ...incremental].map(({ name }) => join(dirname(path), name))
+  } catch (error) {
+    throw error instanceof ManifestError
+      ? new Mistake(sentence(`${path} is damaged: ${error.message}`))
+      : error
+  }
+}
+
+/** @param path a manifest, or a single file */
+export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<void> {
+  const { untilMs, skipsUnsupported, quiet } = options
+  using opened = new DisposableStack()
+  const files = partsOf(path)
+    .map(part => opened.use(new OpenFile(part)))
+    .filter(({ size }) => size > 0)
+  const engine = scratchEngine({
+    databases: String(DATABASES),
+    'skip-unsupported-keys': skipsUnsupported ? 'yes' : 'no',
+  })
+  const loaders: AofLoader[] = []
+  let done = 0
+  await withProgress(
+    { label: 'Loading', total: files.reduce((sum, { size }) => sum + size, 0), quiet },
+    async advance => {
+      for (const file of files) {
+        // A timestamp stands for a whole second, of which nothing may come after the time.
+        const loader = new AofLoader(engine, Math.floor(untilMs / 1000) - 1)
+        loaders.push(loader)
+        load(file, loader, file === files.at(-1), bytes => advance((done += bytes)))
+        if (loader.done) break
+      }
+    },
+  )
+  if (untilMs !== LATEST) expectTime(path, loaders, untilMs)
+  if (loaders.some(({ hasSkipped }) => hasSkipped)) warn('Leaving out the keys of types that Holdfast lacks.')
+  const writer = beginRdb(engine.server, sink, true)
+  writeKeys(engine.server, writer, () => true)
+  writer.eof()
+}
+
+function load(file: OpenFile, loader: AofLoader, isLast: boolean, advance: (bytes: number) => void): void {
+  try {
+    for (
+      let at = 0, piece = file.read(0);
+      piece.length > 0 && at < file.size && !loader.done;
+      piece = file.read(at)
+    ) {
+      loader.push(withView(piece), 0, piece.length)
+      at += piece.length
+      advance(piece.length)
+    }
+    if (loader.done || !loader.finish().torn) return
+    if (!isLast || loader.valid === 0) throw new Mistake(`${file.path} is damaged: it ends inside a command.`)
+    warn(`${file.path} ends inside a command or a transaction, which is left out.`)
+  } catch (error) {
+    if (!(error instanceof AofError)) throw error
+    throw new Mistake(`${file.path} cannot be loaded: ${error.message}, at byte offset ${error.offset}.`)
+  }
+}
+
+function expectTime(path: string, loaders: readonly AofLoader[], untilMs: number): void {
+  const first = loaders.find(({ firstTimestamp }) => firstTimestamp > 0)
+  if (first === undefined)
+    throw new Mistake(`${path} has no timestamps, because aof-timestamp-enabled was off.`)
+  const created = Number(loaders[0]!.image?.auxiliary.get('ctime') ?? first.firstTimestamp)
+  const beginMs = 1000 * (1 + (loaders.some(({ hasUndated }) => hasUndated) ? first.firstTimestamp : created))
+  if (untilMs < beginMs)
+    throw new Mistake(
+      `${timeText(untilMs)} is outside the history of ${path}, which begins at ${timeText(beginMs)}.`,
+    )
+}

@@ -1,0 +1,192 @@
+/* Who archives, and what can be restored, in scenarios with three servers. */
+import { expect, test } from 'vitest'
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { LATEST } from '../../../cli/backups/times.ts'
+import { dataDigest } from '../../../server/keyspace/digest.ts'
+import { stringAt } from '../checkers/data.ts'
+import { Trio } from '../quorum/trio.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { restored } from './restored.ts'
+
+function archiving(config = 'quorum-writes receipt', count = 3) {
+  const trio = new Trio(`backup-to s3://bucket\n${config}`, count)
+  const { world, servers } = trio
+  world.run(2000)
+  const status = server => server.node.backups.status()
+  return {
+    trio,
+    world,
+    servers,
+    status,
+    store: world.store,
+    archivers: () => servers.filter(server => server.isRunning && status(server).isArchiving),
+    /** Returns the time at which each value was confirmed. */
+    count(server, ms) {
+      const client = trio.connect(server)
+      const times = new Map()
+      for (const end = world.time.now + ms; world.time.now < end; world.run(50))
+        times.set(Number(client.ask('INCR n').slice(1)), world.time.now)
+      return times
+    },
+    counted: async (...args) => Number(stringAt(await restored(world, ...args), 'n')),
+    periods: async () => (await (await ShardHistory.allIn(world.store.forTools))[0].survey()).periods,
+  }
+}
+
+test('one replica archives, and the store never lacks a write that was confirmed 2 s ago', async () => {
+  const { world, servers, store, archivers, count, counted } = archiving()
+  store.writers.length = 0
+  store.slowestMs = 200
+  const times = count(servers[0], 2000)
+  for (let step = 0; step < 8; step++) {
+    for (const [n, time] of count(servers[0], 150)) times.set(n, time)
+    expect(world.time.now - times.get((await counted()) + 1)).toBeLessThan(2000)
+  }
+  expect(archivers()).toHaveLength(1)
+  expect(archivers()[0]).not.toBe(servers[0])
+  expect(new Set(store.writers)).toEqual(new Set([archivers()[0].host]))
+  expect([17, 18, 19]).toContain(await counted(times.get(20) - 10))
+})
+
+test('the history goes on without a snapshot when the archiver dies, and through a failover', async () => {
+  const { trio, world, servers, store, archivers, count, counted, periods } = archiving()
+  count(servers[0], 500)
+  const [first] = archivers()
+  first.kill()
+  count(servers[0], 500)
+  first.boot()
+  count(servers[0], 3000)
+  const [second] = archivers()
+  servers[0].kill()
+  trio.ask(second, 'REPLICAOF NO ONE')
+  trio.until(second, 'state', 'leader')
+  const times = count(second, 500)
+  world.run(2000)
+  expect(archivers()).toEqual([first])
+  expect(await counted()).toBe(Math.max(...times.keys()))
+  expect(store.names('/snapshots/')).toHaveLength(1)
+  expect(await periods()).toHaveLength(1)
+})
+
+test('a write that no majority has is not archived', async () => {
+  const { trio, world, servers, count, counted } = archiving()
+  const times = count(servers[0], 200)
+  world.run(500)
+  for (const replica of servers.slice(1)) replica.kill()
+  trio.connect(servers[0]).send('SET n 1000')
+  world.run(5000)
+  expect(await counted()).toBe(times.size)
+})
+
+test('without quorum writes, a replaced primary that goes on archiving does not count', async () => {
+  const { trio, world, servers, count, counted } = archiving('')
+  count(servers[0], 200)
+  trio.isolate(servers[0])
+  trio.ask(servers[1], 'REPLICAOF NO ONE')
+  trio.ask(servers[1], 'SET n 1000')
+  count(servers[0], 6000)
+  const during = world.time.now - 1500
+  servers[0].kill()
+  count(servers[1], 2000)
+  expect(await counted(during)).toBe(1000)
+})
+
+test.each(['down', 'hanging'])('a replica for which the store is %s is replaced', async fault => {
+  const { world, servers, store, archivers, count, counted, periods } = archiving('')
+  const [first] = archivers()
+  store.faultFor = host => (host === first.host ? fault : null)
+  const times = count(servers[0], 500)
+  world.run(13_000)
+  expect(archivers()).toEqual(servers.slice(1).filter(server => server !== first))
+  expect(await counted()).toBe(times.size)
+  expect(await periods()).toHaveLength(1)
+})
+
+test('a dead store is reported, takes bounded memory, and leaves a gap that a restore refuses', async () => {
+  const { trio, world, servers, store, status, count, counted, periods } = archiving('backup-buffer-size 1mb')
+  store.faultFor = () => 'down'
+  for (let n = 0; n < 8; n++) {
+    expect(trio.ask(servers[0], `SET large ${'x'.repeat(300_000)}`)).toBe('+OK')
+    count(servers[0], 500)
+    for (const server of servers) expect(status(server).heldBytes).toBeLessThan(2 ** 20)
+  }
+  const inGap = world.time.now - 2000
+  expect(trio.ask(servers[0], 'INFO persistence')).toMatch(
+    /backup_status:err\r\nbackup_problem:The store is down/,
+  )
+  expect(status(servers[0]).shard.ageMs).toBeGreaterThan(4000)
+  store.faultFor = () => null
+  count(servers[0], 6000)
+  expect(status(servers[0]).problem).toBe('')
+  expect(await periods()).toHaveLength(2)
+  await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
+})
+
+test.each([
+  ['FLUSHALL', 'FLUSHALL'],
+  ['FLUSHDB', 'SET later 1'],
+  ['MULTI', 'SET later 1', 'FLUSHALL', 'EXEC'],
+  ["EVAL redis.call('FLUSHDB') 0"],
+])('the moment before %s has the very last write', async (...flush) => {
+  const { trio, world, servers, counted } = archiving('rename-command HSET PUT')
+  const client = trio.connect(servers[0])
+  for (const line of ['SELECT 3', 'PUT h f v', 'XADD s * f v', 'SET e 1 EX 100', 'SELECT 0', 'SET n 1'])
+    client.ask(line)
+  const digest = dataDigest(servers[0].node.server.keyspace)
+  client.sendAtOnce(['SET n 2', 'SET n 1', ...flush])
+  world.run(2000)
+  expect(dataDigest((await restored(world, LATEST, { beforeFlush: true })).server.keyspace)).toBe(digest)
+  expect(await counted()).toBe(0)
+})
+
+test('a single server archives its last write when it shuts down, also in the middle of a snapshot', async () => {
+  const { trio, world, servers, count, counted } = archiving('backup-snapshot-interval 1s\nsave 100 1', 1)
+  trio.ask(servers[0], 'MSET a 1 b 2 c 3')
+  trio.ask(servers[0], 'CONFIG SET rdb-key-save-delay 9000000')
+  const times = count(servers[0], 4000)
+  expect(servers[0].node.server.keyspace.snapshotRunning).toBe(true)
+  trio.connect(servers[0]).sendAtOnce(['CONFIG SET rdb-key-save-delay 0', 'INCR n', 'SHUTDOWN'])
+  world.runUntil(() => servers[0].exitCode === 0)
+  expect(await counted()).toBe(times.size + 1)
+})
+
+test('retention keeps all that its time asks for, and deletes the rest', async () => {
+  const { world, servers, store, count, counted, periods } = archiving(
+    'backup-snapshot-interval 2s\nbackup-retention 5s',
+    1,
+  )
+  count(servers[0], 20_000)
+  const [{ fromMs }] = await periods()
+  expect(EPOCH_MS + world.time.now - fromMs).toBeLessThan(10_000)
+  expect(await counted(world.time.now - 5000)).toBeGreaterThan(250)
+  expect(store.objects.size).toBeLessThan(25)
+  await expect(counted(5000)).rejects.toThrow('is outside the history, which begins at')
+})
+
+test('backup-max-size bounds the store', async () => {
+  const { servers, store, count, counted } = archiving('backup-max-size 64kb', 1)
+  count(servers[0], 40_000)
+  expect(store.names('/log/').length).toBeLessThan(20)
+  expect(await counted()).toBeGreaterThan(700)
+})
+
+test('a missing segment is named, and the moments before it can be restored, also across an hour', async () => {
+  const { world, servers, store, count, counted } = archiving('', 1)
+  for (const hours of [0, 1, 2, 3]) {
+    servers[0].skewMs = hours * 3_600_000
+    count(servers[0], 2000)
+  }
+  world.run(1500)
+  expect(await counted()).toBe(Number(stringAt(servers[0].node, 'n')))
+  store.objects.delete(store.names('/log/').at(-5))
+  await expect(counted()).rejects.toThrow(/^A segment of the log is missing before 2023-/)
+  expect(await counted(4000)).toBeGreaterThan(20)
+})
+
+test('an emptied store gets a new snapshot', async () => {
+  const { world, servers, store, count, counted } = archiving('', 1)
+  const times = count(servers[0], 1500)
+  store.objects.clear()
+  world.run(62_000)
+  expect(await counted()).toBe(times.size)
+})

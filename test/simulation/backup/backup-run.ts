@@ -1,0 +1,133 @@
+/*
+ * A run with quorum writes, with or without a cluster, whose servers archive to a store that fails at times.
+ * Afterwards random moments are restored, and compared with what the clients were told.
+ */
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { Mistake } from '../../../cli/mistake.ts'
+import { listAt } from '../checkers/data.ts'
+import { describe } from '../checkers/operation.ts'
+import { demand, violationOf } from '../checkers/violation.ts'
+import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
+import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
+import type { Ending, Hooks, Outcome } from '../scenarios/run.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { SeededRandom } from '../world/random.ts'
+import { restored } from './restored.ts'
+
+const MOMENTS = 6
+/** A store that is back is tried again within 5 s. */
+const CATCH_UP_MAX_MS = 20_000
+
+export type BackupPlan = (QuorumPlan | ShardPlan) & {
+  readonly backups: {
+    /** The most by which a clock is wrong. */
+    readonly skewMs: number
+    readonly slowestMs: number
+    /** It begins that long after the first server. */
+    readonly outage: { readonly atMs: number; readonly ms: number; readonly kind: 'down' | 'unanswered' }
+  }
+}
+
+export function backupPlanOf(seed: number): BackupPlan {
+  const random = new SeededRandom(seed ^ 0x5bd1e995)
+  const plan = seed % 2 === 0 ? shardPlanOf(seed) : quorumPlanOf(seed)
+  const more = ['backup-to s3://bucket', `backup-snapshot-interval ${random.pick(['1s', '1h'])}`]
+  // Mostly the first snapshot is in the store when the faults begin.
+  const calmMs = random.pick([0, 1200, 1200])
+  const outage = {
+    atMs: random.between(1500, 4000),
+    ms: random.pick([0, 300, 2000]),
+    kind: random.pick(['down', 'unanswered']),
+  }
+  return {
+    ...plan,
+    ...('quorum' in plan && { quorum: { ...plan.quorum, late: false } }),
+    setup: { ...plan.setup, directives: [...plan.setup.directives, ...more] },
+    faults: plan.faults
+      .filter(({ kind }) => kind !== 'clock jump')
+      .map(fault => ({ ...fault, atMs: fault.atMs + calmMs })),
+    backups: { skewMs: random.pick([0, 300]), slowestMs: random.pick([5, 30, 200]), outage },
+  }
+}
+
+export async function runWithBackups(
+  plan: BackupPlan,
+  run: (hooks: Hooks) => Promise<Outcome>,
+): Promise<Outcome> {
+  const { skewMs, slowestMs, outage } = plan.backups
+  const random = new SeededRandom(plan.seed)
+  let ending: Ending | undefined
+  const outcome = await run({
+    created(_, server) {
+      const { store, time } = server.world
+      server.skewMs ||= random.between(-skewMs, skewMs)
+      store.slowestMs = slowestMs
+      store.faultFor = () =>
+        time.now > outage.atMs && time.now < outage.atMs + outage.ms ? outage.kind : null
+    },
+    ended: seen => (ending = seen),
+  })
+  if (outcome.violation !== null) return outcome
+  const violation = await judge(ending!, skewMs, random).then(() => null, violationOf)
+  return { ...outcome, violation, broken: violation === null ? [] : [violation.rule] }
+}
+
+async function judge(ending: Ending, skewMs: number, random: SeededRandom): Promise<void> {
+  const { world, servers, lists, operations, hasLoss } = ending
+  const endMs = world.time.now
+  const isArchived = ({ node, skewMs }) =>
+    (node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + skewMs + endMs
+  world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
+  const latest = await restored(world)
+  for (const [list, final] of lists)
+    demand(
+      `${listAt(latest, list)}` === `${final}`,
+      'backup',
+      () => `the latest moment has ${list} as ${listAt(latest, list)}, not ${final}`,
+    )
+  const surveys = await Promise.all(
+    (await ShardHistory.allIn(world.store.forTools)).map(each => each.survey()),
+  )
+  for (const { damage } of surveys) demand(damage.length === 0, 'backup', () => damage[0])
+  // The history has what the operator has given up.
+  if (hasLoss) return
+  const isListed = (ms: number) =>
+    surveys.every(({ periods }) =>
+      periods.some(({ fromMs, untilMs }) => fromMs <= EPOCH_MS + ms && EPOCH_MS + ms <= untilMs),
+    )
+  const times = operations.map(({ completedAt }) => Math.floor(completedAt))
+  const listed = times.filter(isListed)
+  for (let n = 0; n < MOMENTS; n++) {
+    const atMs = random.pick(n > 0 && listed.length > 0 ? listed : times)
+    const result = await restored(world, atMs).catch(error => {
+      demand(
+        error instanceof Mistake && !isListed(atMs),
+        'backup',
+        () => `${atMs} ms is listed, but: ${error.stack}`,
+      )
+    })
+    world.note(
+      '*',
+      `RESTORE ${atMs} ms: ${result ? `from ${result.fromMs} ms. ${result.warnings}` : 'refused'}`,
+    )
+    if (result) compare(ending, result, result.fromMs - skewMs - 1, atMs + skewMs)
+  }
+}
+
+/** It has all that was confirmed before `fromMs`, and nothing that was sent after `untilMs` or was undone. */
+function compare({ lists, operations }: Ending, result, fromMs: number, untilMs: number): void {
+  for (const [list, final] of lists) {
+    const elements = listAt(result, list)
+    demand(
+      elements.every((each, at) => each === final[at]),
+      'backup',
+      () => `${elements} is no beginning of ${list}: ${final}`,
+    )
+    for (const append of operations.filter(each => each.kind === 'append' && each.list === list)) {
+      const isDue = append.promised && append.outcome === 'acknowledged' && append.completedAt < fromMs
+      if (elements.includes(append.element))
+        demand(append.invokedAt <= untilMs, 'backup', () => `${untilMs} ms has ${describe(append)}`)
+      else demand(!isDue, 'backup', () => `${fromMs} ms lacks ${describe(append)}`)
+    }
+  }
+}

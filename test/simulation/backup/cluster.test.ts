@@ -1,0 +1,73 @@
+/* Restores of a cluster while its slots move, with clocks that differ. */
+import { expect, test } from 'vitest'
+import { LATEST } from '../../../cli/backups/times.ts'
+import { stringAt } from '../checkers/data.ts'
+import { idOf } from '../cluster/shards.ts'
+import { KEY, Scene, SLOT } from '../cluster-quorum/scene.ts'
+import { restored } from './restored.ts'
+
+function archiving() {
+  const scene = new Scene(2, ['backup-to s3://bucket'], 2)
+  scene.demand(scene.a[0], `MSET ${KEY} 1 {${KEY}}deleted 1`)
+  scene.demand(scene.b[0], 'SET a 2')
+  scene.world.run(1000)
+  scene.ask(scene.a[0], `DEL {${KEY}}deleted`)
+  return scene
+}
+
+const MOVES = {
+  atomically: scene => scene.migrate(scene.a[0], scene.b[0]),
+  'key by key': scene => {
+    scene.openSlot()
+    scene.world.run(400)
+    scene.demand(scene.a[0], `MIGRATE ${scene.b[0].host} 6379 ${KEY} 0 1000`)
+    scene.world.run(400)
+    for (const server of [scene.b[0], scene.a[0]])
+      scene.demand(server, `CLUSTER SETSLOT ${SLOT} NODE ${idOf(scene.b[0])}`)
+  },
+}
+
+test.each(
+  Object.keys(MOVES).flatMap(how => [
+    [how, 'a'],
+    [how, 'b'],
+  ]),
+)('a key that moves %s is in every moment once, when the clock of %s is ahead', async (how, ahead) => {
+  const scene = archiving()
+  const { world } = scene
+  world.run(200)
+  scene[ahead][0].skewMs = 600
+  const start = world.time.now
+  MOVES[how](scene)
+  world.run(3000)
+  const warnings = []
+  for (let ms = 200; ms < 1800; ms += 300) {
+    const result = await restored(world, start + ms)
+    expect([result.keys, stringAt(result, KEY)], `${ms} ms`).toEqual([2, '1'])
+    warnings.push(...result.warnings)
+  }
+  if (ahead === 'b') expect(warnings[0]).toContain(`The slots ${SLOT} were moving`)
+})
+
+test('the flushes of all shards are undone together', async () => {
+  const scene = archiving()
+  for (const server of scene.servers) {
+    scene.demand(server, 'FLUSHALL')
+    scene.world.run(1500)
+  }
+  expect((await restored(scene.world, LATEST, { beforeFlush: true })).keys).toBe(2)
+  expect((await restored(scene.world)).keys).toBe(0)
+})
+
+test('a shard whose history has ended, or is gone, is named', async () => {
+  const { world, b } = archiving()
+  world.run(1500)
+  world.store.faultFor = host => (host === b[0].host ? 'down' : null)
+  world.run(26_000)
+  expect(await restored(world)).toMatchObject({ keys: 2, warnings: [expect.stringContaining('are older')] })
+  await expect(restored(world, world.time.now)).rejects.toThrow('is outside the history of the shard')
+  for (const name of world.store.names(b[0].node.cluster.state.myself.shardId))
+    world.store.objects.delete(name)
+  await expect(restored(world)).rejects.toThrow('No shard has a backup of the slots 8192-16383')
+  expect((await restored(world, LATEST, { isPartial: true })).keys).toBe(1)
+})

@@ -1,0 +1,22 @@
+/* Restores from a simulated store with the code of `holdfast restore`, into a server that only the test reads. */
+import { momentAt, momentBeforeFlush } from '../../../cli/backups/moment.ts'
+import { rebuild } from '../../../cli/backups/rebuild.ts'
+import { scratchEngine } from '../../../cli/backups/scratch-server.ts'
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { LATEST } from '../../../cli/backups/times.ts'
+import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import type { World } from '../world/world.ts'
+
+/** `atMs` and the result's `fromMs`, the time of the earliest point, are virtual. */
+export async function restored(world: World, atMs = LATEST, { beforeFlush = false, isPartial = false } = {}) {
+  const histories = await ShardHistory.allIn(world.store.forTools)
+  const moment = await (beforeFlush ? momentBeforeFlush : momentAt)(histories, EPOCH_MS + Math.floor(atMs))
+  const engine = scratchEngine({})
+  const loader = new AofLoader(engine)
+  const sink = (chunk: Uint8Array, length: number) => loader.push(chunk, 0, length)
+  const rebuilt = await rebuild(moment, { sink, filter: null, isPartial, quiet: true })
+  loader.finish()
+  const fromMs = Math.min(...rebuilt.points.map(({ timeMs }) => timeMs)) - EPOCH_MS
+  return { ...rebuilt, server: engine.server, fromMs }
+}
