@@ -1,0 +1,23 @@
+/* What the servers of an appliance are given, with sentinels or in a cluster. */
+import type * as api from './api.d.ts'
+
+export const NODES_MAX = 16
+export const REPLICAS = 2
+/** Long enough for a busy machine: a test should see no failover that it did not ask for. */
+export const DOWN_AFTER_MS = 5000
+
+export function hasQuorumWrites({ quorumWrites = 'no' }: api.ApplianceOptions): boolean {
+  return quorumWrites !== 'no'
+}
+
+export function serverDirectives(options: api.ApplianceOptions): api.Directives {
+  const { password, quorumWrites, downAfterMs = 0, config } = options
+  const quorum = { 'quorum-writes': quorumWrites, 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
+  return {
+    appendonly: true,
+    'repl-diskless-sync-delay': 0,
+    masterauth: password,
+    ...(hasQuorumWrites(options) ? quorum : {}),
+    ...config,
+  }
+}

@@ -1,0 +1,93 @@
+/* The processes of one appliance, with sentinels or as a cluster, and the waits for what they do. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Probe } from '../appliance/health.ts'
+import type { Kind } from '../become.ts'
+import type * as api from './api.d.ts'
+import { TIMEOUT_MS } from './options.ts'
+import { type Reservation, reservePort } from './ports.ts'
+import { TestNode } from './test-node.ts'
+import { Workspace } from './workspace.ts'
+
+const POLL_MS = 25
+
+/** What a wait is for, or else what stands in its way. */
+type Look<T> = (probes: Probe<TestNode>[]) => Promise<T | string>
+
+export class Fleet {
+  readonly servers: TestNode[] = []
+  readonly sentinels: TestNode[] = []
+  readonly #timeoutMs: number
+  readonly #workspace = new Workspace()
+  readonly #reservations: Reservation[] = []
+  #stopped: Promise<void> | undefined
+
+  constructor(timeoutMs = TIMEOUT_MS) {
+    this.#timeoutMs = timeoutMs
+  }
+
+  /** A port that is ours until stop(). */
+  async reserve(): Promise<Reservation> {
+    const reservation = await reservePort()
+    this.#reservations.push(reservation)
+    return reservation
+  }
+
+  /** The node is not started yet. */
+  async add(kind: Kind, password: string | undefined, config: api.Directives): Promise<TestNode> {
+    const nodes = kind === 'server' ? this.servers : this.sentinels
+    const plan = { kind, name: `${kind}-${nodes.length + 1}`, password, config, timeoutMs: this.#timeoutMs }
+    nodes.push(new TestNode(this.#workspace, { ...plan, reservation: await this.reserve() }))
+    return nodes.at(-1)!
+  }
+
+  own(node: api.Server): TestNode {
+    const own = this.#nodes().find(each => each === node)
+    if (own !== undefined) return own
+    const kinds = this.sentinels.length > 0 ? 'servers or sentinels' : 'servers'
+    throw new TypeError(`The node must be one of the ${kinds} of this appliance.`)
+  }
+
+  /** Starts a node anew, by default all that are not running. Waits for all, also if one fails. */
+  async start(node?: api.Server): Promise<void> {
+    const nodes = node === undefined ? this.#nodes().filter(({ pid }) => pid === undefined) : [this.own(node)]
+    const starts = nodes.map(each => each.restart())
+    await Promise.allSettled(starts)
+    await Promise.all(starts)
+  }
+
+  stop(): Promise<void> {
+    this.#stopped ??= Promise.allSettled(this.#nodes().map(node => node.stop())).then(() => {
+      for (const reservation of this.#reservations) reservation.release()
+      return this.#workspace.close()
+    })
+    return this.#stopped
+  }
+
+  /** Looks at the active nodes again and again. Connections last only this long, so none is left open. */
+  async until<T extends object | true>(failure: string, look: Look<T>): Promise<T> {
+    const loginsOf = ({ options: { password } }: TestNode) => (password ? [{ user: '', password }] : [])
+    const probes = this.#nodes().map(node => new Probe(node, () => loginsOf(node)))
+    const deadline = performance.now() + this.#timeoutMs
+    try {
+      for (;;) {
+        await sleep(POLL_MS)
+        if (this.#stopped) throw new Error('The appliance has been stopped.')
+        const seen = await look(probes.filter(({ node }) => node.active))
+        if (typeof seen !== 'string') return seen
+        if (performance.now() < deadline) continue
+        const logs = this.#nodes().map(node => node.lastWords())
+        throw new Error([`${failure} after ${this.#timeoutMs} ms: ${seen}.`, ...logs].join('\n\n'))
+      }
+    } finally {
+      for (const probe of probes) probe.close()
+    }
+  }
+
+  #nodes(): TestNode[] {
+    return [...this.servers, ...this.sentinels]
+  }
+}
+
+export function mostAreActive(nodes: readonly TestNode[]): boolean {
+  return nodes.filter(node => node.active).length > nodes.length / 2
+}

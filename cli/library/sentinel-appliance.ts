@@ -1,0 +1,140 @@
+/* An appliance with sentinels. They decide everything; this only asks them, and waits. */
+import { askSentinel, askServer, health } from '../appliance/health.ts'
+import { host, masterName } from '../appliance/layout.ts'
+import type * as api from './api.d.ts'
+import { DOWN_AFTER_MS, hasQuorumWrites, NODES_MAX, REPLICAS, serverDirectives } from './defaults.ts'
+import { Fleet, mostAreActive } from './fleet.ts'
+import type { TestNode } from './test-node.ts'
+
+const REFUSED_AFTER_MS = 200
+const FAILOVER_TIMEOUT_MS = 5000
+
+export class SentinelAppliance implements api.Appliance {
+  readonly name: string
+  readonly servers: TestNode[]
+  readonly sentinels: TestNode[]
+  readonly #given: api.ApplianceOptions
+  readonly #fleet: Fleet
+
+  constructor(options: api.ApplianceOptions) {
+    this.name = options.name ?? masterName
+    this.#given = options
+    this.#fleet = new Fleet(options.timeoutMs)
+    this.servers = this.#fleet.servers
+    this.sentinels = this.#fleet.sentinels
+  }
+
+  get options(): api.Appliance['options'] {
+    const { password, sentinelPassword } = this.#given
+    return {
+      name: this.name,
+      sentinels: this.sentinels.map(({ port }) => ({ host, port })),
+      ...(password === undefined ? {} : { password }),
+      ...(sentinelPassword === undefined ? {} : { sentinelPassword }),
+    }
+  }
+
+  async start(): Promise<void> {
+    const { replicas = REPLICAS, sentinels = 3, password, sentinelPassword } = this.#given
+    const config = serverDirectives(this.#given)
+    const primary = await this.#fleet.add('server', password, config)
+    await primary.restart()
+    for (let i = 0; i < replicas; i++)
+      await this.#fleet.add('server', password, { ...config, replicaof: [host, primary.port] })
+    await this.#fleet.start()
+    // Sentinels that start earlier learn of the replicas only with their second INFO.
+    await this.#fleet.until('The replicas did not connect', async ([probe]) => {
+      const connected = (probe && (await askServer(probe))?.connectedReplicas) ?? 0
+      return connected >= replicas || `the primary has ${connected}`
+    })
+    const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
+    for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
+    await this.#fleet.start()
+    await this.healthy()
+  }
+
+  primary(): Promise<TestNode> {
+    return this.#fleet.until('The sentinels name no primary', async probes => {
+      const asked = probes.filter(({ node }) => node.kind === 'sentinel')
+      const views = await Promise.all(asked.map(probe => askSentinel(probe, this.name)))
+      const ports = [...new Set(views.map(view => view?.primaryPort))]
+      if (ports.length !== 1) return asked.length === 0 ? 'none is running' : 'they do not agree'
+      const named = this.servers.find(({ port }) => port === ports[0])
+      if (named === undefined) return 'they do not answer'
+      return named.active ? named : `${named.name} is down and has not been replaced`
+    })
+  }
+
+  async replicas(): Promise<TestNode[]> {
+    const primary = await this.primary()
+    return this.servers.filter(server => server !== primary && server.pid !== undefined)
+  }
+
+  async failover(): Promise<TestNode> {
+    const old = await this.#healthy()
+    if (!this.#hasReplica(old)) throw new Error('There can be no failover: no replica is running.')
+    let refusal = 'the sentinels have begun it'
+    await this.#fleet.until('The failover did not happen', async probes => {
+      const probe = probes.find(({ node }) => node.kind === 'sentinel')
+      const view = probe && (await askSentinel(probe, this.name))
+      if (probe === undefined || view === undefined) return 'no sentinel answers'
+      if (view.primaryPort !== old.port) return true
+      if (view.flags === 'master')
+        refusal = (await probe.refusal('SENTINEL', 'FAILOVER', this.name)) ?? refusal
+      return refusal
+    })
+    return this.#healthy()
+  }
+
+  async kill(node?: api.Server): Promise<TestNode> {
+    const victim = node === undefined ? await this.primary() : this.#fleet.own(node)
+    await victim.kill()
+    const canLead = hasQuorumWrites(this.#given) ? mostAreActive(this.servers) : this.#hasReplica(victim)
+    if (victim.kind === 'server' && mostAreActive(this.sentinels) && canLead) await this.#healthy()
+    return victim
+  }
+
+  async restart(node?: api.Server): Promise<void> {
+    await this.#fleet.start(node)
+    await this.#healthy()
+  }
+
+  async healthy(): Promise<void> {
+    await this.#healthy()
+  }
+
+  stop(): Promise<void> {
+    return this.#fleet.stop()
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop()
+  }
+
+  #hasReplica(of: TestNode): boolean {
+    return this.servers.some(server => server !== of && server.active)
+  }
+
+  /** The arguments of a sentinel's `sentinel` lines. */
+  #monitoring(primary: TestNode, quorum: number): api.Argument[][] {
+    const { name } = this
+    const { password, sentinelPassword, downAfterMs = DOWN_AFTER_MS } = this.#given
+    return [
+      ['monitor', name, host, primary.port, quorum],
+      ['down-after-milliseconds', name, downAfterMs],
+      ['refused-after-milliseconds', name, REFUSED_AFTER_MS],
+      ['failover-timeout', name, FAILOVER_TIMEOUT_MS],
+      ['parallel-syncs', name, NODES_MAX],
+      ...(password === undefined ? [] : [['auth-pass', name, password]]),
+      ...(sentinelPassword === undefined ? [] : [['sentinel-pass', sentinelPassword]]),
+    ]
+  }
+
+  /** @returns the primary */
+  #healthy(): Promise<TestNode> {
+    return this.#fleet.until('The appliance is not healthy', async probes => {
+      const { problems, primary } = await health(probes, this.name)
+      return problems.length === 0 && primary !== undefined ? primary : problems.join(', ')
+    })
+  }
+}
