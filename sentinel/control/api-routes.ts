@@ -9,9 +9,10 @@ import { dataRefusal } from '../../shared/control/data-access.ts'
 import type { EventLog, LoggedEvent } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
+import { seriesRoute } from '../../shared/control/series-route.ts'
 import type { Subject } from '../info/subject.ts'
 import { sentinelTopology } from '../info/topology.ts'
-import type { Sampler } from './sampler.ts'
+import type { SentinelSampler } from './sampler.ts'
 
 export interface SentinelApi {
   access: Access
@@ -20,10 +21,8 @@ export interface SentinelApi {
   /** Through which the control plane sends commands. */
   internalClient: InternalClient
   events: EventLog
-  sampler: Sampler
+  sampler: SentinelSampler
 }
-
-const points = list(list(number))
 
 const NODE = { address: text, run_id: text, flags: list(text) }
 const TOPOLOGY = shape({
@@ -85,24 +84,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     },
     async () => sentinelTopology(look()),
   )
-  app.get<{ Querystring: { since: number } }>(
-    '/series',
-    {
-      config: STATE,
-      schema: {
-        summary: 'Load and lag of the servers over the last quarter of an hour, by host:port.',
-        description:
-          'load: [Unix ms, commands a second, clients, bytes of memory]; lag: [Unix ms, bytes, seconds].',
-        tags: ['state'],
-        querystring: {
-          type: 'object',
-          properties: { since: { type: 'integer', minimum: 0, default: 0, description: 'Unix ms.' } },
-        },
-        response: { 200: byName(shape({ load: points, lag: points })) },
-      },
-    },
-    async request => sampler.series(request.query.since),
-  )
+  seriesRoute(app, sampler)
   app.get(
     '/sync-sets',
     {

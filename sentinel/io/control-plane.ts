@@ -11,7 +11,7 @@ import type { Descriptors } from '../../shared/io/net/descriptors.ts'
 import type { Tls } from '../../shared/io/tls/tls.ts'
 import { createSentinelControl } from '../control/control.ts'
 import { createSentinelMetrics } from '../control/metrics.ts'
-import { Sampler } from '../control/sampler.ts'
+import { SentinelSampler } from '../control/sampler.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { FailoverObserver } from '../engine/failover-watch.ts'
 import { Subject } from '../info/subject.ts'
@@ -42,7 +42,7 @@ export async function openControl(
       client => engine.disconnected(client),
     ),
     events: new EventLog(log),
-    sampler: new Sampler(sentinel, () => tls.peers()),
+    sampler: new SentinelSampler(sentinel, () => tls.peers()),
     access: accessBy(store, engine.ctx, () => sentinel.state.announceIp),
     room: roomBy(store, descriptors),
     secure: tls.control,

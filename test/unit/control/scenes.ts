@@ -2,7 +2,7 @@
 import { type IncomingHttpHeaders, request } from 'node:http'
 import { createSentinelControl } from '../../../sentinel/control/control.ts'
 import { createSentinelMetrics } from '../../../sentinel/control/metrics.ts'
-import { Sampler } from '../../../sentinel/control/sampler.ts'
+import { SentinelSampler } from '../../../sentinel/control/sampler.ts'
 import { createServerControl } from '../../../server/control/control.ts'
 import { createServerMetrics } from '../../../server/control/metrics.ts'
 import { Subject } from '../../../server/info/subject.ts'
@@ -115,7 +115,7 @@ export function sentinelControl(core: Core, options: Options = {}) {
     metrics,
     internalClient,
     events: new EventLog(log),
-    sampler: new Sampler(sentinel, () => null),
+    sampler: new SentinelSampler(sentinel, () => null),
     look: () => lookAt(core),
     access: accessOf(engine.ctx, options),
     room: roomOf(options),

@@ -1,0 +1,156 @@
+/**
+ * Samples the load of servers and the lag of their replicas over the last quarter of an hour, for the
+ * topology pages. While a page is open, a connection to each server provides a point every second.
+ */
+import type { Conversation } from '../io/net/conversation.ts'
+
+const PERIOD_MS = 1000
+/** The page counts as open for this long after its last query. */
+const INTEREST_MS = 10_000
+const KEPT_MS = 900_000
+export const ANSWER_MS = 900
+
+/** Wall-clock ms; commands per second; clients; bytes. */
+type LoadPoint = [at: number, operations: number, clients: number, memory: number]
+/** Bytes that the replica has not acknowledged, and seconds since its last acknowledgement. */
+type LagPoint = [at: number, bytes: number, seconds: number]
+
+interface Series {
+  load: LoadPoint[]
+  /** Empty for a primary. */
+  lag: LagPoint[]
+}
+
+type Fields = Record<string, string>
+export type Channel = Pick<Conversation, 'ask' | 'close'>
+
+export interface Source {
+  /** host:port */
+  readonly address: string
+  /** An INFO that the process has for other reasons, and a time that tells it from the one before. */
+  readonly overheard?: { readonly info: string; readonly at: number }
+  open(): Promise<Channel>
+}
+
+interface Watched {
+  readonly series: Series
+  info: Fields | null
+  overheardAt: number
+  channel: Promise<Channel> | null
+}
+
+export class Sampler {
+  private readonly sources: () => Source[]
+  private readonly watched = new Map<string, Watched>()
+  private readonly timer = setInterval(() => this.tick(), PERIOD_MS).unref()
+  private askedAt = 0
+
+  /** @param sources returns the servers as they are now */
+  constructor(sources: () => Source[]) {
+    this.sources = sources
+  }
+
+  /** The points after `since` (wall-clock ms), by the server's host:port. */
+  series(since: number): Record<string, Series> {
+    this.noteInterest()
+    const later = ([at]: LoadPoint | LagPoint): boolean => at > since
+    return Object.fromEntries(
+      [...this.watched].map(([address, { series }]) => {
+        return [address, { load: series.load.filter(later), lag: series.lag.filter(later) }]
+      }),
+    )
+  }
+
+  /** The fields of a server's latest INFO; null after it has failed to answer. */
+  info(address: string): Fields | null {
+    this.noteInterest()
+    return this.watched.get(address)?.info ?? null
+  }
+
+  private noteInterest(): void {
+    if (Date.now() - this.askedAt > INTEREST_MS) this.tick(true)
+    this.askedAt = Date.now()
+  }
+
+  close(): void {
+    clearInterval(this.timer)
+    for (const watched of this.watched.values()) hangUp(watched)
+  }
+
+  private tick(looked = Date.now() - this.askedAt < INTEREST_MS): void {
+    const sources = new Map(this.sources().map(source => [source.address, source]))
+    for (const [address, source] of sources) {
+      const watched = this.of(address)
+      if (looked) void this.ask(watched, source)
+      else hangUp(watched)
+      const { overheard } = source
+      if (!overheard?.info || overheard.at === watched.overheardAt) continue
+      watched.overheardAt = overheard.at
+      if (looked) watched.info = fieldsOf(overheard.info)
+      else this.take(watched, overheard.info)
+    }
+    for (const [address, watched] of this.watched) {
+      if (sources.has(address)) continue
+      hangUp(watched)
+      this.watched.delete(address)
+    }
+  }
+
+  private of(address: string): Watched {
+    return this.watched.getOrInsertComputed(address, () => ({
+      series: { load: [], lag: [] },
+      info: null,
+      overheardAt: 0,
+      channel: null,
+    }))
+  }
+
+  /** A server that does not reply leaves a gap, and is asked again a second later. */
+  private async ask(watched: Watched, source: Source): Promise<void> {
+    watched.channel ??= source.open()
+    const { channel } = watched
+    try {
+      const info = await (await channel).ask('INFO')
+      if (typeof info === 'string') this.take(watched, info)
+    } catch {
+      watched.info = null
+      if (watched.channel === channel) hangUp(watched)
+    }
+  }
+
+  private take(watched: Watched, info: string): void {
+    const fields = fieldsOf(info)
+    watched.info = fields
+    const number = (name: string): number => Number(fields[name] ?? 0)
+    const now = Date.now()
+    const { load } = watched.series
+    load.push([now, number('instantaneous_ops_per_sec'), number('connected_clients'), number('used_memory')])
+    forget(load, now)
+    if (fields.role !== 'master') return
+    const end = number('master_repl_offset')
+    for (let n = 0; `slave${n}` in fields; n++) {
+      const replica = new URLSearchParams(fields[`slave${n}`]!.replaceAll(',', '&'))
+      const at = `${replica.get('ip')}:${replica.get('port')}`
+      const lag = this.watched.get(at)?.series.lag
+      if (lag === undefined) continue
+      lag.push([now, Math.max(0, end - Number(replica.get('offset'))), Number(replica.get('lag'))])
+      forget(lag, now)
+    }
+  }
+}
+
+function fieldsOf(info: string): Fields {
+  return Object.fromEntries(info.split('\r\n').map(line => line.split(/:(.*)/, 2)))
+}
+
+function forget(points: (LoadPoint | LagPoint)[], now: number): void {
+  while (points.length > 0 && points[0]![0] < now - KEPT_MS) points.shift()
+}
+
+function hangUp(watched: Watched): void {
+  void watched.channel?.then(
+    channel => channel.close(),
+    () => {},
+  )
+  watched.channel = null
+}

@@ -1,0 +1,28 @@
+/** GET /series: the points of the topology page's plots. */
+import type { FastifyInstance } from 'fastify'
+import { byName, list, number, shape } from './answers.ts'
+import { STATE } from './api.ts'
+import type { Sampler } from './sampler.ts'
+
+const points = list(list(number))
+
+export function seriesRoute(app: FastifyInstance, sampler: Sampler): void {
+  app.get<{ Querystring: { since: number } }>(
+    '/series',
+    {
+      config: STATE,
+      schema: {
+        summary: 'Load and lag of the servers over the last quarter of an hour, by host:port.',
+        description:
+          'load: [Unix ms, commands a second, clients, bytes of memory]; lag: [Unix ms, bytes, seconds].',
+        tags: ['state'],
+        querystring: {
+          type: 'object',
+          properties: { since: { type: 'integer', minimum: 0, default: 0, description: 'Unix ms.' } },
+        },
+        response: { 200: byName(shape({ load: points, lag: points })) },
+      },
+    },
+    async request => sampler.series(request.query.since),
+  )
+}
