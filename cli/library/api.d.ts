@@ -111,8 +111,56 @@ export interface Appliance extends AsyncDisposable {
   stop(): Promise<void>
 }
 
+export interface ClusterOptions extends Omit<ApplianceOptions, 'name' | 'sentinels' | 'sentinelPassword'> {
+  /** Makes the appliance a cluster. A killed primary is replaced only with three shards, or quorum writes. */
+  shards: number
+  /** Of each shard; may be 0. Default: 2. */
+  replicas?: number | undefined
+}
+
+/** A primary of a cluster and its replicas. */
+export interface Shard {
+  /** The first one starts as the primary. */
+  readonly servers: Server[]
+  /** Those that it starts with. */
+  readonly slots: readonly [first: number, last: number]
+  /** The server that the nodes agree on. */
+  primary(): Promise<Server>
+  /** The other servers that are running. */
+  replicas(): Promise<Server[]>
+  /** A planned handover. Resolves with the new primary when all nodes know it. */
+  failover(): Promise<Server>
+  /** Kills the primary, and resolves with it. If it can be replaced, that has happened by then. */
+  kill(): Promise<Server>
+}
+
+/** A cluster with even shards. Nodes that end are not started again unless you say so. */
+export interface ClusterAppliance extends AsyncDisposable {
+  /** In the order of their slots. */
+  readonly shards: Shard[]
+  readonly servers: Server[]
+  /** The addresses of all servers. */
+  readonly seeds: { host: string; port: number }[]
+  /** For ioredis: `new Cluster(cluster.seeds, cluster.options)`. */
+  readonly options: { redisOptions: { password?: string } }
+  /** The shard that starts with the key's slot. */
+  shardOf(key: string | Uint8Array): Shard
+  /** That of each shard. */
+  primaries(): Promise<Server[]>
+  /** Kills a node, and resolves with it. If a primary can be replaced, that has happened by then. */
+  kill(node: Server): Promise<Server>
+  /** Restarts a node, by default all that are not running, and waits until the cluster is healthy. */
+  restart(node?: Server): Promise<void>
+  /** Waits until the nodes that are running and not paused serve all slots, are in sync and agree. */
+  healthy(): Promise<void>
+  /** Ends all nodes and removes their files. */
+  stop(): Promise<void>
+}
+
 /** Resolves when the server accepts commands. If it does not start, the error contains its log. */
 export function startServer(options?: ServerOptions): Promise<Server>
 
+/** Resolves when the cluster is healthy. */
+export function startAppliance(options: ClusterOptions): Promise<ClusterAppliance>
 /** Resolves when the appliance is healthy. */
 export function startAppliance(options?: ApplianceOptions): Promise<Appliance>

@@ -1,14 +1,36 @@
 /* startAppliance(). */
 import { QUORUM_MODES } from '../../server/config/settings.ts'
+import { mostShards } from '../appliance/layout.ts'
 import type * as api from './api.d.ts'
-import { hasQuorumWrites, NODES_MAX } from './defaults.ts'
+import { ClusterAppliance } from './cluster-appliance.ts'
+import { hasQuorumWrites, NODES_MAX, REPLICAS } from './defaults.ts'
 import { checkDirectives, checkOptions, directives, integer, oneOf, text } from './options.ts'
 import { SentinelAppliance } from './sentinel-appliance.ts'
 
-export const startAppliance: typeof api.startAppliance = async (options: api.ApplianceOptions = {}) => {
+type Options = api.ApplianceOptions & { shards?: number | undefined }
+
+export function startAppliance(options: api.ClusterOptions): Promise<api.ClusterAppliance>
+export function startAppliance(options?: api.ApplianceOptions): Promise<api.Appliance>
+export async function startAppliance(options: Options = {}): Promise<api.Appliance | api.ClusterAppliance> {
+  check(options)
+  const { shards } = options
+  const appliance =
+    shards === undefined ? new SentinelAppliance(options) : new ClusterAppliance({ ...options, shards })
+  try {
+    await appliance.start()
+    return appliance
+  } catch (error) {
+    await appliance.stop()
+    throw error
+  }
+}
+
+function check(options: Options): void {
+  const isCluster = options?.shards !== undefined
   checkOptions(options, {
+    shards: integer(1, mostShards),
     name: text,
-    replicas: integer(1, NODES_MAX),
+    replicas: integer(isCluster ? 0 : 1, NODES_MAX),
     sentinels: integer(1, NODES_MAX),
     password: text,
     sentinelPassword: text,
@@ -17,16 +39,14 @@ export const startAppliance: typeof api.startAppliance = async (options: api.App
     downAfterMs: integer(1),
     timeoutMs: integer(1),
   })
-  checkDirectives(options.config ?? {})
-  if (hasQuorumWrites(options) && options.replicas === 1) {
-    throw new TypeError('The option quorumWrites needs two replicas: with one, any failure stops the writes.')
+  checkDirectives(options.config ?? {}, isCluster)
+  for (const name of ['name', 'sentinels', 'sentinelPassword'] as const) {
+    if (!isCluster || options[name] === undefined) continue
+    throw new TypeError(`The option ${name} does not go with shards: a cluster has no sentinels.`)
   }
-  const appliance = new SentinelAppliance(options)
-  try {
-    await appliance.start()
-    return appliance
-  } catch (error) {
-    await appliance.stop()
-    throw error
+  if (hasQuorumWrites(options) && (options.replicas ?? REPLICAS) < 2) {
+    throw new TypeError(
+      'The option quorumWrites needs two replicas: with fewer, any failure stops the writes.',
+    )
   }
 }

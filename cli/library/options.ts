@@ -57,10 +57,16 @@ const TAKEN = new Map([
   ['requirepass', 'use the option password'],
 ])
 
+const TAKEN_IN_CLUSTER = new Map([
+  ...TAKEN,
+  ['cluster-enabled', 'the option shards sets it'],
+  ['cluster-port', 'each node gets a free one'],
+])
+
 /** Refuses directives that would make `port`, `url` or `dir` of a server untrue. */
-export function checkDirectives(config: Directives): void {
+export function checkDirectives(config: Directives, isCluster = false): void {
   for (const name of Object.keys(config)) {
-    const instead = TAKEN.get(lowerCase(name))
+    const instead = (isCluster ? TAKEN_IN_CLUSTER : TAKEN).get(lowerCase(name))
     if (instead !== undefined) throw new TypeError(`The directive ${name} cannot be in config: ${instead}.`)
   }
 }

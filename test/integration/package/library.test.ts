@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { Redis } from 'ioredis'
+import { Cluster, Redis } from 'ioredis'
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { node } from '../../support/programs.ts'
 import { ask, isAlive, outputOf, pidAt, root, start } from './processes.ts'
@@ -72,6 +72,10 @@ test.each([
   [startServer, { config: { save: null } }, 'The directive save takes strings, numbers and booleans'],
   [startAppliance, { replicas: 0 }, 'The option replicas must be an integer from 1 to 16, not 0.'],
   [startAppliance, { replicas: 1, quorumWrites: 'receipt' }, 'quorumWrites needs two replicas'],
+  [startAppliance, { shards: 0 }, 'The option shards must be an integer from 1 to 16, not 0.'],
+  [startAppliance, { shards: 3, sentinels: 3 }, 'The option sentinels does not go with shards'],
+  [startAppliance, { shards: 1, replicas: 0, quorumWrites: 'fsync' }, 'quorumWrites needs two replicas'],
+  [startAppliance, { shards: 1, config: { 'cluster-port': 1 } }, 'cluster-port cannot be in config'],
   [startAppliance, { name: 'm', config: { appendfsync: 'often' } }, /server-1 did not start.*appendfsync/s],
 ])('a start that fails says why and leaves nothing: %#', async (starter, options, why) => {
   await expect(starter(options)).rejects.toThrow(why)
@@ -170,4 +174,22 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   await appliance.kill()
   await appliance.restart()
   expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')
+})
+
+test('a cluster hands a shard over, replaces its dead primary, and takes it back', async () => {
+  await using cluster = await startAppliance({ shards: 3, replicas: 1, password: 'one two' })
+  const redis = new Cluster(cluster.seeds, cluster.options).on('error', () => {})
+  onTestFinished(() => redis.disconnect())
+  await redis.set('{é}1', 'value')
+  const shard = cluster.shardOf(Buffer.from('é'))
+  const [first, second] = shard.servers
+  expect(await ask(first.url, 'GET', '{é}1')).toBe('value')
+  expect(await shard.failover()).toBe(second)
+  expect(await shard.kill()).toBe(second)
+  expect(await ask(first.url, 'GET', '{é}1')).toBe('value')
+  await expect(shard.failover()).rejects.toThrow('no replica is running')
+  await cluster.restart()
+  expect(await shard.replicas()).toEqual([second])
+  expect(await cluster.primaries()).toEqual(cluster.shards.map(({ servers }) => servers[0]))
+  expect(await redis.get('{é}1')).toBe('value')
 })
