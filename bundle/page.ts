@@ -5,26 +5,20 @@ import { rolldown } from 'rolldown'
 
 const SOURCES = 'sentinel/control/page'
 
-/** By the program that serves it. The paths of styles begin at the root. */
+const PACKAGES = ['preact', 'uplot']
+/** The paths of styles begin at the root. */
+const STYLES = ['node_modules/uplot/dist/uPlot.min.css', `${SOURCES}/page.css`]
+
+/** By the program that serves it. */
 const PAGES = {
-  sentinel: {
-    input: 'page.tsx',
-    packages: ['preact', 'uplot'],
-    styles: ['node_modules/uplot/dist/uPlot.min.css', `${SOURCES}/page.css`],
-    json: 'topology',
-  },
-  server: {
-    input: 'cluster-page.tsx',
-    packages: ['preact'],
-    styles: [`${SOURCES}/page.css`, `${SOURCES}/cluster-page.css`],
-    json: 'cluster',
-  },
+  sentinel: { input: 'page.tsx', styles: STYLES, json: 'topology' },
+  server: { input: 'cluster-page.tsx', styles: [...STYLES, `${SOURCES}/cluster-page.css`], json: 'cluster' },
 }
 
 /** @param dist the directory that becomes dist/ */
 export async function bundlePage(root: string, dist: string): Promise<void> {
   const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8')
-  for (const [program, { input, packages, styles, json }] of Object.entries(PAGES)) {
+  for (const [program, { input, styles, json }] of Object.entries(PAGES)) {
     const built = join(dist, program, 'control/page/built')
     const build = await rolldown({
       input: join(root, SOURCES, input),
@@ -34,7 +28,7 @@ export async function bundlePage(root: string, dist: string): Promise<void> {
     })
     const { output } = await build.generate({ format: 'esm', minify: true })
     await build.close()
-    const licences = packages.map(name => `${name}\n\n${read('node_modules', name, 'LICENSE')}`)
+    const licences = PACKAGES.map(name => `${name}\n\n${read('node_modules', name, 'LICENSE')}`)
     mkdirSync(built, { recursive: true })
     writeFileSync(join(built, 'LICENSES'), licences.join('\n'))
     writeFileSync(join(built, 'page.js'), output[0].code)

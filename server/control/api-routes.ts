@@ -1,5 +1,6 @@
 /** The routes of a server below /api/v1. */
 import { setImmediate as nextRound } from 'node:timers/promises'
+import type { ConnectionOptions } from 'node:tls'
 import type { FastifyContextConfig, FastifyInstance } from 'fastify'
 import type { Access } from '../../shared/control/access.ts'
 import { actionRoute } from '../../shared/control/action-route.ts'
@@ -29,7 +30,9 @@ import type { Subject } from '../info/subject.ts'
 import { serverTopology } from '../info/topology.ts'
 import { clientViews, hotKeysView, infoValues, latencyView, slowLogView, utf8 } from '../info/views.ts'
 import type { KnownSentinel } from '../replication/known-sentinels.ts'
-import { clusterRoute } from './cluster-route.ts'
+import type { ClusterEvents } from './cluster-events.ts'
+import { peerRoutes } from './cluster-peers.ts'
+import { clusterEventsRoute, clusterRoute } from './cluster-route.ts'
 
 export interface ServerApi {
   access: Access
@@ -40,6 +43,10 @@ export interface ServerApi {
   events: EventLog
   /** Returns the sentinels that watch this server. */
   sentinels: () => KnownSentinel[]
+  /** Null outside a cluster. */
+  clusterEvents: ClusterEvents | null
+  /** Returns the current options for TLS with other servers; null: without TLS. */
+  peerTls: () => ConnectionOptions | null
 }
 
 const TOPOLOGY = shape({
@@ -145,7 +152,11 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   first('/slowlog', like('slowlog|get'), 'The slow log, the newest first.', SLOW_CALL, slowLogView)
   bigKeysRoute(app, look)
   const { cluster } = look().context.node
-  if (cluster !== null) clusterRoute(app, cluster, look)
+  if (cluster !== null) {
+    clusterRoute(app, cluster, look)
+    clusterEventsRoute(app, api.clusterEvents!)
+    peerRoutes(app, { cluster, store: look().server.store, internalClient, secure: api.peerTls })
+  }
   // The log can quote any request, and whatever a script writes to it.
   eventRoutes(app, { events, access, config: like('monitor') })
   actionRoutes(app, internalClient, sentinels)

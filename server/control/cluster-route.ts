@@ -1,11 +1,12 @@
-/** GET /api/v1/cluster: the cluster as this node knows it from the bus. The topology page shows it. */
+/** GET /api/v1/cluster and its events: what this node knows from the bus. The topology page shows it. */
 import type { FastifyInstance } from 'fastify'
-import { flag, integer, list, orNull, shape, text } from '../../shared/control/answers.ts'
+import { flag, integer, list, orNull, shape, text, time } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
 import type { Subject } from '../info/subject.ts'
+import { addressOf, type ClusterEvents, EVENT_KINDS } from './cluster-events.ts'
 
 const NODE = shape({
   id: text,
@@ -36,15 +37,25 @@ export function clusterRoute(app: FastifyInstance, cluster: Cluster, look: () =>
   app.get('/cluster', { config: STATE, schema }, async () => clusterView(cluster, look()))
 }
 
+export function clusterEventsRoute(app: FastifyInstance, events: ClusterEvents): void {
+  const schema = {
+    summary: 'The latest changes of nodes, roles and slots since this node started, the oldest first.',
+    tags: ['events'],
+    response: { 200: list(shape({ id: integer, at: time, kind: { ...text, enum: EVENT_KINDS }, text })) },
+  }
+  app.get('/cluster/events', { config: STATE, schema }, async () => events.latest)
+}
+
 function clusterView(cluster: Cluster, { context, server }: Subject) {
   const { topology, state } = cluster
   const { myself } = topology
   const { quorum, slotMigrations } = context.node
-  const describe = (node: Member) => {
-    const host = node.hostname || (node.ip.includes(':') ? `[${node.ip}]` : node.ip)
-    const address = host === '' ? '' : `${host}:${node.tcpPort || node.tlsPort}`
-    return { id: node.id, address, health: healthOf(node, myself), offset: cluster.offsetOf(node) }
-  }
+  const describe = (node: Member) => ({
+    id: node.id,
+    address: addressOf(node),
+    health: healthOf(node, myself),
+    offset: cluster.offsetOf(node),
+  })
   const ranges = Map.groupBy(cluster.ranges(), ({ owner }) => owner)
   const owners = [...ranges.keys()]
   const idle = [...state.members.values()].filter(

@@ -10,6 +10,8 @@ export interface Action<Body> {
   /** The schema of the body, besides that it is an object without other properties. */
   body?: object
   words: (given: Body) => string[]
+  /** For a command that another process is to run. */
+  send?: (words: string[], given: Body) => Promise<unknown>
 }
 
 export function actionRoute<Body>(
@@ -17,7 +19,7 @@ export function actionRoute<Body>(
   internalClient: InternalClient,
   action: Action<Body>,
 ): void {
-  const { name, summary, body = {}, words } = action
+  const { name, summary, body = {}, words, send = all => runCommand(internalClient, ...all) } = action
   app.post(
     `/actions/${name}`,
     {
@@ -35,7 +37,8 @@ export function actionRoute<Body>(
       },
     },
     async (request, reply) => {
-      const answer = await runCommand(internalClient, ...words(request.body as Body))
+      const given = request.body as Body
+      const answer = await send(words(given), given)
       return reply.code(202).send({ answer: String(answer) })
     },
   )

@@ -24,7 +24,7 @@ declare module 'fastify' {
 /** The `config` of a route that shows no keys, arguments, clients or settings. */
 export const STATE = { shows: 'state' } as const
 
-/** Requests per minute from one address: the page sends two per second. */
+/** Requests per minute from one address: a page sends up to four per second. */
 const REQUESTS_PER_MINUTE = 1200
 /** Actions per minute from one address. */
 export const ACTIONS_PER_MINUTE = 30

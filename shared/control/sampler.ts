@@ -9,9 +9,13 @@ const PERIOD_MS = 1000
 const INTEREST_MS = 10_000
 const KEPT_MS = 900_000
 export const ANSWER_MS = 900
+/** Each refusal is an entry in the server's ACL LOG. */
+const AFTER_REFUSAL_MS = 30_000
+/** The thread that reads the replies has other work, so more servers than this take turns. */
+const ASKED_PER_PERIOD = 64
 
-/** Wall-clock ms; commands per second; clients; bytes. */
-type LoadPoint = [at: number, operations: number, clients: number, memory: number]
+/** Wall-clock ms; commands per second; clients; bytes; keys. */
+type LoadPoint = [at: number, operations: number, clients: number, memory: number, keys: number]
 /** Bytes that the replica has not acknowledged, and seconds since its last acknowledgement. */
 type LagPoint = [at: number, bytes: number, seconds: number]
 
@@ -27,6 +31,8 @@ export type Channel = Pick<Conversation, 'ask' | 'close'>
 export interface Source {
   /** host:port */
   readonly address: string
+  /** Other addresses under which its primary may list it. */
+  readonly aliases?: readonly string[]
   /** An INFO that the process has for other reasons, and a time that tells it from the one before. */
   readonly overheard?: { readonly info: string; readonly at: number }
   open(): Promise<Channel>
@@ -35,7 +41,10 @@ export interface Source {
 interface Watched {
   readonly series: Series
   info: Fields | null
+  aliases: readonly string[]
   overheardAt: number
+  /** When it refused the login or INFO; 0 if it has answered since. */
+  refusedAt: number
   channel: Promise<Channel> | null
 }
 
@@ -44,6 +53,7 @@ export class Sampler {
   private readonly watched = new Map<string, Watched>()
   private readonly timer = setInterval(() => this.tick(), PERIOD_MS).unref()
   private askedAt = 0
+  private ticks = 0
 
   /** @param sources returns the servers as they are now */
   constructor(sources: () => Source[]) {
@@ -67,6 +77,10 @@ export class Sampler {
     return this.watched.get(address)?.info ?? null
   }
 
+  isRefused(address: string): boolean {
+    return (this.watched.get(address)?.refusedAt ?? 0) > 0
+  }
+
   private noteInterest(): void {
     if (Date.now() - this.askedAt > INTEREST_MS) this.tick(true)
     this.askedAt = Date.now()
@@ -79,11 +93,15 @@ export class Sampler {
 
   private tick(looked = Date.now() - this.askedAt < INTEREST_MS): void {
     const sources = new Map(this.sources().map(source => [source.address, source]))
+    const turns = Math.ceil(sources.size / ASKED_PER_PERIOD)
+    let turn = this.ticks++
     for (const [address, source] of sources) {
       const watched = this.of(address)
-      if (looked) void this.ask(watched, source)
-      else hangUp(watched)
-      const { overheard } = source
+      const { aliases = [], overheard } = source
+      watched.aliases = aliases
+      if (!looked) hangUp(watched)
+      else if (turn++ % turns === 0) void this.ask(watched, source)
+      if (!looked && overheard === undefined) watched.info = null
       if (!overheard?.info || overheard.at === watched.overheardAt) continue
       watched.overheardAt = overheard.at
       if (looked) watched.info = fieldsOf(overheard.info)
@@ -100,19 +118,24 @@ export class Sampler {
     return this.watched.getOrInsertComputed(address, () => ({
       series: { load: [], lag: [] },
       info: null,
+      aliases: [],
       overheardAt: 0,
+      refusedAt: 0,
       channel: null,
     }))
   }
 
   /** A server that does not reply leaves a gap, and is asked again a second later. */
   private async ask(watched: Watched, source: Source): Promise<void> {
+    if (Date.now() - watched.refusedAt < AFTER_REFUSAL_MS) return
     watched.channel ??= source.open()
     const { channel } = watched
     try {
       const info = await (await channel).ask('INFO')
+      if (isRefusal(info)) throw info
       if (typeof info === 'string') this.take(watched, info)
-    } catch {
+    } catch (error) {
+      if (isRefusal(error)) watched.refusedAt = Date.now()
       watched.info = null
       if (watched.channel === channel) hangUp(watched)
     }
@@ -121,22 +144,35 @@ export class Sampler {
   private take(watched: Watched, info: string): void {
     const fields = fieldsOf(info)
     watched.info = fields
+    watched.refusedAt = 0
     const number = (name: string): number => Number(fields[name] ?? 0)
     const now = Date.now()
     const { load } = watched.series
-    load.push([now, number('instantaneous_ops_per_sec'), number('connected_clients'), number('used_memory')])
+    const keys = info.matchAll(/^db\d+:keys=(\d+)/gm).reduce((sum, [, count]) => sum + Number(count), 0)
+    load.push([
+      now,
+      number('instantaneous_ops_per_sec'),
+      number('connected_clients'),
+      number('used_memory'),
+      keys,
+    ])
     forget(load, now)
     if (fields.role !== 'master') return
     const end = number('master_repl_offset')
     for (let n = 0; `slave${n}` in fields; n++) {
       const replica = new URLSearchParams(fields[`slave${n}`]!.replaceAll(',', '&'))
       const at = `${replica.get('ip')}:${replica.get('port')}`
-      const lag = this.watched.get(at)?.series.lag
+      const listed = this.watched.get(at) ?? this.watched.values().find(({ aliases }) => aliases.includes(at))
+      const lag = listed?.series.lag
       if (lag === undefined) continue
       lag.push([now, Math.max(0, end - Number(replica.get('offset'))), Number(replica.get('lag'))])
       forget(lag, now)
     }
   }
+}
+
+function isRefusal(answer: unknown): boolean {
+  return answer instanceof Error && /^(NOAUTH|NOPERM|WRONGPASS)/.test(answer.message)
 }
 
 function fieldsOf(info: string): Fields {

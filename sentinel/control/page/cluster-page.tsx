@@ -1,71 +1,34 @@
-/** The topology page that the nodes of a cluster serve: the overall state, slots, shards and events. */
+/** The topology page that the nodes of a cluster serve: the overall state, slots, shards, plots and events. */
 import { render } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
 import {
   type Cluster,
-  type ClusterNode,
-  changesBetween,
   count,
   isOnline,
+  membersOf,
   nameOf,
   nodesOf,
-  type Shard,
+  rangeText,
   SLOT_COUNT,
-  slotCount,
+  toldOf,
   verdictOf,
 } from './cluster.ts'
 import { AskToken } from './dialogs.tsx'
-import type { Told } from './event-words.ts'
-import { timeOfDay } from './numbers.ts'
-import { Sign } from './servers.tsx'
-import { askCluster, PERIOD_MS, Refused, STALE_MS } from './source.ts'
+import type { Latest } from './history.ts'
+import { bytes, timeOfDay } from './numbers.ts'
+import { Plots } from './plot.tsx'
+import { usePolling } from './polling.ts'
+import { ShardPanel } from './shards.tsx'
+import { askCluster, askClusterEvents, askReports, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
 
-interface Seen {
-  cluster: Cluster | null
-  events: Told[]
-  /** Time of the last reply, Unix ms. */
-  at: number
-  /** Why the node requires a token, or ''. */
-  locked: string
-}
-
-const START: Seen = { cluster: null, events: [], at: 0, locked: '' }
-const STATES = {
-  online: '',
-  disconnected: 'not connected',
-  suspected: 'does not answer',
-  failed: 'has failed',
-}
-
-function useNode(): [seen: Seen, look: () => void] {
-  const [seen, setSeen] = useState(START)
-  const look = useRef(async () => {
-    try {
-      const cluster = await askCluster()
-      setSeen(before => {
-        const first = (before.events.at(-1)?.id ?? 0) + 1
-        const fresh = changesBetween(before.cluster ?? cluster, cluster).map(
-          (change, at): Told => ({ ...change, id: first + at, at: new Date(), raw: '', master: '' }),
-        )
-        return { cluster, events: [...before.events, ...fresh].slice(-1000), at: Date.now(), locked: '' }
-      })
-    } catch (error) {
-      const locked = error instanceof Refused && error.status === 401 ? error.message : ''
-      setSeen(before => ({ ...before, locked }))
-    }
-  })
-  useEffect(() => {
-    void look.current()
-    const timer = setInterval(() => document.hidden || look.current(), PERIOD_MS)
-    return () => clearInterval(timer)
-  }, [])
-  return [seen, () => void look.current()]
-}
-
 function Page() {
-  const [{ cluster, events, at, locked }, look] = useNode()
+  const [{ state, plotted, latest, at, locked }, look] = usePolling(() =>
+    Promise.all([askCluster(), askReports(), askClusterEvents()]),
+  )
+  const [cluster = null, reports = {}, changes = []] = state ?? []
+  const events = changes.map(toldOf)
+  const refusing = Object.values(reports).filter(({ refused }) => refused).length
   const stale = cluster !== null && Date.now() - at > STALE_MS
   const silent = {
     level: 'bad',
@@ -86,16 +49,35 @@ function Page() {
       {locked === '' && cluster === null && <p class="panel">Asking the node …</p>}
       {locked === '' && cluster !== null && (
         <main class={stale ? 'stale' : ''}>
-          <Summary verdict={stale ? silent : verdictOf(cluster)} name="cluster" />
-          <Slots cluster={cluster} />
+          <Summary verdict={stale ? silent : verdictOf(cluster, reports)} name="cluster" />
+          <Slots cluster={cluster} latest={latest} />
+          {refusing > 0 && (
+            <p class="panel refused">
+              The figures of {count(refusing, 'node')} are missing. This node asks for them as its masteruser,
+              with masterauth; that user needs +info, and +cluster|failover for a failover.
+            </p>
+          )}
           <div class="shards">
             {cluster.shards.map((shard, at) => (
-              <ShardPanel key={shard.primary.id} shard={shard} at={at} own={cluster.my_id} />
+              <ShardPanel
+                key={shard.primary.id}
+                shard={shard}
+                colour={colourOf(at)}
+                reports={reports}
+                latest={latest}
+                own={cluster.my_id}
+              />
             ))}
           </div>
+          <Plots
+            plotted={plotted}
+            addresses={nodesOf(cluster).map(nameOf)}
+            colours={cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))}
+            events={events}
+          />
           <Timeline
             events={events}
-            note={events.length === 0 ? 'none since this page was opened' : 'as this page saw them'}
+            note={events.length === 0 ? 'none since this node started' : 'as this node saw them'}
           />
         </main>
       )}
@@ -105,10 +87,19 @@ function Page() {
 
 /** Shards are in the order of their slots, so a colour outlasts a failover. */
 const colourOf = (at: number): string => `var(--server-${at % 6})`
-const rangeText = ([first, last]: [number, number]): string =>
-  first === last ? `${first}` : `${first}–${last}`
 
-function Slots({ cluster }: { cluster: Cluster }) {
+/** Of the primaries; '' unless all have told theirs. */
+function totals({ shards }: Cluster, latest: Latest): string {
+  const loads = shards
+    .filter(({ slots }) => slots.length > 0)
+    .map(({ primary }) => latest[nameOf(primary)]?.load)
+  if (!loads.every(load => load !== undefined)) return ''
+  const keys = loads.reduce((sum, load) => sum + load[4], 0)
+  const memory = loads.reduce((sum, load) => sum + load[3], 0)
+  return `${count(keys, 'key')} · ${bytes(memory)} · `
+}
+
+function Slots({ cluster, latest }: { cluster: Cluster; latest: Latest }) {
   const { shards, moves, quorum_writes: mode } = cluster
   const share = (slots: number): string => `${(100 * slots) / SLOT_COUNT}%`
   const name = (id: string): string => {
@@ -120,7 +111,7 @@ function Slots({ cluster }: { cluster: Cluster }) {
       <h2>
         Slots{' '}
         <small>
-          epoch {cluster.current_epoch} ·{' '}
+          {totals(cluster, latest)}epoch {cluster.current_epoch} ·{' '}
           {mode === 'no' ? 'asynchronous replication' : `quorum writes: ${mode}`}
         </small>
       </h2>
@@ -141,34 +132,6 @@ function Slots({ cluster }: { cluster: Cluster }) {
           {count(slots, 'slot')} from {name(from)} to {name(to)} <small>{state ?? 'open, key by key'}</small>
         </p>
       ))}
-    </section>
-  )
-}
-
-function ShardPanel({ shard, at, own }: { shard: Shard; at: number; own: string }) {
-  const { slots, primary, replicas } = shard
-  const row = (node: ClusterNode, part: string) => (
-    <li key={node.id} class={isOnline(node) ? 'good' : 'bad'} title={node.id} data-address={node.address}>
-      <Sign level={isOnline(node) ? 'good' : 'bad'} />
-      <b>{nameOf(node)}</b>
-      <span class="part">{part}</span>
-      {node.id === own && <small>this one</small>}
-      {!isOnline(node) && <span class="state">{STATES[node.health]}</span>}
-    </li>
-  )
-  const ranges = slots.slice(0, 4).map(rangeText).join(', ')
-  return (
-    <section class={`panel server shard ${isOnline(primary) ? 'good' : 'bad'}`}>
-      <header>
-        <i class="dot" style={{ background: slots.length === 0 ? 'var(--wire)' : colourOf(at) }} />
-        <h2>
-          {count(slotCount(shard), 'slot')} <small>{slots.length > 4 ? `${ranges}, …` : ranges}</small>
-        </h2>
-      </header>
-      <ul>
-        {row(primary, 'Primary')}
-        {replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1)).map(node => row(node, 'Replica'))}
-      </ul>
     </section>
   )
 }

@@ -1,4 +1,5 @@
-/** A node's reply to GET /api/v1/cluster, its meaning for an operator, and what has changed in it. */
+/** A node's replies below /api/v1/cluster, and their meaning for an operator. */
+import type { Told } from './event-words.ts'
 import type { Verdict } from './topology.ts'
 
 export interface ClusterNode {
@@ -24,12 +25,28 @@ export interface Cluster {
   moves: { slots: number; from: string; to: string; state: string | null }[]
 }
 
+/** What the nodes say about themselves, by their names. */
+export type Reports = Record<
+  string,
+  { refused: boolean; link_up: boolean | null; quorum_state: string | null }
+>
+
+export interface ClusterEvent {
+  id: number
+  /** ISO 8601. */
+  at: string
+  kind: string
+  text: string
+}
+
 export const SLOT_COUNT = 16384
 
 export const isOnline = ({ health }: ClusterNode): boolean => health === 'online'
 export const nameOf = ({ address, id }: ClusterNode): string => address || id.slice(0, 8)
-export const nodesOf = ({ shards }: Cluster): ClusterNode[] =>
-  shards.flatMap(({ primary, replicas }) => [primary, ...replicas])
+export const rangeText = ([first, last]: [number, number]): string =>
+  first === last ? `${first}` : `${first}–${last}`
+export const membersOf = ({ primary, replicas }: Shard): ClusterNode[] => [primary, ...replicas]
+export const nodesOf = ({ shards }: Cluster): ClusterNode[] => shards.flatMap(membersOf)
 export const slotCount = ({ slots }: Shard): number =>
   slots.reduce((sum, [first, last]) => sum + last - first + 1, 0)
 
@@ -37,7 +54,30 @@ export function count(n: number, one: string): string {
   return `${n.toLocaleString('en-US')} ${one}${n === 1 ? '' : 's'}`
 }
 
-export function verdictOf(cluster: Cluster): Verdict {
+const STATES = {
+  online: '',
+  disconnected: 'not connected',
+  suspected: 'does not answer',
+  failed: 'has failed',
+}
+
+const LEADERLESS = ['forming', 'candidate', 'isolated', 'outsider']
+
+/** '' if nothing is known to be wrong. */
+export function troubleOf(node: ClusterNode, isReplica: boolean, reports: Reports): string {
+  const report = reports[nameOf(node)]
+  if (!isOnline(node)) return STATES[node.health]
+  if (isReplica) return report?.link_up === false ? 'not connected to the primary' : ''
+  return LEADERLESS.includes(report?.quorum_state ?? '') ? 'takes no writes' : ''
+}
+
+/** The replicas to which the primary can hand over, the furthest first. */
+export function heirsOf({ slots, primary, replicas }: Shard, reports: Reports): ClusterNode[] {
+  if (slots.length === 0 || !isOnline(primary)) return []
+  return replicas.filter(node => troubleOf(node, true, reports) === '').sort((a, b) => b.offset - a.offset)
+}
+
+export function verdictOf(cluster: Cluster, reports: Reports): Verdict {
   const bad = (title: string, detail: string): Verdict => ({ level: 'bad', title, detail })
   const warning = (title: string, detail: string): Verdict => ({ level: 'warning', title, detail })
   const names = (nodes: ClusterNode[]): string => nodes.map(nameOf).join(', ')
@@ -54,10 +94,17 @@ export function verdictOf(cluster: Cluster): Verdict {
   }
   if (!cluster.serving)
     return bad('The cluster is down', 'This node refuses requests until it has a majority.')
-  if (['forming', 'candidate', 'isolated'].includes(cluster.quorum_state)) {
+  if (LEADERLESS.includes(cluster.quorum_state)) {
     return bad("This node's shard takes no writes", 'Its sync set has no leader; "holdfast status" says why.')
   }
+  const stopped = shards.map(({ primary }) => primary).filter(node => troubleOf(node, false, reports) !== '')
+  if (stopped.length > 0)
+    return bad('A shard takes no writes', `${names(stopped)}; "holdfast status" says why.`)
   if (away.length > 0) return warning('A node does not answer', `${names(away)}. All slots are served.`)
+  const unlinked = shards
+    .flatMap(({ replicas }) => replicas)
+    .filter(node => troubleOf(node, true, reports) !== '')
+  if (unlinked.length > 0) return warning('A replica has no link to its primary', `${names(unlinked)}.`)
   if (alone.length > 0) return warning('No failover is possible', `There is no replica of ${names(alone)}.`)
   if (shards.length < 3 && cluster.quorum_writes === 'no') {
     return warning(
@@ -70,34 +117,9 @@ export function verdictOf(cluster: Cluster): Verdict {
   return { level: 'good', title: cluster.moves.length > 0 ? 'Slots are moving' : 'All is well', detail }
 }
 
-interface Change {
-  text: string
-  tone: 'good' | 'bad' | 'neutral'
-  switched: boolean
-}
+const TONES: Record<string, Told['tone']> = { silent: 'bad', back: 'good', failover: 'good' }
 
-export function changesBetween(before: Cluster, after: Cluster): Change[] {
-  const changes: Change[] = []
-  const tell = (text: string, tone: Change['tone'], switched = false) =>
-    changes.push({ text, tone, switched })
-  const known = new Map(nodesOf(before).map(node => [node.id, node]))
-  for (const node of nodesOf(after)) {
-    const was = known.get(node.id)
-    known.delete(node.id)
-    if (was === undefined) tell(`${nameOf(node)} has joined`, 'neutral')
-    else if (isOnline(was) && !isOnline(node)) tell(`${nameOf(node)} does not answer`, 'bad')
-    else if (!isOnline(was) && isOnline(node)) tell(`${nameOf(node)} answers again`, 'good')
-  }
-  for (const node of known.values()) tell(`${nameOf(node)} has left`, 'neutral')
-  for (const shard of after.shards) {
-    const { id } = shard.primary
-    const was = before.shards.find(({ primary, replicas }) => [primary, ...replicas].some(n => n.id === id))
-    if (was === undefined || shard.slots.length === 0) continue
-    if (was.primary.id !== id) {
-      tell(`${nameOf(shard.primary)} has taken over from ${nameOf(was.primary)}`, 'good', true)
-    } else if (slotCount(was) !== slotCount(shard)) {
-      tell(`${nameOf(shard.primary)} has ${count(slotCount(shard), 'slot')} now`, 'neutral')
-    }
-  }
-  return changes
+export function toldOf({ id, at, kind, text }: ClusterEvent): Told {
+  const tone = TONES[kind] ?? 'neutral'
+  return { id, at: new Date(at), text, tone, switched: kind === 'failover', raw: '', master: '' }
 }

@@ -1,8 +1,7 @@
 /** The dialogs of the page: for the token, and to confirm a failover. */
-import type { TargetedSubmitEvent } from 'preact'
+import type { ComponentChildren, TargetedSubmitEvent } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { failOver, keepToken, Refused, token } from './source.ts'
-import { isAway, type Master } from './topology.ts'
+import { keepToken, Refused, token } from './source.ts'
 
 type Submitted = TargetedSubmitEvent<HTMLFormElement>
 
@@ -34,7 +33,24 @@ export function AskToken({ who, why, onGiven }: { who: string; why: string; onGi
   )
 }
 
-export function FailOverDialog({ master, onClose }: { master: Master; onClose: () => void }) {
+export function FailOverButton({ onClick, disabled }: { onClick: () => void; disabled: boolean }) {
+  return (
+    <button type="button" class="quiet" onClick={onClick} disabled={disabled}>
+      Fail over …
+    </button>
+  )
+}
+
+interface Question {
+  name: string
+  /** Resolves when the failover has begun. */
+  begin: () => Promise<unknown>
+  onClose: () => void
+  /** What will happen. */
+  children: ComponentChildren
+}
+
+export function FailOverDialog({ name, begin, onClose, children }: Question) {
   const dialog = useRef<HTMLDialogElement>(null)
   const [asksToken, setAsksToken] = useState(token() === '')
   const [problem, setProblem] = useState('')
@@ -46,7 +62,7 @@ export function FailOverDialog({ master, onClose }: { master: Master; onClose: (
     if (asksToken) keepToken(tokenIn(event.currentTarget))
     setBusy(true)
     try {
-      await failOver(master.name)
+      await begin()
       dialog.current!.close()
     } catch (error) {
       const refused = error instanceof Refused && error.status === 401
@@ -57,16 +73,11 @@ export function FailOverDialog({ master, onClose }: { master: Master; onClose: (
     }
   }
 
-  const fit = master.replicas.filter(replica => !isAway(replica) && replica.priority > 0)
   return (
     <dialog ref={dialog} onClose={onClose} aria-labelledby="question">
       <form onSubmit={confirmed}>
-        <h2 id="question">Fail over {master.name}?</h2>
-        <p>
-          <b>{master.address}</b> stops being the primary, and{' '}
-          {whoTakesOver(fit.map(({ address }) => address))}. Clients that ask the sentinels follow by
-          themselves; writes wait for a moment.
-        </p>
+        <h2 id="question">Fail over {name}?</h2>
+        {children}
         {asksToken && <TokenField />}
         {problem !== '' && (
           <p class="problem" role="alert">
@@ -84,10 +95,4 @@ export function FailOverDialog({ master, onClose }: { master: Master; onClose: (
       </form>
     </dialog>
   )
-}
-
-function whoTakesOver(fit: readonly string[]): string {
-  if (fit.length === 0) return 'no replica is fit to take over: the sentinels will give up'
-  if (fit.length === 1) return `${fit[0]} takes over`
-  return `the best of ${fit.join(' and ')} takes over`
 }

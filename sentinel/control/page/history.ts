@@ -1,11 +1,14 @@
 /** The data of the plots in uPlot's format: a row of times, and a row of values for each server. */
 import type { AlignedData } from 'uplot'
 
-/** [Unix ms, commands a second, clients, bytes of memory] */
-export type LoadPoint = [at: number, operations: number, clients: number, memory: number]
+/** [Unix ms, commands a second, clients, bytes of memory, keys] */
+export type LoadPoint = [at: number, operations: number, clients: number, memory: number, keys: number]
 /** [Unix ms, bytes, seconds] */
 export type LagPoint = [at: number, bytes: number, seconds: number]
 export type SeriesByServer = Record<string, { load: LoadPoint[]; lag: LagPoint[] }>
+
+/** The newest point of each server. */
+export type Latest = Record<string, { load?: LoadPoint; lag?: LagPoint }>
 
 const KEPT_MS = 900_000
 /** If a server has no point for longer than this, its line is interrupted, in ms. */
@@ -37,6 +40,16 @@ export function withPoints(old: Plotted, fresh: SeriesByServer): Plotted {
     )
   }
   return { load: extended('load'), lag: extended('lag'), newest }
+}
+
+export function withLatest(old: Latest, fresh: SeriesByServer): Latest {
+  return Object.fromEntries(
+    Object.entries(fresh).map(([address, series]) => {
+      const load = series.load.at(-1) ?? old[address]?.load
+      const lag = series.lag.at(-1) ?? old[address]?.lag
+      return [address, { ...(load && { load }), ...(lag && { lag }) }]
+    }),
+  )
 }
 
 /**

@@ -1,86 +1,38 @@
 /** The topology page: a sentence with the overall state, then the servers, the plots and the events. */
 import { render } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
-import { AskToken, FailOverDialog } from './dialogs.tsx'
+import { useEffect, useState } from 'preact/hooks'
+import { AskToken } from './dialogs.tsx'
 import { type Told, told } from './event-words.ts'
-import { nothingPlotted, type Plotted, withPoints } from './history.ts'
-import { bytes, short, timeOfDay } from './numbers.ts'
-import { Plot } from './plot.tsx'
-import { type Latest, QuorumWrites, Sentinels, Servers } from './servers.tsx'
-import { askSeries, askSyncSets, askTopology, followEvents, PERIOD_MS, Refused, STALE_MS } from './source.ts'
+import type { Latest, Plotted } from './history.ts'
+import { timeOfDay } from './numbers.ts'
+import { Plots } from './plot.tsx'
+import { usePolling } from './polling.ts'
+import { Handover, QuorumWrites, Sentinels, Servers } from './servers.tsx'
+import { askSyncSets, askTopology, followEvents, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
-import { type Master, type SyncSet, type Topology, verdictOf } from './topology.ts'
+import { type Master, type SyncSet, verdictOf } from './topology.ts'
 
-interface Seen {
-  topology: Topology | null
-  sets: Map<string, SyncSet>
-  plotted: Plotted
-  latest: Latest
-  /** Time of the last reply, Unix ms. */
-  at: number
-  /** Why the sentinel requires a token, or ''. */
-  locked: string
-}
-
-const START: Seen = {
-  topology: null,
-  sets: new Map(),
-  plotted: nothingPlotted(),
-  latest: {},
-  at: 0,
-  locked: '',
-}
-
-/** Queries the sentinel every second, and at once after an event. */
-function useSentinel(): [seen: Seen, events: Told[], look: () => void] {
-  const [seen, setSeen] = useState(START)
+/** Calls `look` after each event. */
+function useEvents(look: () => void): Told[] {
   const [events, setEvents] = useState<Told[]>([])
-  const current = useRef(START)
-  const look = useRef(async () => {
-    try {
-      const [topology, sets, series] = await Promise.all([
-        askTopology(),
-        askSyncSets(),
-        askSeries(current.current.plotted.newest),
-      ])
-      const plotted = withPoints(current.current.plotted, series)
-      const latest: Latest = { ...current.current.latest }
-      for (const [address, { load, lag }] of Object.entries(series)) {
-        const before = latest[address]
-        const point = load.at(-1) ?? before?.load
-        const behind = lag.at(-1) ?? before?.lag
-        latest[address] = { ...(point && { load: point }), ...(behind && { lag: behind }) }
-      }
-      current.current = {
-        topology,
-        sets: new Map(Object.entries(sets)),
-        plotted,
-        latest,
-        at: Date.now(),
-        locked: '',
-      }
-    } catch (error) {
-      const locked = error instanceof Refused && error.status === 401 ? error.message : ''
-      current.current = { ...current.current, locked }
-    }
-    setSeen(current.current)
-  })
   useEffect(() => {
-    void look.current()
-    const timer = setInterval(() => document.hidden || look.current(), PERIOD_MS)
     void followEvents(fresh => {
       const kept = fresh.map(told).filter(event => event !== null)
       setEvents(before => (fresh.length === 0 ? [] : [...before, ...kept].slice(-1000)))
-      if (kept.length > 0) void look.current()
+      if (kept.length > 0) look()
     })
-    return () => clearInterval(timer)
   }, [])
-  return [seen, events, () => void look.current()]
+  return events
 }
 
 function Page() {
-  const [{ topology, sets, plotted, latest, at, locked }, events, look] = useSentinel()
+  const [{ state, plotted, latest, at, locked }, look] = usePolling(() =>
+    Promise.all([askTopology(), askSyncSets()]),
+  )
+  const topology = state?.[0] ?? null
+  const sets = new Map(Object.entries(state?.[1] ?? {}))
+  const events = useEvents(look)
   const [chosen, choose] = useState('')
   const [asking, ask] = useState(false)
   const masters = topology?.masters ?? []
@@ -125,7 +77,7 @@ function Page() {
           />
         </main>
       )}
-      {asking && master !== undefined && <FailOverDialog master={master} onClose={() => ask(false)} />}
+      {asking && master !== undefined && <Handover master={master} onClose={() => ask(false)} />}
     </>
   )
 }
@@ -151,22 +103,11 @@ function View({ master, set, plotted, latest, events, own, onFailOver }: ViewGiv
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
-  const switches = about.filter(({ switched }) => switched).map(({ at }) => at.getTime() / 1000)
-  const common = { addresses, switches }
   return (
     <>
       <Servers master={master} set={set} now={latest} addresses={addresses} onFailOver={onFailOver} />
       {set !== undefined && <QuorumWrites set={set} />}
-      <div class="plots">
-        <Plot {...common} title="Throughput" unit="commands a second" points={plotted.load} format={short} />
-        <Plot
-          {...common}
-          title="Replication lag"
-          unit="written, but not confirmed yet"
-          points={plotted.lag}
-          format={bytes}
-        />
-      </div>
+      <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
       <div class="below">
         <Timeline
           events={about}

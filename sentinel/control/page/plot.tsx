@@ -1,24 +1,46 @@
-/** A plot over time with a line for each server, in the server's own colour. */
+/** The plots over time, with a line for each server in its own colour, or in that of its shard. */
 import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
+import type { Told } from './event-words.ts'
 import { aligned, type Plotted } from './history.ts'
-import { timeOfDay } from './numbers.ts'
+import { bytes, short, timeOfDay } from './numbers.ts'
 
 const HEIGHT = 168
 const WINDOW_S = [60, 120, 300, 900]
 
-interface Given {
+interface Lines {
+  addresses: readonly string[]
+  /** The number of each one's colour. */
+  colours: readonly number[]
+}
+
+export function Plots({ plotted, events, ...lines }: Lines & { plotted: Plotted; events: readonly Told[] }) {
+  const switches = events.filter(({ switched }) => switched).map(({ at }) => at.getTime() / 1000)
+  const common = { ...lines, switches }
+  return (
+    <div class="plots">
+      <Plot {...common} title="Throughput" unit="commands a second" points={plotted.load} format={short} />
+      <Plot
+        {...common}
+        title="Replication lag"
+        unit="written, but not confirmed yet"
+        points={plotted.lag}
+        format={bytes}
+      />
+    </div>
+  )
+}
+
+interface Given extends Lines {
   title: string
   unit: string
   points: Plotted['load']
-  /** All servers, in the order of their colours. */
-  addresses: readonly string[]
   /** Unix seconds at which the primary changed. */
   switches: readonly number[]
   format: (value: number) => string
 }
 
-export function Plot({ title, unit, points, addresses, switches, format }: Given) {
+function Plot({ title, unit, points, addresses, colours, switches, format }: Given) {
   const place = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot | null>(null)
   const marks = useRef(switches)
@@ -26,22 +48,22 @@ export function Plot({ title, unit, points, addresses, switches, format }: Given
   const data = aligned(points, addresses)
   const latest = useRef(data)
   latest.current = data
-  const names = addresses.join()
+  const names = [addresses, colours].join()
 
   useEffect(() => {
     const box = place.current!
-    const colours = matchMedia('(prefers-color-scheme: dark)')
+    const scheme = matchMedia('(prefers-color-scheme: dark)')
     const draw = (): void => {
       plot.current?.destroy()
-      plot.current = new uPlot(options(box, addresses, marks, format), latest.current, box)
+      plot.current = new uPlot(options(box, { addresses, colours }, marks, format), latest.current, box)
     }
     draw()
     const watch = new ResizeObserver(() => plot.current?.setSize({ width: box.clientWidth, height: HEIGHT }))
     watch.observe(box)
-    colours.addEventListener('change', draw)
+    scheme.addEventListener('change', draw)
     return () => {
       watch.disconnect()
-      colours.removeEventListener('change', draw)
+      scheme.removeEventListener('change', draw)
       plot.current?.destroy()
     }
   }, [names])
@@ -73,7 +95,7 @@ function describe(
 
 function options(
   box: HTMLElement,
-  addresses: readonly string[],
+  { addresses, colours }: Lines,
   marks: { current: readonly number[] },
   format: Given['format'],
 ): uPlot.Options {
@@ -110,7 +132,7 @@ function options(
       {},
       ...addresses.map((address, at) => ({
         label: address,
-        stroke: colour(`--server-${at % 6}`),
+        stroke: colour(`--server-${colours[at]! % 6}`),
         width: 2,
         points: { show: false },
       })),

@@ -1,7 +1,9 @@
 /** Shows the primary, its replicas and the sentinels. */
 import type { ComponentChildren } from 'preact'
-import type { LagPoint, LoadPoint } from './history.ts'
+import { FailOverButton, FailOverDialog } from './dialogs.tsx'
+import type { LagPoint, Latest } from './history.ts'
 import { bytes } from './numbers.ts'
+import { failOver } from './source.ts'
 import {
   COUNTING,
   isAway,
@@ -21,9 +23,6 @@ interface Given {
   addresses: readonly string[]
   onFailOver: () => void
 }
-
-/** The newest point of each server. */
-export type Latest = Record<string, { load?: LoadPoint; lag?: LagPoint }>
 
 const SIGNS: Record<Level, string> = { good: '✓', warning: '!', bad: '✕' }
 
@@ -50,9 +49,7 @@ export function Servers({ master, set, now, addresses, onFailOver }: Given) {
         now={now}
         addresses={addresses}
       >
-        <button type="button" class="quiet" onClick={onFailOver} disabled={busy || replicas.length === 0}>
-          Fail over …
-        </button>
+        <FailOverButton onClick={onFailOver} disabled={busy || replicas.length === 0} />
       </Server>
       <ul class="replicas">
         {replicas.map(replica => (
@@ -78,6 +75,10 @@ const PROMPT_S = 2
 function stateOf(replica: Replica, lag: LagPoint | undefined): string {
   if (isDown(replica)) return 'does not answer'
   if (!replica.link_up) return 'not connected to the primary'
+  return paceOf(lag)
+}
+
+export function paceOf(lag: LagPoint | undefined): string {
   const seconds = lag?.[2] ?? 0
   return seconds <= PROMPT_S ? 'in step' : `${seconds} s behind`
 }
@@ -94,7 +95,6 @@ interface ServerGiven {
 
 function Server({ node, part, level, state, now, addresses, children }: ServerGiven) {
   const { address } = node
-  const { load, lag } = isDown(node) ? {} : (now[address] ?? {})
   return (
     <article class={`panel server ${part.toLowerCase()} ${level}`} data-address={address}>
       <header>
@@ -105,14 +105,22 @@ function Server({ node, part, level, state, now, addresses, children }: ServerGi
       <p class="state">
         <Sign level={level} /> {state}
       </p>
-      <dl>
-        <Fact name="commands/s" value={load?.[1].toLocaleString()} />
-        <Fact name="clients" value={load?.[2].toLocaleString()} />
-        <Fact name="memory" value={load && bytes(load[3])} />
-        {part === 'Replica' && <Fact name="to confirm" value={lag && bytes(lag[1])} />}
-      </dl>
+      <Facts now={isDown(node) ? undefined : now[address]} isReplica={part === 'Replica'} />
       {children}
     </article>
+  )
+}
+
+export function Facts({ now, isReplica }: { now: Latest[string] | undefined; isReplica: boolean }) {
+  const { load, lag } = now ?? {}
+  return (
+    <dl>
+      <Fact name="commands/s" value={load?.[1].toLocaleString()} />
+      <Fact name="clients" value={load?.[2].toLocaleString()} />
+      <Fact name="keys" value={load?.[4]?.toLocaleString()} />
+      <Fact name="memory" value={load && bytes(load[3])} />
+      {isReplica && <Fact name="to confirm" value={lag && bytes(lag[1])} />}
+    </dl>
   )
 }
 
@@ -175,4 +183,22 @@ export function Sentinels({ master, own }: { master: Master; own: string }) {
       </ul>
     </section>
   )
+}
+
+export function Handover({ master, onClose }: { master: Master; onClose: () => void }) {
+  const fit = master.replicas.filter(replica => !isAway(replica) && replica.priority > 0)
+  return (
+    <FailOverDialog name={master.name} begin={() => failOver(master.name)} onClose={onClose}>
+      <p>
+        <b>{master.address}</b> stops being the primary, and {whoTakesOver(fit.map(({ address }) => address))}
+        . Clients that ask the sentinels follow by themselves; writes wait for a moment.
+      </p>
+    </FailOverDialog>
+  )
+}
+
+function whoTakesOver(fit: readonly string[]): string {
+  if (fit.length === 0) return 'no replica is fit to take over: the sentinels will give up'
+  if (fit.length === 1) return `${fit[0]} takes over`
+  return `the best of ${fit.join(' and ')} takes over`
 }

@@ -1,5 +1,5 @@
 /** Fetches the data of the page: queries with the token, and the stream of events. */
-import type { Cluster } from './cluster.ts'
+import type { Cluster, ClusterEvent, Reports } from './cluster.ts'
 import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
 import { shortenPods } from './pod-names.ts'
@@ -60,15 +60,24 @@ export const askTopology = (): Promise<Topology> => ask('/topology')
 
 export const askCluster = (): Promise<Cluster> => ask('/cluster')
 
+export const askReports = (): Promise<Reports> => ask('/cluster/reports')
+
+export const askClusterEvents = (): Promise<ClusterEvent[]> => ask('/cluster/events')
+
 export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-sets')
 
 export const askSeries = (since: number): Promise<SeriesByServer> => ask(`/series?since=${since}`)
 
-/** Requests a planned failover; resolves when it has begun. */
-export async function failOver(master: string): Promise<void> {
-  const body = JSON.stringify({ master })
-  await ask('/actions/failover', { method: 'POST', body, headers: { 'content-type': 'application/json' } })
+function act(name: string, given: object): Promise<unknown> {
+  const body = JSON.stringify(given)
+  return ask(`/actions/${name}`, { method: 'POST', body, headers: { 'content-type': 'application/json' } })
 }
+
+/** Requests a planned failover; resolves when it has begun. */
+export const failOver = (master: string): Promise<unknown> => act('failover', { master })
+
+/** The same in a cluster, by the ID of the replica. */
+export const promote = (replica: string): Promise<unknown> => act('cluster-failover', { replica })
 
 /** Calls `tell` for all stored events, then for each new one, as long as the page is open. */
 export async function followEvents(tell: (events: LoggedEvent[]) => void): Promise<never> {

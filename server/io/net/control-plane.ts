@@ -8,6 +8,7 @@ import type { ProcessLog } from '../../../shared/io/log/log.ts'
 import { readBindAddress } from '../../../shared/io/net/bind-address.ts'
 import type { Descriptors } from '../../../shared/io/net/descriptors.ts'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
+import { CLUSTER_LOOK_MS, ClusterEvents } from '../../control/cluster-events.ts'
 import { createServerControl } from '../../control/control.ts'
 import { LAG_SAMPLE_MS } from '../../control/lag-metrics.ts'
 import { createServerMetrics, type ServerMetrics } from '../../control/metrics.ts'
@@ -32,10 +33,15 @@ export async function openControlPlane(parts: Parts): Promise<string | null> {
   const { log, engine, turns, events, metrics, descriptors, tls } = parts
   const { store, clients, pubsub } = engine.ctx.server
   const port = store.number('control-port')
+  const { cluster } = engine.ctx.node
+  const clusterEvents = cluster && new ClusterEvents(cluster)
+  if (clusterEvents !== null) setInterval(() => clusterEvents.look(), CLUSTER_LOOK_MS).unref()
   const options = {
     log,
     metrics,
     events,
+    clusterEvents,
+    peerTls: () => tls.peers(),
     look: () => new Subject(engine.ctx),
     sentinels: watchSentinels(pubsub, Date.now),
     internalClient: internalClientOf(

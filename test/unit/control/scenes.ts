@@ -83,6 +83,8 @@ export function serverControl(node: SimNode, options: Options = {}) {
     metrics,
     internalClient,
     events: new EventLog(log),
+    clusterEvents: null,
+    peerTls: () => null,
     look: () => new Subject(engine.ctx),
     sentinels: watchSentinels(server.pubsub, () => server.parts.clock.wallMs()),
     access: accessOf(engine.ctx, options),

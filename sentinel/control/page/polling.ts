@@ -1,0 +1,44 @@
+/** Keeps what a page shows up to date. */
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { type Latest, nothingPlotted, type Plotted, withLatest, withPoints } from './history.ts'
+import { askSeries, PERIOD_MS, Refused } from './source.ts'
+
+interface Seen<State> {
+  state: State | null
+  plotted: Plotted
+  latest: Latest
+  /** Time of the last reply, Unix ms. */
+  at: number
+  /** Why the process requires a token, or ''. */
+  locked: string
+}
+
+/** Asks for the state and the series every second, and whenever `look` is called. */
+export function usePolling<State>(ask: () => Promise<State>): [seen: Seen<State>, look: () => void] {
+  const current = useRef<Seen<State>>({
+    state: null,
+    plotted: nothingPlotted(),
+    latest: {},
+    at: 0,
+    locked: '',
+  })
+  const [seen, setSeen] = useState(current.current)
+  const look = useRef(async () => {
+    try {
+      const [state, series] = await Promise.all([ask(), askSeries(current.current.plotted.newest)])
+      const plotted = withPoints(current.current.plotted, series)
+      const latest = withLatest(current.current.latest, series)
+      current.current = { state, plotted, latest, at: Date.now(), locked: '' }
+    } catch (error) {
+      const locked = error instanceof Refused && error.status === 401 ? error.message : ''
+      current.current = { ...current.current, locked }
+    }
+    setSeen(current.current)
+  })
+  useEffect(() => {
+    void look.current()
+    const timer = setInterval(() => document.hidden || look.current(), PERIOD_MS)
+    return () => clearInterval(timer)
+  }, [])
+  return [seen, () => void look.current()]
+}

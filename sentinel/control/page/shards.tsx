@@ -1,0 +1,89 @@
+/** Shows a shard of a cluster with its nodes, and asks before its failover. */
+import { useState } from 'preact/hooks'
+import {
+  type ClusterNode,
+  count,
+  heirsOf,
+  isOnline,
+  nameOf,
+  type Reports,
+  rangeText,
+  type Shard,
+  slotCount,
+  troubleOf,
+} from './cluster.ts'
+import { FailOverButton, FailOverDialog } from './dialogs.tsx'
+import type { Latest } from './history.ts'
+import { Facts, paceOf, Sign } from './servers.tsx'
+import { promote } from './source.ts'
+
+interface Given {
+  shard: Shard
+  colour: string
+  /** The ID of the node that serves the page. */
+  own: string
+  reports: Reports
+  latest: Latest
+}
+
+export function ShardPanel({ shard, colour, own, reports, latest }: Given) {
+  const { slots, primary, replicas } = shard
+  const [asking, ask] = useState(false)
+  const heirs = heirsOf(shard, reports)
+  const row = (node: ClusterNode) => {
+    const isReplica = node !== primary
+    const trouble = troubleOf(node, isReplica, reports)
+    const level = trouble === '' ? 'good' : 'bad'
+    const now = isOnline(node) && !reports[nameOf(node)]?.refused ? latest[nameOf(node)] : undefined
+    return (
+      <li key={node.id} class={level} title={node.id} data-address={node.address}>
+        <Sign level={level} />
+        <b>{nameOf(node)}</b>
+        <span class="part">{isReplica ? 'Replica' : 'Primary'}</span>
+        {node.id === own && <small>this one</small>}
+        <span class="state">{trouble || (isReplica && now?.lag && paceOf(now.lag))}</span>
+        <Facts now={now} isReplica={isReplica} />
+      </li>
+    )
+  }
+  const ranges = slots.slice(0, 4).map(rangeText).join(', ')
+  return (
+    <>
+      <section class={`panel server shard ${troubleOf(primary, false, reports) === '' ? 'good' : 'bad'}`}>
+        <header>
+          <i class="dot" style={{ background: slots.length === 0 ? 'var(--wire)' : colour }} />
+          <h2>
+            {count(slotCount(shard), 'slot')} <small>{slots.length > 4 ? `${ranges}, …` : ranges}</small>
+          </h2>
+        </header>
+        <ul>{[primary, ...replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1))].map(row)}</ul>
+        <FailOverButton onClick={() => ask(true)} disabled={heirs.length === 0} />
+      </section>
+      {asking && <Handover primary={primary} heirs={heirs} onClose={() => ask(false)} />}
+    </>
+  )
+}
+
+function Handover(given: { primary: ClusterNode; heirs: ClusterNode[]; onClose: () => void }) {
+  // The choice must not change while the operator reads it.
+  const [heirs] = useState(given.heirs)
+  const [heir, choose] = useState(heirs[0]?.id ?? '')
+  return (
+    <FailOverDialog name="this shard" begin={() => promote(heir)} onClose={given.onClose}>
+      <p>
+        <b>{nameOf(given.primary)}</b> stops being the primary. Cluster clients follow by themselves; writes
+        wait for a moment, and none is lost.
+      </p>
+      <label>
+        New primary{' '}
+        <select value={heir} onChange={event => choose(event.currentTarget.value)}>
+          {heirs.map(node => (
+            <option key={node.id} value={node.id}>
+              {nameOf(node)}
+            </option>
+          ))}
+        </select>
+      </label>
+    </FailOverDialog>
+  )
+}
