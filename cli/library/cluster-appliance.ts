@@ -1,4 +1,4 @@
-/* An appliance that is a cluster. Once it is formed its nodes decide everything; this asks them, and waits. */
+/* An appliance that is a cluster. Once formed, its nodes decide everything; this asks them, and waits. */
 import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { askServer, health, type Probe } from '../appliance/health.ts'
 import { host } from '../appliance/layout.ts'

@@ -15,7 +15,7 @@ export interface ShardPlan {
 }
 
 /** What one node says in CLUSTER NODES. */
-export interface Opinion {
+interface Opinion {
   readonly probe: Probe<TestNode>
   readonly own: NodeLine
   readonly lines: readonly NodeLine[]

@@ -49,6 +49,8 @@ export class ClusterEvents {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster
+    // The table is still that of nodes.conf, so what has changed while the node was down is told too.
+    this.look()
   }
 
   /** To be called every CLUSTER_LOOK_MS. */

@@ -14,7 +14,8 @@ export function seriesRoute(app: FastifyInstance, sampler: Sampler): void {
       schema: {
         summary: 'Load and lag of the servers over the last quarter of an hour, by host:port.',
         description:
-          'load: [Unix ms, commands a second, clients, bytes of memory, keys]; lag: [Unix ms, bytes, seconds].',
+          'load: [Unix ms, commands a second, clients, bytes of memory, keys]; ' +
+          'lag: [Unix ms, bytes, seconds].',
         tags: ['state'],
         querystring: {
           type: 'object',

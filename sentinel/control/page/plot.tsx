@@ -122,7 +122,7 @@ function options(
       x: {
         range: (_, from, to) => [to - (WINDOW_S.find(span => to - from <= span) ?? WINDOW_S.at(-1)!), to],
       },
-      y: { range: (_, __, to) => [0, to > 0 ? to * 1.15 : 1] },
+      y: { range: (_, __, to) => [0, Math.max(4, (to || 0) * 1.15)] },
     },
     axes: [
       { ...axis, size: 24, space: 70, grid: { show: false }, values: (_, splits) => splits.map(clock) },
