@@ -6,6 +6,7 @@ import { addAppliance } from './appliance/index.ts'
 import { addCluster } from './cluster/index.ts'
 import { settleHelpFlag } from './help-flag.ts'
 import { spelled } from './hints.ts'
+import { addInit } from './init/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
 import { addTools } from './tools/index.ts'
@@ -32,6 +33,7 @@ function holdfast(): Command {
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(`${sentence(text)}\n`) })
   addAppliance(program)
+  addInit(program)
   addNodes(program)
   addTools(program)
   addCluster(program)

@@ -1,0 +1,106 @@
+/*
+ * Every line that `holdfast init` writes for servers and sentinels, one character per byte. The timeouts are
+ * the chart's, which suit a network. Secrets are in the files themselves: the first failover's rewrite would
+ * copy them there from an included file.
+ */
+import { quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
+import type { Secrets } from './secrets.ts'
+
+/** @param wishes the user's lines for servers; the last line of a directive counts */
+export function configurationOf(
+  plan: Plan,
+  service: Service,
+  secret: Secrets,
+  wishes: readonly string[],
+): string {
+  const quoted: Secrets = name => quoteIfNeeded(secret(name))
+  const lines = [
+    '# Written by `holdfast init`. It holds secrets, and failovers rewrite it.',
+    ...commonLines(plan, service, quoted),
+    ...(service.kind === 'server'
+      ? [...serverLines(plan, service, quoted), ...wishes]
+      : sentinelLines(plan, service, quoted)),
+  ]
+  return `${lines.join('\n')}\n`
+}
+
+function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
+  return [
+    `masterauth ${secret('password')}`,
+    `replica-announce-ip ${service.host}`,
+    '# Every write is on the disk within a second; with always it is there before its reply.',
+    'appendonly yes',
+    'appendfsync everysec',
+    '# With receipt a write is acknowledged when most servers have it; no is asynchronous, as in Redis.',
+    `quorum-writes ${plan.quorumWrites}`,
+    'repl-diskless-sync-delay 0',
+    '# A primary that is stopped hands over first.',
+    'shutdown-on-sigterm failover',
+    ...(plan.shards > 0 ? clusterLines(plan, service, secret) : replicaLines(plan, service)),
+  ]
+}
+
+function replicaLines({ services: [primary] }: Plan, service: Service): string[] {
+  return service === primary ? [] : [`replicaof ${primary!.host} ${primary!.port}`]
+}
+
+function clusterLines({ hasNames, tls }: Plan, { host, busPort }: Service, secret: Secrets): string[] {
+  return [
+    'cluster-enabled yes',
+    `cluster-port ${busPort}`,
+    `cluster-secret ${secret('cluster-secret')}`,
+    `cluster-announce-${hasNames ? 'hostname' : 'ip'} ${host}`,
+    ...(tls ? ['tls-cluster yes'] : []),
+    // Clients compare the address to which they are sent with the certificate.
+    ...(tls && hasNames ? ['cluster-preferred-endpoint-type hostname'] : []),
+    'cluster-node-timeout 5000',
+    '# The nodes of a shard stay on different hosts.',
+    'cluster-allow-replica-migration no',
+  ]
+}
+
+function sentinelLines(plan: Plan, { host }: Service, secret: Secrets): string[] {
+  const { name, hosts, hasNames } = plan
+  const primary = plan.services[0]!
+  return [
+    ...(hasNames ? ['sentinel resolve-hostnames yes', 'sentinel announce-hostnames yes'] : []),
+    `sentinel announce-ip ${host}`,
+    `sentinel sentinel-pass ${secret('password')}`,
+    `sentinel monitor ${name} ${primary.host} ${primary.port} ${Math.floor(hosts.length / 2) + 1}`,
+    `sentinel auth-pass ${name} ${secret('password')}`,
+    `sentinel down-after-milliseconds ${name} 5000`,
+    `sentinel failover-timeout ${name} 60000`,
+  ]
+}
+
+function commonLines(
+  { hasNames, tls }: Plan,
+  { host, port, controlPort }: Service,
+  secret: Secrets,
+): string[] {
+  // On many hosts their own name stands for a loopback address.
+  const addresses = hasNames ? '* -::*' : isLoopback(host) ? host : `${host} 127.0.0.1`
+  return [
+    `bind ${addresses}`,
+    ...(tls ? tlsLines(port) : [`port ${port}`]),
+    '# Probes, metrics and the topology page. All but the probes need the token.',
+    `control-bind ${addresses}`,
+    `control-port ${controlPort}`,
+    `control-token ${secret('control-token')}`,
+    `requirepass ${secret('password')}`,
+  ]
+}
+
+function tlsLines(port: number): string[] {
+  return [
+    'port 0',
+    `tls-port ${port}`,
+    `tls-ca-cert-file ${CONFIG_DIRECTORY}/${TLS_FILES.ca}`,
+    `tls-cert-file ${CONFIG_DIRECTORY}/${TLS_FILES.cert}`,
+    `tls-key-file ${CONFIG_DIRECTORY}/${TLS_FILES.key}`,
+    'tls-auth-clients no',
+    'tls-replication yes',
+    'control-tls yes',
+  ]
+}

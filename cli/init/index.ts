@@ -1,0 +1,48 @@
+/* `holdfast init`, as a subcommand. */
+import type { Command } from 'commander'
+import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
+import { wholeNumber } from '../tools/flags.ts'
+import { print } from '../tools/output.ts'
+import { run, tool } from '../tools/subcommand.ts'
+import type { InitFlags } from './plan.ts'
+
+export function addInit(program: Command): void {
+  const collect = (value: string, before: string[] = []) => [...before, value]
+  tool(
+    program,
+    'init',
+    'write the configuration, secrets and systemd units of three hosts or more',
+    '0, or 1 on failure',
+  )
+    .requiredOption(
+      '--hosts <a,b,c>',
+      'their names or IP addresses, as they and the clients reach them',
+      collect,
+    )
+    .option('-o, --output <directory>', 'where to write', 'holdfast-hosts')
+    .option('--shards <number>', 'a cluster with three servers a shard, instead of sentinels', wholeNumber)
+    .option('--tls', 'TLS on all ports, with certificates of a new CA; needs openssl')
+    .option(
+      '-p, --port <port>',
+      `the first server's port on each host (default: ${SERVER_PORT})`,
+      wholeNumber,
+    )
+    .option('-s, --sentinel-port <port>', `the sentinels' port (default: ${SENTINEL_PORT})`, wholeNumber)
+    .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
+    .option('-a, --password <password>', 'instead of a random one (HOLDFAST_PASSWORD)')
+    .option('--quorum-writes <mode>', 'receipt, fsync, optional or no (default: receipt)')
+    .option('--maxmemory <size>', 'of each server, such as 4gb (default: no limit)')
+    .option(
+      '--set <directive>',
+      'a line for every server, such as "appendfsync always"; may be repeated',
+      collect,
+    )
+    .option('--program <path>', 'the holdfast command on the hosts, unless in /usr/local/bin or /usr/bin')
+    .option('--force', 'replace configuration files and units that differ; secrets stay')
+    .action((flags: InitFlags) =>
+      run(async () => {
+        const { init } = await import('./init.ts')
+        print(...init({ ...flags, password: flags.password ?? (process.env.HOLDFAST_PASSWORD || undefined) }))
+      }),
+    )
+}

@@ -1,0 +1,75 @@
+/* The directory that `holdfast init` fills. Files are collected first, so a mistake changes nothing. */
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import { Mistake } from '../mistake.ts'
+import { orCannot } from '../tools/failure.ts'
+
+/** Names are relative to the directory; texts have one character per byte. */
+export class Output {
+  private readonly directory: string
+  private readonly mayReplace: boolean
+  private readonly pending = new Map<string, { readonly text: string; readonly replaces: boolean }>()
+
+  constructor(directory: string, mayReplace: boolean) {
+    if (directory === '') throw new Mistake('--output is empty: it must name a directory.')
+    this.directory = directory
+    this.mayReplace = mayReplace
+    if (!existsSync(directory)) this.keep('.gitignore', () => '# These files hold secrets.\n*\n')
+  }
+
+  path(name: string): string {
+    return join(this.directory, name)
+  }
+
+  /** The file as it will be; undefined if there is none. */
+  read(name: string): string | undefined {
+    const path = this.path(name)
+    return (
+      this.pending.get(name)?.text ??
+      (existsSync(path) ? orCannot(`read ${path}`, () => readEdited(path)) : undefined)
+    )
+  }
+
+  /** The text of a file that is made once and never replaced. */
+  keep(name: string, make: () => string): string {
+    if (this.read(name) === undefined) this.pending.set(name, { text: make(), replaces: false })
+    return this.read(name)!
+  }
+
+  /** A file that follows from the flags and the kept files. */
+  put(name: string, text: string): void {
+    const old = this.read(name)
+    if (old === text) return
+    if (old !== undefined && !this.mayReplace) {
+      throw new Mistake(
+        `${this.path(name)} would change, so nothing was written; --force replaces it and keeps the secrets.`,
+      )
+    }
+    this.pending.set(name, { text, replaces: old !== undefined })
+  }
+
+  /** Only the user may read them. Returns their number. */
+  write(): number {
+    for (const [name, { text, replaces }] of this.pending) {
+      const path = this.path(name)
+      orCannot(`write ${path}`, () => {
+        makeDirectory(dirname(path))
+        if (replaces) rmSync(path)
+        writeFileSync(path, text, {
+          encoding: 'latin1',
+          flag: 'wx',
+          mode: name.endsWith('.sh') ? 0o700 : 0o600,
+        })
+      })
+    }
+    return this.pending.size
+  }
+}
+
+/** Node's own `recursive` never ends in /proc. */
+function makeDirectory(path: string): void {
+  if (existsSync(path)) return
+  makeDirectory(dirname(path))
+  mkdirSync(path, 0o700)
+}

@@ -1,0 +1,168 @@
+/* Which processes run on which host, with their ports and paths: from the flags of `holdfast init`. */
+import { isIP, isIPv6, SocketAddress } from 'node:net'
+import { BUS_PORT_OFFSET } from '../../server/cluster/names.ts'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
+import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
+import { masterName } from '../appliance/layout.ts'
+import type { Kind } from '../become.ts'
+import { Mistake } from '../mistake.ts'
+import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
+import { count } from '../tools/output.ts'
+
+/** On the hosts, as in examples/deploy. */
+export const CONFIG_DIRECTORY = '/etc/holdfast'
+export const USER = 'redis'
+/** Below CONFIG_DIRECTORY, and below a host's directory in the output. */
+export const TLS_FILES = { ca: 'tls/ca.crt', cert: 'tls/tls.crt', key: 'tls/tls.key' } as const
+
+/** The fewest of which a majority outlasts a failure. */
+export const COPIES = 3
+const SHARDS_MAX = 100
+const CONTROL_OFFSET = 3000
+
+export interface InitFlags {
+  readonly hosts: readonly string[]
+  readonly output: string
+  readonly shards?: number
+  readonly tls?: boolean
+  readonly port?: number
+  readonly sentinelPort?: number
+  readonly name?: string
+  readonly password?: string | undefined
+  readonly quorumWrites?: string
+  readonly maxmemory?: string
+  readonly set?: readonly string[]
+  readonly program?: string
+  readonly force?: boolean
+}
+
+export interface Service {
+  readonly kind: Kind
+  readonly host: string
+  readonly port: number
+  readonly controlPort: number
+  /** Only in a cluster. */
+  readonly busPort?: number
+  /** Without `.service`; also the name of its directory in /var/lib. */
+  readonly unit: string
+  readonly configFile: string
+}
+
+export interface Plan {
+  readonly hosts: readonly string[]
+  /** Whether the hosts have names, and not IP addresses. */
+  readonly hasNames: boolean
+  /** With sentinels, the first is the first primary. */
+  readonly services: readonly Service[]
+  /** 0 with sentinels. */
+  readonly shards: number
+  readonly tls: boolean
+  readonly name: string
+  readonly quorumWrites: string
+  readonly program: string
+}
+
+/** @throws Mistake */
+export function planOf(flags: InitFlags): Plan {
+  const { shards = 0, tls = false, name = masterName, quorumWrites = 'receipt', program = 'holdfast' } = flags
+  const hosts = readHosts(flags.hosts)
+  if (!QUORUM_MODES.some(mode => mode === quorumWrites)) {
+    throw new Mistake(`--quorum-writes must be one of ${QUORUM_MODES.join(', ')}.`)
+  }
+  if (!/^[\w.-]+$/.test(name)) throw new Mistake('--name may have letters, digits, dots, - and _.')
+  if (!/^(holdfast|(\/[\w.@+-]+)+)$/.test(program)) {
+    throw new Mistake('--program must be an absolute path of letters, digits and . @ + - _ only.')
+  }
+  const services = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
+  checkPorts(services.filter(({ host }) => host === hosts[0]))
+  return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, program }
+}
+
+export function portsOf({ port, controlPort, busPort }: Service): number[] {
+  return [port, controlPort, busPort ?? []].flat()
+}
+
+export function isLoopback(host: string): boolean {
+  return /^(127\.[\d.]+|::1|localhost)$/.test(host)
+}
+
+function readHosts(lists: readonly string[]): string[] {
+  const hosts = lists.flatMap(list => list.split(',')).map(readHost)
+  const twin = hosts.find((host, at) => hosts.indexOf(host) !== at)
+  if (twin !== undefined) throw new Mistake(`--hosts names ${twin} twice.`)
+  if (hosts.length < COPIES) {
+    throw new Mistake('--hosts needs three hosts or more, so that a majority is left when one fails.')
+  }
+  if (hosts.some(isLoopback) && !hosts.every(isLoopback)) {
+    throw new Mistake(`The other hosts cannot reach ${hosts.find(isLoopback)}; name each as they reach it.`)
+  }
+  if (new Set(hosts.map(isIP)).size > 1) {
+    throw new Mistake('--hosts must be all names, all IPv4 addresses or all IPv6 addresses.')
+  }
+  return hosts
+}
+
+/** The error does not repeat the text, which may be a URL with a password. */
+function readHost(text: string, at: number): string {
+  const host = lowerCase(trim(text)).replace(/^\[(.*)\]$/, '$1')
+  const isName = host.length <= 253 && /^(\w[\w-]*\.)*(?!\d+$)\w[\w-]*$/.test(host)
+  if (!isName && (isIP(host) === 0 || /^[0.:]+$|%/.test(host))) {
+    throw new Mistake(
+      `Entry ${at + 1} of --hosts is not a host's name or IP address; a port belongs in --port.`,
+    )
+  }
+  return isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host
+}
+
+function service(kind: Kind, host: string, port: number, unit: string, configFile: string): Service {
+  return { kind, host, port, controlPort: port + CONTROL_OFFSET, unit, configFile }
+}
+
+function withSentinels(hosts: readonly string[], flags: InitFlags): Service[] {
+  const { port = SERVER_PORT, sentinelPort = SENTINEL_PORT } = flags
+  if (hosts.length > MEMBERS_MAX) throw new Mistake(`More than ${MEMBERS_MAX} hosts need --shards.`)
+  return hosts.flatMap(host => [
+    service('server', host, port, 'holdfast', 'redis.conf'),
+    service('sentinel', host, sentinelPort, 'holdfast-sentinel', 'sentinel.conf'),
+  ])
+}
+
+/** No host gets more nodes than there are shards, so `cluster create` can keep those of one apart. */
+function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): Service[] {
+  if (shards < 1 || shards > SHARDS_MAX)
+    throw new Mistake(`--shards must be a number from 1 to ${SHARDS_MAX}.`)
+  if ((flags.sentinelPort ?? flags.name) !== undefined) {
+    throw new Mistake('A cluster has no sentinels, so --shards goes with neither --sentinel-port nor --name.')
+  }
+  if (hosts.length > shards * COPIES) {
+    throw new Mistake(
+      `The ${shards * COPIES} servers of ${count(shards, 'shard')} are too few for ${hosts.length} hosts.`,
+    )
+  }
+  if (shards < COPIES && flags.quorumWrites === 'no') {
+    throw new Mistake('Without quorum writes a cluster needs three shards to fail over.')
+  }
+  return Array.from({ length: shards * COPIES }, (_, at) => {
+    const port = (flags.port ?? SERVER_PORT) + Math.floor(at / hosts.length)
+    const node = service('server', hosts[at % hosts.length]!, port, `holdfast-${port}`, `redis-${port}.conf`)
+    return { ...node, busPort: port + BUS_PORT_OFFSET }
+  })
+}
+
+/** The units may not open a port below 1024. */
+function checkPorts(ofHost: readonly Service[]): void {
+  for (const each of ofHost) {
+    const wrong = portsOf(each).find(port => port < 1024 || port > 65535)
+    if (wrong === undefined) continue
+    const flag = each.kind === 'server' ? '--port' : '--sentinel-port'
+    throw new Mistake(
+      `With this ${flag} a ${each.kind} needs the port ${wrong}, which is not from 1024 to 65535.`,
+    )
+  }
+  const ports = ofHost.flatMap(portsOf)
+  if (new Set(ports).size === ports.length) return
+  throw new Mistake(
+    `--port and --sentinel-port share a port: each also takes the one ${CONTROL_OFFSET} higher.`,
+  )
+}

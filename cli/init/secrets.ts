@@ -1,0 +1,43 @@
+/* The secrets of a deployment: a file each, which is made when it is first needed and never replaced. */
+import { randomBytes } from 'node:crypto'
+import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { Mistake } from '../mistake.ts'
+import type { Output } from './output.ts'
+import type { Plan } from './plan.ts'
+
+export const SECRETS = 'secrets'
+
+const FORMS = {
+  password: [/^[^\r\n]+$/, 'one line that is not empty'],
+  'control-token': [/^[!-~]+$/, 'one word of ASCII'],
+  'cluster-secret': [/^[^\r\n]{16,}$/, 'one line of 16 characters or more'],
+} as const
+
+/** Returns a secret, one character per byte. */
+export type Secrets = (name: keyof typeof FORMS) => string
+
+/** @param password the user's choice */
+export function secretsIn(output: Output, { services }: Plan, password: string | undefined): Secrets {
+  const earlier = services
+    .map(({ host, configFile }) => `${host}/${configFile}`)
+    .find(name => output.read(name))
+  return name => {
+    const file = `${SECRETS}/${name}`
+    const [form, wanted] = FORMS[name]
+    const given = name === 'password' && password !== undefined ? fromUtf8(password) : undefined
+    if (given !== undefined && !form.test(given)) throw new Mistake(`The password must be ${wanted}.`)
+    const make = (): string => {
+      if (earlier === undefined) return `${given ?? randomBytes(24).toString('hex')}\n`
+      // That file may have the only copy.
+      throw new Mistake(
+        `${output.path(file)} is missing; restore it from ${output.path(earlier)}, or change --output.`,
+      )
+    }
+    const secret = output.keep(file, make).replace(/[\r\n]+$/, '')
+    if (!form.test(secret)) throw new Mistake(`${output.path(file)} must hold ${wanted}.`)
+    if (given === undefined || given === secret) return secret
+    throw new Mistake(
+      `${output.path(file)} holds another password, and stays; leave out --password and HOLDFAST_PASSWORD.`,
+    )
+  }
+}

@@ -1,0 +1,87 @@
+/* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
+import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
+
+export function unitOf({ program, services }: Plan, { kind, port, unit, configFile }: Service): string {
+  // Units stop in reverse order, and a primary's handover needs the sentinels.
+  const sentinel = kind === 'server' ? services.find(each => each.kind === 'sentinel') : undefined
+  // Loading takes as long as it takes, and so do a handover and a save at the end.
+  const timeout = kind === 'server' ? 'infinity' : '30'
+  return `# Written by \`holdfast init\`. Change it with \`systemctl edit ${unit}\`.
+[Unit]
+Description=Holdfast ${kind} on port ${port}
+After=network-online.target${sentinel ? ` ${sentinel.unit}.service` : ''}
+Wants=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+Type=notify
+User=${USER}
+Group=${USER}
+ExecStart=${program} ${kind} ${CONFIG_DIRECTORY}/${configFile} --supervised systemd --dir /var/lib/${unit}
+Restart=always
+RestartSec=1
+TimeoutStartSec=${timeout}
+TimeoutStopSec=${timeout}
+LimitNOFILE=65536
+StateDirectory=${unit}
+StateDirectoryMode=0750
+ReadWritePaths=${CONFIG_DIRECTORY}
+ProtectSystem=strict
+ProtectHome=yes
+PrivateTmp=yes
+PrivateDevices=yes
+NoNewPrivileges=yes
+CapabilityBoundingSet=
+UMask=0077
+
+[Install]
+WantedBy=multi-user.target
+`
+}
+
+/** Another CA would cut the running processes off from the other hosts. */
+const INSTALL_TLS = `if [ -e $etc/${TLS_FILES.ca} ] && ! cmp -s ${TLS_FILES.ca} $etc/${TLS_FILES.ca}; then
+  fail "$etc/${TLS_FILES.ca} is another CA than that of these files, so nothing was installed."
+fi
+own -d -m 0750 $etc/tls
+own -m 0600 ${Object.values(TLS_FILES).join(' ')} $etc/tls/
+`
+
+/** plan.ts admits no character in a host or the program that a shell would act on. */
+export function installerOf({ program, services, tls }: Plan, host: string): string {
+  const own = services.filter(each => each.host === host)
+  return `#!/bin/sh
+# Installs the files of ${host}, and starts its units. Run it there as root; it may be run again.
+set -eu
+cd -- "$(dirname -- "$0")"
+# Where systemd looks for a program.
+PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+etc=${CONFIG_DIRECTORY}
+units='${own.map(({ unit }) => `${unit}.service`).join(' ')}'
+fail() { echo "$*" >&2; exit 1; }
+own() { install -o ${USER} -g ${USER} "$@"; }
+
+[ "$(id -u)" = 0 ] || fail 'Run this as root.'
+[ -d /run/systemd/system ] || fail 'This host does not run systemd.'
+program=$(command -v ${program}) ||
+  fail 'systemd would not find ${program}: install it for the whole machine, or see init --program.'
+case $(readlink -f "$program") in
+  /home/* | /root/*) fail "$program is in a home directory, which the units cannot read." ;;
+esac
+
+id ${USER} >/dev/null 2>&1 ||
+  useradd --system --user-group --home-dir /nonexistent --no-create-home --shell /bin/false ${USER}
+${tls ? INSTALL_TLS : ''}own -d -m 0750 $etc
+for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
+  if [ -e "$etc/$file" ]; then
+    echo "$etc/$file stays as it is: it has the present roles and secrets."
+  else
+    own -m 0600 "$file" $etc/
+  fi
+done
+install -m 0644 $units /etc/systemd/system/
+systemctl daemon-reload
+systemctl enable --now $units
+echo "Started: $units"
+`
+}

@@ -1,0 +1,54 @@
+/* The user's directives for the servers. They are tried here, so that no host fails to start with them. */
+import { createServerConfig } from '../../server/config/server-config.ts'
+import { Users } from '../../shared/acl/users.ts'
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { ConfigError } from '../../shared/config/error.ts'
+import { fromUtf8, quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { Mistake } from '../mistake.ts'
+import { commandsOf } from '../tools/check/configuration.ts'
+import { sentence } from '../tools/failure.ts'
+import type { InitFlags } from './plan.ts'
+
+/** Directives on which the other files rely. */
+const TAKEN: readonly [names: RegExp, instead: string][] = [
+  [/^(tls-|cluster-|control-)?port$/, 'use --port'],
+  [/^(requirepass|masterauth|primaryauth)$/, 'use --password'],
+  [/^(control-token|cluster-secret)$/, 'write it into the directory secrets'],
+  [/^(replicaof|slaveof|(replica|slave|cluster)-announce-(ip|hostname))$/, 'use --hosts'],
+  [/^(control-tls|tls-(replication|cluster|cert-file|key-file|ca-cert-file))$/, 'use --tls'],
+  [/^cluster-enabled$/, 'use --shards'],
+  [/^quorum-writes$/, 'use --quorum-writes'],
+  [/^(dir|daemonize|supervised)$/, 'the unit decides that'],
+]
+
+/** Lines of a configuration file. No error repeats a value, which may be a password. */
+export function wishesOf({ maxmemory, set = [] }: InitFlags): string[] {
+  const lines = [
+    ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
+    ...set.map(wordsOf),
+  ]
+  const { store } = createServerConfig()
+  for (const argv of lines) {
+    const [name = '', ...values] = argv
+    const instead = TAKEN.find(([names]) => names.test(name))?.[1]
+    if (instead !== undefined) throw new Mistake(`--set cannot change ${name}: ${instead}.`)
+    if (name === 'user' && new Users(commandsOf('server')).refusal(values) !== null) {
+      throw new Mistake('The directive user is refused: it has a rule that ACL SETUSER does not take.')
+    }
+    try {
+      // An included file is on the hosts.
+      if (name !== 'include') store.load([{ argv, place: { file: '', line: 0, text: '' } }])
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      throw new Mistake(sentence(`The directive ${name} is refused: ${error.reason}`))
+    }
+  }
+  return lines.map(argv => argv.map(quoteIfNeeded).join(' '))
+}
+
+/** `name value` or `name=value`. */
+function wordsOf(text: string): string[] {
+  const [name = '', ...values] = splitArgs(fromUtf8(text).replace(/^([\w-]+)=/, '$1 ')) ?? []
+  if (/^[\w-]+$/.test(name) && values.length > 0) return [lowerCase(name), ...values]
+  throw new Mistake('--set takes a directive and its value, as in --set "appendfsync always".')
+}

@@ -1,0 +1,37 @@
+// The output of `holdfast init` on three hosts, which are namespaces; operator.ts has the course of events.
+import { execFile, execSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { expect, onTestFinished, test } from 'vitest'
+import { env, isolation, obstacle } from '../../lab/sandbox.ts'
+
+const ADDRESSES = '10.0.1.2,10.0.2.2,10.0.3.2'
+
+test.skipIf(obstacle() !== undefined).each([
+  ['a,b,c --tls', 3],
+  [ADDRESSES, 3],
+  ['a,b,c --tls --shards 2', 6],
+  [`${ADDRESSES} --shards 1`, 3],
+])(
+  '%s outlasts the loss of a host, takes a new one, and restarts',
+  { timeout: 420_000 },
+  async (args, servers) => {
+    const cwd = mkdtempSync(join(tmpdir(), 'holdfast-test-hosts-'))
+    onTestFinished(() => rmSync(cwd, { recursive: true }))
+    const program = [process.execPath, join(import.meta.dirname, 'operator.ts'), ...args.split(' ')]
+    const options = { env, cwd, timeout: 400_000, killSignal: 'SIGKILL' } as const
+    const { stdout } = await promisify(execFile)('unshare', [...isolation, ...program], options).catch(
+      error => {
+        throw new Error(`${error.message}\n${execSync('tail -n 15 *.log || true', { cwd })}`)
+      },
+    )
+    expect(JSON.parse(stdout)).toEqual({
+      counts: ['1', '2', '3', '4'],
+      again: expect.stringContaining('.conf stays as it is'),
+      sampled: servers,
+      status: expect.stringMatching(/healthy.*quorum writes receipt: serving/s),
+    })
+  },
+)

@@ -1,0 +1,84 @@
+/*
+ * Runs in new namespaces, in an empty directory. An operator at a fourth machine runs `holdfast init` with our
+ * arguments and follows its steps; then hosts are lost and restarted. Prints what the operator has seen.
+ */
+import { until } from '../../lab/clock.ts'
+import { Network } from '../../lab/network.ts'
+import { Machine } from './machine.ts'
+
+const network = new Network()
+const all: Machine[] = []
+for (const name of ['a', 'b', 'c', 'desk']) all.push(new Machine(name, await network.addHost()))
+for (const machine of all) machine.format(all)
+const [a, b, c, desk] = all
+const [hosts, ...flags] = process.argv.slice(2)
+const addressOf = (machine: Machine) => hosts.split(',')[all.indexOf(machine)]
+const isCluster = flags.includes('--shards')
+const tls = flags.includes('--tls') ? '--cacert holdfast-hosts/ca.crt' : ''
+
+async function demand(machine: Machine, script: string): Promise<string> {
+  const { code, said } = await machine.shell(script)
+  if (code !== 0) throw new Error(`${script}: ${said}`)
+  return said
+}
+
+const steps = await demand(desk, `holdfast init --hosts ${hosts} ${flags.join(' ')}`)
+const [, login, lastStep] = /^ +(export .*)\n +(.*)$/m.exec(steps)!
+const install = (machine: Machine) => demand(machine, `sh holdfast-hosts/${addressOf(machine)}/install.sh`)
+
+/** Repeats a command until it succeeds. */
+async function insist(command: string): Promise<string> {
+  let result: { code: number; said: string }
+  await until(async () => {
+    result = await desk.shell(`${login}\n${command} || { sleep 1; false; }`)
+    return result.code === 0 ? undefined : `${command}: ${result.said}`
+  })
+  return result.said.trim()
+}
+
+const entry = (machine: Machine) => `${addressOf(machine)}:${isCluster ? 6379 : 26379} ${tls}`
+const cli = (via: Machine, words: string) =>
+  insist(`holdfast cli ${isCluster ? '-c -u' : '--sentinel'} ${entry(via)} ${words}`)
+const healthy = () => insist(`holdfast status ${entry(c)}`)
+
+// The replicas start before their primary.
+for (const machine of [c, b, a]) {
+  await install(machine)
+  await machine.boot()
+}
+await insist(lastStep)
+await healthy()
+// The key is in the first shard, whose primary is on the first host.
+const counts = [await cli(c, 'incr b')]
+
+await network.drop([[a.host], [b.host, c.host]], [[b.host, c.host], [a.host]])
+await a.halt('SIGKILL')
+await cli(c, 'set {b}probe 1')
+counts.push(await cli(c, 'incr b'))
+
+await network.heal()
+a.format(all)
+await install(a)
+await a.boot()
+if (isCluster) await insist(`holdfast cluster fix ${entry(c)} && holdfast status ${entry(c)}`)
+await healthy()
+counts.push(await cli(a, 'incr b'))
+
+const again = await install(b)
+for (const machine of [b, c]) {
+  await machine.halt('SIGTERM')
+  await machine.boot()
+  await healthy()
+}
+counts.push(await cli(b, 'incr b'))
+
+// Unlike the tools, fetch checks the name in a certificate.
+const url = `${/page is (.*)\/ui\//.exec(steps)![1]}/api/v1/series`
+const script = `const answer = await fetch("${url}", { headers: { authorization: "Bearer " + process.env.TOKEN } })
+  const series = Object.values(await answer.json())
+  const sampled = series.every(({ load }) => load.length) && series.some(({ lag }) => lag.length)
+  sampled ? console.log(series.length) : process.exit(1)`
+const environment = `TOKEN=$(cat holdfast-hosts/secrets/control-token) ${tls.replace('--cacert ', 'NODE_EXTRA_CA_CERTS=')}`
+const sampled = Number(await insist(`${environment} /opt/node_modules/.bin/node -e '${script}'`))
+console.log(JSON.stringify({ counts, again, sampled, status: await healthy() }))
+process.exit()

@@ -1,0 +1,140 @@
+/** The files of `holdfast init`. test/integration/hosts runs them. */
+import { spawnSync } from 'node:child_process'
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { placeNodes } from '../../../cli/cluster/plan.ts'
+import { init } from '../../../cli/init/init.ts'
+import { planOf } from '../../../cli/init/plan.ts'
+import { checkConfigFile } from '../../../cli/tools/check/configuration.ts'
+import { Findings } from '../../../cli/tools/check/findings.ts'
+
+const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-init-'))
+const output = join(parent, 'my hosts')
+afterEach(() => {
+  vi.unstubAllEnvs()
+  rmSync(output, { recursive: true, force: true })
+})
+afterAll(() => rmSync(parent, { recursive: true }))
+
+const run = (flags = {}) => init({ hosts: ['a, B', 'c'], output, ...flags }).join('\n')
+const path = (name: string) => join(output, name)
+const read = (name: string) => readFileSync(path(name), 'utf8')
+const names = (pattern: string) => globSync(pattern, { cwd: output }).sort()
+const secrets = () => names('{secrets/*,ca.crt,*/tls/*}').map(read)
+const exec = (file: string, ...args: string[]) => spawnSync(file, args, { cwd: output, encoding: 'utf8' })
+
+test.each([
+  { hosts: ['10.0.0.1,10.0.0.2,10.0.0.3'], password: 'é "x" #\\', set: ['user app on >x ~* +get', 'hz=20'] },
+  { hosts: ['[fd00::1],fd00:0::2,fd00::3'], shards: 2, tls: true, maxmemory: '1gb' },
+])('the configurations load, only the user reads them, and no secret is printed: %#', flags => {
+  const said = run(flags)
+  const findings = new Findings()
+  for (const name of names('*/*.conf')) checkConfigFile(path(name), findings)
+  expect([findings.checked.length, findings.all]).toEqual([6, []])
+  expect(names('**').filter(name => statSync(path(name)).mode & 0o077)).toEqual([])
+  for (const secret of secrets()) expect(said).not.toContain(secret.trim())
+})
+
+test('no later run changes a secret, and only --force another file', () => {
+  run({ tls: true })
+  const first = secrets()
+  expect(run({ tls: true })).toContain('is up to date')
+  expect(() => run({ tls: true, maxmemory: '1gb' })).toThrow('redis.conf would change')
+  run({ tls: true, maxmemory: '1gb', force: true })
+  expect(read('b/redis.conf')).toContain('replicaof a 6379\nmaxmemory 1gb\n')
+  expect(() => run({ password: 'other', force: true })).toThrow('holds another password')
+  expect(secrets()).toEqual(first)
+  rmSync(path('secrets/password'))
+  expect(() => run({ force: true })).toThrow('password is missing')
+})
+
+test("a secret of the user's may be saved by any editor", () => {
+  mkdirSync(path('secrets'), { recursive: true })
+  writeFileSync(path('secrets/password'), '\n')
+  expect(run).toThrow('must hold one line that is not empty')
+  writeFileSync(path('secrets/password'), '\ufeffone two\r\n')
+  run()
+  expect(read('a/sentinel.conf')).toContain('requirepass "one two"\n')
+})
+
+test('a certificate that is removed is renewed, and those that are kept must fit', () => {
+  const again = () => run({ tls: true })
+  again()
+  rmSync(path('a/tls/tls.crt'))
+  expect(again()).toContain('Wrote 1 file ')
+  const verify = 'verify -x509_strict -verify_hostname a -CAfile ca.crt a/tls/tls.crt'
+  expect(exec('openssl', ...verify.split(' '))).toMatchObject({ status: 0 })
+  rmSync(path('secrets/ca.key'))
+  expect(again()).toContain('is up to date')
+  rmSync(path('c/tls/tls.crt'))
+  expect(again).toThrow('cannot be made without')
+  writeFileSync(path('b/tls/tls.key'), read('a/tls/tls.key'))
+  expect(again).toThrow('is not the key of')
+  rmSync(path('ca.crt'))
+  expect(again).toThrow('is not signed by')
+})
+
+test.skipIf(spawnSync('systemd-analyze', ['--version']).error)('systemd has no remark on the units', () => {
+  run({ program: '/bin/true' })
+  run({ program: '/bin/true', shards: 1, force: true })
+  const { status, stderr } = exec('systemd-analyze', 'verify', ...names('a/*.service'))
+  expect([status, stderr.match(/.*holdfast.*/g)]).toEqual([0, null])
+})
+
+test.each(['holdfast.service', 'holdfast-sentinel.service'])('%s has the settings of the example', name => {
+  run()
+  const example = readFileSync(join(import.meta.dirname, '../../../examples/deploy', name), 'utf8')
+  const settings = example.match(/^(?!Description|After|ExecStart|\w+Directory|ReadWritePaths)\w+=.*/gm)
+  expect(read(`a/${name}`).split('\n')).toEqual(expect.arrayContaining(settings))
+})
+
+test('"cluster create" puts the nodes of every shard on three hosts', () => {
+  for (let shards = 1; shards <= 8; shards++) {
+    for (let length = 3; length <= 3 * shards; length++) {
+      const { services } = planOf({ hosts: Array.from({ length }, (_, n) => `h${n}`), output, shards })
+      const placed = placeNodes(
+        services.map(({ host }) => ({ host, zone: '' })),
+        2,
+      )
+      expect(placed.map(nodes => new Set(nodes.map(({ host }) => host)).size)).toEqual(Array(shards).fill(3))
+    }
+  }
+})
+
+test.each([
+  [{ hosts: ['a,b'] }, 'three hosts or more'],
+  [{ hosts: ['a,b,A'] }, 'names a twice'],
+  ...['', '..', 'c:6379', '-c', 'c d', '10.0.0.256', '0.0.0.0'].map(c => [{ hosts: ['a,b', c] }, 'Entry 3']),
+  [{ hosts: ['a,b,localhost'] }, 'cannot reach localhost'],
+  [{ hosts: ['a,b,10.0.0.1'] }, 'must be all names'],
+  [{ hosts: ['a,b,secrets'] }, 'has its own secrets'],
+  [{ hosts: ['a,b,c,d'], shards: 1 }, 'too few for 4 hosts'],
+  [{ shards: 0 }, '--shards must be'],
+  [{ shards: 2, quorumWrites: 'no' }, 'needs three shards'],
+  [{ shards: 3, name: 'shop' }, 'has no sentinels'],
+  [{ shards: 3, port: 55_534 }, 'needs the port 65536'],
+  [{ sentinelPort: 9379 }, 'share a port'],
+  [{ quorumWrites: 'yes' }, '--quorum-writes must be'],
+  [{ program: 'bin/holdfast' }, 'absolute path'],
+  [{ password: '' }, 'The password must be'],
+  [{ maxmemory: 'much' }, 'maxmemory is refused'],
+  [{ set: ['maxmemry 1'] }, 'maxmemry is refused'],
+  [{ set: ['user app +nothing'] }, 'user is refused'],
+  [{ set: ['Port 1'] }, 'use --port'],
+  [{ tls: true }, '--tls needs the program openssl'],
+])('%j is refused before anything is written', (flags, why) => {
+  vi.stubEnv('PATH', parent)
+  expect(() => run(flags)).toThrow(why)
+  expect(existsSync(output)).toBe(false)
+})
