@@ -7,11 +7,14 @@ import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/e
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
 import { RdbError } from '../../server/rdb/rdb-error.ts'
 import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
+import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
 import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../../server/rdb/read/value-codecs.ts'
 import { type, typeOf } from '../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'
+import { copyBytes } from '../../shared/bytes/copy.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { systemRandom } from '../../shared/io/system.ts'
 import { Mistake } from '../mistake.ts'
@@ -20,19 +23,20 @@ import { KeysByType } from './keys-by-type.ts'
 import type { KeyFilter } from './restore/key-filter.ts'
 
 const PIECE_BYTES = 256 * 1024
+const KEY_SHOWN_MAX = 100
 const IGNORED_MAX = 32
 const TYPE_NAMES = new Map(Object.entries(type).map(([name, number]) => [number, name]))
 
-/** A key with its value, valid during the visit. */
+/** A key with its value. The object and its bytes are valid during the visit. */
 export interface Visited {
-  readonly db: number
-  readonly key: Uint8Array
+  db: number
+  key: ByteSlice
   /** Milliseconds since 1970, -1 for never. */
-  readonly expireAtMs: number
+  expireAtMs: number
   /** The least memory that the key and its value take. */
-  readonly bytes: number
+  bytes: number
   /** A string's bytes, or the record of a collection. */
-  readonly value: Uint8Array | { readonly values: Values; readonly owner: ValueOwner }
+  value: ByteSlice | { readonly values: Values; readonly owner: ValueOwner }
 }
 
 /** What has been read of a file. */
@@ -50,12 +54,40 @@ export class Contents {
   /** Keys of types that Holdfast lacks, which the counts above leave out, and other data that it skips. */
   readonly unsupported = new KeysByType()
   readonly ignored = new Set<string>()
-  /** The last key that was read whole. */
-  lastKey: Uint8Array | null = null
   /** Where the RDB data ends. */
   length = 0
   hasChecksum = false
   damage: RdbError | null = null
+  private readonly lastName = viewedBuffer(KEY_SHOWN_MAX + 1)
+  private lastLength = -1
+  /** The latest keys of one type and database, which `byType` and `byDb` have after `sumUp`. */
+  private run = { typeName: '', db: 0, keys: 0 }
+
+  /** The beginning of the last key that was read whole. */
+  get lastKey(): Uint8Array | null {
+    return this.lastLength < 0 ? null : this.lastName.subarray(0, this.lastLength)
+  }
+
+  count(typeName: string, { db, key, expireAtMs }: Visited, nowMs: number): void {
+    if (typeName !== this.run.typeName || db !== this.run.db) {
+      this.sumUp()
+      this.run = { typeName, db, keys: 0 }
+    }
+    this.run.keys++
+    this.keys++
+    if (expireAtMs >= 0) this.expiring++
+    if (expireAtMs >= 0 && expireAtMs < nowMs) this.expired++
+    this.lastLength = Math.min(key.len, this.lastName.length)
+    copyBytes(key.bytes, key.off, this.lastName, 0, this.lastLength)
+  }
+
+  sumUp(): void {
+    const { typeName, db, keys } = this.run
+    if (keys === 0) return
+    this.byType.set(typeName, (this.byType.get(typeName) ?? 0) + keys)
+    this.byDb.set(db, (this.byDb.get(db) ?? 0) + keys)
+    this.run.keys = 0
+  }
 }
 
 /** A file that is read more than once: it stays the same one even if its name is given to another. */
@@ -115,6 +147,7 @@ export async function readRdb(
     if (!(error instanceof RdbError)) throw error
     contents.damage = error
   }
+  contents.sumUp()
   return contents
 }
 
@@ -124,20 +157,27 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, filter: Ke
   const owner = keyspace.newDetached()
   const idle = keyspace.arena.used
   const now = Date.now()
-  let db = 0
-  const found = (typeName: string, key: Visited) => {
-    if (filter !== null && !filter(key.key, 0, key.key.length)) return
-    contents.keys++
-    if (key.expireAtMs >= 0) contents.expiring++
-    if (key.expireAtMs >= 0 && key.expireAtMs < now) contents.expired++
-    contents.byType.set(typeName, (contents.byType.get(typeName) ?? 0) + 1)
-    contents.byDb.set(db, (contents.byDb.get(db) ?? 0) + 1)
-    contents.lastKey = key.key
-    visit(key)
+  const [name, record] = [new ByteSlice(), { values, owner }]
+  const visited: Visited = { db: 0, key: name, expireAtMs: -1, bytes: 0, value: record }
+  const found = (
+    typeName: string,
+    key: ByteSlice,
+    expireAtMs: number,
+    bytes: number,
+    value: Visited['value'],
+  ) => {
+    if (filter !== null && !filter(key.bytes, key.off, key.len)) return
+    visited.key = key
+    visited.expireAtMs = expireAtMs
+    visited.bytes = bytes
+    visited.value = value
+    contents.count(typeName, visited, now)
+    visit(visited)
   }
   const collection = ({ key, expireAtMs }: RdbEntry) => {
-    const typeName = TYPE_NAMES.get(typeOf(owner.records.meta))!
-    found(typeName, { db, key, expireAtMs, bytes: keyspace.arena.used - idle, value: { values, owner } })
+    name.bytes = key
+    name.len = key.length
+    found(TYPE_NAMES.get(typeOf(owner.records.meta))!, name, expireAtMs, keyspace.arena.used - idle, record)
     owner.discard()
     while (keyspace.reclaim());
   }
@@ -152,13 +192,10 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, filter: Ke
       contents.metadata.push(entry)
     },
     selectDb(number) {
-      db = number
+      visited.db = number
     },
     resizeDb() {},
-    string(key, { bytes, off, len }, expireAtMs) {
-      const value = bytes.subarray(off, off + len)
-      found('string', { db, key: key.copy(), expireAtMs, bytes: key.len + len, value })
-    },
+    string: (key, value, expireAtMs) => found('string', key, expireAtMs, key.len + value.len, value),
     functionLibrary: code => contents.libraries.push(code),
     end() {},
   }
@@ -166,7 +203,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, filter: Ke
   const codecs = valueCodecs(new ValueBuilder(owner, values, limits), collection, () => {})
   const reader: RdbReader = new RdbReader(handler, {
     codecs,
-    onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, db),
+    onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, visited.db),
     onIgnored: what => contents.ignored.size < IGNORED_MAX && contents.ignored.add(what),
   })
   return reader
@@ -174,8 +211,8 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, filter: Ke
 
 /** The name of a key for a message: in quotes, and not too long. */
 export function keyText(key: Uint8Array): string {
-  const text = Buffer.from(key.subarray(0, 100)).toString()
-  return `"${text}${key.length > 100 ? '...' : ''}"`
+  const text = Buffer.from(key.subarray(0, KEY_SHOWN_MAX)).toString()
+  return `"${text}${key.length > KEY_SHOWN_MAX ? '...' : ''}"`
 }
 
 /** The program that wrote a file, such as `Valkey 9.1.0`. */

@@ -5,6 +5,7 @@ import { type Features, lacking, TARGETS } from '../../../server/rdb/dialect.ts'
 import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
+import type { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { type, typeOf } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
@@ -34,6 +35,8 @@ export class Destination {
   readonly before: Fields
   /** The longest argument that it accepts. */
   readonly maxBulkBytes: number
+  /** Whether strings may be sent in batches; known after `dryRun`. */
+  takesMset = false
   /** Null outside a cluster. */
   private readonly slots: Slots
   /** The replicas that have kept up so far. */
@@ -97,15 +100,15 @@ export class Destination {
     return this.slots !== null
   }
 
-  takes(key: Uint8Array): boolean {
-    return this.slots === null || this.slots.has(keySlot(key, 0, key.length))
+  takes({ bytes, off, len }: Pick<ByteSlice, 'bytes' | 'off' | 'len'>): boolean {
+    return this.slots === null || this.slots.has(keySlot(bytes, off, len))
   }
 
   /** A key of this server that nobody uses. */
   private unusedKey(): string {
     for (;;) {
       const key = randomUUID()
-      if (this.takes(Buffer.from(key))) return key
+      if (this.takes({ bytes: Buffer.from(key), off: 0, len: key.length })) return key
     }
   }
 
@@ -168,6 +171,7 @@ export class Destination {
       needs.fieldExpiry ? await wire.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
       flushes ? await wire.errorOf('FLUSHALL', 'ASYNC') : null,
     ]
+    this.takesMset = !this.isShard && (await wire.errorOf('MSET', key, '')) === null
     await must(wire, 'DISCARD')
     const error = errors.find(each => each !== null && !(flushes && each.startsWith('OOM')))
     if (error) throw cannot(error)

@@ -1,9 +1,11 @@
 /**
- * Turns the keys of an RDB file into requests, and sends them in batches. A string becomes SET and a
- * collection RESTORE. A collection that is too large for one argument becomes the commands that build it.
+ * Turns the keys of an RDB file into requests, and sends them in batches. A string becomes SET, or a part
+ * of an MSET, and a collection RESTORE. A collection that is too large for one argument becomes the commands
+ * that build it.
  */
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
+import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Wire } from '../connect/wire.ts'
 import { sentence } from '../failure.ts'
@@ -12,6 +14,9 @@ import type { Destination } from './destination.ts'
 
 /** How many requests may be unanswered while the next ones are made. */
 const WINDOW = 1024
+/** The most keys of an MSET, and the most bytes of each. Together they fit into a writer's buffer. */
+const PAIRS_MAX = 100
+const PAIR_BYTES_MAX = 512
 
 export class Requests extends CommandWriter {
   private readonly wire: Wire
@@ -20,6 +25,10 @@ export class Requests extends CommandWriter {
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
   private db = -1
+  /** The arguments of the next MSET, their number, and its first key. */
+  private readonly pairs = this.sibling((chunk, length) => this.raw(chunk, 0, length))
+  private pairCount = 0
+  private firstPaired: Uint8Array = this.key
 
   constructor(wire: Wire, destination: Destination) {
     super((chunk, length) => wire.write(Buffer.from(chunk.subarray(0, length))))
@@ -33,12 +42,18 @@ export class Requests extends CommandWriter {
   }
 
   add(visited: Visited): void {
-    const { db, key, value, expireAtMs } = visited
+    const { db, value, expireAtMs } = visited
+    if (db !== this.db) this.endPairs()
+    else if (value instanceof ByteSlice && expireAtMs < 0 && visited.bytes <= PAIR_BYTES_MAX) {
+      if (this.destination.takesMset) return this.addPair(visited.key, value)
+    }
+    const key = visited.key.copy()
     this.key = key
     if (db !== this.db) this.words('SELECT', String(db))
     this.db = db
-    if (value instanceof Uint8Array) {
-      this.words('SET', key, value, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
+    if (value instanceof ByteSlice) {
+      const bytes = value.bytes.subarray(value.off, value.off + value.len)
+      this.words('SET', key, bytes, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
       return
     }
     const { values, owner } = value
@@ -59,12 +74,28 @@ export class Requests extends CommandWriter {
    * work meanwhile.
    */
   async settle(all: boolean): Promise<void> {
+    this.endPairs()
     this.flush()
     for (const key of this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))) {
       const reply = await this.wire.reply()
       if (reply.kind !== 'error') continue
       throw new Mistake(sentence(`${this.wire.where} refused the key ${keyText(key)}: ${reply.bytes}`))
     }
+  }
+
+  private addPair(key: ByteSlice, value: ByteSlice): void {
+    if (this.pairCount === 0) this.firstPaired = key.copy()
+    this.pairs.bytes(key.bytes, key.off, key.len)
+    this.pairs.bytes(value.bytes, value.off, value.len)
+    if (++this.pairCount === PAIRS_MAX) this.endPairs()
+  }
+
+  private endPairs(): void {
+    if (this.pairCount === 0) return
+    this.key = this.firstPaired
+    this.request(1 + 2 * this.pairCount, 'MSET')
+    this.pairs.flush()
+    this.pairCount = 0
   }
 
   private words(name: string, ...args: (string | Uint8Array)[]): void {

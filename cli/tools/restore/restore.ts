@@ -8,6 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
+import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
@@ -189,8 +190,8 @@ async function inspect(
     if (destination.hasPassed(expireAtMs)) return
     needs.keys++
     needs.bytes += bytes
-    if (value instanceof Uint8Array) {
-      needs.longestString = Math.max(needs.longestString, value.length)
+    if (value instanceof ByteSlice) {
+      needs.longestString = Math.max(needs.longestString, value.len)
       return
     }
     const { values, owner } = value
@@ -200,7 +201,7 @@ async function inspect(
     if (needs.samples.has(form)) return
     const payload = destination.payloadOf(values, owner)
     if (payload.length <= destination.maxPayloadBytes(owner))
-      needs.samples.set(form, { what: keyText(key), features, payload })
+      needs.samples.set(form, { what: keyText(key.copy()), features, payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }
   const contents = await withProgress(progress, advance => readRdb(file, advance, visit, keyFilter(match)))
@@ -234,9 +235,11 @@ async function transfer(
   }))
   const visit = (visited: Visited) => {
     const { destination, requests, keys } = parts.find(part => part.destination.takes(visited.key))!
-    const hasExpired = destination.hasPassed(visited.expireAtMs)
-    keys[hasExpired ? 'expired' : 'sent']++
-    if (!hasExpired) requests.add(visited)
+    if (destination.hasPassed(visited.expireAtMs)) keys.expired++
+    else {
+      keys.sent++
+      requests.add(visited)
+    }
   }
   const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
     const afterPiece = async (done: number) => {
