@@ -8,6 +8,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg } from 'node:os'
 import { join } from 'node:path'
+import { backups } from './backups.ts'
 import { cluster } from './cluster.ts'
 import { collections } from './collections.ts'
 import { compaction } from './compaction.ts'
@@ -37,6 +38,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   stall,
   slicing,
   saving,
+  backups,
   scraping,
   'open-load': openLoad,
   'first-minute': firstMinute,

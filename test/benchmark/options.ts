@@ -20,6 +20,7 @@ export const parts = [
   'stall',
   'slicing',
   'saving',
+  'backups',
   'scraping',
   'open-load',
   'first-minute',

@@ -10,11 +10,14 @@ import { join } from 'node:path'
 export const oracles = ['redis-8.8', 'valkey-9.1'] as const
 export type Oracle = (typeof oracles)[number]
 
-const directory = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'holdfast/oracles')
+export const oraclesDirectory = join(
+  process.env.XDG_CACHE_HOME || join(homedir(), '.cache'),
+  'holdfast/oracles',
+)
 
 /** The path of one of its programs. */
 export function oracleProgram(oracle: Oracle, tool: 'server' | 'cli' | 'benchmark' = 'server'): string {
-  return join(directory, oracle, 'bin', `${oracle.split('-')[0]}-${tool}`)
+  return join(oraclesDirectory, oracle, 'bin', `${oracle.split('-')[0]}-${tool}`)
 }
 
 export const hasOracles = oracles.every(oracle => existsSync(oracleProgram(oracle)))

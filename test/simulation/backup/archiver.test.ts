@@ -141,7 +141,7 @@ test.each([
 
 test('a single server archives its last write when it shuts down, also in the middle of a snapshot', async () => {
   const { trio, world, servers, count, counted } = archiving('backup-snapshot-interval 1s\nsave 100 1', 1)
-  trio.ask(servers[0], 'MSET a 1 b 2 c 3')
+  trio.ask(servers[0], `MSET ${Array.from({ length: 4000 }, (_, n) => n).join(' ')}`)
   trio.ask(servers[0], 'CONFIG SET rdb-key-save-delay 9000000')
   const times = count(servers[0], 4000)
   expect(servers[0].node.server.keyspace.snapshotRunning).toBe(true)

@@ -1,0 +1,90 @@
+/* `holdfast backups` and `holdfast restore` with a directory, and with append only files. */
+import { globSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { ClusterServer, formCluster } from '../../support/cluster.ts'
+import { startHoldfast, startRedis } from '../../support/servers.ts'
+import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
+
+const DATA = [
+  'MSET user:1 a user:2 b other c',
+  'HSET h f v',
+  'RPUSH l 1 2',
+  'XADD x 1-1 f v',
+  'SET e 1 EX 9000',
+]
+
+test('a flush is undone, and the same backup goes to a file and to a cluster', async () => {
+  const store = join(directory, 'história')
+  const server = await startHoldfast({ args: ['--backup-to', store] })
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  const digest = await ask(server, ...DATA, 'DEBUG DIGEST')
+  await ask(server, 'FLUSHALL')
+  expect((await holdfast('restore', '--before-flush', at(server))).out).toMatch(/^Restored 7 keys to /)
+  expect(await ask(server, 'DEBUG DIGEST')).toBe(digest)
+  expect((await holdfast('backups', at(server))).out).toMatch(/Flushes:\n {2}\S+Z {2}FLUSHALL {2}7 keys\n/)
+
+  const before = new Date().toISOString()
+  await ask(server, 'MSET user:1 wrong other new')
+  const some = ['restore', at(server), '--at', before, '--match', 'user:*']
+  expect((await holdfast(...some, '--dry-run')).out).toBe(
+    `Would restore 2 keys to ${at(server)}, which holds 7 keys.\n`,
+  )
+  expect(await ask(server, 'GET user:1')).toBe('wrong')
+  await holdfast(...some)
+  expect(await ask(server, 'MGET user:1 other')).toEqual(['a', 'new'])
+  await server.stop()
+
+  await holdfast('backups', 'export', 'dump.rdb', '--from', store, '--before-flush')
+  expect(await ask(await startRedis({ directory }), 'DEBUG DIGEST')).toBe(digest)
+  const shards = await Promise.all([0, 1].map(() => ClusterServer.start('redis')))
+  await formCluster(shards, 2)
+  const replace = ['restore', '-q', '--replace', '--from', store, at(shards[0].process)]
+  const keys = async () => (await Promise.all(shards.map(({ process }) => ask(process, 'KEYS *')))).flat()
+  await holdfast(...replace)
+  expect(await keys()).toHaveLength(7)
+
+  const last = globSync(`${store}/main/log/*/*`).sort().at(-1)
+  truncateSync(last, 40)
+  expect(await mistake(...replace)).toMatch(/-next is damaged: its checksum is wrong/)
+  expect(await mistake(...replace, '--at', '2020-01-01T00:00Z')).toMatch(
+    /^2020-01-01T00:00:00.000Z is outside the history/,
+  )
+  expect(await keys()).toHaveLength(7)
+})
+
+test('Redis follows a log with notes, and as a primary ignores the reports of a replica', async () => {
+  const server = await startHoldfast({ args: ['--backup-to', 'backups'] })
+  const redis = await startRedis({ args: ['--replicaof', '127.0.0.1', `${server.port}`] })
+  await expect.poll(() => ask(redis, 'INFO')).toContain('master_link_status:up')
+  await ask(server, 'SET a 1', 'FLUSHALL', 'SET b 2', 'FAILOVER')
+  await expect.poll(() => ask(server, 'INFO')).toContain('master_link_status:up')
+  await sleep(300)
+  expect(Number(await ask(redis, 'INCR b', 'WAIT 1 0'))).toBe(1)
+  expect(await ask(server, 'MGET a b')).toEqual([null, '3'])
+  expect(await ask(redis, 'INFO')).toMatch(/sync_partial_ok:1\r.*unexpected_error_replies:0/s)
+})
+
+test('an append only directory is restored, and up to a time only if it has timestamps', async () => {
+  const [source, target] = await Promise.all([
+    startRedis({ args: ['--appendonly', 'yes', '--appendfsync', 'always'] }),
+    startRedis(),
+  ])
+  const digest = await ask(source, 'SELECT 9', ...DATA, 'DEBUG DIGEST')
+  const restore = ['restore', source.directory, at(target), '-q', '--replace']
+  expect(await mistake(...restore, '--at', '1s ago')).toContain('has no timestamps')
+  expect(await holdfast('check-aof', source.directory, '--truncate-to-timestamp', 1)).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('has no timestamps'),
+  })
+  await ask(source, 'CONFIG SET aof-timestamp-enabled yes', 'SELECT 9', 'SET other c')
+  await sleep(1000)
+  const time = Date.now()
+  await sleep(200)
+  await ask(source, 'FLUSHALL', 'SET last 1')
+  await holdfast(...restore, '--at', time)
+  expect(await ask(target, 'DEBUG DIGEST')).toBe(digest)
+  await holdfast(...restore)
+  expect(await ask(target, 'DEBUG DIGEST')).toBe(await ask(source, 'DEBUG DIGEST'))
+})

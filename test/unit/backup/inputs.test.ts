@@ -1,0 +1,72 @@
+/* Times, locations, files of secrets, and the envelope of an object. */
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readTime } from '../../../cli/backups/times.ts'
+import { checkEndpoint, checkLocation } from '../../../server/config/directives/backup.ts'
+import { seal, unseal } from '../../../server/io/backup/envelope.ts'
+import { readCredentials, readKeys } from '../../../server/io/backup/secret-files.ts'
+
+const NOW = Date.UTC(2026, 2, 1, 23, 30)
+
+test.each([
+  ['2026-03-01T14:30:00.250Z', Date.UTC(2026, 2, 1, 14, 30, 0, 250)],
+  [' 2026-03-01 14:30 utc', Date.UTC(2026, 2, 1, 14, 30)],
+  ['2026-03-01 14:30', new Date(2026, 2, 1, 14, 30).getTime()],
+  ['00:15+02:00', Date.UTC(2026, 2, 1, 22, 15)],
+  ['10 minutes ago', NOW - 600_000],
+  ['1772375400.5', 1_772_375_400_500],
+])('the time %s', (text, ms) => expect(readTime(text, NOW)).toBe(ms))
+
+test.each(['', '12', 'yesterday', '2026-02-30T10:00Z', '25:00', '10:00+99:99', '999999999d ago'])(
+  '"%s" is no time',
+  text => {
+    expect(() => readTime(text, NOW)).toThrow('is not a time; give one as')
+  },
+)
+
+test('a location or an endpoint cannot hold a secret, and a mistyped URL is no directory', () => {
+  for (const wrong of [
+    's3://id:secret@bucket',
+    's3://bucket?key=1',
+    's3:/bucket',
+    'gs://bucket',
+    's3://bucket/../x',
+  ])
+    expect(checkLocation(wrong), wrong).not.toBe(null)
+  expect(checkEndpoint('https://id:secret@host')).not.toBe(null)
+})
+
+function saved<T>(content: string | Buffer, read: (path: string) => T): T {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-secret-'))
+  writeFileSync(join(directory.path, 'file'), content)
+  return read(join(directory.path, 'file'))
+}
+
+test.each([
+  '\ufeff[other]\r\naws_access_key_id=no\r\n[default]\r\naws_access_key_id = id \r\naws_secret_access_key = s/=',
+  '# ours\nexport AWS_ACCESS_KEY_ID="id"\nAWS_SECRET_ACCESS_KEY=\'s/=\'\n',
+  Buffer.from('\ufeff[only]\r\naws_access_key_id=id\r\naws_secret_access_key=s/=\r\n', 'utf16le'),
+])('credentials as people save them, %#', content => {
+  expect(saved(content, readCredentials)).toEqual({ accessKey: 'id', secretKey: 's/=', sessionToken: '' })
+})
+
+test('a key is the same however its file was saved, and a short one is refused without being shown', () => {
+  const key = 'k'.repeat(32)
+  expect(saved(`\ufeff${key} \r\n\r\n`, readKeys)).toEqual([key])
+  expect(() => saved('hunter2', readKeys)).toThrow(/^(?!.*hunter2).*at least 32/)
+})
+
+test('an envelope notices any changed byte, another name, and a lack of encryption', () => {
+  const sealed = seal('a', Buffer.from('content'), 'key')
+  expect(sealed.includes('content')).toBe(false)
+  expect(String(unseal('here', 'a', sealed, ['other', 'key']))).toBe('content')
+  for (const at of sealed.keys()) {
+    expect(() => unseal('here', 'a', sealed.with(at, sealed[at] ^ 1), ['key'])).toThrow('here/a is damaged')
+    expect(() => unseal('here', 'a', sealed.subarray(0, at), ['key'])).toThrow('here/a is damaged')
+  }
+  expect(() => unseal('here', 'b', sealed, ['key'])).toThrow('here/b is damaged')
+  expect(() => unseal('here', 'a', sealed, [])).toThrow('is encrypted, and no key file')
+  expect(() => unseal('here', 'a', seal('a', sealed, undefined), ['key'])).toThrow('is not encrypted')
+})
