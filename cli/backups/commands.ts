@@ -82,11 +82,12 @@ export function writeMoment(
   flags: BackupsFlags,
   target: () => Target,
   sink: RdbSink,
+  mayBypass = false,
 ): Promise<Rebuilt & { text: string }> {
   return withSource(flags, target, async source => {
     const moment = await chooseMoment(source, flags)
     const { match, partial: isPartial = false, quiet = false } = flags
-    const rebuilt = await rebuild(moment, { sink, filter: keyFilter(match), isPartial, quiet })
+    const rebuilt = await rebuild(moment, { sink, filter: keyFilter(match), isPartial, mayBypass, quiet })
     for (const line of rebuilt.warnings) warn(line)
     const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
     const shards = rebuilt.points.length > 1 ? ` of ${rebuilt.points.length} shards` : ''

@@ -2,14 +2,14 @@
 import { UNSHARDED } from '../../server/backup/layout.ts'
 import type { Entry } from '../../server/engine/metadata/format.ts'
 import type { Database } from '../../server/keyspace/database.ts'
-import type { RdbSink, RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
+import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
 import { slotsText } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
 import { withProgress } from '../tools/progress.ts'
 import type { KeyFilter } from '../tools/restore/key-filter.ts'
 import { type Moment, outsideHistory } from './moment.ts'
-import { bytesOf, Replay, type Witness } from './replay.ts'
-import { beginRdb, writeKeys } from './scratch-server.ts'
+import { bytesOf, type Helpers, Replay } from './replay.ts'
+import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
 import type { Point } from './shard-history.ts'
 import { ShardPart, SlotMerge } from './slot-merge.ts'
 import { LATEST, timeText } from './times.ts'
@@ -22,6 +22,8 @@ interface Options {
   readonly filter: KeyFilter | null
   /** Whether slots may be missing, or older than was asked. */
   readonly isPartial: boolean
+  /** Whether keys need not be loaded (`bypass.ts`). The stream then has the latest version of RDB. */
+  readonly mayBypass: boolean
   readonly quiet: boolean
 }
 
@@ -38,9 +40,12 @@ export interface Rebuilt {
 export async function rebuild(moment: Moment, options: Options): Promise<Rebuilt> {
   const point = moment.points[0]!
   if (point.history.shard !== UNSHARDED) return rebuildCluster(moment, options)
-  const [{ server }] = await load(point, Number.POSITIVE_INFINITY, options, () => null)
-  const writer = beginRdb(server, options.sink, true)
-  const keys = writeKeys(server, writer, matcherOf(options))
+  const { sink, filter, mayBypass } = options
+  const bypass = mayBypass ? { writer: beginRdb(sink), filter, keys: 0 } : undefined
+  const [{ server }] = await load(point, Number.POSITIVE_INFINITY, options, () => ({ bypass }))
+  const writer = bypass?.writer ?? beginRdb(sink, server)
+  writeFunctions(server, writer)
+  const keys = writeKeys(server, writer, matcherOf(options)) + (bypass?.keys ?? 0)
   writer.eof()
   return { keys, points: [point], metadata: server.metadata.all(), warnings: [] }
 }
@@ -49,21 +54,21 @@ function matcherOf({ filter }: Options): (db: Database) => boolean {
   return ({ records }) => filter === null || filter(records.bytes, records.keyAt, records.keyLength)
 }
 
-async function load<W extends Witness | null>(
+async function load<H extends Helpers>(
   point: Point,
   startMs: number,
   { quiet }: Options,
-  witnessOf: (replay: Replay) => W,
-): Promise<[Replay, W]> {
+  helpersOf: (replay: Replay) => H,
+): Promise<[Replay, H]> {
   const { history, damage } = point
   if (damage !== null) throw damage
   const route = await history.routeTo(point, startMs)
   const replay = await Replay.open(history, route)
-  const witness = witnessOf(replay)
+  const helpers = helpersOf(replay)
   let done = 0
   const progress = { label: `Loading the backup${history.ofShard}`, total: bytesOf(route), quiet }
-  await withProgress(progress, advance => replay.run(witness, bytes => advance((done += bytes))))
-  return [replay, witness]
+  await withProgress(progress, advance => replay.run(helpers, bytes => advance((done += bytes))))
+  return [replay, helpers]
 }
 
 async function rebuildCluster({ askedMs, points: all }: Moment, options: Options): Promise<Rebuilt> {
@@ -72,16 +77,16 @@ async function rebuildCluster({ askedMs, points: all }: Moment, options: Options
   const merge = new SlotMerge(horizonMs, matcherOf(options))
   const points: Point[] = []
   const warnings: string[] = []
-  let writer: RdbWriter | undefined
+  const writer = beginRdb(options.sink)
   let metadata: Entry[] | undefined
   let keys = 0
   for (const point of all.filter(({ history }) => history.shard !== UNSHARDED)) {
     const missing = merge.missing.length
     if (!point.isCurrent && missing === 0) break
     if (point.damage !== null && options.isPartial) continue
-    const partOf = ({ server }: Replay): ShardPart => new ShardPart(merge, server, point.isCurrent)
-    const [{ server }, part] = await load(point, horizonMs, options, partOf)
-    writer ??= beginRdb(server, options.sink, false)
+    const partOf = ({ server }: Replay) => ({ witness: new ShardPart(merge, server, point.isCurrent) })
+    const [{ server }, { witness: part }] = await load(point, horizonMs, options, partOf)
+    if (metadata === undefined) writeFunctions(server, writer)
     metadata ??= server.metadata.all()
     keys += part.write(writer, point.timeMs)
     if (!point.isCurrent && merge.missing.length === missing) continue
@@ -92,7 +97,7 @@ async function rebuildCluster({ askedMs, points: all }: Moment, options: Options
       `The keys${point.history.ofShard} are older: its history ends at ${timeText(point.timeMs)}.`,
     )
   }
-  if (writer === undefined || metadata === undefined) throw all[0]!.damage
+  if (metadata === undefined) throw all[0]!.damage
   const { missing, moving, torn } = merge
   const lack = `No shard has a backup of the slots ${slotsText(missing)} at that moment`
   if (missing.length > 0 && !options.isPartial)

@@ -4,14 +4,25 @@ import type { Engine } from '../../server/engine/engine.ts'
 import type { Server } from '../../server/engine/server.ts'
 import { AofError } from '../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
+import { RdbLoader } from '../../server/persistence/rdb-loader.ts'
+import { RdbError } from '../../server/rdb/rdb-error.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { Mistake } from '../mistake.ts'
 import { sentence } from '../tools/failure.ts'
+import { type Bypass, BypassingLoader, keysNamedIn } from './bypass.ts'
 import { readAhead } from './read-ahead.ts'
 import { scratchEngine } from './scratch-server.ts'
 import type { Route, ShardHistory } from './shard-history.ts'
+
+/** A log up to this size is kept in memory, to be read twice. */
+const SHORT_LOG_BYTES = 128 * 2 ** 20
+
+export interface Helpers {
+  readonly witness?: Witness
+  readonly bypass?: Bypass | undefined
+}
 
 export interface Witness {
   /** The log between two marks is about to run. */
@@ -38,14 +49,14 @@ export class Replay {
   private readonly history: ShardHistory
   private readonly route: Route
   private readonly content: SnapshotContent
-  private readonly loader: WitnessedLoader
+  private readonly engine: Engine
 
   private constructor(history: ShardHistory, route: Route, content: SnapshotContent, engine: Engine) {
     this.server = engine.server
     this.history = history
     this.route = route
     this.content = content
-    this.loader = new WitnessedLoader(engine)
+    this.engine = engine
   }
 
   /** The route must have a snapshot. */
@@ -62,39 +73,59 @@ export class Replay {
   }
 
   /** `advance` gets the size of each step; they add up to `bytesOf` the route. */
-  async run(witness: Witness | null, advance: (bytes: number) => void): Promise<void> {
-    const { content, history, route } = this
-    let { offset, timeMs, upload } = route.snapshot!
-    const parts = Array.from(
-      { length: content.parts },
-      (_, index) => `${history.shard}/${partName(upload, index)}`,
-    )
-    for await (const [, bytes] of readAhead(parts, name => history.store.get(name))) advance(this.push(bytes))
-    this.push(encodeRequest(['SELECT', String(content.db)]))
-    this.loader.witness = witness
-    for await (const [piece, { index, log }] of readAhead(route.pieces, ({ segment }) =>
-      history.read(segment),
-    )) {
-      for (const [markMs, markOffset] of index) {
-        const end = Math.min(markOffset, piece.until)
-        if (end <= offset) continue
-        witness?.interval(timeMs, markMs)
-        advance(this.push(log.subarray(offset - piece.segment.start, end - piece.segment.start)))
-        offset = end
-        timeMs = markMs
+  async run({ witness, bypass }: Helpers, advance: (bytes: number) => void): Promise<void> {
+    const { engine, history, route, server } = this
+    const isShort = bytesOf(route) - route.snapshot!.bytes <= SHORT_LOG_BYTES
+    try {
+      const log = bypass && isShort ? await Array.fromAsync(this.intervals()) : null
+      const isNamed =
+        log &&
+        keysNamedIn(
+          engine,
+          log.map(({ bytes }) => bytes),
+        )
+      const whole = (): RdbLoader => new RdbLoader(server, server.keyspace.databases, { dropExpired: false })
+      await this.loadSnapshot(isNamed ? new BypassingLoader(engine, bypass!, isNamed) : whole(), advance)
+      const loader = new WitnessedLoader(engine)
+      const select = withView(encodeRequest(['SELECT', String(this.content.db)]))
+      loader.witness = witness ?? null
+      loader.push(select, 0, select.length)
+      for await (const { fromMs, untilMs, bytes } of log ?? this.intervals()) {
+        witness?.interval(fromMs, untilMs)
+        loader.push(bytes, 0, bytes.length)
+        advance(bytes.length)
       }
+    } catch (error) {
+      if (!(error instanceof AofError || error instanceof RdbError)) throw error
+      throw new Mistake(
+        sentence(`The backup${history.ofShard} cannot be loaded by this release: ${error.message}`),
+      )
     }
   }
 
-  private push(bytes: Uint8Array): number {
-    try {
-      this.loader.push(withView(bytes), 0, bytes.length)
-      return bytes.length
-    } catch (error) {
-      if (!(error instanceof AofError)) throw error
-      throw new Mistake(
-        sentence(`The backup${this.history.ofShard} cannot be loaded by this release: ${error.message}`),
-      )
+  private async loadSnapshot(loader: RdbLoader, advance: (bytes: number) => void): Promise<void> {
+    const { store, shard } = this.history
+    const { upload } = this.route.snapshot!
+    const parts = Array.from({ length: this.content.parts }, (_, at) => `${shard}/${partName(upload, at)}`)
+    for await (const [, bytes] of readAhead(parts, name => store.get(name)))
+      advance(loader.push(bytes, 0, bytes.length))
+    loader.finish()
+    loader.takeLibraries()
+    this.server.metadata.replace(loader.metadata)
+  }
+
+  /** The log after the snapshot, from mark to mark. */
+  private async *intervals(): AsyncGenerator<{ fromMs: number; untilMs: number; bytes: Uint8Array }> {
+    let { offset, timeMs: fromMs } = this.route.snapshot!
+    const contents = readAhead(this.route.pieces, ({ segment }) => this.history.read(segment))
+    for await (const [{ segment, until }, { index, log }] of contents) {
+      for (const [untilMs, markOffset] of index) {
+        const end = Math.min(markOffset, until)
+        if (end <= offset) continue
+        yield { fromMs, untilMs, bytes: withView(log.subarray(offset - segment.start, end - segment.start)) }
+        offset = end
+        fromMs = untilMs
+      }
     }
   }
 }

@@ -33,14 +33,17 @@ export function scratchEngine(
   return engine
 }
 
-/** @param isAll whether no keys of other servers follow, so that the file needs only the features of these */
-export function beginRdb({ functions, keyspace }: Server, sink: RdbSink, isAll: boolean): RdbWriter {
-  const dialect = isAll ? dialectFor(TARGETS.auto, featuresInUse(keyspace)) : ANY_FEATURES
+/** @param only the server that has all the keys, so that the file needs only their features */
+export function beginRdb(sink: RdbSink, only?: Server): RdbWriter {
+  const dialect = only ? dialectFor(TARGETS.auto, featuresInUse(only.keyspace)) : ANY_FEATURES
   const writer = new RdbWriter(sink, { dialect, compression: false })
   writer.header()
   writer.aux('redis-ver', REDIS_VERSION)
-  for (const code of functions.codes()) writer.functionLibrary(code)
   return writer
+}
+
+export function writeFunctions({ functions }: Server, writer: RdbWriter): void {
+  for (const code of functions.codes()) writer.functionLibrary(code)
 }
 
 /** Writes the key whose record `db` has loaded. */

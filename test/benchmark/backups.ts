@@ -109,14 +109,14 @@ async function restoring(directory: string, keys: number): Promise<Row[]> {
   await stopAll()
   const loaded = await timed(() => startHoldfast({ directory, config: 'save ""' }))
   await stopAll()
-  await untilInfo(
-    await startHoldfast({ directory, config: `save ""\nbackup-to ${store}` }),
-    /snapshot_time:1/,
-  )
+  const archiving = await startHoldfast({ directory, config: `save ""\nbackup-to ${store}` })
+  await untilInfo(archiving, /snapshot_time:1/)
+  await redisBenchmark(archiving, { words: ['-t', 'set'], requests: BATCH, pipeline: 16 })
+  const expected = await ask(archiving, 'DBSIZE')
   await stopAll()
   const fresh = await startHoldfast({ config: 'save ""' })
   const restored = await timed(() => restore(store, fresh))
-  if (Number(await ask(fresh, 'DBSIZE')) !== keys) throw new Error('the restore lacks keys')
+  if ((await ask(fresh, 'DBSIZE')) !== expected) throw new Error('the restore lacks keys')
   await stopAll()
   const what = `${keys / 1e6}M keys`
   return [

@@ -6,7 +6,7 @@ import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
 import type { RdbSink } from '../../../server/rdb/write/rdb-writer.ts'
 import { withView } from '../../../shared/bytes/view.ts'
-import { beginRdb, scratchEngine, writeKeys } from '../../backups/scratch-server.ts'
+import { beginRdb, scratchEngine, writeFunctions, writeKeys } from '../../backups/scratch-server.ts'
 import { LATEST, timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
 import { orCannot, sentence } from '../failure.ts'
@@ -62,7 +62,8 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
   )
   if (untilMs !== LATEST) expectTime(path, loaders, untilMs)
   if (loaders.some(({ hasSkipped }) => hasSkipped)) warn('Leaving out the keys of types that Holdfast lacks.')
-  const writer = beginRdb(engine.server, sink, true)
+  const writer = beginRdb(sink, engine.server)
+  writeFunctions(engine.server, writer)
   writeKeys(engine.server, writer, () => true)
   writer.eof()
 }

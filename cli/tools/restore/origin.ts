@@ -66,7 +66,7 @@ function momentOrigin(targetArgument: string | undefined, flags: OriginFlags): O
   const open = async (target: Target): Promise<OpenFile> => {
     const { writeMoment } = await import('../../backups/commands.ts')
     return temporaryFile('the backup', async sink => {
-      const { text, points } = await writeMoment(flags, () => target, sink)
+      const { text, points } = await writeMoment(flags, () => target, sink, true)
       again.push(...(flags.beforeFlush ? ['--before-flush'] : []), '--at', timeText(points[0]!.timeMs))
       if (!flags.quiet) warn(`The backup has ${text}.`)
     })

@@ -190,3 +190,22 @@ test('an emptied store gets a new snapshot', async () => {
   world.run(62_000)
   expect(await counted()).toBe(times.size)
 })
+
+test.each([
+  'APPEND a x|COPY b c DB 2|RENAME w_1 moved|BITOP OR bits a w_2|MOVE b 1',
+  'SORT l GET w_* STORE sorted',
+  'SWAPDB 0 1',
+  'FLUSHDB',
+])('the log finds the keys of the snapshot that it needs: %s', async lines => {
+  const { trio, world, servers, store } = archiving('backup-snapshot-interval 5s', 1)
+  const client = trio.connect(servers[0])
+  for (const line of ['SELECT 1', 'SET e 1 EX 99', 'SELECT 0', 'MSET a 1 b 2 w_1 x w_2 y', 'RPUSH l 1 2'])
+    client.ask(line)
+  while (store.names('/snapshots/').length < 2 && client.ask('INCR n') !== ':100') world.run(200)
+  for (const line of lines.split('|')) expect(client.ask(line)).not.toMatch(/^-/)
+  world.run(1500)
+  expect(store.names('/snapshots/')).toHaveLength(2)
+  expect(dataDigest((await restored(world)).server.keyspace)).toBe(
+    dataDigest(servers[0].node.server.keyspace),
+  )
+})

@@ -15,7 +15,7 @@ export async function restored(world: World, atMs = LATEST, { beforeFlush = fals
   const engine = scratchEngine({})
   const loader = new AofLoader(engine)
   const sink = (chunk: Uint8Array, length: number) => loader.push(chunk, 0, length)
-  const rebuilt = await rebuild(moment, { sink, filter: null, isPartial, quiet: true })
+  const rebuilt = await rebuild(moment, { sink, filter: null, isPartial, mayBypass: true, quiet: true })
   loader.finish()
   const fromMs = Math.min(...rebuilt.points.map(({ timeMs }) => timeMs)) - EPOCH_MS
   return { ...rebuilt, server: engine.server, fromMs }
