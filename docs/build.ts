@@ -2,6 +2,7 @@
  * Writes the reference pages of docs/ from the programs' own tables: configuration.md from the directives,
  * commands.md from the commands. Run it with `npm run docs`; `make check` checks that they are up to date.
  */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sentinelCommands } from '../sentinel/commands/list.ts'
@@ -18,6 +19,7 @@ import { observability } from '../server/config/directives/observability.ts'
 import { persistence } from '../server/config/directives/persistence.ts'
 import { replication } from '../server/config/directives/replication.ts'
 import { security } from '../server/config/directives/security.ts'
+import { isShared } from '../server/config/shared-directives.ts'
 import { directives } from '../server/config/table.ts'
 import type { Command } from '../shared/command/command.ts'
 import { type Notation, usageOf } from '../shared/command/usage.ts'
@@ -63,7 +65,9 @@ const code = (text: string) => (text === '' ? '' : `\`${text}\``)
 // Configuration -------------------------------------------------------------------------------------------------
 
 function configuration(): string {
-  const chapters = CHAPTERS.map(([title, directives]) => `### ${title}\n\n${directiveTable(directives)}`)
+  const chapters = CHAPTERS.map(
+    ([title, directives]) => `### ${title}\n\n${directiveTable(directives, isShared)}`,
+  )
   return `# Configuration
 
 ${GENERATED}
@@ -72,6 +76,9 @@ Directives stand in a file (\`holdfast server redis.conf\`) or on the command li
 those that are not marked *at start*, and \`CONFIG REWRITE\` writes them into the file. Names, defaults and bounds are
 those of Redis 7.2. The directives that Redis 8.8 and Valkey 9.1 add exist too; their own files explain them. A directive
 without an effect here is accepted and kept, so existing files work; the log names those in use.
+
+With [\`shared-config\`](shared-config.md), a change of a directive that is marked *shared* reaches all servers. All others are
+each server's own.
 
 Holdfast runs no modules. \`loadmodule\` of a module that comes with Redis 8 or with Valkey's bundle (JSON, search, time
 series, Bloom filters) is logged and skipped, and so are that module's directives; its commands are unknown, and its
@@ -101,14 +108,19 @@ ${directiveTable(sentinelDirectives.filter(({ ignored }) => ignored === null))}
 /** A sentinel's directive means what the server's of that name does. */
 const described = (name: string) => directives.find(each => each.name === name)?.about ?? ''
 
-function directiveTable(members: readonly Directive[]): string {
+function directiveTable(members: readonly Directive[], shares = (_name: string) => false): string {
   const rows = members
     .filter(({ hidden }) => !hidden)
     .map(({ name, aliases, kind, initial, immutable, ignored }) => [
       [name, ...aliases].map(code).join(', '),
       code(initial.join(' ')),
       kind.word.replaceAll('-', ' '),
-      [described(name), immutable ? 'at start' : '', ignored === null ? '' : `no effect: ${ignored}`]
+      [
+        described(name),
+        shares(name) ? 'shared' : '',
+        immutable ? 'at start' : '',
+        ignored === null ? '' : `no effect: ${ignored}`,
+      ]
         .filter(Boolean)
         .join('; '),
     ])

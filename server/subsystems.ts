@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
@@ -11,12 +12,17 @@ import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
+import type { Drift } from './sharing/drift.ts'
+import type { Sharing } from './sharing/sharing.ts'
 
 export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly persistence: Persistence
   readonly scripting: Scripting
+  /** Null without `shared-config`. */
+  readonly sharing: Sharing | null
+  readonly drift: Drift
   readonly migrations: Migrations
   /** Null without a cluster. */
   readonly routing: Routing | null

@@ -11,6 +11,7 @@ lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-la
 jemalloc-bg-thread activedefrag active-defrag-ignore-bytes active-defrag-threshold-lower
 active-defrag-threshold-upper active-defrag-cycle-min active-defrag-cycle-max active-defrag-cycle-us
 active-defrag-max-scan-fields replicaof/slaveof masterauth/primaryauth masteruser/primaryuser
+shared-config shared-config-state-file shared-config-same-files
 replica-serve-stale-data/slave-serve-stale-data replica-read-only/slave-read-only
 replica-ignore-maxmemory/slave-ignore-maxmemory replica-lazy-flush/slave-lazy-flush
 replica-priority/slave-priority replica-announced replica-announce-ip/slave-announce-ip

@@ -7,7 +7,7 @@ import { userFile } from '../../shared/acl/user-file.ts'
 import type { Users } from '../../shared/acl/users.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
-import type { CommandHost, UserFile } from '../../shared/command/context.ts'
+import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Gates } from './admission/gates.ts'
@@ -27,6 +27,7 @@ export class ServerHost implements CommandHost {
   readonly mode: string
   readonly databases: number
   readonly users: Users
+  sharedUsers: SharedUsers | undefined = undefined
   readonly tracking: Tracking
   private readonly server: Server
   private readonly engine: HostEngine

@@ -11,12 +11,13 @@ import { CPU, SERVER } from './process.ts'
 import { QUORUM } from './quorum.ts'
 import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
+import { SHARING } from './sharing.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
 import { THREAD_TIMES, THREADS } from './threads.ts'
 
 export const SECTIONS: readonly Section<Subject>[] = [
-  { title: 'Server', usual: true, fields: [...SERVER, ...READINESS] },
+  { title: 'Server', usual: true, fields: [...SERVER, ...READINESS, ...SHARING] },
   { title: 'TLS', usual: false, fields: CERTIFICATES },
   { title: 'Clients', usual: true, fields: CLIENTS },
   { title: 'Memory', usual: true, fields: MEMORY },

@@ -20,6 +20,7 @@ import { Scripting } from '../scripting/scripting.ts'
 import type { Subsystems } from '../subsystems.ts'
 import type { NodeConfig } from './config.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
+import { createSharing } from './create-sharing.ts'
 import { ConfigFile } from './disk/config-file.ts'
 import { reportLink } from './link-status.ts'
 import { Links } from './links.ts'
@@ -125,6 +126,7 @@ export function createNode(
     quorum,
     persistence,
     scripting,
+    ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,
     cluster,

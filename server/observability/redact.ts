@@ -24,6 +24,7 @@ function isSecret(entry: CommandEntry, args: Args, i: number): boolean {
   if (entry.name === 'config|set') {
     return i >= 3 && i % 2 === 1 && SENSITIVE_DIRECTIVES.has(lowerCase(args.text(i - 1, DIRECTIVE_MAX)))
   }
+  if (entry.name === 'replconf') return i === 2 && lowerCase(args.text(1, 'shared-'.length)) === 'shared-'
   if (entry.name === 'migrate') {
     return i > MIGRATE_OPTIONS && (args.is(i - 1, 'AUTH') || [i - 2, i - 1].some(at => args.is(at, 'AUTH2')))
   }

@@ -6,6 +6,7 @@
  * connection carries a payload and the stream.
  */
 
+import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -65,6 +66,8 @@ export class Handshake {
   described: Lineage | null
   private bulkLeft: number
   private info: string
+  /** The primary has answered PING without a login. */
+  private isOpen = false
 
   constructor(options: HandshakeOptions, logger: Log) {
     this.options = options
@@ -113,6 +116,8 @@ export class Handshake {
     if (step === 'info') return this.infoHeader(text)
     if (text[0] !== '-' && text[0] !== '+')
       return failed(`Unexpected reply to ${step} from master: ${shown(text)}`)
+    // An appliance without a password can follow a server that has none, and does not know the nodes' user.
+    if (step === 'auth' && this.isOpen && this.options.user === NODE_USER) return this.next()
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
     if (text[0] === '-' && step !== 'version') {
       this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
@@ -141,6 +146,7 @@ export class Handshake {
     if (text.startsWith('-LOADING')) return { ...pongError(text), loading: true }
     const needsPassword = /^-(NOAUTH|NOPERM|ERR operation not permitted)/.test(text)
     if (text[0] !== '+' && !needsPassword) return pongError(text)
+    this.isOpen = !needsPassword
     this.logger.notice('Master replied to PING, replication can continue...')
     if (this.options.failover) return MORE
     const words = this.introduction()

@@ -3,14 +3,26 @@ import { type Client, clientState } from '../client/client.ts'
 import { describeClient } from '../client/describe.ts'
 import type { CommandContext } from '../command/context.ts'
 import type { Args } from '../resp/args.ts'
-import type { User } from './user.ts'
+import { hashOf, type User } from './user.ts'
 import type { Users } from './users.ts'
+
+const CERTIFICATE = 'certificate'
+/** What each connection has logged in with: the hash of a password, or `CERTIFICATE`. */
+const proofs = new WeakMap<Client, string>()
+
+/** Whether what the connection has shown would let it in as that user. */
+export function couldLogInAgain(client: Client, user: User): boolean {
+  const proof = proofs.get(client) ?? ''
+  return proof === CERTIFICATE ? user.enabled : user.admitsHash(proof)
+}
 
 /** Logs in with the name and password of a request; false, with an entry in ACL LOG, when they are wrong. */
 export function logInBy({ client, host, now }: CommandContext, args: Args, name: string, password: number) {
   const { users } = host
   const user = users.get(name)
-  if (user?.admits(args.view(password))) {
+  const hash = hashOf(args.view(password))
+  if (user !== undefined && (user.admitsHash(hash) || host.sharedUsers?.alsoAdmits(user, hash))) {
+    proofs.set(client, hash)
     logIn(client, user)
     return true
   }
@@ -32,8 +44,10 @@ export function logInByCertificate(
 ): void {
   if (names.length === 0) return
   const user = names.map(name => users.get(name)).find(each => each?.enabled)
-  if (user !== undefined) logIn(client, user)
-  else {
+  if (user !== undefined) {
+    proofs.set(client, CERTIFICATE)
+    logIn(client, user)
+  } else {
     const refused = { reason: 'tls-cert', context: 'toplevel', object: '', user: names[0]! } as const
     users.log.add({ ...refused, client: describeClient(client, now, 0) }, now)
   }
@@ -57,6 +71,7 @@ export function limit(client: Client, user: User): void {
 /** Resets the connection to its initial state: user `default`, who may need a password. */
 export function logOut(client: Client, users: Users): void {
   const { everAuthenticated } = client
+  proofs.delete(client)
   logIn(client, users.default)
   if (!users.passwordNeeded) return
   client.everAuthenticated = everAuthenticated

@@ -128,9 +128,12 @@ export class User {
 
   /** Whether the user may log in with this password. */
   admits(password: Uint8Array): boolean {
+    return this.admitsHash(hashOf(password))
+  }
+
+  admitsHash(given: string): boolean {
     if (!this.enabled) return false
     if (this.noPassword) return true
-    const given = hashOf(password)
     let right = false
     for (const hash of this.passwords) right = sameHash(hash, given) || right
     return right
@@ -203,7 +206,7 @@ export function hashOf(password: Uint8Array): string {
 }
 
 /** Takes the same time whether and wherever the texts differ. */
-function sameHash(a: string, b: string): boolean {
+export function sameHash(a: string, b: string): boolean {
   let difference = a.length ^ b.length
   for (let i = 0; i < a.length; i++) difference |= a.charCodeAt(i) ^ b.charCodeAt(i)
   return difference === 0

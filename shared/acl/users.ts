@@ -63,11 +63,32 @@ export class Users {
 
   /** Creates or changes a user. Returns null, or an error text without its code; then nothing has changed. */
   set(name: string, words: readonly string[]): string | null {
-    const user = this.byName.get(name)?.copy() ?? this.make(name)
-    const error = applyAll(user, words, 'ACL SETUSER modifier')
-    if (error !== null) return error
+    const user = this.draft(name, words, this.byName.get(name))
+    if (typeof user === 'string') return user
     this.replace([user])
     return null
+  }
+
+  /** What `set` would make of `from`, or its error text. */
+  draft(name: string, words: readonly string[], from: User | undefined): User | string {
+    const user = from?.copy() ?? this.make(name)
+    return applyAll(user, words, 'ACL SETUSER modifier') ?? user
+  }
+
+  /** The user whose `rules()` these are, or an error text. */
+  fromRules(name: string, rules: readonly string[]): User | string {
+    if (!isOneWord(name)) return 'Spaces not allowed in ACL usernames'
+    const user = this.make(name)
+    for (const rule of rules) {
+      const error = user.apply(rule)
+      if (error !== null) return error
+    }
+    return user
+  }
+
+  /** Replaces all users; `default` must be among them. */
+  restore(snapshot: ReadonlyMap<string, User>): void {
+    this.byName = snapshot
   }
 
   private replace(users: readonly User[]): void {
@@ -84,10 +105,15 @@ export class Users {
 
   /** requirepass: sets the only password of `default`; '' means that none is needed. */
   requirePassword(password: string): void {
+    this.replace([this.withPassword(password)])
+  }
+
+  /** What `requirePassword` would make of `default`. */
+  withPassword(password: string): User {
     const user = this.default.copy()
     user.apply('resetpass')
     user.apply(password === '' ? 'nopass' : `>${password}`)
-    this.replace([user])
+    return user
   }
 
   /** Returns why a `user` line of a configuration, given as words, is invalid; or null. */

@@ -30,3 +30,8 @@ function selectorEnd(words: readonly string[], start: number): number {
   for (let at = start; at < words.length; at++) if (words[at]!.endsWith(')')) return at + 1
   return -1
 }
+
+/** A line of ACL LIST in a form that does not depend on the order in which passwords were added. */
+export function comparable(line: string): string {
+  return line.replace(/( #[0-9a-f]{64})+/, hashes => hashes.split(' ').sort().join(' '))
+}

@@ -1,4 +1,5 @@
 /** The argument of every command, in the server and in the sentinel; the server's context adds the data. */
+import type { User } from '../acl/user.ts'
 import type { Users } from '../acl/users.ts'
 import type { Client } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
@@ -31,6 +32,16 @@ export interface UserFile {
   save(): boolean
 }
 
+/** Does the work of ACL where the users belong to the deployment. The first three write the reply. */
+export interface SharedUsers {
+  setUser(name: string, rules: readonly string[]): void
+  deleteUsers(names: readonly string[]): void
+  loadUsers(file: UserFile): void
+  saveUsers(file: UserFile): boolean
+  /** Whether a password that is not the user's own lets it in. */
+  alsoAdmits(user: User, hash: string): boolean
+}
+
 /** What shared commands (HELLO, AUTH, CLIENT, SHUTDOWN ...) need from their process. */
 export interface CommandHost {
   /** `standalone`, `sentinel` or `cluster`, for HELLO. */
@@ -41,6 +52,8 @@ export interface CommandHost {
   role(): string
   /** The users and their permissions. */
   readonly users: Users
+  /** Only in a server with `shared-config`. */
+  sharedUsers?: SharedUsers | undefined
   readonly tracking: Tracking
   /** The file for ACL LOAD and ACL SAVE (aclfile); null when there is none. */
   userFile(): UserFile | null

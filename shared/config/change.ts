@@ -39,6 +39,8 @@ export class Slot {
   number: number
   /** Whether the file or the command line contained it. */
   given: boolean
+  /** See `ConfigLine.isElsewhere`; of its last line. */
+  givenElsewhere = false
   readonly putters: Putter[] = []
   readonly preparations: Preparation[] = []
   readonly appliers: Applier[] = []

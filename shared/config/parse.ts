@@ -26,6 +26,8 @@ export interface ConfigReader {
 
 /** A line with a directive: comments and blank lines are omitted. */
 export interface ConfigLine {
+  /** It is not in the main file: it comes from an included one, stdin or the command line. */
+  readonly isElsewhere?: boolean
   readonly place: ConfigPlace
   /** The directive, in lower case, and its arguments; null when the quotes do not match. */
   readonly argv: readonly string[] | null
@@ -112,7 +114,11 @@ export function* readConfig(
   warn: Warn = () => {},
 ): Generator<ConfigLine, void, undefined> {
   let text = source.file === null ? '' : fileText(source.file, reader)
+  const ownLines = text === '' ? 0 : text.replace(/\n$/, '').split('\n').length
   if (source.stdin !== null) text = joined(text, plainText(source.stdin))
   if (source.options !== null) text += `\n${source.options}`
-  yield* textLines(text, source.file ?? '', reader, warn, 0)
+  for (const line of textLines(text, source.file ?? '', reader, warn, 0)) {
+    const isOwn = line.place.file === source.file && line.place.line <= ownLines
+    yield isOwn ? line : { ...line, isElsewhere: true }
+  }
 }

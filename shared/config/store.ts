@@ -103,6 +103,11 @@ export class ConfigStore {
     return this.#slot(name).given
   }
 
+  /** Whether its value at the start came from a place that CONFIG REWRITE does not change. */
+  givenElsewhere(name: string): boolean {
+    return this.#slot(name).givenElsewhere
+  }
+
   has(name: string): boolean {
     return this.#byName.has(lowerCase(name))
   }
@@ -237,6 +242,7 @@ export class ConfigStore {
     if (value instanceof Refusal) return value.reason
     seen.add(slot)
     slot.given = true
+    slot.givenElsewhere = line.isElsewhere === true
     slot.put(value)
     return this.#read(slot.directive.name, value)
   }

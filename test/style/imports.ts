@@ -31,6 +31,7 @@ const floors: Record<string, string[][]> = {
     ['persistence'],
     ['replication'],
     ['quorum'],
+    ['sharing'],
     ['info'],
     ['commands'],
     ['node', 'cluster/node'],

@@ -17,6 +17,7 @@ const load = command<NodeContext>({
   run({ reply, node }, args) {
     const script = node.scripting.load(args.buf, args.off[2]!, args.len[2]!, true)
     if (typeof script === 'string') reply.error(script)
+    else if (node.sharing !== null) node.sharing.loadedScript(script)
     else reply.bulkText(script.name)
   },
 })
@@ -69,6 +70,7 @@ const flush = command<NodeContext>({
     if (args.argc > 3 || (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC'))) {
       return reply.error('ERR SCRIPT FLUSH only support SYNC|ASYNC option')
     }
+    if (node.sharing !== null) return node.sharing.flushScripts()
     node.scripting.flush()
     reply.ok()
   },

@@ -2,6 +2,7 @@
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
 import { integer, LONG_MAX, oneOf, text } from '../../../shared/config/kinds.ts'
+import { sharing } from './sharing.ts'
 
 function guarded(name: string): Directive {
   return directive({ name, kind: oneOf(['no', 'yes', 'local']), default: 'no', flags: ['immutable'] })
@@ -16,6 +17,7 @@ export const security = [
     kind: oneOf(['allchannels', 'resetchannels']),
     default: 'resetchannels',
   }),
+  ...sharing,
   guarded('enable-protected-configs'),
   guarded('enable-debug-command'),
   directive({

@@ -10,7 +10,7 @@ interface KindRow {
   readonly isOfShard: boolean
 }
 
-export type Kind = 'migration' | 'slots' | 'marker-names'
+export type Kind = 'migration' | 'slots' | 'marker-names' | 'user' | 'setting' | 'script'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
@@ -19,4 +19,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   slots: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
+  /** These three: server/sharing/entry.ts */
+  user: { version: 1, isOfShard: false },
+  setting: { version: 1, isOfShard: false },
+  script: { version: 1, isOfShard: false },
 }

@@ -28,7 +28,8 @@ interface MetadataHost {
   changed(): void
 }
 
-type Listener = (names: ReadonlySet<string>) => void
+/** `isWhole`: all entries have been replaced. */
+type Listener = (names: ReadonlySet<string>, isWhole: boolean) => void
 
 /** The entries of one kind. */
 interface Group {
@@ -159,7 +160,7 @@ export class Metadata {
     }
     this.knownDigest = null
     for (const [kind, names] of touched)
-      for (const listener of this.listeners.get(kind) ?? []) listener(names)
+      for (const listener of this.listeners.get(kind) ?? []) listener(names, changes[0]!.does === 'CLEAR')
   }
 
   private put(kind: string, name: string, entry: Entry | undefined): void {

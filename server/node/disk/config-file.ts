@@ -10,6 +10,8 @@ import type { Turns } from '../scheduler/turns.ts'
 export class ConfigFile implements ConfigRewriter {
   /** Number of rewrites that wait for the disk. */
   pending = 0
+  /** Called before a rewrite; its result is called when that has replaced the file. */
+  onRewrite: () => () => void = () => () => {}
   /** Rewrites are numbered, because one must not replace the file of a later one that was faster. */
   private begun = 0
   private latest = 0
@@ -28,18 +30,23 @@ export class ConfigFile implements ConfigRewriter {
   }
 
   rewriteNow(all: boolean): string | null {
+    const replaced = this.onRewrite()
     const file = this.write(all)
     file.commit(() => {})
-    if (file.error === null) this.latest = this.begun
-    return file.error
+    if (file.error !== null) return file.error
+    this.latest = this.begun
+    replaced()
+    return null
   }
 
   rewrite(done: (failure: string | null) => void): void {
+    const replaced = this.onRewrite()
     const file = this.write(false)
     const number = this.begun
     const end = (failure: string | null): void => {
       this.turns.begin()
       this.pending--
+      if (failure === null && number === this.begun) replaced()
       done(failure)
     }
     this.pending++

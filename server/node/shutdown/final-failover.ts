@@ -13,6 +13,8 @@
  *
  * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
  */
+import { NODE_USER } from '../../../shared/acl/node-user.ts'
+import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Network } from '../../../shared/ports/network.ts'
 import { type KnownSentinel, watchSentinels } from '../../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
@@ -74,6 +76,21 @@ export function finalFailover(
 
 function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
   return [...primary.peers].filter(peer => peer.state === 'online' && !peer.isReader)
+}
+
+/** A sentinel has the same password as its servers, or none. It need not know the nodes' user. */
+function sentinelLogins(store: ConfigStore): [user: string, password: string][] {
+  const [user, own, ofClients] = [
+    store.text('masteruser'),
+    store.text('masterauth'),
+    store.text('requirepass'),
+  ]
+  if (user !== NODE_USER) return [[user, own || ofClients]]
+  return [
+    ['', ofClients || own],
+    ['', own],
+    [user, own],
+  ]
 }
 
 /** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
@@ -140,8 +157,7 @@ class Attempt {
     const { logger, store } = this.replication.server
     const link = new SentinelLink(this.network, this.turns.timers, host, port)
     try {
-      // A sentinel has the same password as its servers, or none.
-      yield* link.logIn(store.text('masteruser'), store.text('masterauth') || store.text('requirepass'))
+      yield* link.logIn(sentinelLogins(store))
       const answer = yield* this.askForFailover(link, masterName)
       if (!(answer instanceof SentinelError) || answer.message.startsWith('INPROG')) yield* this.takenOver()
       else if (answer.message.startsWith('NOGOODSLAVE')) throw answer

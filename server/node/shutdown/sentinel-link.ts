@@ -34,16 +34,19 @@ export class SentinelLink {
   }
 
   /**
-   * Waits for the connection, and authenticates unless the password is ''.
+   * Waits for the connection, and tries the logins in turn; the password '' needs no AUTH.
    * @throws SentinelError
    */
-  *logIn(user: string, password: string): Task {
+  *logIn(logins: readonly [user: string, password: string][]): Task {
     yield* this.wait()
-    if (password === '') return
-    const answer = yield* this.ask(...authRequest(user, password))
-    // A sentinel without a password needs none.
-    if (answer instanceof SentinelError && !answer.message.includes('without any password configured'))
-      throw answer
+    for (const [at, [user, password]] of logins.entries()) {
+      if (password === '') return
+      const answer = yield* this.ask(...authRequest(user, password))
+      // A sentinel without a password needs none.
+      if (!(answer instanceof SentinelError) || answer.message.includes('without any password configured'))
+        return
+      if (at === logins.length - 1) throw answer
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import type { ClusterMode } from '../../cluster/node/cluster-mode.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
+import type { Sharing } from '../../sharing/sharing.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Sessions } from '../sessions.ts'
@@ -28,6 +29,7 @@ export interface StartHooks {
 
 interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
   readonly quorum: Quorum
+  readonly sharing: Sharing | null
   readonly sessions: Sessions
   readonly listeners: Listeners
   readonly shutdown: Shutdown
@@ -53,6 +55,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     return ports.process.exit(1)
   }
   parts.turns.begin()
+  parts.sharing?.state.start()
   parts.quorum.start(parts.persistence.startedFromSnapshot)
   parts.clusterMode?.start()
   sessions.welcome()
@@ -63,8 +66,10 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   hooks.ready?.()
 }
 
-function* listen({ server, gates, replication, quorum, listeners, shutdown }: Parts, ports: NodePorts): Task {
+function* listen(parts: Parts, ports: NodePorts): Task {
+  const { server, gates, replication, quorum, sharing, listeners, shutdown } = parts
   check(loadUsers(server.host, server.store, server.logger))
+  check(sharing?.load() ?? null)
   // Clients must neither see nor change incomplete data.
   server.setLoading(true)
   replication.takeRole()

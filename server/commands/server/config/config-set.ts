@@ -3,9 +3,10 @@
 import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import { isShared } from '../../../config/shared-directives.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
-export const configSet = command<ServerContext>({
+export const configSet = command<NodeContext>({
   name: 'SET',
   group: 'server',
   since: '2.0.0',
@@ -16,13 +17,15 @@ export const configSet = command<ServerContext>({
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [['7.0.0', 'Takes several directives.']],
-  run({ client, reply, server }, args) {
+  run({ client, node, reply, server }, args) {
     if (args.argc % 2 !== 0) {
       reply.error(errors.syntax)
       return
     }
     const pairs: [string, string][] = []
     for (let i = 2; i < args.argc; i += 2) pairs.push([args.text(i), args.text(i + 1)])
+    if (node.sharing !== null && pairs.some(([name]) => isShared(name)))
+      return node.sharing.setDirectives(pairs)
     const error = server.store.set(pairs, { local: isLocal(client), loading: server.loading })
     if (error === null) reply.ok()
     else reply.error(error)

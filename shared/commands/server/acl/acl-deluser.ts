@@ -18,6 +18,7 @@ export const aclDeluser = command<CommandContext>({
     const { reply, host } = ctx
     const names = Array.from({ length: args.argc - 2 }, (_, i) => args.text(2 + i))
     if (names.includes(DEFAULT_USER)) return reply.error("ERR The 'default' user cannot be removed")
+    if (host.sharedUsers) return host.sharedUsers.deleteUsers(names)
     const before = host.users.snapshot()
     reply.integer(host.users.delete(names))
     settleUsers(ctx, before)

@@ -16,6 +16,7 @@ export const aclLoad = command<CommandContext>({
     const { reply, host } = ctx
     const file = host.userFile()
     if (file === null) return reply.error(NO_USER_FILE)
+    if (host.sharedUsers) return host.sharedUsers.loadUsers(file)
     const before = host.users.snapshot()
     const error = file.load()
     if (error !== null) return reply.error(`ERR ${error}`)

@@ -15,7 +15,7 @@ export const aclSave = command<CommandContext>({
   run({ reply, host }) {
     const file = host.userFile()
     if (file === null) reply.error(NO_USER_FILE)
-    else if (file.save()) reply.ok()
+    else if (host.sharedUsers?.saveUsers(file) ?? file.save()) reply.ok()
     else {
       reply.error(
         'ERR There was an error trying to save the ACLs. Please check the server logs for more information',

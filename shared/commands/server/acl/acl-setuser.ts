@@ -25,6 +25,7 @@ export const aclSetuser = command<CommandContext>({
     if (!isOneWord(name)) return reply.error("ERR Usernames can't contain spaces or null characters")
     const before = host.users.snapshot()
     const rules = Array.from({ length: args.argc - 3 }, (_, i) => args.text(3 + i))
+    if (host.sharedUsers) return host.sharedUsers.setUser(name, rules)
     const error = host.users.set(name, rules)
     if (error !== null) return reply.error(`ERR ${error}`)
     settleUsers(ctx, before)

@@ -1,0 +1,57 @@
+/** REPLCONF SHARED-...: what servers ask each other about users and settings; see server/sharing/peers.ts. */
+import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import { parsed, type Shape } from '../../quorum/shapes.ts'
+import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
+import { CHANGE, type Change } from '../../sharing/change.ts'
+import { type Digests, differencesFrom } from '../../sharing/drift.ts'
+import { type Entry, entries, keyOf, pairsOf, text } from '../../sharing/entry.ts'
+import type { Index } from '../../sharing/other-shards.ts'
+import type { Verb } from '../../sharing/peers.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const BODIES: Readonly<Record<Verb, Shape>> = { CHANGE, MERGE: entries, INDEX: text, COMPARE: pairsOf(text) }
+
+/** Returns false, without a reply, for a request that this server does not know. */
+export function answerShared(ctx: NodeContext, args: Args): boolean {
+  const verb = (Object.keys(BODIES) as Verb[]).find(each => args.is(1, `SHARED-${each}`))
+  if (verb === undefined || (verb !== 'COMPARE' && ctx.node.sharing === null)) return false
+  const error = refusal(ctx, verb)
+  const body = error === null ? parsed(args.text(2), BODIES[verb]) : null
+  if (body === null) ctx.reply.error(error ?? `ERR REPLCONF SHARED-${verb}: not a request of a server`)
+  else answer(ctx, verb, body)
+  return true
+}
+
+function refusal({ client, node, server }: NodeContext, verb: Verb): string | null {
+  if (!maySpeakAsMember(server, client))
+    return `NOPERM ${notMember(server, client, `REPLCONF SHARED-${verb}`)}`
+  if (verb !== 'COMPARE' && !server.host.users.get(client.user)?.mayRun('acl|setuser'))
+    return `NOPERM REPLCONF SHARED-${verb} is only for users who may run ACL SETUSER`
+  if (server.loading) return errors.loading
+  if (node.replication.isReplica()) {
+    if (verb === 'MERGE' || verb === 'INDEX') return errors.readOnly
+    // Replicas that follow each other would pass it around for ever.
+    if (verb === 'CHANGE' && !node.replication.linkUp()) return 'MASTERDOWN There is no link to a primary'
+  }
+  return server.busy
+}
+
+function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: unknown): void {
+  const send = (value: Index | string[]): void => reply.bulkText(JSON.stringify(value))
+  if (verb === 'COMPARE') return send(differencesFrom(server, body as Digests))
+  const sharing = node.sharing!
+  const { ledger } = sharing.state
+  if (verb === 'INDEX')
+    return send(
+      body === ledger.digest || ledger.all().map((each): [string, string] => [keyOf(each), each.stamp]),
+    )
+  if (verb === 'MERGE') {
+    sharing.state.merge(body as Entry[])
+    return send(true)
+  }
+  // Under `quorum-writes optional` the replica's client may have asked for it.
+  client.quorumWrites = true
+  server.confirmation.commit.showsAll(client)
+  sharing.submit(body as Change, () => String(server.replicationLog.end))
+}

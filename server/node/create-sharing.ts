@@ -1,0 +1,25 @@
+/** The parts of a node that share its users and settings with other servers, or compare them. */
+import { Drift } from '../sharing/drift.ts'
+import { Peers } from '../sharing/peers.ts'
+import { Sharing, type SharingParts } from '../sharing/sharing.ts'
+import type { Subsystems } from '../subsystems.ts'
+import type { ConfigFile } from './disk/config-file.ts'
+import type { ServerCron } from './scheduler/server-cron.ts'
+
+export function createSharing(
+  parts: SharingParts,
+  cron: ServerCron,
+  configFile: ConfigFile,
+): Pick<Subsystems, 'sharing' | 'drift'> {
+  const { replication, server } = parts.quorum.parts
+  const peers = new Peers(replication.wiring)
+  const drift = new Drift(replication, parts.cluster, peers)
+  const sharing = server.store.bool('shared-config') ? new Sharing(parts, peers) : null
+  if (sharing !== null) configFile.onRewrite = () => sharing.rewrites()
+  cron.listeners.push(() => {
+    peers.cron()
+    drift.cron()
+    sharing?.cron()
+  })
+  return { sharing, drift }
+}

@@ -1,0 +1,92 @@
+/** What ACL and CONFIG SET ask for, in a form that a replica can pass to its primary. */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import type { User } from '../../shared/acl/user.ts'
+import { DEFAULT_USER } from '../../shared/acl/users.ts'
+import { isOneWord } from '../../shared/acl/words.ts'
+import { directiveName, isShared, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
+import type { Server } from '../engine/server.ts'
+import { oneOf, record, type Shape } from '../quorum/shapes.ts'
+import { type Fact, listOf, pairsOf, text } from './entry.ts'
+import { userOf, valueOfUser } from './in-force.ts'
+import { lockOut } from './node-login.ts'
+import type { SharedState } from './shared-state.ts'
+
+export type Pairs = readonly (readonly [name: string, value: string])[]
+
+export type Change =
+  | { readonly does: 'rules'; readonly name: string; readonly rules: readonly string[] }
+  /** The pairs of `users` have the values of entries. */
+  | { readonly does: 'users' | 'config'; readonly pairs: Pairs }
+
+const RULES = record({ does: oneOf(['rules']), name: text, rules: listOf(text) })
+const PAIRS = record({ does: oneOf(['users', 'config']), pairs: pairsOf(text) })
+
+/** Another server may ask only for what is shared. */
+export const CHANGE: Shape = value => {
+  if (!RULES(value) && !PAIRS(value)) return false
+  const change = value as Change
+  const names = change.does === 'rules' ? [change.name] : change.pairs.map(([name]) => name)
+  return names.every(change.does === 'config' ? isShared : name => isOneWord(name) && name !== NODE_USER)
+}
+
+/**
+ * The facts that a change amounts to, or its error; then nothing has changed. Directives are set at once.
+ * @param local whether the client may set protected directives as a local one
+ */
+export function resolve(server: Server, state: SharedState, change: Change, local: boolean): Fact[] | string {
+  const { users } = server.host
+  if (change.does === 'config') return setDirectives(server, change.pairs, local)
+  const drafts =
+    change.does === 'rules'
+      ? [[change.name, withRules(server, state, change.name, change.rules)] as const]
+      : change.pairs.map(([name, value]) => [name, userOf(users, name, value)] as const)
+  const facts: Fact[] = []
+  for (const [name, user] of new Map(drafts)) {
+    if (typeof user === 'string') return `ERR ${user}`
+    const refusal = lockOut(server, name, user)
+    if (refusal !== null) return refusal
+    facts.push({ kind: 'user', name, value: valueOfUser(user) })
+  }
+  return state.ledger.hasRoom(facts) ? facts : 'ERR The shared users would take too much memory'
+}
+
+/**
+ * Clients send one ACL SETUSER to every node. A second `<password` would fail, and a second selector would
+ * be added; so rules that have led to the present user leave it as it is.
+ */
+function withRules(
+  { host }: Server,
+  state: SharedState,
+  name: string,
+  rules: readonly string[],
+): User | string {
+  const { users } = host
+  const present = users.get(name)
+  if (present !== undefined && state.formerUsers.has(name)) {
+    const repeated = users.draft(name, rules, state.formerUsers.get(name))
+    if (typeof repeated !== 'string' && valueOfUser(repeated) === valueOfUser(present)) return present
+  }
+  return users.draft(name, rules, present)
+}
+
+export function valueIn(pairs: Pairs, directive: string): string | undefined {
+  return pairs.find(([name]) => directiveName(name) === directive)?.[1]
+}
+
+function setDirectives(server: Server, pairs: Pairs, local: boolean): Fact[] | string {
+  const { host, store } = server
+  const facts: Fact[] = []
+  const password = valueIn(pairs, 'requirepass')
+  if (password !== undefined) {
+    // Also if the directive has that value already: the user may have been changed since.
+    const user = host.users.withPassword(password)
+    const refusal = valueIn(pairs, 'masterauth') === password ? null : lockOut(server, DEFAULT_USER, user)
+    if (refusal !== null) return refusal
+    facts.push({ kind: 'user', name: DEFAULT_USER, value: valueOfUser(user) })
+  }
+  const error = store.set(pairs, { local, loading: server.loading })
+  if (error !== null) return error
+  for (const name of new Set(pairs.map(([typed]) => directiveName(typed))))
+    if (SHARED_DIRECTIVES.has(name)) facts.push({ kind: 'setting', name, value: store.text(name) })
+  return facts
+}

@@ -1,0 +1,38 @@
+/** Makes the gates treat a shared change like a write: it waits for the data, a pause, a lease, a quorum. */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import { isShared } from '../config/shared-directives.ts'
+import type { Gates } from '../engine/admission/gates.ts'
+import type { Server } from '../engine/server.ts'
+
+const NAME_MAX = 64
+
+export function demandLikeWrites({ clients, keyspace }: Server, gates: Gates): void {
+  const usual = gates.ownDemands
+  gates.ownDemands = (entry, args) => {
+    if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return usual(entry, args)
+    // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
+    const waits = !keyspace.state.isReplica && clients.current?.quorumWrites !== false
+    return (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) | (waits ? flagBit.may_replicate : 0)
+  }
+}
+
+function isChange({ name }: CommandEntry, args: Args): boolean {
+  switch (name) {
+    case 'replconf':
+      return args.argc === 3 && args.is(1, 'SHARED-CHANGE')
+    case 'config|set':
+      for (let i = 2; i < args.argc; i += 2) if (isShared(args.text(i, NAME_MAX))) return true
+      return false
+    case 'acl|setuser':
+      return args.text(2, NAME_MAX) !== NODE_USER
+    case 'acl|deluser':
+    case 'acl|load':
+    case 'script|load':
+    case 'script|flush':
+      return true
+    default:
+      return false
+  }
+}

@@ -1,0 +1,37 @@
+/** The login of the servers to each other, which no shared change may break. */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { hashOf, sameHash, type User } from '../../shared/acl/user.ts'
+import { DEFAULT_USER } from '../../shared/acl/users.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Server } from '../engine/server.ts'
+
+/** With `masteruser holdfast-node` that user exists, also if no file declares it. */
+export function provideNodeUser({ host: { users }, store }: Server): void {
+  const password = store.text('masterauth')
+  if (store.text('masteruser') === NODE_USER && password !== '' && users.get(NODE_USER) === undefined)
+    users.set(NODE_USER, ['on', `>${password}`, '~*', '&*', '+@all'])
+}
+
+/**
+ * Besides its own passwords the nodes' user takes `masterauth`, and those of a `default` who may do
+ * everything anyway. So Redis's habit of one password for `requirepass`, `masterauth` and `auth-pass` works,
+ * on however many nodes it has been followed so far.
+ */
+export function admitsAsNode({ host: { users }, store }: Server, hash: string): boolean {
+  const password = store.text('masteruser') === NODE_USER ? store.text('masterauth') : ''
+  if (password !== '' && sameHash(hashOf(latin1Bytes(password)), hash)) return true
+  return users.default.unlimited && !users.default.noPassword && users.default.admitsHash(hash)
+}
+
+/** The error for a change of a user after which a server like this one could not follow it; or null. */
+export function lockOut({ host, store }: Server, name: string, changed: User | undefined): string | null {
+  const password = store.text('masterauth')
+  if (name !== ((password && store.text('masteruser')) || DEFAULT_USER)) return null
+  const serves = (user: User | undefined): boolean =>
+    user?.enabled === true &&
+    (name === NODE_USER || user.admits(latin1Bytes(password))) &&
+    ['psync', 'replconf'].every(each => user.mayRun(each))
+  if (serves(changed) || !serves(host.users.get(name))) return null
+  const remedy = name === NODE_USER ? '' : `. Change masterauth first, or give them 'masteruser ${NODE_USER}'`
+  return `ERR The servers log in to each other as '${name}', and this would lock them out${remedy}`
+}

@@ -1,0 +1,257 @@
+/**
+ * Keeps three things in line with the ledger: what is in force, the metadata, and the state file
+ * (docs/internals/shared-config.md). Entries come from commands, the metadata, other shards and edited files.
+ */
+import type { User } from '../../shared/acl/user.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Files } from '../../shared/ports/files.ts'
+import type { Server } from '../engine/server.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { shown } from '../replication/handshake.ts'
+import type { Scripting } from '../scripting/scripting.ts'
+import {
+  DIGITS,
+  type Entry,
+  type Fact,
+  FLUSH,
+  formatEntry,
+  keyOf,
+  parseEntry,
+  SHARED_KINDS,
+  type SharedKind,
+  stampOf,
+  type Topic,
+  timeOf,
+} from './entry.ts'
+import { enforceSetting, enforceUsers, valuesInForce, warnOf } from './in-force.ts'
+import { Ledger } from './ledger.ts'
+import { OwnFiles } from './own-files.ts'
+import { StateFile } from './state-file.ts'
+
+/** The name of a setting in the metadata that is none: a primary that shares has been promoted. */
+const PROMOTED = '(promoted)'
+
+export class SharedState {
+  readonly ledger = new Ledger()
+  /** Each user before its last change, which shows that a command has had its effect already. */
+  readonly formerUsers = new Map<string, User | undefined>()
+  private readonly server: Server
+  private readonly quorum: Quorum
+  private readonly scripting: Scripting
+  private readonly file: StateFile
+  private readonly own: OwnFiles
+  /** Edits of this server's files. They count only here, until it is a primary. */
+  private readonly edits = new Ledger()
+  /** The topics on which the metadata may differ from the ledger. */
+  private readonly unlogged = new Map<string, Topic>()
+  /** With `shared-config-same-files` and no state file: the time of the start. Otherwise 0. */
+  private blankSince = 0
+  private isUnsaved = false
+  private isLoaded = false
+  private wasReplica = false
+  /** A full sync has replaced the metadata, and the ledger may have changes that were undone. */
+  private isSuperseded = false
+
+  constructor(quorum: Quorum, scripting: Scripting, files: Files) {
+    const { server } = quorum.parts
+    this.server = server
+    this.quorum = quorum
+    this.scripting = scripting
+    this.file = new StateFile(server, files)
+    this.own = new OwnFiles(server)
+    for (const kind of SHARED_KINDS)
+      server.metadata.listen(kind, (names, isWhole) => this.heard(kind, names, isWhole))
+    server.store.onChange('dir', () => this.save())
+  }
+
+  private get isReplica(): boolean {
+    return this.server.keyspace.state.isReplica
+  }
+
+  /**
+   * Before the first client. Returns null, or why the server must not start.
+   * @throws FileError
+   */
+  load(): string | null {
+    const { server, edits, ledger } = this
+    const saved = this.file.load()
+    if (typeof saved === 'string') return saved
+    if (saved === null && server.store.bool('shared-config-same-files')) this.blankSince = this.now()
+    for (const entry of saved?.entries ?? []) ledger.merge(entry)
+    for (const edit of saved?.edits ?? []) edits.merge(edit)
+    for (const topic of this.own.read(saved?.unedited)) this.noteEdit(topic, this.nextTime(topic))
+    this.changed(ledger.all())
+    const overruled = ledger.all().filter(entry => this.latest(entry)!.value !== this.own.value(entry))
+    if (overruled.length > 0) {
+      const names = shown(overruled.map(keyOf).join(', '))
+      server.logger.notice(`Shared config: later changes overrule the configuration for: ${names}`)
+    }
+    return null
+  }
+
+  /** The data is loaded. */
+  start(): void {
+    this.isLoaded = true
+    this.save()
+  }
+
+  cron(): void {
+    if (!this.isLoaded) return
+    this.wasReplica ||= this.quorum.parts.replication.linkUp()
+    if (!this.isReplica) {
+      this.isSuperseded = false
+      this.merge(this.edits.all().filter(edit => this.ledger.get(edit) !== undefined))
+    }
+    if (this.isUnsaved) this.save()
+  }
+
+  /** A command has changed these, on a primary. */
+  record(facts: readonly Fact[]): Entry[] {
+    const made = facts.map(fact => {
+      const basis = this.latest(fact)?.basis ?? this.own.basis(fact)
+      return { ...fact, basis, stamp: this.stamp(this.nextTime(fact)) }
+    })
+    this.merge(made)
+    return made
+  }
+
+  /** On a primary. */
+  merge(entries: readonly Entry[]): void {
+    this.changed(entries.flatMap(entry => this.ledger.merge(entry)))
+    this.log()
+  }
+
+  /** See `OwnFiles.expect`. */
+  expectFile(kinds: readonly SharedKind[]): () => void {
+    const written = this.own.expect(kinds, valuesInForce(this.server))
+    if (written === null) return () => {}
+    this.save()
+    return () => {
+      written()
+      this.save()
+    }
+  }
+
+  /** Empties the cache of scripts, except for the shared ones. */
+  resetScripts(): void {
+    this.scripting.flush()
+    for (const entry of this.ledger.all()) this.loadScript(entry)
+  }
+
+  private now(): number {
+    return this.server.parts.clock.wallMs()
+  }
+
+  private stamp(ms: number): string {
+    return stampOf(ms, this.server.random.hex(DIGITS))
+  }
+
+  /** Later than everything that the change replaces, whatever the clocks say. */
+  private nextTime(topic: Topic): number {
+    const { ledger, edits } = this
+    const replaced = keyOf(topic) === keyOf(FLUSH) ? ledger.all().filter(each => each.kind === 'script') : []
+    const stamps = [ledger.floor(topic), edits.floor(topic), ...replaced.map(({ stamp }) => stamp)]
+    return stamps.reduce((ms, stamp) => Math.max(ms, timeOf(stamp) + 1), this.now())
+  }
+
+  private latest(topic: Topic): Entry | undefined {
+    const { ledger, edits } = this
+    return edits.floor(topic) > ledger.floor(topic) ? edits.get(topic) : ledger.get(topic)
+  }
+
+  private noteEdit(topic: Topic, ms: number): void {
+    const { kind, name } = topic
+    const { own } = this
+    this.edits.merge({ kind, name, value: own.value(topic), basis: own.basis(topic), stamp: this.stamp(ms) })
+  }
+
+  private heard(kind: SharedKind, names: ReadonlySet<string>, isWhole: boolean): void {
+    const { ledger } = this
+    const { metadata } = this.server
+    const stored = (topic: Topic): Entry | null => parseEntry(topic, metadata.get(topic.kind, topic.name))
+    const topics = [...names].filter(name => name !== PROMOTED).map(name => ({ kind, name }))
+    this.isSuperseded ||= isWhole && this.isReplica && this.isLoaded
+    // A primary without any entries may be one that keeps none, and must not take the passwords away.
+    const undoes =
+      this.isSuperseded && metadata.entries('user').length + metadata.entries('setting').length > 0
+    const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
+    if (undoes) this.isSuperseded = false
+    for (const entry of undone) ledger.remove(entry)
+    const found = [...topics, ...undone].flatMap(topic => stored(topic) ?? [])
+    this.changed([...undone, ...found.flatMap(entry => ledger.merge(entry))], isWhole)
+    for (const topic of topics) {
+      if (stored(topic)?.stamp === ledger.get(topic)?.stamp) this.unlogged.delete(keyOf(topic))
+      else this.unlogged.set(keyOf(topic), topic)
+    }
+  }
+
+  /** @param isLate the changes are older than any connection may be, whatever the clocks say */
+  private changed(topics: readonly Topic[], isLate = false): void {
+    const { server, ledger, own } = this
+    const users: (Fact & { sinceMs: number })[] = []
+    if (topics.some(topic => keyOf(topic) === keyOf(FLUSH))) this.resetScripts()
+    for (const { kind, name } of topics) {
+      const topic = { kind, name }
+      const entry = ledger.get(topic)
+      this.unlogged.set(keyOf(topic), topic)
+      if (kind === 'script') {
+        if (entry !== undefined) this.loadScript(entry)
+        continue
+      }
+      this.isUnsaved = true
+      if (entry !== undefined && timeOf(entry.stamp) < this.blankSince && entry.basis !== own.basis(topic))
+        this.noteEdit(topic, this.blankSince)
+      const { value = own.value(topic), stamp = '' } = this.latest(topic) ?? {}
+      if (kind === 'setting') enforceSetting(server, { ...topic, value })
+      else users.push({ ...topic, value, sinceMs: isLate ? 0 : timeOf(stamp) + 1 })
+    }
+    if (users.length === 0) return
+    const before = server.host.users.snapshot()
+    enforceUsers(server, users)
+    for (const { name } of users) {
+      const user = server.host.users.get(name)
+      if (user === undefined) this.formerUsers.delete(name)
+      else if (user !== before.get(name)) this.formerUsers.set(name, before.get(name))
+    }
+  }
+
+  private loadScript(entry: Entry): void {
+    if (entry.kind !== 'script' || entry.name === FLUSH.name) return
+    const script = this.scripting.load(latin1Bytes(entry.value), 0, entry.value.length, true)
+    if (typeof script === 'string') warnOf(this.server, entry, script)
+  }
+
+  /** Brings the metadata up to date, in one transaction, if this server may add to the log now. */
+  private log(): void {
+    const { server, unlogged } = this
+    const { clients, metadata, pauses, replicationLog } = server
+    const { propagation } = this.quorum.parts.replication.wiring.engine
+    const announces = this.wasReplica && metadata.get('setting', PROMOTED) === undefined
+    if (unlogged.size === 0 && !announces) return
+    // A transaction may begin a pause itself, and its reply counts on the log.
+    const isAdmitted = clients.current !== null && propagation.inTransaction
+    if (this.isReplica || server.loading || pauses.frozen || (pauses.until !== 0 && !isAdmitted)) return
+    const wraps = !propagation.inTransaction
+    if (wraps) propagation.begin()
+    if (announces) metadata.set('setting', PROMOTED, '')
+    for (const topic of [...unlogged.values()]) {
+      const entry = this.ledger.get(topic)
+      if (entry === undefined) metadata.delete(topic.kind, topic.name)
+      else if (metadata.get(topic.kind, topic.name) !== formatEntry(entry)) {
+        const error = metadata.set(topic.kind, topic.name, formatEntry(entry))
+        if (error !== null) server.logger.warning(`Shared config: replicas miss a change: ${error}`)
+      }
+    }
+    unlogged.clear()
+    if (wraps) propagation.commit()
+    if (clients.current !== null && replicationLog.active) clients.current.logged = replicationLog.end
+  }
+
+  private save(): void {
+    this.isUnsaved = !this.file.save({
+      entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
+      edits: this.edits.all().filter(edit => this.latest(edit) === edit),
+      unedited: this.own.saved(),
+    })
+  }
+}

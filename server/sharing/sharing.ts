@@ -1,0 +1,184 @@
+/**
+ * `shared-config` as a whole (docs/internals/shared-config.md), and what ACL, CONFIG SET and SCRIPT do under
+ * it. The methods for these commands write the reply. A server without the directive has no such object.
+ */
+
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { settleUsers } from '../../shared/acl/settle.ts'
+import type { User } from '../../shared/acl/user.ts'
+import { isOneWord } from '../../shared/acl/words.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
+import { isLocal } from '../../shared/client/local.ts'
+import type { SharedUsers, UserFile } from '../../shared/command/context.ts'
+import type { Files } from '../../shared/ports/files.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { directiveName, isShared } from '../config/shared-directives.ts'
+import type { ServerContext } from '../engine/context.ts'
+import type { Server } from '../engine/server.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import type { Script } from '../scripting/script-cache.ts'
+import type { Scripting } from '../scripting/scripting.ts'
+import { type Change, type Pairs, valueIn } from './change.ts'
+import { demandLikeWrites } from './demands.ts'
+import { type Fact, FLUSH } from './entry.ts'
+import { valueOfUser } from './in-force.ts'
+import { admitsAsNode, lockOut, provideNodeUser } from './node-login.ts'
+import { OtherShards } from './other-shards.ts'
+import type { Peers } from './peers.ts'
+import { SharedState } from './shared-state.ts'
+import { replyAfter, Submissions } from './submissions.ts'
+
+export interface SharingParts {
+  readonly quorum: Quorum
+  readonly scripting: Scripting
+  readonly cluster: Cluster | null
+  readonly files: Files
+}
+
+export class Sharing implements SharedUsers {
+  readonly state: SharedState
+  private readonly server: Server
+  private readonly ctx: ServerContext
+  private readonly shards: OtherShards | null
+  private readonly submissions: Submissions
+  private hasWarnedOfScripts = false
+
+  constructor({ quorum, scripting, cluster, files }: SharingParts, peers: Peers) {
+    const { server, replication } = quorum.parts
+    this.server = server
+    this.ctx = replication.wiring.engine.ctx
+    this.state = new SharedState(quorum, scripting, files)
+    this.shards = cluster && new OtherShards(quorum.parts, cluster, this.state.ledger, peers)
+    this.submissions = new Submissions(quorum.parts, this.state, peers, this.shards)
+    server.host.sharedUsers = this
+    demandLikeWrites(server, replication.wiring.gates)
+    server.store.onChange(['masteruser', 'masterauth'], () => provideNodeUser(server))
+  }
+
+  /** See `SharedState.load`. */
+  load(): string | null {
+    const { store } = this.server
+    if (store.text('masteruser') === NODE_USER && store.text('masterauth') === '')
+      return `'masteruser ${NODE_USER}' needs a masterauth, which is the same on all servers.`
+    provideNodeUser(this.server)
+    return this.state.load()
+  }
+
+  cron(): void {
+    this.state.cron()
+    this.shards?.cron()
+  }
+
+  /** CONFIG REWRITE begins. Returns what to call when the file is replaced. */
+  rewrites(): () => void {
+    return this.state.expectFile(this.server.host.userFile() === null ? ['setting', 'user'] : ['setting'])
+  }
+
+  /** See `replyAfter` for `result`. */
+  submit(change: Change, result?: () => string | number): void {
+    replyAfter(this.ctx, done => this.submissions.submit(this.ctx, change, done), result)
+  }
+
+  setUser(name: string, rules: readonly string[]): void {
+    if (name !== NODE_USER) return this.submit({ does: 'rules', name, rules })
+    const { users } = this.server.host
+    const user = users.draft(name, rules, users.get(name))
+    replyAfter(this.ctx, done => done(typeof user === 'string' ? `ERR ${user}` : this.putNodeUser(user)))
+  }
+
+  deleteUsers(names: readonly string[]): void {
+    const existing = [...new Set(names)].filter(name => this.server.host.users.get(name)).length
+    const refusal = names.includes(NODE_USER) ? this.putNodeUser(undefined) : null
+    if (refusal !== null) return this.ctx.reply.error(refusal)
+    // Also those that are unknown here: another server may have them from its files.
+    const shared = names.filter(name => name !== NODE_USER && isOneWord(name))
+    this.submit({ does: 'users', pairs: shared.map(name => [name, '']) }, () => existing)
+  }
+
+  loadUsers(file: UserFile): void {
+    const { users } = this.server.host
+    const before = users.snapshot()
+    const error = file.load()
+    if (error !== null) return this.ctx.reply.error(`ERR ${error}`)
+    const loaded = users.snapshot()
+    const taken = this.state.expectFile(['user'])
+    users.restore(before)
+    const refusal = loaded.has(NODE_USER) ? this.putNodeUser(loaded.get(NODE_USER)) : null
+    if (refusal !== null) return this.ctx.reply.error(refusal)
+    const names = [...new Set([...before.keys(), ...loaded.keys()])].filter(name => name !== NODE_USER)
+    taken()
+    this.submit({ does: 'users', pairs: names.map(name => [name, valueOfUser(loaded.get(name))]) })
+  }
+
+  saveUsers(file: UserFile): boolean {
+    const written = this.state.expectFile(['user'])
+    const isSaved = file.save()
+    if (isSaved) written()
+    return isSaved
+  }
+
+  alsoAdmits({ name, enabled }: User, hash: string): boolean {
+    return name === NODE_USER && enabled && admitsAsNode(this.server, hash)
+  }
+
+  /** At least one of them is shared. A replica sets its own first, and back if its primary refuses. */
+  setDirectives(pairs: Pairs): void {
+    const { ctx, server } = this
+    const { store } = server
+    if (!server.keyspace.state.isReplica) return this.submit({ does: 'config', pairs })
+    const own = pairs.filter(([name]) => !isShared(name))
+    const previous = store.get(own.map(([name]) => directiveName(name)))
+    const refusal = store.set(own, { local: isLocal(ctx.client), loading: server.loading })
+    if (refusal !== null) return ctx.reply.error(refusal)
+    const password = valueIn(pairs, 'requirepass')
+    replyAfter(ctx, done =>
+      this.submissions.submit(
+        ctx,
+        { does: 'config', pairs: pairs.filter(([name]) => isShared(name)) },
+        error => {
+          if (error !== null) store.set(previous)
+          else if (password !== undefined) store.put('requirepass', [password])
+          done(error)
+        },
+      ),
+    )
+  }
+
+  /** It is in the cache. What only a replica has loaded stays there. */
+  loadedScript({ name, body }: Script): void {
+    const { ctx, server } = this
+    const { ledger } = this.state
+    const fact: Fact = { kind: 'script', name, value: latin1(body) }
+    if (server.keyspace.state.isReplica || ledger.get(fact) !== undefined) return ctx.reply.bulkText(name)
+    if (ledger.hasRoom([fact]))
+      return replyAfter(
+        ctx,
+        done => this.submissions.record([fact], done),
+        () => name,
+      )
+    if (!this.hasWarnedOfScripts)
+      server.logger.warning('Shared config: scripts beyond the limits of size stay on this server.')
+    this.hasWarnedOfScripts = true
+    ctx.reply.bulkText(name)
+  }
+
+  flushScripts(): void {
+    this.hasWarnedOfScripts = false
+    if (!this.server.keyspace.state.isReplica)
+      return replyAfter(this.ctx, done => this.submissions.record([{ ...FLUSH, value: '' }], done))
+    this.state.resetScripts()
+    this.ctx.reply.ok()
+  }
+
+  /** Returns the error, or null. */
+  private putNodeUser(user: User | undefined): string | null {
+    const { users } = this.server.host
+    const refusal = lockOut(this.server, NODE_USER, user)
+    if (refusal !== null) return refusal
+    const before = users.snapshot()
+    if (user === undefined) users.delete([NODE_USER])
+    else users.restore(new Map(before).set(NODE_USER, user))
+    settleUsers(this.ctx, before)
+    return null
+  }
+}

@@ -1,0 +1,247 @@
+/* `shared-config` among a primary and its replicas. */
+import { describe, expect, test } from 'vitest'
+import { Trio } from '../quorum/trio.ts'
+import { PROCESS } from '../world/host.ts'
+import type { Machine } from '../world/machine.ts'
+import { admin, connect, knows, restart, SHARED, settingOf } from './shared.ts'
+
+function scene(config = '', base = SHARED) {
+  const trio = new Trio(`${base}\n${config}`)
+  const { world, servers } = trio
+  const [a, b, c] = servers as [Machine, Machine, Machine]
+  const ask = (server: Machine, ...lines: string[]) => {
+    const reply = admin(world, server, ...lines)
+    world.run(200)
+    return reply
+  }
+  const promote = (next: Machine): void => {
+    ask(next, 'REPLICAOF NO ONE')
+    for (const other of servers)
+      if (other !== next && other.isReady) ask(other, `REPLICAOF ${next.host} 6379`)
+    world.run(3000)
+  }
+  return { trio, world, servers, a, b, c, ask, promote }
+}
+
+test.each(['no', 'receipt'])('changes outlast a failover, an absence and a lost disk (quorum %s)', mode => {
+  const { trio, world, servers, a, b, c, ask, promote } = scene(`quorum-writes ${mode}`)
+  c.kill()
+  ask(a, 'SET k v', 'ACL SETUSER shop on >sesame ~k +@all', 'CONFIG SET maxmemory 1gb requirepass hush')
+  const sha = ask(a, 'SCRIPT LOAD return(7)')!.slice(-40)
+  restart(world, c)
+  a.kill()
+  promote(c)
+  a.replaceDisk(`${SHARED}\nappendonly yes\nquorum-writes ${mode}\nreplicaof ${c.host} 6379`)
+  restart(world, a)
+  for (const server of servers) {
+    expect(trio.ask(server, 'GET k')).toMatch(/^-NOAUTH/)
+    expect(trio.ask(server, 'AUTH hush')).toBe('+OK')
+    expect(trio.ask(server, 'AUTH shop sesame')).toBe('+OK')
+    expect(ask(server, `EVALSHA ${sha} 0`)).toBe(':7')
+    expect(JSON.stringify(server.node.server.metadata.all())).not.toMatch(/sesame|hush|inner/)
+  }
+  expect(settingOf(servers, 'maxmemory')).toEqual(Array(3).fill('1073741824'))
+  expect(ask(c, 'FLUSHALL', 'SCRIPT FLUSH', 'ACL DELUSER shop nobody')).toBe(':1')
+  restart(world, b, config => `${config}\nreplicaof ${c.host} 6379`)
+  expect(knows(servers, 'shop')).toEqual([false, false, false])
+  expect(ask(b, `EVALSHA ${sha} 0`)).toMatch(/^-NOSCRIPT/)
+})
+
+describe('passwords', () => {
+  test('are demanded before the data is loaded, and by a primary that keeps no data', () => {
+    const { trio, world, a, ask } = scene('appendonly no\nsave ""')
+    ask(a, 'CONFIG SET requirepass hush')
+    a.kill()
+    a.boot()
+    expect([a.isReady, a.node.server.host.users.passwordNeeded]).toEqual([false, true])
+    const late = trio.add()
+    world.run(1500)
+    expect(trio.ask(late, 'GET k')).toMatch(/^-NOAUTH/)
+  })
+
+  test('close a connection that got in only because its server was behind', () => {
+    const { trio, world, a, b, c, ask } = scene()
+    const early = trio.connect(b)
+    ask(a, 'SET k v', 'CONFIG SET requirepass hush')
+    c.kill()
+    trio.wipe(c)
+    trio.isolate(c)
+    restart(world, c)
+    const late = trio.connect(c)
+    expect(late.ask('GET k')).toBe('$-1')
+    world.network.heal()
+    world.runUntil(() => c.node.replication.linkUp())
+    expect([early.ask('GET k'), late.ask('GET k')]).toEqual(['$1\r\nv', null])
+  })
+
+  test("Redis's one password for everything locks nobody out, even if only one server gets it", () => {
+    const { world, a, b, c, ask, promote } = scene()
+    expect(ask(a, 'CONFIG SET masterauth hush requirepass hush')).toBe('+OK')
+    restart(world, c)
+    expect(c.node.replication.linkUp()).toBe(true)
+    promote(b)
+    expect(ask(b, 'SET k v', 'WAIT 2 1000')).toBe(':2')
+  })
+
+  test("the nodes' user stays local, and takes neither a missing nor a limited user's password", () => {
+    const { trio, a, b, ask } = scene()
+    expect(trio.ask(a, 'AUTH holdfast-node any')).toMatch(/^-WRONGPASS/)
+    ask(a, 'ACL SETUSER default >weak -@admin', 'ACL SETUSER holdfast-node >local')
+    expect(trio.ask(a, 'AUTH holdfast-node weak')).toMatch(/^-WRONGPASS/)
+    expect([a, b].map(each => trio.ask(each, 'AUTH holdfast-node local')![0])).toEqual(['+', '-'])
+    for (const line of ['ACL DELUSER holdfast-node', 'ACL SETUSER holdfast-node off'])
+      expect(ask(a, line)).toContain('would lock them out')
+  })
+
+  test('without that user, a change that would lock the servers out is refused', () => {
+    const { trio, a } = scene('', 'shared-config yes')
+    for (const line of ['CONFIG SET requirepass x', 'ACL SETUSER default -@dangerous'])
+      expect(trio.ask(a, line)).toContain('would lock them out')
+    expect(trio.ask(a, 'ACL SETUSER default -keys')).toBe('+OK')
+  })
+})
+
+describe('a replica', () => {
+  test('passes changes to its primary, and a command for all nodes has its effect once', () => {
+    const { world, servers, a, b, ask } = scene('quorum-writes receipt\nslowlog-log-slower-than 0')
+    expect(admin(world, b, 'ACL SETUSER shop on >sesame >new', 'AUTH shop new')).toBe('+OK')
+    for (const server of servers) expect(ask(server, 'ACL SETUSER shop <sesame (+get)')).toBe('+OK')
+    expect(a.node.server.host.users.get('shop')!.selectors).toHaveLength(2)
+    expect(ask(b, 'ACL SETUSER shop <typo')).toMatch(/^-ERR Error in ACL SETUSER modifier/)
+    expect(ask(a, 'SLOWLOG GET -1')).not.toContain('sesame')
+    expect(ask(b, 'CONFIG SET timeout 50 replica-priority 7')).toBe('+OK')
+    expect(ask(b, 'CONFIG SET timeout never replica-priority 8')).toMatch(/^-ERR CONFIG SET failed/)
+    expect(settingOf(servers, 'timeout')).toEqual(['50', '50', '50'])
+    expect(settingOf(servers, 'replica-priority')).toEqual(['100', '7', '100'])
+    expect(ask(b, 'MULTI', 'CONFIG SET timeout 60', 'EXEC')).toContain('-READONLY')
+    a.kill()
+    expect(ask(b, 'CONFIG SET timeout 60')).toMatch(/^-MASTERDOWN/)
+  })
+
+  test('keeps its users under a primary that shares nothing, and is changed by itself', () => {
+    const { world, a, b, ask } = scene()
+    ask(a, 'ACL SETUSER shop')
+    const plain = world.boot('10.0.2.1')
+    ask(b, 'REPLICAOF 10.0.2.1 6379')
+    world.runUntil(() => b.node.replication.linkUp())
+    expect(ask(b, 'ACL SETUSER own')).toBe('+OK')
+    expect([...knows([b], 'shop'), ...knows([b, plain], 'own')]).toEqual([true, true, false])
+  })
+})
+
+test('a change waits for the quorum, and is undone if it has none', () => {
+  const { trio, world, servers, a, b, ask } = scene('quorum-writes receipt')
+  const clients = ['ACL SETUSER lost', 'CONFIG SET timeout 9', 'SCRIPT LOAD return'].map(line => ({
+    line,
+    client: connect(world, a),
+  }))
+  trio.isolate(a)
+  for (const { line, client } of clients) client.send(line)
+  world.runUntil(() => clients.every(({ client }) => client.isClosed))
+  expect(clients.flatMap(({ client }) => client.replies)).toEqual([])
+  expect(ask(a, 'ACL SETUSER refused')).toMatch(/^-NOREPLICAS/)
+  expect(ask(a, 'CONFIG SET loglevel notice')).toBe('+OK')
+  expect(ask(a, 'CLIENT QUORUM OFF', 'CONFIG SET repl-timeout 90')).toBe('+OK')
+  ask(b, 'REPLICAOF NO ONE')
+  trio.until(b, 'state', 'leader')
+  world.network.heal()
+  world.runUntil(() => a.node.replication.linkUp())
+  expect(knows(servers, 'lost')).toEqual([false, false, false])
+  expect(settingOf(servers, 'timeout')).toEqual(['0', '0', '0'])
+})
+
+test('with appendfsync always a confirmed change outlasts the power', () => {
+  const { world, a } = scene('appendfsync always')
+  admin(world, a, 'CONFIG SET timeout 50 tcp-keepalive 60')
+  a.losePower()
+  restart(world, a)
+  expect([...settingOf([a], 'timeout'), ...settingOf([a], 'tcp-keepalive')]).toEqual(['50', '60'])
+})
+
+describe('files', () => {
+  test('a restart and CONFIG REWRITE undo nothing; an edit counts, and spreads from a primary', () => {
+    const { world, servers, a, b, ask, promote } = scene('timeout 100\nuser gone on')
+    ask(a, 'CONFIG SET timeout 200', 'ACL SETUSER shop')
+    ask(b, 'CONFIG REWRITE')
+    ask(a, 'MULTI', 'CONFIG REWRITE', 'EXEC', 'CONFIG SET timeout 300', 'ACL DELUSER gone shop')
+    for (const server of servers) restart(world, server)
+    expect(settingOf(servers, 'timeout')).toEqual(['300', '300', '300'])
+    expect([...knows(servers, 'gone'), ...knows(servers, 'shop')]).not.toContain(true)
+    restart(world, b, config => config.replace('timeout 200', 'timeout 100'))
+    restart(world, b)
+    expect(settingOf(servers, 'timeout')).toEqual(['300', '100', '300'])
+    promote(b)
+    expect(settingOf(servers, 'timeout')).toEqual(['100', '100', '100'])
+    ask(a, 'CONFIG SET timeout 400')
+    expect(settingOf(servers, 'timeout')).toEqual(['400', '400', '400'])
+  })
+
+  test.each([
+    ['no', '200'],
+    ['yes', '150'],
+  ])('a new disk with another file (same files: %s)', (same, wanted) => {
+    const { trio, world, servers, a, b, c, ask } = scene(`timeout 100\nshared-config-same-files ${same}`)
+    ask(a, 'CONFIG SET timeout 200')
+    for (const server of [b, c]) {
+      server.kill()
+      trio.wipe(server)
+      restart(world, server, config => (server === c ? `${config}timeout 150` : config))
+    }
+    expect(settingOf(servers, 'timeout')).toEqual(['200', '200', wanted])
+  })
+
+  test('ACL LOAD replaces the users everywhere, and ACL SAVE is no edit', () => {
+    const { world, servers, a, b, ask } = scene()
+    b.disk.install('/users.acl', 'user filed on\n')
+    restart(world, b, config => `${config}aclfile /users.acl`)
+    ask(a, 'ACL SETUSER shop')
+    expect(ask(b, 'ACL LOAD')).toBe('+OK')
+    expect([knows(servers, 'filed'), knows(servers, 'shop')]).toEqual([
+      Array(3).fill(true),
+      Array(3).fill(false),
+    ])
+    ask(b, 'ACL SETUSER saved', 'ACL SAVE', 'ACL DELUSER saved')
+    restart(world, b)
+    expect(b.disk.text('users.acl')).toContain('user saved')
+    expect(knows(servers, 'saved')).not.toContain(true)
+  })
+
+  test('a damaged state file, or the lack of masterauth, stops the start', () => {
+    const { b, c } = scene()
+    b.disk.install('/shared-config.state', '{"entries":[')
+    c.disk.install(PROCESS.configFile, `${SHARED}\nmasterauth ""`)
+    for (const server of [b, c]) {
+      server.kill()
+      server.boot()
+      expect([server.exitCode, server.log.at(-1)]).toEqual([1, expect.stringMatching(/damaged|masterauth/)])
+    }
+  })
+})
+
+test("the servers' requests need their rights and their form", () => {
+  const { a, ask } = scene()
+  ask(a, 'ACL SETUSER backup on >x +sync +replconf', 'ACL SETUSER watcher on >x +replconf +slaveof')
+  expect(ask(a, 'AUTH backup x', 'REPLCONF SHARED-COMPARE []')).toMatch(/^-NOPERM/)
+  expect(ask(a, 'AUTH watcher x', 'REPLCONF SHARED-MERGE []')).toMatch(/^-NOPERM/)
+  for (const request of ['MERGE [{}]', 'INDEX {', 'CHANGE {"does":"config","pairs":[["dir","/"]]}'])
+    expect(ask(a, `REPLCONF SHARED-${request}`)).toContain('not a request of a server')
+})
+
+test('without the directive nothing is shared, and a replica names each difference', () => {
+  const { trio, world, a, b } = scene('', '')
+  const differences = () => {
+    b.node.drift.differences()
+    world.run(10_500)
+    return b.node.drift.differences().map(({ kind, name }) => `${kind} ${name}`)
+  }
+  trio.ask(a, 'ACL SETUSER same >x >y')
+  trio.ask(b, 'ACL SETUSER same >y >x')
+  expect(differences()).toEqual([])
+  trio.ask(a, 'ACL SETUSER shop')
+  trio.ask(a, 'CONFIG SET maxmemory 1gb replica-priority 5')
+  expect(differences()).toEqual(['setting maxmemory', 'user shop'])
+  world.run(30_000)
+  trio.ask(a, 'CONFIG SET requirepass hush')
+  expect(differences()).toEqual(['setting masterauth'])
+  expect(a.node.server.metadata.all()).toEqual([])
+})

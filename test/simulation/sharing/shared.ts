@@ -1,0 +1,43 @@
+/* What the tests of `shared-config` have in common. */
+
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { VirtualClient } from '../world/client.ts'
+import { VirtualFiles } from '../world/disk.ts'
+import { PROCESS } from '../world/host.ts'
+import { Life } from '../world/life.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+
+export const SHARED = 'shared-config yes\nmasteruser holdfast-node\nmasterauth inner'
+
+/** A connection that no change of a shared user keeps out. */
+export function connect(world: World, { host }: Machine): VirtualClient {
+  const client = new VirtualClient(world, host)
+  client.ask('AUTH holdfast-node inner')
+  return client
+}
+
+/** The last reply. */
+export function admin(world: World, server: Machine, ...lines: string[]): string | null {
+  const client = connect(world, server)
+  const replies = lines.map(line => client.ask(line))
+  client.close()
+  return replies.at(-1)!
+}
+
+export function restart(world: World, server: Machine, edit = (config: string) => config): void {
+  server.kill()
+  const config = new VirtualFiles(server.disk, new Life(world.time, 'editor')).readNow(PROCESS.configFile)
+  server.disk.install(PROCESS.configFile, edit(latin1(config)))
+  server.boot()
+  world.runUntil(() => server.isReady)
+  world.run(1500)
+}
+
+export function settingOf(servers: readonly Machine[], name: string): string[] {
+  return servers.map(({ node }) => node.server.store.text(name))
+}
+
+export function knows(servers: readonly Machine[], user: string): boolean[] {
+  return servers.map(({ node }) => node.server.host.users.get(user) !== undefined)
+}
