@@ -8,12 +8,12 @@ import type { Server } from '../engine/server.ts'
 
 const NAME_MAX = 64
 
-export function demandLikeWrites({ clients, keyspace }: Server, gates: Gates): void {
+export function demandLikeWrites({ clients, keyspace, pauses }: Server, gates: Gates): void {
   const usual = gates.ownDemands
   gates.ownDemands = (entry, args) => {
     if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return usual(entry, args)
     // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
-    const waits = !keyspace.state.isReplica && clients.current?.quorumWrites !== false
+    const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.until !== 0)
     return (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) | (waits ? flagBit.may_replicate : 0)
   }
 }

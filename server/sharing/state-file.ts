@@ -20,6 +20,11 @@ export interface SavedState {
 
 const STATE = record({ entries, edits: entries, unedited: pairsOf(listOf(text)) })
 
+/** Null if it is damaged. */
+export function parseState(content: string): SavedState | null {
+  return parsed<SavedState>(plainText(content), STATE)
+}
+
 export class StateFile {
   private readonly server: Server
   private readonly files: Files
@@ -42,7 +47,7 @@ export class StateFile {
     const bytes = orMissing(() => this.files.readNow(this.path), null)
     if (bytes === null) return null
     return (
-      parsed<SavedState>(plainText(latin1(bytes)), STATE) ??
+      parseState(latin1(bytes)) ??
       `The state file ${this.path} is damaged. Remove it, and this server takes the shared users and ` +
         'settings from its data or its primary.'
     )

@@ -6,6 +6,6 @@ const SENTINEL_NAME = /^sentinel-.{1,8}-(?:cmd|pubsub)$/
 /** The name of a connection on which another member of a sync set sends its requests. */
 export const MEMBER_NAME = 'quorum-member'
 
-export function isSentinel({ name }: Client): boolean {
+export function isSentinel({ name }: Pick<Client, 'name'>): boolean {
   return SENTINEL_NAME.test(name)
 }

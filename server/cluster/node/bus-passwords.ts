@@ -1,4 +1,5 @@
 /** The passwords with which nodes prove who they are on the bus; see `server/cluster/bus/guard.ts`. */
+import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { hashOf, type User } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Server } from '../../engine/server.ts'
@@ -16,8 +17,11 @@ export function busPasswords(server: Server): BusPasswords {
   // Of most passwords a server has only the hashes.
   const keys = (): string[] => {
     const masterauth = store.text('masterauth')
+    // The hashes of shared users are in every backup.
+    const isForNodes = store.bool('shared-config') && store.text('masteruser') === NODE_USER
     const trusted = host.users
       .all()
+      .filter(user => !isForNodes || user.name === NODE_USER)
       .filter(user => user.enabled && (mayMeet(user) || isMemberUser(server, user)))
     const own = masterauth === '' ? [] : [hashOf(latin1Bytes(masterauth))]
     return [...new Set([...own, ...trusted.flatMap(user => user.hashes())])]

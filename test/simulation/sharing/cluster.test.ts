@@ -57,6 +57,17 @@ test('of two changes in a partition the later one wins', () => {
   )
 })
 
+test('a shared password, whose hash is in every backup, admits no node to the bus', () => {
+  const shards = formed(3, 3)
+  const { world, servers } = shards
+  admin(world, servers[0]!, 'CONFIG SET requirepass hush')
+  const other = shards.addServer('shared-config no', 'masteruser ""', 'masterauth hush', 'requirepass hush')
+  restart(world, other)
+  expect(admin(world, other, 'AUTH hush', `CLUSTER MEET ${servers[0]!.host} 6379`)).toBe('+OK')
+  world.run(1500)
+  expect(servers[0]!.log.join()).toContain('it has another password')
+})
+
 const SEEDS = Array.from({ length: Number(process.env.SHARING_SEEDS ?? 1) }, (_, at) => at + 1)
 
 test.each(SEEDS)('random faults lose no confirmed change, and all nodes agree in the end (%i)', seed => {
