@@ -180,6 +180,16 @@ groups:
           summary: "The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}"
           description: "Until a full sync succeeds, it acknowledges nothing and cannot be promoted."
           runbook_url: "docs/runbook.md#holdfastreplicadiverged"
+      - alert: "HoldfastConfigDiffers"
+        expr: "holdfast_config_differs == 1"
+        for: "15m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The {{ $labels.kind }} {{ $labels.name }} differs on {{ $labels.instance }} of {{ $labels.job }}"
+          description: "After a failover, or on another shard, clients meet other users, passwords or limits."
+          runbook_url: "docs/runbook.md#holdfastconfigdiffers"
       - alert: "HoldfastReplicaDivergesOften"
         expr: "increase(holdfast_replica_divergences_total[1h]) > 2.5"
         for: "0m"

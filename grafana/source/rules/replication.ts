@@ -28,6 +28,17 @@ export const replication: Group<Alert> = {
       description: 'Until a full sync succeeds, it acknowledges nothing and cannot be promoted.',
     },
     {
+      name: 'HoldfastConfigDiffers',
+      of: 'holdfast_config_differs',
+      when: '== 1',
+      for: '15m',
+      severity: 'warning',
+      component: 'replication',
+      summary:
+        'The {{ $labels.kind }} {{ $labels.name }} differs on {{ $labels.instance }} of {{ $labels.job }}',
+      description: 'After a failover, or on another shard, clients meet other users, passwords or limits.',
+    },
+    {
       name: 'HoldfastReplicaDivergesOften',
       of: 'increase(holdfast_replica_divergences_total[1h])',
       when: '> 2.5',

@@ -173,6 +173,13 @@ const replication: Record<string, AlertCase> = {
     labels: { command: 'arset' },
     summary: 'The replica a:1 of JOB could not apply arset',
   },
+  HoldfastConfigDiffers: {
+    series: { 'holdfast_config_differs{@,kind="user",name="shop"}': flat(1) },
+    quiet: { 'holdfast_config_differs{@,kind="user",name="shop"}': gone },
+    at: '16m',
+    labels: { kind: 'user', name: 'shop' },
+    summary: 'The user shop differs on a:1 of JOB',
+  },
   HoldfastReplicaDivergesOften: {
     series: { 'holdfast_replica_divergences_total{@}': stepping(10, 20, 30) },
     quiet: { 'holdfast_replica_divergences_total{@}': stepping(10) },
