@@ -40,10 +40,12 @@ function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
   const primaryName = required(env, 'HOLDFAST_PRIMARY_NAME')
   const sentinels = required(env, 'HOLDFAST_SENTINELS').split(',')
   const peer = (name: string) => peerOf(required(env, name), name)
-  const asking = (at: Peer, work: (c: Conversation) => Promise<string | null>) => async () => {
-    const conversation = await Conversation.open(at, ANSWER_WITHIN_MS, ['', password], secure)
-    return work(conversation).finally(() => conversation.close())
-  }
+  const asking =
+    (at: Peer, work: (c: Conversation) => Promise<string | null>, user = env.HOLDFAST_SERVER_USER ?? '') =>
+    async () => {
+      const conversation = await Conversation.open(at, ANSWER_WITHIN_MS, [user, password], secure)
+      return work(conversation).finally(() => conversation.close())
+    }
   const value = `${Date.now()}-${process.pid}`
   const key = 'holdfast:helm-test'
   const steps: Step[] = [
@@ -73,10 +75,14 @@ function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
     steps.push(['the replica Service leads to a replica, and it has the write', work])
   }
   for (const text of sentinels) {
-    const work = asking(peerOf(text, 'HOLDFAST_SENTINELS'), async c => {
-      const answer = await c.ask('SENTINEL', 'CKQUORUM', primaryName)
-      return String(answer).startsWith('OK') ? null : String(answer)
-    })
+    const work = asking(
+      peerOf(text, 'HOLDFAST_SENTINELS'),
+      async c => {
+        const answer = await c.ask('SENTINEL', 'CKQUORUM', primaryName)
+        return String(answer).startsWith('OK') ? null : String(answer)
+      },
+      '',
+    )
     steps.push([`the sentinel ${text} reaches a quorum`, work])
   }
   return steps

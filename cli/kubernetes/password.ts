@@ -23,6 +23,8 @@ export async function changePassword(pod: Pod | OwnPod, given: string): Promise<
   for (const peer of [...sentinels, ...servers]) {
     await command(pod, peer, 'ACL', 'SETUSER', 'default', `>${password}`)
   }
+  if (pod.serverUser)
+    for (const peer of servers) await command(pod, peer, 'ACL', 'SETUSER', pod.serverUser, `>${password}`)
   for (const peer of servers) await command(pod, peer, 'CONFIG', 'SET', 'masterauth', password)
   for (const peer of sentinels) {
     await command(pod, peer, 'SENTINEL', 'CONFIG', 'SET', 'sentinel-pass', password)
@@ -58,9 +60,10 @@ async function nodesOf(pod: OwnPod): Promise<Peer[]> {
   return lines.map(({ hostname, ip }) => ({ host: hostname || ip, port: pod.port }))
 }
 
-async function command(pod: OwnPod, peer: Peer, ...words: string[]): Promise<Answer> {
+async function command(pod: Pod | OwnPod, peer: Peer, ...words: string[]): Promise<Answer> {
+  const user = 'sentinels' in pod && pod.sentinels.includes(peer) ? '' : (pod.serverUser ?? '')
   try {
-    const conversation = await Conversation.open(peer, ANSWER_WITHIN_MS, ['', pod.password], pod.secure)
+    const conversation = await Conversation.open(peer, ANSWER_WITHIN_MS, [user, pod.password], pod.secure)
     const answer = await conversation.ask(...words).finally(() => conversation.close())
     if (answer instanceof Error || answer === null) throw answer ?? new Error('it does not know the primary')
     return answer

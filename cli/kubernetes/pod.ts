@@ -34,6 +34,8 @@ export interface OwnPod {
   readonly dataDirectory: string
   /** '' for none. */
   readonly password: string
+  /** As whom the pod logs in to servers; '' or missing for `default`. */
+  readonly serverUser?: string
   /** Directory of `TLS_FILES`, and the options for TLS with other pods; '' and null: without TLS. */
   readonly tlsDirectory: string
   readonly secure: ConnectionOptions | null
@@ -71,6 +73,7 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
     dataDirectory: required(env, 'HOLDFAST_DATA'),
     tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
+    serverUser: env.HOLDFAST_SERVER_USER ?? '',
     users: readUsers(env.HOLDFAST_USERS_FILE ?? ''),
     password: readSecret(env, 'HOLDFAST_PASSWORD_FILE'),
     secure: readSecure(env),

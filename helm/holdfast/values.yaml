@@ -89,6 +89,9 @@ server:
   # -- `receipt`: a write is acknowledged when a majority of the servers has it, so no failover loses it; `fsync`: when
   # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
   quorumWrites: "no"
+  # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes`, `no`, or `prepare` on the way
+  # between them. `auto`: `yes` for a release that helm installs; an upgrade keeps what it has.
+  sharedConfig: auto
   # -- Port that clients use.
   port: 6379
   # -- Port of the pods to which the primary's Service leads. A replica relays it to the primary.

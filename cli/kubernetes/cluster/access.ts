@@ -12,7 +12,7 @@ export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Ta
     ...bareTarget(addresses),
     logins: {
       url: undefined,
-      server: password === '' ? undefined : { user: '', password },
+      server: password === '' ? undefined : { user: env.HOLDFAST_SERVER_USER ?? '', password },
       sentinel: undefined,
     },
     tls: readSecure(env),

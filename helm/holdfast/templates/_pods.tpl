@@ -92,6 +92,10 @@ priorityClassName: {{ . }}
 - name: HOLDFAST_CONTROL_TOKEN_FILE
   value: /etc/holdfast/auth/control-token
 {{- end }}
+{{- if include "holdfast.usesNodeUser" .root }}
+- name: HOLDFAST_SERVER_USER
+  value: holdfast-node
+{{- end }}
 {{- if .root.Values.tls.enabled }}
 - name: HOLDFAST_TLS_FOLDER
   value: /etc/holdfast/tls
@@ -230,6 +234,10 @@ env:
   {{- if .Values.tls.enabled }}
   - name: HOLDFAST_TLS_FOLDER
     value: /etc/holdfast/tls
+  {{- end }}
+  {{- if include "holdfast.usesNodeUser" . }}
+  - name: HOLDFAST_SERVER_USER
+    value: holdfast-node
   {{- end }}
   {{- if .Values.auth.enabled }}
   - name: HOLDFAST_PASSWORD_FILE

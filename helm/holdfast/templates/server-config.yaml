@@ -32,6 +32,16 @@ data:
     {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}
     quorum-min-servers 3
     {{- end }}
+    {{- if ne (include "holdfast.sharedConfig" .) "no" }}
+    shared-config yes
+    shared-config-same-files yes
+    {{- if include "holdfast.usesNodeUser" . }}
+    masteruser holdfast-node
+    {{- else if .Values.auth.enabled }}
+    {{- /* It takes the password of default. */}}
+    user holdfast-node on ~* &* +@all
+    {{- end }}
+    {{- end }}
     repl-diskless-sync-delay 0
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover

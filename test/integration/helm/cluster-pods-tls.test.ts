@@ -8,6 +8,7 @@ import { certificate, clusterValues } from './pod-values.ts'
 test('the cluster forms; after a new password, a primary that has lost its volume rejoins', async () => {
   const own = {
     'tls.enabled': true,
+    'server.sharedConfig': 'yes',
     'tls.clientCertificates': true,
     'server.minReadySeconds': 1,
     'server.quorumWrites': 'receipt',

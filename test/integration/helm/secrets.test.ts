@@ -213,3 +213,17 @@ test.each([
   const upgrade = renderInCluster({ 'cluster.enabled': !isCluster })
   await expect(upgrade).rejects.toThrow(`cluster.enabled: this release runs ${runs} (`)
 })
+
+test('a new release shares its users and settings; one that runs changes only by way of prepare', async () => {
+  const logins = async (values: Values = {}) =>
+    JSON.stringify(await renderInCluster(values)).match(/(masteruser|auth-user \w+) holdfast-node/g)
+      ?.length ?? 0
+  expect(await logins()).toBe(2)
+  install({})
+  expect(await logins()).toBe(0)
+  await expect(logins({ 'server.sharedConfig': 'yes' })).rejects.toThrow('Upgrade to prepare first')
+  install({ 'server.sharedConfig': 'prepare' })
+  expect(await logins({ 'server.sharedConfig': true })).toBe(2)
+  install({ 'server.sharedConfig': 'yes' })
+  expect(await logins()).toBe(2)
+})
