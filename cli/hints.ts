@@ -20,7 +20,15 @@ interface Aim {
 }
 
 const HINT = /(?<=["`])holdfast ([a-z][^"`\n]*)(?=["`])/g
-const WITH_TARGET = ['status', 'failover', 'relocate', 'quorum-writes', 'backup', 'restore']
+const WITH_TARGET = [
+  'status',
+  'failover',
+  'relocate',
+  'rotate-password',
+  'quorum-writes',
+  'backup',
+  'restore',
+]
 /** The subcommands of `cluster` whose first argument is a node of the cluster. */
 const WITH_NODE = ['check', 'fix', 'rebalance', 'add-shard', 'add-replica', 'remove-shard', 'remove-node']
 const ADDRESS = /:\d+(,|$)/
@@ -59,9 +67,11 @@ function aimed(words: string[]): string[] {
     const lacksNode = WITH_NODE.includes(operation) && !ADDRESS.test(rest[0] ?? '')
     return [subcommand, operation, ...quoted(lacksNode ? aim.node : undefined), ...rest, ...flags]
   }
+  const name = aim.name === undefined ? [] : quoted('--name', aim.name)
+  if (subcommand === 'config')
+    return [...words, ...(aim.addresses === undefined ? [] : quoted('-u', aim.addresses)), ...name, ...flags]
   if (!WITH_TARGET.includes(subcommand) || words.includes('[target]')) return words
   const isNamed = words.some((word, at) => ADDRESS.test(word) && !TAKES_ADDRESS.includes(words[at - 1]!))
-  const name = aim.name === undefined ? [] : quoted('--name', aim.name)
   return [...words, ...quoted(isNamed ? undefined : aim.addresses), ...name, ...flags]
 }
 

@@ -2,9 +2,14 @@
  * Who may use the nodes of an appliance, as their files say: with included files and the ACL file, and
  * whatever CONFIG REWRITE or a person has made of them.
  */
+
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { parsed } from '../../server/quorum/shapes.ts'
+import { keyOf, listOf, type Topic, text } from '../../server/sharing/entry.ts'
+import { parseState, type SavedState } from '../../server/sharing/state-file.ts'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
 import { type ConfigReader, readConfig } from '../../shared/config/parse.ts'
@@ -17,10 +22,13 @@ import type { Node } from './layout.ts'
 export type Line = readonly string[]
 
 const ALIASES: Readonly<Record<string, string>> = { primaryauth: 'masterauth', primaryuser: 'masteruser' }
+/** Each of their lines is about something else. */
+const REPEATED = ['rename-command', 'client-output-buffer-limit']
 
 /** What a line is about: `requirepass`, `sentinel auth-pass`, `user default`. */
 export function topicOf([directive = '', second = '']: Line): string {
   if (directive === 'sentinel') return `sentinel ${lowerCase(second)}`
+  if (REPEATED.includes(directive)) return `${directive} ${lowerCase(second)}`
   return directive === 'user' ? `user ${second}` : (ALIASES[directive] ?? directive)
 }
 
@@ -69,9 +77,35 @@ export class Access {
     return this.users.findLast(([, name]) => name === 'default')?.slice(2)
   }
 
+  get statePath(): string {
+    return resolve(this.node.directory, this.value('shared-config-state-file') || 'shared-config.state')
+  }
+
+  /** Null without `shared-config`, and before the first start. */
+  get sharedState(): SavedState | null {
+    const exists = this.value('shared-config') === 'yes' && existsSync(this.statePath)
+    return exists ? parseState(readEdited(this.statePath)) : null
+  }
+
+  /** Like `defaultRules`, unless a shared change has overruled the file. */
+  private get rulesInForce(): Line | undefined {
+    const { entries = [], edits = [], unedited = [] } = this.sharedState ?? {}
+    const isDefault = (topic: Topic) => keyOf(topic) === 'user default'
+    const isEdited = edits.some(isDefault) || new Map(unedited).get('user default')?.length === 0
+    const changed = isEdited ? undefined : entries.find(isDefault)
+    return parsed<Line>(changed?.value ?? '', listOf(text)) ?? this.defaultRules
+  }
+
+  /** That of the servers to each other, if they have a user for it that may do everything. */
+  get nodeLogin(): Login | undefined {
+    return this.value('masteruser') === NODE_USER
+      ? { user: NODE_USER, password: this.value('masterauth') }
+      : undefined
+  }
+
   /** A client needs no password. */
   get isOpen(): boolean {
-    const rules = this.defaultRules
+    const rules = this.rulesInForce
     return rules === undefined
       ? this.value('requirepass') === ''
       : rules.includes('on') && rules.includes('nopass')
@@ -95,7 +129,10 @@ export class Access {
       this.node.kind === 'sentinel'
         ? usedBy('sentinel sentinel-user', 'sentinel sentinel-pass')
         : [...usedBy('sentinel auth-user', 'sentinel auth-pass'), ...usedBy('masteruser', 'masterauth')]
-    const all = [...this.ownLogins, ...lent]
+    const ofPeers = peers.filter(({ node }) => node.kind === this.node.kind && this.nodeLogin !== undefined)
+    // Only the server that got a shared `requirepass` has it in clear.
+    const shared = ofPeers.map(peer => ({ user: '', password: peer.value('requirepass') }))
+    const all = [...(this.nodeLogin ? [this.nodeLogin] : []), ...this.ownLogins, ...lent, ...shared]
       .filter(({ password }) => password !== '')
       .map(({ user, password }) => ({ user: user === 'default' ? '' : user, password }))
     return [...new Map(all.map(login => [JSON.stringify(login), login])).values()]
@@ -104,7 +141,7 @@ export class Access {
   /** The password of the user `default`, if it has one and a file holds it in clear. */
   password(peers: readonly Access[]): string | undefined {
     if (this.isOpen) return undefined
-    const rules = this.defaultRules
+    const rules = this.rulesInForce
     const fits = (password: string) =>
       rules === undefined ||
       (rules.includes('on') &&

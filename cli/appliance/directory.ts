@@ -127,7 +127,10 @@ export function keptConfigProblem(
 /** A port in a configuration file from an earlier run; undefined when there is no such file. */
 function keptPort(configPath: string, directive: string): number | undefined {
   if (!existsSync(configPath)) return undefined
-  return Number(new RegExp(`^${directive}[ \\t]+(\\d+)[ \\t]*$`, 'm').exec(readEdited(configPath))?.[1] ?? 0)
+  const port = Number(
+    new RegExp(`^${directive}[ \\t]+(\\d+)[ \\t]*$`, 'm').exec(readEdited(configPath))?.[1] ?? 0,
+  )
+  return port === 0 && directive === 'port' ? keptPort(configPath, 'tls-port') : port
 }
 
 /** @returns an error text when the data directory is not a directory or not writable, else undefined */

@@ -1,4 +1,5 @@
 /* Queries the nodes about themselves and each other, with the same protocol that clients use. */
+import type { ConnectionOptions } from 'node:tls'
 import { Redis } from 'ioredis'
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import {
@@ -22,6 +23,7 @@ const isDenial = (error: unknown) => /^(NOAUTH|NOPERM|WRONGPASS)/.test((error as
 /** A connection to a node, maintained until close(). It logs in when the node demands it. */
 export class Probe<N extends Probed = Node> {
   readonly node: N
+  readonly tls: ConnectionOptions | null
   /** The last login that the node has taken. */
   login: Login | undefined
   /** The node demands a login, and none of those that are known may ask what a probe asks. */
@@ -32,12 +34,14 @@ export class Probe<N extends Probed = Node> {
   private triedAtMs = 0
 
   /** @param logins is asked each time, because passwords may change while the node runs */
-  constructor(node: N, logins: () => readonly Login[]) {
+  constructor(node: N, logins: () => readonly Login[], tls: ConnectionOptions | null = null) {
     this.node = node
+    this.tls = tls
     this.logins = logins
     this.redis = new Redis({
       host,
       port: node.port,
+      ...(tls && { tls }),
       protocol: 2,
       disableClientInfo: true,
       retryStrategy: () => reconnectMs,

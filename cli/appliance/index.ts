@@ -1,10 +1,13 @@
 /* `holdfast up` and `holdfast down`, as subcommands. */
+
 import { type Command, Option } from 'commander'
 import { withoutSecrets } from '../tools/subcommand.ts'
+import type { DirectiveFlags } from './directives.ts'
 import type { LoginFlags } from './logins.ts'
+import type { TlsFlags } from './tls.ts'
 import { holdfastWords, makeWords, USUAL } from './wording.ts'
 
-interface Options extends LoginFlags {
+interface Options extends LoginFlags, DirectiveFlags, TlsFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly shards?: string
@@ -44,6 +47,16 @@ export function addAppliance(program: Command): void {
       'receipt, fsync, optional or no (default: that of the last run, else receipt)',
     )
     .option('--accept-loss', 'go on with the data that is left after a power failure')
+    .option('--maxmemory <bytes>', 'the limit of each server, such as 2gb')
+    .option(
+      '--set <directive=value>',
+      'any directive for all servers; may be repeated',
+      (text: string, earlier: string[] = []) => [...earlier, text],
+    )
+    .option('--tls', 'a new appliance speaks only TLS, with a certificate that it makes')
+    .option('--cert <file>', 'the same with this certificate')
+    .option('--key <file>', 'its private key')
+    .option('--cacert <file>', 'the CA that has signed it')
     .option('-a, --password <password>', 'the password of a new appliance (HOLDFAST_PASSWORD)')
     .option('--sentinel-password <password>', 'another one for its sentinels (HOLDFAST_SENTINEL_PASSWORD)')
     .option('--set-password', 'give these passwords to an existing appliance')

@@ -2,18 +2,22 @@
  * The appliance in a data directory, as the target of a tool. Its ports alone prove nothing: while a node is
  * down, anybody may listen there. A node is the process in its pid file.
  */
+
 import { join } from 'node:path'
+import type { ConnectionOptions } from 'node:tls'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, type Login } from '../tools/connect/address.ts'
-import { accessOf } from './access.ts'
+import { Access, accessOf } from './access.ts'
 import { holdsAppliance, keptPorts, keptShards, nodePid, resolveDirectory } from './directory.ts'
 import { host, layout, type Node } from './layout.ts'
+import { clientTls } from './tls.ts'
 import { holdfastWords, USUAL } from './wording.ts'
 
 export class LocalAppliance {
   /** As the user has named it. */
   readonly data: string
   readonly isCluster: boolean
+  readonly tls: ConnectionOptions | null
   private readonly nodes: readonly Node[]
 
   private constructor(data: string, directory: string) {
@@ -24,7 +28,9 @@ export class LocalAppliance {
     }
     this.data = data
     this.isCluster = shards > 0
-    this.nodes = layout({ ...USUAL, port, sentinelPort, shards }, directory).nodes
+    const plan = layout({ ...USUAL, port, sentinelPort, shards }, directory)
+    this.nodes = plan.nodes
+    this.tls = clientTls(plan)
   }
 
   /** Undefined if `holdfast up` has not run there: a directory of that name may be anybody's. */
@@ -54,6 +60,12 @@ export class LocalAppliance {
     return this.nodes.find(({ port }) =>
       [`${host}:${port}`, `localhost:${port}`].includes(addressText(address)),
     )
+  }
+
+  /** See `Access.nodeLogin`; for a node that runs. */
+  nodeLoginAt(address: Address): Login | undefined {
+    const node = this.nodeAt(address)
+    return node === undefined || nodePid(node) === undefined ? undefined : new Access(node).nodeLogin
   }
 
   /** The login of the user `default`, for a node that runs. */

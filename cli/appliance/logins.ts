@@ -7,7 +7,7 @@ import type { Login } from '../tools/connect/address.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { accessOf } from './access.ts'
 import type { Node } from './layout.ts'
-import { completePasswords, hidePasswords, inheritAccess, setPasswords } from './passwords.ts'
+import { arrangeNodeUser, completePasswords, hidePasswords, setPasswords } from './passwords.ts'
 import { commandFor, type Settings, type Words } from './wording.ts'
 
 export interface LoginFlags
@@ -59,7 +59,7 @@ export function applyPasswords(
   flags: LoginFlags,
   words: Words,
 ): void {
-  inheritAccess(fresh, nodes)
+  arrangeNodeUser(nodes, false)
   const [server = '', sentinel = ''] = KINDS.map(kind => loginFor(kind, flags)).map(({ user, password }) =>
     user === '' ? password : '',
   )

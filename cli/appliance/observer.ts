@@ -44,6 +44,7 @@ export const WAIT_SECONDS = 60
 export function targetOf(nodes: readonly Node[], probes: readonly Probe[]): Target {
   return {
     ...bareTarget(nodes.map(({ port }) => ({ host, port }))),
+    tls: probes[0]?.tls ?? null,
     loginAt: address => probes.find(({ node }) => 'port' in address && node.port === address.port)?.login,
   }
 }

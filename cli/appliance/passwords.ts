@@ -2,23 +2,23 @@
  * The passwords of `holdfast up`. One password takes three directives in six files or more, and a node that
  * lacks one of them is open, or cannot follow the others. So `up` writes them before it starts the nodes.
  */
+
 import { chmodSync, copyFileSync, existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { latin1Bytes } from '../../shared/bytes/text.ts'
-import { RewriteText } from '../../shared/config/rewrite.ts'
-import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
-import { readEdited } from '../../shared/io/disk/config-files.ts'
-import { writeFileNow } from '../../shared/io/disk/small-files.ts'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { fromUtf8 } from '../../shared/config/split-args.ts'
 import { Mistake } from '../mistake.ts'
+import { randomPassword } from '../tools/settings/new-password.ts'
 import { Access, accessOf, hashRule, type Line, topicOf } from './access.ts'
+import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { masterName, type Node } from './layout.ts'
 
 /** The topics that say who may use a node, and how it logs in to the others. */
-const OF_ACCESS = /^(requirepass|master(auth|user)|cluster-secret|user .*|sentinel \w+-(pass|user))$/
+const OF_ACCESS =
+  /^(requirepass|master(auth|user)|cluster-secret|shared-config.*|user .*|sentinel \w+-(pass|user))$/
 const ANONYMOUS_READS = 'control-anonymous-reads'
 /** The rules of ACL that give or take passwords. */
 const OF_PASSWORDS = /^([<>#!]|nopass$|resetpass$)/
-const PRIVATE = 0o700
 
 /** A node that has lost its files gets the users and passwords of another one. */
 export function inheritAccess(fresh: readonly Node[], nodes: readonly Node[]): void {
@@ -35,7 +35,45 @@ export function inheritAccess(fresh: readonly Node[], nodes: readonly Node[]): v
       lines.push(['aclfile', fromUtf8(own)])
     }
     if (access.value(ANONYMOUS_READS) !== 'yes') lines.push([ANONYMOUS_READS, 'no'])
-    if (lines.length > 0) write(node, lines)
+    if (lines.length > 0) writeLines(node, lines)
+    if (access.sharedState !== null) copyFileSync(access.statePath, new Access(node).statePath)
+  }
+}
+
+/**
+ * With `shared-config` the nodes log in to servers as a user of their own. Gives it to those that would use
+ * `default`.
+ * @param renews whether all get a new secret
+ */
+export function arrangeNodeUser(nodes: readonly Node[], renews: boolean): void {
+  const all = accessOf(nodes)
+  const servers = all.filter(({ node }) => node.kind === 'server')
+  const shares = servers.some(access => access.value('shared-config') === 'yes')
+  const kept = servers.find(({ nodeLogin }) => nodeLogin)?.nodeLogin?.password
+  const userOf = (access: Access) =>
+    access.value(servers.includes(access) ? 'masteruser' : 'sentinel auth-user')
+  if (kept === undefined && !(shares && servers.every(access => isDefault(userOf(access))))) return
+  const secret = (renews ? undefined : kept) ?? randomPassword()
+  for (const access of all) {
+    const isServer = servers.includes(access)
+    const isDue = userOf(access) === NODE_USER ? secret !== kept : isDefault(userOf(access))
+    const login = isServer
+      ? [
+          ['masteruser', NODE_USER],
+          ['masterauth', fromUtf8(secret)],
+        ]
+      : [
+          ['sentinel', 'auth-user', masterName, NODE_USER],
+          ['sentinel', 'auth-pass', masterName, fromUtf8(secret)],
+        ]
+    // It may follow a server elsewhere.
+    const hasOtherLogin = kept !== undefined && !access.nodeLogin && access.value('masterauth') !== ''
+    if (isDue && !hasOtherLogin) writeLines(access.node, login)
+    // Only a server with the directive provides the user by itself.
+    const isDeclared = access.value(`user ${NODE_USER}`) !== ''
+    const declares = isDeclared ? secret !== kept : access.value('shared-config') !== 'yes'
+    if (isServer && declares && access.userFile === undefined)
+      writeLines(access.node, [['user', NODE_USER, 'on', hashRule(secret), '~*', '&*', '+@all']])
   }
 }
 
@@ -49,7 +87,7 @@ export function setPasswords(
   if (filed !== undefined) throw new Mistake(`The users are in the ACL file ${filed}; set passwords there.`)
   for (const access of all) {
     const own = passwords[access.node.kind]
-    write(access.node, [
+    writeLines(access.node, [
       ...demanding(access, own),
       ...offering(access, passwords.server),
       ...(access.value('sentinel sentinel-pass') !== '' && isDefault(access.value('sentinel sentinel-user'))
@@ -57,7 +95,10 @@ export function setPasswords(
         : []),
       [ANONYMOUS_READS, 'no'],
     ])
+    markEdited(access, ['user default'])
   }
+  // Whoever had the old password, or needed none, could read it.
+  arrangeNodeUser(nodes, true)
 }
 
 /** Where some nodes have a password, gives it to those that lack it. Returns these. */
@@ -78,7 +119,7 @@ export function completePasswords(nodes: readonly Node[]): Node[] {
       ...offered.filter(line => access.value(topicOf(line)) === ''),
     ]
     if (lines.length === 0) return []
-    write(access.node, lines)
+    writeLines(access.node, lines)
     return [access.node]
   })
 }
@@ -105,13 +146,4 @@ function isDefault(user: string): boolean {
 /** A node creates its files so that everybody may read them, so their directory has to keep others out. */
 export function hidePasswords(nodes: readonly Node[]): void {
   for (const { node, isOpen } of accessOf(nodes)) if (!isOpen) chmodSync(node.directory, PRIVATE)
-}
-
-/** The lines replace those about the same topics. */
-function write({ configPath, directory }: Node, lines: readonly Line[]): void {
-  const file = new RewriteText(readEdited(configPath), topicOf)
-  for (const line of lines) file.put(topicOf(line), line.map(quoteIfNeeded).join(' '), true)
-  chmodSync(directory, PRIVATE)
-  const failure = writeFileNow(configPath, latin1Bytes(file.text()))
-  if (failure !== null) throw new Mistake(`Cannot write ${configPath}: ${failure}.`)
 }

@@ -5,6 +5,7 @@
  * Promotion is the task of the sentinels or the cluster; the supervisor acts like an init system, and waits
  * before a restart so that a node returns after the failover has ended.
  */
+
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
@@ -16,6 +17,7 @@ import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
 import { HALTED_LOOKS, type Observer, POLL_MS } from './observer.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
+import { clientTls } from './tls.ts'
 
 const healthyWithinMs = 60_000
 const restartDelayMs = 5000
@@ -51,7 +53,8 @@ export class Supervisor {
       const all = accessOf(nodes)
       return [...given[nodes[at]!.kind], ...all[at]!.logins(all)]
     }
-    this.probes = nodes.map((node, at) => new Probe(node, () => loginsAt(at)))
+    const tls = clientTls(plan)
+    this.probes = nodes.map((node, at) => new Probe(node, () => loginsAt(at), tls))
     this.observer =
       plan.shards > 0 ? new ClusterObserver(plan, tell, this.probes) : new SentinelObserver(this.probes, tell)
   }

@@ -1,4 +1,5 @@
 /* `holdfast up`: checks ports and directory, then supervises the appliance until it is told to stop. */
+
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { isatty } from 'node:tty'
@@ -10,6 +11,7 @@ import { attempt } from '../tools/failure.ts'
 import { count, warn } from '../tools/output.ts'
 import { replacedBackup } from '../tools/status/quorum-problems.ts'
 import { busyPorts } from './busy-ports.ts'
+import { applyDirectives, type DirectiveFlags, givenDirectives } from './directives.ts'
 import {
   becomeSupervisor,
   directoryProblem,
@@ -26,14 +28,16 @@ import {
 } from './directory.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
 import { applyPasswords, describePasswords, givenLogins, type LoginFlags } from './logins.ts'
+import { inheritAccess } from './passwords.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
+import { applyTls, authorityOf, type TlsFlags, wishedTls } from './tls.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
 
 /** As they were typed. */
-interface Given extends LoginFlags {
+interface Given extends LoginFlags, DirectiveFlags, TlsFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly shards?: string
@@ -52,12 +56,16 @@ export async function up(given: Given, words: Words): Promise<void> {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
   const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode)
+  const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, plan) }
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
 
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
   const logins = givenLogins(given)
   writeFirstConfigs(plan)
+  if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
+  inheritAccess(fresh, plan.nodes)
+  applyDirectives(plan, fresh, wishes.lines)
   applyPasswords(plan.nodes, fresh, given, words)
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
@@ -181,6 +189,8 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   console.log(`\n${describeMode(supervisor.mode, words)}`)
   for (const line of describePasswords(plan.nodes)) console.log(line)
+  const authority = authorityOf(plan)
+  if (authority !== undefined) console.log(`Clients need TLS, and must trust ${fromHere(authority)}.`)
   for (const { name, configPath } of plan.nodes) {
     const kept = join(dirname(configPath), 'dump.rdb.replaced')
     if (existsSync(kept)) warn(replacedBackup(name, kept))

@@ -1,7 +1,9 @@
 /* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
+
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
+import { addSettings } from './settings/commands.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
 
 export function addTools(program: Command): void {
@@ -9,6 +11,7 @@ export function addTools(program: Command): void {
     addStatus,
     addFailover,
     addRelocate,
+    addSettings,
     addQuorumWrites,
     addBackup,
     addRestore,

@@ -49,6 +49,7 @@ async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Tar
       denied = await authenticate(peer, login)
       if (denied === null) return
     }
+    for (const login of target.spareLogins ?? []) if ((await authenticate(peer, login)) === null) return
   }
   // What was expected to be a sentinel may be a server, and does not say so before the login.
   const how = `-a or HOLDFAST_PASSWORD${kind === 'sentinel' ? ', or for sentinels --sentinel-password' : ''}`

@@ -34,6 +34,8 @@ export interface Target {
   readonly logins: Readonly<Record<'url' | 'server' | 'sentinel', Login | undefined>>
   /** The login for a process for which the user has given none. */
   readonly loginAt?: (address: Address) => Login | undefined
+  /** Tried last, on a process that has refused the others. */
+  readonly spareLogins?: readonly Login[]
   readonly tls: ConnectionOptions | null
   /** The deadline for connecting, and for the answer to a question. */
   readonly timeoutMs: number
@@ -108,13 +110,14 @@ export function readTarget(
         flags.sentinelPassword ?? env.HOLDFAST_SENTINEL_PASSWORD,
       ),
     },
-    loginAt: address => appliance?.loginAt(address),
+    loginAt: address => appliance?.nodeLoginAt(address) ?? appliance?.loginAt(address),
     tls: readTls(flags, named.tls === true),
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
   }
   aimHints(target, flags)
-  return target
+  const namesFiles = flags.cacert ?? flags.cert ?? flags.insecure
+  return { ...target, tls: (namesFiles ? null : appliance?.tls) ?? target.tls }
 }
 
 function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalAppliance | undefined {

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fromUtf8, splitArgs } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../mistake.ts'
-import { readTarget } from '../connect/target.ts'
+import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { print, warn } from '../output.ts'
@@ -43,7 +43,9 @@ export async function cli(given: string[], flags: CliFlags): Promise<number> {
   if (flags.stdinArgument && words.length === 0) throw new Mistake('-x needs a command.')
   if ((flags.scan || flags.pipe) && words.length > 0) throw new Mistake('--scan and --pipe take no command.')
   const isRaw = flags.raw ?? !process.stdout.isTTY
-  const target = readTarget(url, flags, 'server')
+  const named = readTarget(url, flags, 'server')
+  // It shows what an application would see, so it does not log in as the nodes do.
+  const target: Target = { ...named, loginAt: address => named.appliance?.loginAt(address) }
   const isOfWholeCluster = target.addresses.length === 0 && target.appliance?.isCluster === true
   const client = new Client(target, {
     format: flags.json ? json : flags.csv ? csv : isRaw ? raw : formatted,

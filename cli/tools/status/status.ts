@@ -1,4 +1,5 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
@@ -7,10 +8,12 @@ import type { ClusterView } from '../../cluster/view.ts'
 import { spelled } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { NotASentinel } from '../connect/locate.ts'
-import { readTarget } from '../connect/target.ts'
+import { readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { count, print, printJson, table } from '../output.ts'
+import { driftProblems } from '../settings/holdings.ts'
+import { serversOf } from '../settings/members.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
 import type { LagLimits, Problem } from './problem.ts'
 import { problemsOf } from './problems.ts'
@@ -48,20 +51,20 @@ export async function status(argument: string | undefined, flags: StatusFlags): 
     return cluster.read()
   }
   return show(flags, async () => {
-    if (isCluster) return judgeCluster(await attempt(read()), flags)
+    if (isCluster) return judgeCluster(await attempt(read()), cluster.target, flags)
     const surveys = await attempt(surveyAll(target))
-    if (!(surveys instanceof NotASentinel)) return judge(surveys, flags)
+    if (!(surveys instanceof NotASentinel)) return judge(surveys, target, flags)
     const view = await attempt(cluster.read())
     isCluster = !(view instanceof Standalone)
-    return isCluster ? judgeCluster(view, flags) : judge(surveys, flags)
+    return isCluster ? judgeCluster(view, cluster.target, flags) : judge(surveys, target, flags)
   }).finally(() => cluster.close())
 }
 
 /** `holdfast cluster check`. */
 export function clusterStatus(argument: string, flags: StatusFlags): Promise<number> {
   const cluster = new LiveCluster(readTarget(argument, flags, 'server'))
-  return show(flags, async () => judgeCluster(await attempt(cluster.read()), flags)).finally(() =>
-    cluster.close(),
+  return show(flags, async () => judgeCluster(await attempt(cluster.read()), cluster.target, flags)).finally(
+    () => cluster.close(),
   )
 }
 
@@ -87,18 +90,20 @@ async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<n
   }
 }
 
-function judgeCluster(view: ClusterView | Mistake, limits: LagLimits): Status {
-  if (view instanceof Mistake) return judge(view, limits)
-  const cluster = clusterReport(view, clusterProblems(view, limits))
-  return { ...judge([], limits), ok: cluster.problems.length === 0, cluster }
+async function judgeCluster(view: ClusterView | Mistake, target: Target, limits: LagLimits): Promise<Status> {
+  if (view instanceof Mistake) return judge(view, target, limits)
+  const drift = await driftProblems(serversOf(view), target)
+  const cluster = clusterReport(view, [...clusterProblems(view, limits), ...drift])
+  return { ...(await judge([], target, limits)), ok: cluster.problems.length === 0, cluster }
 }
 
-function judge(surveys: Survey[] | Mistake, limits: LagLimits): Status {
+async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLimits): Promise<Status> {
   const time = new Date().toISOString()
   if (surveys instanceof Mistake) return { ok: false, time, error: surveys.message, deployments: [] }
-  const deployments = surveys.map(survey => {
+  const drifts = await Promise.all(surveys.map(({ servers }) => driftProblems(servers, target)))
+  const deployments = surveys.map((survey, at) => {
     const report = reportOf(survey)
-    const problems = problemsOf(survey, report, limits)
+    const problems = [...problemsOf(survey, report, limits), ...drifts[at]!]
     return {
       ...report,
       replicas: report.replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1)),

@@ -46,10 +46,12 @@ test('a new appliance gets the password, and a later run finds the one that was 
     'is not running; run "holdfast up --data copy"',
   )
 
-  const change = (at: number, input: string) => launch(['cli', '-p', at, '-a', PASSWORD], { input }).ended
+  const change = (at: number, input: string, password = PASSWORD) =>
+    launch(['cli', '-p', at, '-a', password], { input }).ended
+  expect((await change(port, 'CONFIG SET requirepass new\nWAIT 2 0')).out).toBe('OK\n2\n')
   const changed = await Promise.all(
     [0, 1, 2].flatMap(n => [
-      change(port + n, 'CONFIG SET requirepass new masterauth new\nCONFIG REWRITE'),
+      change(port + n, 'CONFIG SET requirepass new masterauth new\nCONFIG REWRITE', 'new'),
       change(sentinelPort + n, 'SENTINEL SET mymaster auth-pass new'),
     ]),
   )

@@ -1,0 +1,94 @@
+/* `holdfast up --set` and `--maxmemory`: directives for all servers, which stay in their files. */
+
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { ConfigError } from '../../shared/config/error.ts'
+import { fromUtf8, splitArgs, utf8 } from '../../shared/config/split-args.ts'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import { SystemFiles } from '../../shared/io/disk/files.ts'
+import { Mistake } from '../mistake.ts'
+import { sentence } from '../tools/failure.ts'
+import { Access, type Line, topicOf } from './access.ts'
+import { markEdited, writeLines } from './edit-config.ts'
+import type { Layout, Node } from './layout.ts'
+
+export interface DirectiveFlags {
+  readonly maxmemory?: string
+  readonly set?: readonly string[]
+}
+
+/** The topics that have been set, one in each line, for a server that loses its directory. */
+const SET_FILE = 'directives'
+
+const RESERVED: readonly [topics: RegExp, why: string][] = [
+  [/^(port|tls-port|control-port|cluster-port)$/, 'use --port or --bus-port'],
+  [/^(requirepass|masterauth|masteruser|user (default|holdfast-node))$/, 'use HOLDFAST_PASSWORD'],
+  [/^tls-(replication|cluster|(cert|key|ca-cert)-file)$/, 'use --tls, or --cert and --key'],
+  [/^quorum-writes$/, 'use --quorum-writes'],
+  [/^cluster-enabled$/, 'use --shards'],
+  [/^dir$/, 'use --data'],
+  [/^(replicaof|daemonize|pidfile|logfile|cluster-config-file)$/, 'the supervisor depends on it'],
+  [/^(include|primary-port|sentinel .*)$/, "edit the nodes' files instead"],
+]
+
+/** @throws Mistake unless a server would take them */
+export async function givenDirectives({ maxmemory, set = [] }: DirectiveFlags): Promise<Line[]> {
+  const lines = [
+    ...set.map(parseLine),
+    ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
+  ]
+  if (lines.length === 0) return lines
+  const { defaultConfig, loadConfig } = await import('../../server/node/config.ts')
+  const placed = lines.map(line => ({ argv: [...line], place: { file: '', line: 0, text: line[0]! } }))
+  try {
+    loadConfig(defaultConfig(), placed, new SystemFiles())
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    throw new Mistake(sentence(utf8(`Cannot set ${error.place?.text ?? 'that'}: ${error.reason}`)))
+  }
+  return lines
+}
+
+/** As in a configuration file, or with = after the name. */
+function parseLine(text: string): Line {
+  const [typed = '', ...args] =
+    splitArgs(fromUtf8(text.replace(/^([\w-]+)=$/, '$1 ""').replace(/^([\w-]+)=/, '$1 '))) ?? []
+  if (args.length === 0 || !/^[\w.-]+$/.test(typed))
+    throw new Mistake('--set takes a directive and its value, as in --set maxmemory-policy=allkeys-lru.')
+  const line = [directiveName(typed) || lowerCase(typed), ...args]
+  const why = RESERVED.find(([topics]) => topics.test(topicOf(line)))?.[1]
+  if (why !== undefined) throw new Mistake(`--set does not take ${topicOf(line)}: ${why}.`)
+  return line
+}
+
+/**
+ * Only a new appliance gets `shared-config` by itself.
+ * @param fresh the nodes whose files have just been written
+ */
+export function applyDirectives(
+  { nodes, dataDirectory }: Layout,
+  fresh: readonly Node[],
+  lines: readonly Line[],
+): void {
+  const path = join(dataDirectory, SET_FILE)
+  const earlier = existsSync(path) ? readEdited(path).split('\n').filter(Boolean) : []
+  const servers = nodes.filter(({ kind }) => kind === 'server')
+  const sibling = servers.find(node => !fresh.includes(node))
+  const inherited = (sibling === undefined ? [] : new Access(sibling).lines).filter(
+    line => earlier.includes(topicOf(line)) || SHARED_DIRECTIVES.has(line[0]!),
+  )
+  for (const node of servers) if (fresh.includes(node) && inherited.length > 0) writeLines(node, inherited)
+  const isWatchedAsNode = nodes.some(node => new Access(node).value('sentinel auth-user') === NODE_USER)
+  if (sibling === undefined && (fresh.length === nodes.length || isWatchedAsNode))
+    for (const node of servers) writeLines(node, [['shared-config', 'yes']])
+  if (lines.length === 0) return
+  const keys = lines.map(line => (line[0] === 'user' ? topicOf(line) : `setting ${line[0]}`))
+  for (const node of servers) {
+    writeLines(node, lines)
+    markEdited(new Access(node), keys)
+  }
+  writeFileSync(path, `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`, 'latin1')
+}

@@ -1,0 +1,36 @@
+/* Changes the files of a node that does not run. */
+import { chmodSync } from 'node:fs'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { RewriteText } from '../../shared/config/rewrite.ts'
+import { quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import { writeFileNow } from '../../shared/io/disk/small-files.ts'
+import { Mistake } from '../mistake.ts'
+import { type Access, type Line, topicOf } from './access.ts'
+import type { Node } from './layout.ts'
+
+export const PRIVATE = 0o700
+
+/** The lines replace those about the same topics. Any of them may hold a secret. */
+export function writeLines({ configPath, directory }: Node, lines: readonly Line[]): void {
+  const file = new RewriteText(readEdited(configPath), topicOf)
+  for (const line of lines) file.put(topicOf(line), line.map(quoteIfNeeded).join(' '), true)
+  chmodSync(directory, PRIVATE)
+  replace(configPath, file.text())
+}
+
+/**
+ * With `shared-config` the file then overrules earlier commands about these topics, even if it says what it
+ * has always said.
+ * @param keys `user default`, `setting maxmemory`
+ */
+export function markEdited({ sharedState: state, statePath }: Access, keys: readonly string[]): void {
+  if (state === null) return
+  const unedited = state.unedited.map(([key, values]) => [key, keys.includes(key) ? [] : values])
+  replace(statePath, `${JSON.stringify({ ...state, unedited })}\n`)
+}
+
+function replace(path: string, text: string): void {
+  const failure = writeFileNow(path, latin1Bytes(text))
+  if (failure !== null) throw new Mistake(`Cannot write ${path}: ${failure}.`)
+}

@@ -1,0 +1,78 @@
+/** `holdfast config`: lists and changes the directives of all servers. */
+import { directiveName, isShared, SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
+import { directives } from '../../../server/config/table.ts'
+import { Mistake } from '../../mistake.ts'
+import { readCertainTarget, readTarget } from '../connect/target.ts'
+import { exitCodes } from '../failure.ts'
+import type { TargetFlags } from '../flags.ts'
+import { print, printJson, table } from '../output.ts'
+import { changeEverywhere } from './everywhere.ts'
+import { directivesLike, holdingsOf, variantsOf } from './holdings.ts'
+import { findMembers } from './members.ts'
+
+interface ConfigFlags extends TargetFlags {
+  readonly json?: boolean
+  readonly each?: boolean
+}
+
+/** Setting these one server after the other would break the deployment. */
+const TOOLS: ReadonlyMap<string, string> = new Map([
+  ['masterauth', 'rotate-password'],
+  ['quorum-writes', 'quorum-writes <mode>'],
+])
+
+function isSecret(typed: string): boolean {
+  const known = directives.find(({ name }) => name === directiveName(typed))
+  return known?.sensitive ?? /pass|auth|secret|token/i.test(typed)
+}
+
+/** Without a pattern: the shared ones. */
+export async function getConfig(pattern: string | undefined, flags: ConfigFlags): Promise<number> {
+  const target = readTarget(undefined, flags, 'server')
+  const holdings = await holdingsOf(
+    (await findMembers(target)).servers,
+    target,
+    directivesLike(pattern ?? '*'),
+  )
+  const found = variantsOf(holdings)
+    .filter(([name]) => pattern !== undefined || SHARED_DIRECTIVES.has(name))
+    .flatMap(([name, variants]) =>
+      variants.flatMap(([value, servers]) => {
+        const scope = SHARED_DIRECTIVES.has(directiveName(name)) ? 'deployment' : 'server'
+        return value === undefined
+          ? []
+          : [{ name, scope, value: value && isSecret(name) ? '(hidden)' : value, servers }]
+      }),
+    )
+  if (found.length === 0) throw new Mistake(`No directive matches ${pattern}.`)
+  const isEverywhere = (servers: string[]) => servers.length === holdings.length
+  const rows = found.map(({ name, scope, value, servers }) => [
+    name,
+    scope,
+    isEverywhere(servers) ? 'all' : servers.join(),
+    value,
+  ])
+  if (flags.json) printJson(found)
+  else print(...table([['DIRECTIVE', 'SCOPE', 'SERVERS', 'VALUE'], ...rows]))
+  const agree = found.every(({ scope, servers }) => scope === 'server' || isEverywhere(servers))
+  return agree ? exitCodes.ok : exitCodes.problems
+}
+
+export async function setConfig(words: string[], flags: ConfigFlags): Promise<number> {
+  const target = readCertainTarget(undefined, flags, 'server')
+  if (words.length % 2 !== 0)
+    throw new Mistake('Give a value for each directive, in quotes if it has spaces.')
+  const names = words.filter((_, at) => at % 2 === 0)
+  for (const name of names) {
+    const tool = TOOLS.get(directiveName(name))
+    if (tool !== undefined) throw new Mistake(`Change ${name} with "holdfast ${tool}".`)
+    if (isShared(name) || flags.each) continue
+    if (directiveName(name) === '') throw new Mistake(`There is no directive ${name}.`)
+    throw new Mistake(`${name} is each server's own; add --each to give all of them this value.`)
+  }
+  const locksOut = names.map(directiveName).includes('requirepass') ? 'default' : undefined
+  const order = { locksOut, request: ['CONFIG', 'SET', ...words], isShareable: names.every(isShared) }
+  const code = await changeEverywhere(await findMembers(target), target, order)
+  print(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} set.`)
+  return code
+}

@@ -1,0 +1,85 @@
+/** Makes a change on all servers: through one if they share it, else on each, with its file. */
+import { Mistake } from '../../mistake.ts'
+import { parsePairs } from '../connect/fields.ts'
+import { Session } from '../connect/session.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt, exitCodes } from '../failure.ts'
+import { warn } from '../output.ts'
+import { answerOf } from '../status/survey.ts'
+import type { Members } from './members.ts'
+
+/** '' if the server does not know it. */
+export async function directiveOf(session: Session, name: string): Promise<string> {
+  return parsePairs(await session.ask('CONFIG', 'GET', name))[name] ?? ''
+}
+
+async function saveUsers(session: Session): Promise<void> {
+  await session.ask(
+    ...((await directiveOf(session, 'aclfile')) === '' ? ['CONFIG', 'REWRITE'] : ['ACL', 'SAVE']),
+  )
+}
+
+/** Opens sessions for the time of `use`, all before the first change, which may be that of their password. */
+export async function withSessions<T>(
+  members: Members['servers'] | Members['sentinels'],
+  kind: 'server' | 'sentinel',
+  target: Target,
+  use: (sessions: Session[]) => Promise<T>,
+): Promise<T> {
+  const opened = await Promise.all(members.map(({ address }) => attempt(Session.open(address, kind, target))))
+  const sessions = opened.filter(each => each instanceof Session)
+  try {
+    const failure = opened.find(each => each instanceof Mistake)
+    if (failure !== undefined) throw unreached(kind, failure)
+    return await use(sessions)
+  } finally {
+    for (const session of sessions) session.close()
+  }
+}
+
+function unreached(kind: string, { message }: Mistake): Mistake {
+  return new Mistake(`Nothing was changed, because a ${kind} would miss the change. ${message}`)
+}
+
+interface Order {
+  readonly request: readonly string[]
+  /** Whether servers with `shared-config` pass it on. */
+  readonly isShareable: boolean
+  /** The user whose passwords it changes, or whom it disables or deletes. */
+  readonly locksOut?: string | undefined
+}
+
+/** Returns the exit code. */
+export function changeEverywhere({ servers }: Members, target: Target, order: Order): Promise<number> {
+  const { request } = order
+  return withSessions(servers.filter(answerOf), 'server', target, async sessions => {
+    const modes = await Promise.all(sessions.map(session => directiveOf(session, 'shared-config')))
+    if (order.isShareable && modes.length > 0 && modes.every(mode => mode === 'yes')) {
+      await sessions[0]!.ask(...request)
+      return exitCodes.ok
+    }
+    for (const { answer } of servers) if (answer instanceof Mistake) throw unreached('server', answer)
+    if (
+      order.locksOut === ((await directiveOf(sessions[0]!, 'masteruser')) || 'default') &&
+      sessions.length > 1
+    ) {
+      const way = 'change passwords with "holdfast rotate-password"'
+      throw new Mistake(
+        `The servers log in to each other as ${order.locksOut}, and might be locked out; ${way}.`,
+      )
+    }
+    let code: number = exitCodes.ok
+    for (const session of sessions) {
+      const changed = await attempt(session.ask(...request))
+      if (changed instanceof Mistake && session === sessions[0]) throw changed
+      const save = () => (request[0] === 'ACL' ? saveUsers(session) : session.ask('CONFIG', 'REWRITE'))
+      const result = changed instanceof Mistake ? changed : await attempt(save())
+      if (!(result instanceof Mistake)) continue
+      warn(
+        `${result.message} It ${result === changed ? 'lacks the change' : 'loses the change at a restart'}.`,
+      )
+      code = exitCodes.problems
+    }
+    return code
+  })
+}

@@ -1,0 +1,111 @@
+/** The users and directives that each server has, and how they differ. */
+import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
+import { comparable } from '../../../shared/acl/words.ts'
+import { Mistake } from '../../mistake.ts'
+import { type Fields, parsePairs, product } from '../connect/fields.ts'
+import { Session } from '../connect/session.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt } from '../failure.ts'
+import { warn } from '../output.ts'
+import { type Problem, warning } from '../status/problem.ts'
+import { type Asked, answerOf } from '../status/survey.ts'
+
+type Values = ReadonlyMap<string, string | undefined>
+type Reader = (session: Session) => Promise<Values>
+
+export interface Holding {
+  readonly where: string
+  readonly values: Values
+}
+
+/** A value, and the servers that have it. */
+type Variant = [value: string | undefined, servers: string[]]
+
+/** The rules by name. They have the hashes of the passwords. */
+export const readUsers: Reader = async session => {
+  const lines = (await session.ask<string[]>('ACL', 'LIST')).map(line => comparable(line).split(' '))
+  return new Map(lines.map(([, name = '', ...rules]) => [name, rules.filter(Boolean).join(' ')]))
+}
+
+export function directivesLike(pattern: string): Reader {
+  return async session => new Map(Object.entries(parsePairs(await session.ask('CONFIG', 'GET', pattern))))
+}
+
+function askAll(
+  servers: readonly Asked<Fields>[],
+  target: Target,
+  read: Reader,
+): Promise<(Holding | Mistake)[]> {
+  return Promise.all(
+    servers.map(async ({ address, where, answer }) => {
+      const values =
+        answer instanceof Mistake ? answer : await attempt(Session.with(address, 'server', target, read))
+      return values instanceof Mistake ? values : { where, values }
+    }),
+  )
+}
+
+const isHolding = (answer: Holding | Mistake): answer is Holding => !(answer instanceof Mistake)
+
+/** Of the servers that tell; the others are named on stderr. */
+export async function holdingsOf(
+  servers: readonly Asked<Fields>[],
+  target: Target,
+  read: Reader,
+): Promise<Holding[]> {
+  const answers = await askAll(servers, target, read)
+  if (!answers.some(isHolding)) throw answers[0]
+  for (const answer of answers) if (answer instanceof Mistake) warn(answer.message)
+  return answers.filter(isHolding)
+}
+
+/** For each name, in order. The variant of the first server comes first. */
+export function variantsOf(holdings: readonly Holding[]): [name: string, variants: Variant[]][] {
+  const names = [...new Set(holdings.flatMap(({ values }) => [...values.keys()]))].sort()
+  return names.map(name => {
+    const groups = Map.groupBy(holdings, ({ values }) => values.get(name))
+    return [name, [...groups].map(([value, some]) => [value, some.map(({ where }) => where)])]
+  })
+}
+
+export function withoutHashes(rules: string): string {
+  return rules.replace(/ #[0-9a-f]{64}/g, '')
+}
+
+/**
+ * Only servers of one product and version are compared, because others have other defaults and spellings.
+ * Nothing is found where the user may not run ACL LIST and CONFIG GET.
+ */
+export async function driftProblems(servers: readonly Asked<Fields>[], target: Target): Promise<Problem[]> {
+  const problems: Problem[] = []
+  for (const alike of Map.groupBy(servers.filter(answerOf), each => product(answerOf(each)!)).values()) {
+    if (alike.length < 2) continue
+    const variants = async (read: Reader) => variantsOf((await askAll(alike, target, read)).filter(isHolding))
+    const [users, directives] = await Promise.all([variants(readUsers), variants(directivesLike('*'))])
+    problems.push(...users.flatMap(ofUser), ...directives.flatMap(ofDirective))
+  }
+  return problems
+}
+
+function ofUser([name, variants]: [string, Variant[]]): Problem[] {
+  const [model, [at]] = variants.find(([rules]) => rules !== undefined)!
+  const permissions = (rules: string) => withoutHashes(rules).replace(' nopass', '')
+  return variants.flatMap(([rules, servers]) => {
+    if (rules === model) return []
+    const on = servers.join(', ')
+    const part = permissions(rules ?? '') === permissions(model!) ? 'passwords' : 'rules'
+    const what =
+      rules === undefined ? `exists on ${at}, but not on ${on}` : `has other ${part} on ${on} than on ${at}`
+    return [warning('users-differ', servers[0]!, `The user ${name} ${what}; see "holdfast user --help".`)]
+  })
+}
+
+function ofDirective([name, all]: [string, Variant[]]): Problem[] {
+  const variants = all.filter(([value]) => value !== undefined)
+  if (variants.length < 2 || !(SHARED_DIRECTIVES.has(name) || name === 'shared-config')) return []
+  const values = variants
+    .map(([value, servers]) => `${value || 'empty'} on ${servers.join(', ')}`)
+    .join(', but ')
+  const remedy = name === 'shared-config' ? '' : `; run "holdfast config set ${name} <value>"`
+  return [warning('settings-differ', variants[1]![1][0]!, `${name} is ${values}${remedy}.`)]
+}

@@ -1,0 +1,60 @@
+/** All processes of a deployment, whether the target names its sentinels, a cluster or one of its servers. */
+import { LiveCluster } from '../../cluster/live-cluster.ts'
+import { infoOf } from '../../cluster/report.ts'
+import type { ClusterView } from '../../cluster/view.ts'
+import { Mistake } from '../../mistake.ts'
+import { type Address, addressText } from '../connect/address.ts'
+import { addressIn, type Fields, isSentinel, listedReplicas } from '../connect/fields.ts'
+import { Session } from '../connect/session.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt } from '../failure.ts'
+import { surveyOne } from '../quorum/deployment.ts'
+import { type Asked, answerOf, type Survey } from '../status/survey.ts'
+
+export interface Members {
+  /** Their INFO; a primary is the first. */
+  readonly servers: readonly Asked<Fields>[]
+  readonly sentinels: Survey['sentinels']
+  /** Among the sentinels; '' without them. */
+  readonly name: string
+}
+
+export async function findMembers(target: Target): Promise<Members> {
+  const { addresses, appliance } = target
+  if (appliance !== undefined) {
+    appliance.expectRunning()
+    return appliance.isCluster
+      ? ofCluster(target, appliance.entries)
+      : surveyOne({ ...target, addresses: [] })
+  }
+  const asked = await Promise.all(addresses.map(address => ask(address, target, 'either')))
+  const seed = asked.find(answerOf)
+  if (seed === undefined && asked.length > 0) throw asked[0]!.answer
+  const info = seed === undefined ? null : answerOf(seed)
+  if (info === null || isSentinel(info)) return surveyOne(target)
+  if (info.cluster_enabled === '1') return ofCluster(target, addresses)
+  const followed = addressIn({ ip: info.master_host, port: info.master_port })
+  const primary = info.role === 'master' ? seed! : await ask(followed, target)
+  const replicas = listedReplicas(answerOf(primary) ?? {}).map(row => ask(addressIn(row), target))
+  return { servers: [primary, ...(await Promise.all(replicas))], sentinels: [], name: '' }
+}
+
+export function serversOf({ nodes, shards }: ClusterView): Asked<Fields>[] {
+  const primaries = shards.map(({ primary }) => primary).filter(({ answer }) => !(answer instanceof Mistake))
+  return [...new Set([...primaries, ...nodes])].map(infoOf)
+}
+
+async function ofCluster(target: Target, addresses: readonly Address[]): Promise<Members> {
+  const cluster = new LiveCluster({ ...target, addresses })
+  const view = await cluster.read().finally(() => cluster.close())
+  return { servers: serversOf(view), sentinels: [], name: '' }
+}
+
+async function ask(
+  address: Address,
+  target: Target,
+  kind: 'server' | 'either' = 'server',
+): Promise<Asked<Fields>> {
+  const answer = await attempt(Session.with(address, kind, target, session => session.info()))
+  return { address, where: addressText(address), answer }
+}

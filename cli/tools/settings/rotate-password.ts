@@ -1,0 +1,171 @@
+/**
+ * `holdfast rotate-password`: all processes accept the new passwords, then all use them, and with `--finish`
+ * all drop the old ones. Each step is saved everywhere before the next begins, and may be repeated. So the
+ * tool keeps no state, and any process may restart after an interruption.
+ */
+import { DEFAULT_USER } from '../../../shared/acl/users.ts'
+import { isSentinel } from '../../../shared/client/peers.ts'
+import { hashRule } from '../../appliance/access.ts'
+import { spelled } from '../../hints.ts'
+import { Mistake } from '../../mistake.ts'
+import { parsePairs } from '../connect/fields.ts'
+import type { Session } from '../connect/session.ts'
+import { readCertainTarget } from '../connect/target.ts'
+import { attempt, exitCodes } from '../failure.ts'
+import type { TargetFlags } from '../flags.ts'
+import { count, print } from '../output.ts'
+import { directiveOf, withSessions } from './everywhere.ts'
+import { readUsers } from './holdings.ts'
+import { findMembers } from './members.ts'
+import { passwordOnStdin, randomPassword } from './new-password.ts'
+
+interface RotateFlags extends TargetFlags {
+  readonly finish?: boolean
+}
+
+interface Process {
+  readonly session: Session
+  readonly isServer: boolean
+  /** Those of each user that has any. */
+  readonly hashes: ReadonlyMap<string, string[]>
+  /** As whom it logs in to servers, and a sentinel to the other sentinels. */
+  readonly serverUser: string
+  readonly sentinelUser: string
+}
+
+interface Plan {
+  readonly processes: readonly Process[]
+  /** Among the sentinels. */
+  readonly name: string
+  /** The new passwords by user. */
+  readonly onServers: ReadonlyMap<string, string>
+  readonly onSentinels: ReadonlyMap<string, string>
+}
+
+export async function rotatePassword(argument: string | undefined, flags: RotateFlags): Promise<number> {
+  const { env } = process
+  const given = readCertainTarget(argument, flags, 'sentinel')
+  const password =
+    env.HOLDFAST_NEW_PASSWORD ||
+    (await passwordOnStdin('Give the new password in HOLDFAST_NEW_PASSWORD, or on stdin.'))
+  const ofSentinels = env.HOLDFAST_NEW_SENTINEL_PASSWORD || undefined
+  // An earlier run may have removed the old one from some processes.
+  const spareLogins = [password, ofSentinels ?? []].flat().map(each => ({ user: '', password: each }))
+  const target = { ...given, spareLogins }
+  const members = await findMembers(target)
+  await withSessions(members.servers, 'server', target, servers =>
+    withSessions(members.sentinels, 'sentinel', target, async sentinels => {
+      const plan = planOf(await inspect(servers, sentinels), members.name, password, ofSentinels)
+      const unsaved = await attempt(step(plan, () => []))
+      if (unsaved instanceof Mistake)
+        throw new Mistake(`Nothing was changed, because a restart would undo it. ${unsaved.message}`)
+      const failure = await attempt(rotate(plan, flags.finish === true))
+      if (failure instanceof Mistake) throw new Mistake(`${failure.message} Run this command again to go on.`)
+    }),
+  )
+  return exitCodes.ok
+}
+
+async function inspect(servers: Session[], sentinels: Session[]): Promise<Process[]> {
+  // A sentinel does not tell its auth-user, but the servers see it.
+  const lists = await Promise.all(servers.map(each => each.ask<string>('CLIENT', 'LIST', 'TYPE', 'pubsub')))
+  const watchers = [...lists.join('\n').matchAll(/ name=([^ ]*) .*? user=([^ \n]+)/g)]
+    .map(([, name = '', user = '']) => ({ name, user }))
+    .filter(isSentinel)
+  if (sentinels.length === 0 && watchers.length > 0)
+    throw new Mistake('Sentinels watch these servers, and need the password too; name them as the target.')
+  const loginsOf = async (session: Session) => {
+    if (servers.includes(session))
+      return {
+        serverUser: (await directiveOf(session, 'masteruser')) || DEFAULT_USER,
+        sentinelUser: DEFAULT_USER,
+      }
+    const id = (await session.ask<string>('SENTINEL', 'MYID')).slice(0, 8)
+    const serverUser = watchers.find(({ name }) => name.startsWith(`sentinel-${id}-`))?.user
+    if (serverUser === undefined)
+      throw new Mistake(
+        `Nothing was changed, because the sentinel ${session.where} is logged in to no server.`,
+      )
+    const config = parsePairs(await session.ask('SENTINEL', 'CONFIG', 'GET', 'sentinel-user'))
+    return { serverUser, sentinelUser: config['sentinel-user'] || DEFAULT_USER }
+  }
+  return Promise.all(
+    [...servers, ...sentinels].map(async session => {
+      const hashes = new Map<string, string[]>()
+      for (const [name, rules = ''] of await readUsers(session)) {
+        const found = rules.split(' ').filter(rule => rule.startsWith('#'))
+        if (found.length > 0) hashes.set(name, found)
+      }
+      return { session, isServer: servers.includes(session), hashes, ...(await loginsOf(session)) }
+    }),
+  )
+}
+
+function planOf(processes: Process[], name: string, password: string, ofSentinels: string | undefined): Plan {
+  const open = processes.find(({ isServer, hashes }) => isServer && !hashes.has(DEFAULT_USER))
+  if (open !== undefined)
+    throw new Mistake(
+      `The user default has no password to rotate on ${open.session.where}; ` +
+        'a first one belongs into the files, as with "holdfast up --set-password".',
+    )
+  const hashesOn = (servers: boolean) =>
+    processes.flatMap(({ isServer, hashes }) => (isServer === servers && hashes.get(DEFAULT_USER)) || [])
+  const areAlike = hashesOn(false).length === 0 || hashesOn(false).some(hash => hashesOn(true).includes(hash))
+  if (!areAlike && ofSentinels === undefined)
+    throw new Mistake(
+      'The sentinels have a password of their own; give their next in HOLDFAST_NEW_SENTINEL_PASSWORD.',
+    )
+  if (ofSentinels !== undefined && hashesOn(false).length === 0)
+    throw new Mistake('No sentinel has a password to rotate; leave out HOLDFAST_NEW_SENTINEL_PASSWORD.')
+  const users = new Set(processes.flatMap(({ serverUser, sentinelUser }) => [serverUser, sentinelUser]))
+  const secrets = [...users].map((user): [string, string] => [user, randomPassword()])
+  return {
+    processes,
+    name,
+    onServers: new Map(secrets).set(DEFAULT_USER, password),
+    onSentinels: new Map(secrets).set(DEFAULT_USER, ofSentinels ?? password),
+  }
+}
+
+async function rotate(plan: Plan, finishes: boolean): Promise<void> {
+  const { processes, onServers, onSentinels } = plan
+  const setUsers = ({ isServer, hashes }: Process, ...first: string[]) =>
+    [...(isServer ? onServers : onSentinels)]
+      .filter(([user]) => hashes.has(user))
+      .map(([user, password]) => ['ACL', 'SETUSER', user, ...first, hashRule(password)])
+
+  await step(plan, each => setUsers(each))
+  const closed = processes.filter(({ hashes }) => hashes.has(DEFAULT_USER))
+  print(`The new password is valid on ${count(closed.length, 'node')}.`)
+  if (closed.length < processes.length) print('The sentinels without a password stay so.')
+
+  await step(plan, ({ isServer, hashes, serverUser, sentinelUser }) => {
+    const password = onServers.get(serverUser)!
+    if (isServer) return [['CONFIG', 'SET', 'masterauth', password]]
+    const amongSentinels = ['SENTINEL', 'CONFIG', 'SET', 'sentinel-pass', onSentinels.get(sentinelUser)!]
+    return [
+      ['SENTINEL', 'SET', plan.name, 'auth-pass', password],
+      ...(hashes.has(sentinelUser) ? [amongSentinels] : []),
+    ]
+  })
+  print('The nodes log in to each other with new secrets.')
+  if (!finishes) {
+    const next = 'When all applications have the new one, give it to "holdfast rotate-password --finish".'
+    return print(spelled(`The old password is still valid. ${next}`))
+  }
+
+  const required = ['CONFIG', 'SET', 'requirepass', onServers.get(DEFAULT_USER)!]
+  await step(plan, each => [...(each.isServer ? [required] : []), ...setUsers(each, 'resetpass')])
+  print('The old passwords are removed. Connections that are open stay logged in.')
+}
+
+async function step({ processes }: Plan, requestsOf: (process: Process) => string[][]): Promise<void> {
+  for (const each of processes) {
+    const { session, isServer } = each
+    for (const request of requestsOf(each)) await session.ask(...request)
+    const error = await session.errorOf('ACL', 'SAVE')
+    if (error !== null && !error.includes('not configured to use an ACL file'))
+      await session.ask('ACL', 'SAVE')
+    await session.ask(...(isServer ? ['CONFIG', 'REWRITE'] : ['SENTINEL', 'FLUSHCONFIG']))
+  }
+}

@@ -1,0 +1,22 @@
+/* `holdfast status`, `user` and `config` on servers that share nothing. */
+import { expect, test } from 'vitest'
+import { ask, at, holdfast, launch, mistake, startDeployment } from './tool.ts'
+
+test('differences are named without their hashes, and the tools end them', async () => {
+  const { servers, sentinels } = await startDeployment('holdfast', 1, 1)
+  const [primary, replica] = servers.map(at)
+  const target = ['-u', at(sentinels[0]!)]
+  await ask(servers[0]!, 'ACL SETUSER shop on >sesame', 'CONFIG SET maxmemory 1gb')
+  const { code, out } = await holdfast('status', ...target)
+  expect(code).toBe(2)
+  expect(out).toContain(`The user shop exists on ${primary}, but not on ${replica}`)
+  expect(out).toContain(`maxmemory is 1073741824 on ${primary}, but 0 on ${replica}`)
+  expect(await mistake('user', 'set', ...target, 'default', '>x')).toContain('might be locked out')
+  const set = launch(['user', 'set', ...target, '--password-stdin', 'shop', 'on'], { input: 'sesame\r\n' })
+  expect(await set.ended).toMatchObject({ code: 0, err: '' })
+  expect(await holdfast('config', 'set', 'maxmemory', '2gb', ...target)).toMatchObject({ code: 0, err: '' })
+  expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '2147483648'])
+  const listed = await holdfast('user', 'list', '-u', replica!)
+  expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/\nshop +1 +all +on /) })
+  expect(out + listed.out).not.toMatch(/[0-9a-f]{64}/)
+})

@@ -1,0 +1,134 @@
+/* Users, settings and passwords of whole deployments, through the `holdfast` command. */
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, onTestFinished, test } from 'vitest'
+import { Conversation } from '../../../shared/io/net/conversation.ts'
+import { freePorts } from '../../support/free-port.ts'
+import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
+import { untilHealthy, up } from './running-up.ts'
+
+const QUICK = ['--set', 'warm-up=no']
+const kill = (data: string, node: string) =>
+  process.kill(Number(readFileSync(join(directory, data, node, 'pid'), 'utf8')), 'SIGKILL')
+const rotate = (data: string, ...flags: string[]) =>
+  launch(['rotate-password', '--data', data, ...flags], { input: 'new one\r\n' })
+
+/** The reply or the error, on a new connection. */
+async function ask(port: number, password: string, ...words: string[]): Promise<string> {
+  const opened = Conversation.open({ host: '127.0.0.1', port }, 30_000, ['', password])
+  return opened.then(talk => talk.ask(...words).finally(() => talk.close())).then(String, String)
+}
+
+test('a user, a limit and a password outlast a failover, a restart and a lost directory', async () => {
+  const port = await freePorts(3)
+  const cli = async (...words: (string | number)[]) => (await holdfast('cli', '--data', 'shop', ...words)).out
+  let stop = await up('shop', ['-p', port, '-s', await freePorts(3), '--maxmemory', '100mb', ...QUICK])
+  await cli('acl', 'setuser', 'shop', 'on', '>sesame', '~*', '+@all')
+  await cli('config', 'set', 'maxmemory', '200mb', 'requirepass', 'hush')
+  const demandAll = async () => {
+    await untilHealthy('--data', 'shop')
+    for (const each of [port, port + 1, port + 2]) {
+      expect(await ask(each, '', 'GET', 'k')).toContain('NOAUTH')
+      expect(await ask(each, '', 'AUTH', 'shop', 'sesame')).toBe('OK')
+      expect(await ask(each, 'hush', 'CONFIG', 'GET', 'maxmemory', 'warm-up')).toBe(
+        'maxmemory,209715200,warm-up,no',
+      )
+    }
+  }
+  kill('shop', 'server-1')
+  await demandAll()
+  expect(await ask(port, 'hush', 'ROLE')).toMatch(/^slave/)
+  await stop()
+  rmSync(join(directory, 'shop/server-1'), { recursive: true })
+  stop = await up('shop')
+  await demandAll()
+  await stop()
+  await up('shop', ['--set-password', '--maxmemory', '100mb'], { HOLDFAST_PASSWORD: 'other' })
+  await untilHealthy('--data', 'shop')
+  expect(await cli('config', 'get', 'maxmemory')).toContain('104857600')
+  expect(await ask(port, 'hush', 'PING')).toContain('WRONGPASS')
+})
+
+test.each(['yes', 'no'])('an interrupted rotation fails no request (shared-config %s)', async mode => {
+  const [port, sentinel, data] = [await freePorts(3), await freePorts(3), `rotated-${mode}`]
+  const ports = [0, 1, 2].flatMap(n => [port + n, sentinel + n])
+  const flags = ['-p', port, '-s', sentinel, '--set', `shared-config=${mode}`, ...QUICK]
+  const stop = await up(data, flags, { HOLDFAST_PASSWORD: 'old' })
+  for (const n of [0, 1, 2])
+    await ask(sentinel + n, 'old', 'SENTINEL', 'SET', 'mymaster', 'down-after-milliseconds', '30000')
+  const secret = (await ask(port, 'old', 'CONFIG', 'GET', 'masterauth')).split(',')[1]!
+  const load = { password: 'old', runs: true, replies: new Set<string>() }
+  onTestFinished(() => void (load.runs = false))
+  const loaded = ports.map(async each => {
+    for (; load.runs; await sleep(15))
+      load.replies.add(await ask(each, load.password, ...(each === port ? ['SET', 'k', 'v'] : ['PING'])))
+  })
+  const interrupt = async (after: string, ...more: string[]) => {
+    const { child, said, ended } = rotate(data, ...more)
+    child.stdout.on('data', () => said.out.includes(after) && setTimeout(() => child.kill('SIGKILL'), 10))
+    expect(await ended).toMatchObject({ err: '', out: expect.stringContaining(after) })
+    expect(await rotate(data, ...more).ended).toMatchObject({ code: 0, err: '' })
+  }
+  await interrupt('is valid')
+  load.password = 'new one'
+  await interrupt('new secrets', '--finish')
+  load.runs = false
+  await Promise.all(loaded)
+  expect([...load.replies].sort()).toEqual(['OK', 'PONG'])
+  const again = launch(['rotate-password', sentinel, '-a', 'old', '--finish'], { input: 'new one' })
+  expect(await again.ended).toMatchObject({ code: 0, err: '' })
+  await untilHealthy('--data', data)
+  expect(await holdfast('failover', '--data', data)).toMatchObject({ code: 0, err: '' })
+  await stop()
+  // Switches the other directory on.
+  await up(data, ['--set', 'shared-config=yes'])
+  for (const each of ports) {
+    expect(await ask(each, 'old', 'PING')).toContain('WRONGPASS')
+    expect(await ask(each, 'new one', 'AUTH', 'holdfast-node', secret)).toContain('WRONGPASS')
+    expect(await ask(each, 'new one', 'PING')).toBe('PONG')
+  }
+  expect(await ask(port, 'new one', 'CONFIG', 'SET', 'requirepass', 'third')).toBe('OK')
+  await untilHealthy('--data', data)
+})
+
+test.each([['sentinels'], ['cluster']])(
+  '%s with TLS: the tools find everything by the directory',
+  async data => {
+    const kind =
+      data === 'cluster' ? ['--shards', 2, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
+    const port = await freePorts(6)
+    const stop = await up(data, ['-p', port, ...kind, '--tls', ...QUICK], { HOLDFAST_PASSWORD: 'old' })
+    const made = await holdfast(
+      'user',
+      'set',
+      '--data',
+      data,
+      '--generate-password',
+      'shop',
+      'on',
+      '+@all',
+      '-keys',
+    )
+    expect(await holdfast('config', 'set', 'maxmemory', '1gb', '--data', data)).toMatchObject({ code: 0 })
+    expect(await rotate(data, '--finish').ended).toMatchObject({ code: 0, err: '' })
+    await stop()
+    await up(data)
+    await untilHealthy('--data', data)
+    const login = [
+      '--cacert',
+      `${data}/tls/ca.crt`,
+      '--sni',
+      'localhost',
+      '--user',
+      'shop',
+      '-a',
+      made.out.slice(0, -1),
+    ]
+    expect((await holdfast('config', 'get', 'maxmemory', '-p', port + 2, ...login)).out).toMatch(
+      /all +1073741824/,
+    )
+    expect((await holdfast('cli', '--data', data, 'set', 'k', 'v')).out).toBe('OK\n')
+    expect(await mistake('cli', '-p', port, 'ping')).toContain('TLS')
+  },
+)

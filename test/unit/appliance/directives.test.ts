@@ -1,0 +1,44 @@
+/* What `holdfast up` writes for `--set`, and which directories get `shared-config`. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { accessOf } from '../../../cli/appliance/access.ts'
+import { applyDirectives, givenDirectives } from '../../../cli/appliance/directives.ts'
+import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
+import { layout } from '../../../cli/appliance/layout.ts'
+import { arrangeNodeUser } from '../../../cli/appliance/passwords.ts'
+import { USUAL } from '../../../cli/appliance/wording.ts'
+
+test.each([
+  ['maxmemory=lots', 'Cannot set maxmemory: argument must be a memory value.'],
+  ['maxmemroy 1gb', 'Cannot set maxmemroy'],
+  ['maxmemory', 'takes a directive and its value'],
+  ['timeout 1\nport 1', 'wrong number of arguments'],
+  ['PrimaryAuth=x', 'use HOLDFAST_PASSWORD'],
+])('--set %j is refused', async (text, why) => {
+  await expect(givenDirectives({ set: [text] })).rejects.toThrow(why)
+})
+
+test.each([
+  ['a new directory shares', 6, 'yes', 'holdfast-node'],
+  ['an earlier one does not, even if a server has lost its files', 1, '', ''],
+])('%s', async (_, fresh, mode, user) => {
+  const plan = layout(USUAL, mkdtempSync(join(tmpdir(), 'holdfast-directives-')))
+  onTestFinished(() => rmSync(plan.dataDirectory, { recursive: true }))
+  writeFirstConfigs(plan)
+  applyDirectives(
+    plan,
+    plan.nodes.slice(0, fresh),
+    await givenDirectives({ maxmemory: '1gb', set: ['save='] }),
+  )
+  arrangeNodeUser(plan.nodes, false)
+  const all = accessOf(plan.nodes)
+  for (const server of all.slice(0, 3))
+    expect(['shared-config', 'masteruser', 'maxmemory'].map(name => server.value(name))).toEqual([
+      mode,
+      user,
+      '1gb',
+    ])
+  expect(new Set(all.map(each => each.value('masterauth') || each.value('sentinel auth-pass'))).size).toBe(1)
+})
