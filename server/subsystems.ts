@@ -12,6 +12,8 @@ import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
+import type { Drift } from './sharing/drift.ts'
+import type { Sharing } from './sharing/sharing.ts'
 
 export interface Subsystems {
   readonly replication: Replication
@@ -20,6 +22,9 @@ export interface Subsystems {
   /** Null without `backup-to`. */
   readonly backups: { status(): BackupStatus } | null
   readonly scripting: Scripting
+  /** Null without `shared-config`. */
+  readonly sharing: Sharing | null
+  readonly drift: Drift
   readonly migrations: Migrations
   /** Null without a cluster. */
   readonly routing: Routing | null

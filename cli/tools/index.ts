@@ -1,9 +1,11 @@
 /* The operator's tools, as subcommands of `holdfast`. Each is loaded when it runs. */
+
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
 import { addBackups } from '../backups/index.ts'
 import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
+import { addSettings } from './settings/commands.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
 
 export function addTools(program: Command): void {
@@ -11,6 +13,7 @@ export function addTools(program: Command): void {
     addStatus,
     addFailover,
     addRelocate,
+    addSettings,
     addQuorumWrites,
     addBackup,
     addBackups,

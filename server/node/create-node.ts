@@ -21,6 +21,7 @@ import { Scripting } from '../scripting/scripting.ts'
 import type { Subsystems } from '../subsystems.ts'
 import type { NodeConfig } from './config.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
+import { createSharing } from './create-sharing.ts'
 import { ConfigFile } from './disk/config-file.ts'
 import { reportLink } from './link-status.ts'
 import { Links } from './links.ts'
@@ -131,6 +132,7 @@ export function createNode(
     persistence,
     backups,
     scripting,
+    ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,
     cluster,
