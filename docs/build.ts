@@ -9,6 +9,7 @@ import { sentinelCommands } from '../sentinel/commands/list.ts'
 import { sentinelDirectives } from '../sentinel/config/directives.ts'
 import { allCommands } from '../server/commands/all.ts'
 import { advanced, holdfast } from '../server/config/directives/advanced.ts'
+import { backup } from '../server/config/directives/backup.ts'
 import { cluster } from '../server/config/directives/cluster.ts'
 import { dataStructures } from '../server/config/directives/data-structures.ts'
 import { general } from '../server/config/directives/general.ts'
@@ -36,6 +37,7 @@ const CHAPTERS: readonly [string, readonly Directive[]][] = [
   ['Memory', memoryLimits],
   ['Replication', replication],
   ['Persistence', persistence],
+  ['Backups', backup],
   ['Security', security],
   ['Data structures', dataStructures],
   ['Observability', observability],

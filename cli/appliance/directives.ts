@@ -1,7 +1,7 @@
 /* `holdfast up --set` and `--maxmemory`: directives for all servers, which stay in their files. */
 
-import { existsSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
@@ -12,8 +12,8 @@ import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { Mistake } from '../mistake.ts'
 import { sentence } from '../tools/failure.ts'
 import { Access, type Line, topicOf } from './access.ts'
-import { markEdited, writeLines } from './edit-config.ts'
-import type { Layout, Node } from './layout.ts'
+import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
+import { BACKUPS, type Layout, type Node } from './layout.ts'
 
 export interface DirectiveFlags {
   readonly maxmemory?: string
@@ -22,6 +22,14 @@ export interface DirectiveFlags {
 
 /** The topics that have been set, one in each line, for a server that loses its directory. */
 const SET_FILE = 'directives'
+
+/** The local history. The path is relative to a server's directory, so that the data directory can move. */
+const HISTORY: readonly Line[] = [
+  ['backup-to', `../${BACKUPS}`],
+  ['backup-snapshot-interval', '1h'],
+  ['backup-retention', '1d'],
+  ['backup-max-size', '1gb'],
+]
 
 const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^(port|tls-port|control-port|cluster-port)$/, 'use --port or --bus-port'],
@@ -61,11 +69,13 @@ function parseLine(text: string): Line {
   const line = [directiveName(typed) || lowerCase(typed), ...args]
   const why = RESERVED.find(([topics]) => topics.test(topicOf(line)))?.[1]
   if (why !== undefined) throw new Mistake(`--set does not take ${topicOf(line)}: ${why}.`)
-  return line
+  // Each server has a working directory of its own.
+  const isPath = /^backup-(to|.*-file)$/.test(line[0]!) && !/^(\w+:\/|$)/.test(line[1]!)
+  return isPath ? line.with(1, fromUtf8(resolve(utf8(line[1]!)))) : line
 }
 
 /**
- * Only a new appliance gets `shared-config` by itself.
+ * Only a new appliance gets `shared-config` and a history by itself.
  * @param fresh the nodes whose files have just been written
  */
 export function applyDirectives(
@@ -78,12 +88,19 @@ export function applyDirectives(
   const servers = nodes.filter(({ kind }) => kind === 'server')
   const sibling = servers.find(node => !fresh.includes(node))
   const inherited = (sibling === undefined ? [] : new Access(sibling).lines).filter(
-    line => earlier.includes(topicOf(line)) || SHARED_DIRECTIVES.has(line[0]!),
+    line =>
+      earlier.includes(topicOf(line)) || SHARED_DIRECTIVES.has(line[0]!) || line[0]!.startsWith('backup-'),
   )
   for (const node of servers) if (fresh.includes(node) && inherited.length > 0) writeLines(node, inherited)
   const isWatchedAsNode = nodes.some(node => new Access(node).value('sentinel auth-user') === NODE_USER)
   if (sibling === undefined && (fresh.length === nodes.length || isWatchedAsNode))
     for (const node of servers) writeLines(node, [['shared-config', 'yes']])
+  const history = join(dataDirectory, BACKUPS)
+  const wantsHistory = sibling === undefined && (fresh.length === nodes.length || existsSync(history))
+  if (wantsHistory && !lines.some(([name]) => name === 'backup-to')) {
+    mkdirSync(history, { recursive: true, mode: PRIVATE })
+    for (const node of servers) writeLines(node, HISTORY)
+  }
   if (lines.length === 0) return
   const keys = lines.map(line => (line[0] === 'user' ? topicOf(line) : `setting ${line[0]}`))
   for (const node of servers) {

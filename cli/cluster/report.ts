@@ -4,6 +4,7 @@ import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/
 import { Mistake } from '../mistake.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { count, table } from '../tools/output.ts'
+import { describeBackup } from '../tools/status/backups.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
 import type { Problem } from '../tools/status/problem.ts'
 import {
@@ -93,10 +94,11 @@ export function describeCluster({ shards, problems }: ClusterReport): string[] {
   )
   return [
     headline('cluster', problems),
-    ...shards.flatMap(({ slots, slotCount, replicas, quorumWrites, quorumWritesKnown }) => [
+    ...shards.flatMap(({ slots, slotCount, primary, replicas, quorumWrites, quorumWritesKnown }) => [
       `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
       ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
       ...(isOff ? [] : describeMode(quorumWrites, quorumWritesKnown).map(line => `    ${line}`)),
+      ...describeBackup(primary.backup).map(line => `    ${line}`),
     ]),
     ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
     ...describeProblems(problems),

@@ -3,6 +3,7 @@
  * the chart's, which suit a network. Secrets are in the files themselves: the first failover's rewrite would
  * copy them there from an included file.
  */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'
 import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
 import type { Secrets } from './secrets.ts'
@@ -27,7 +28,10 @@ export function configurationOf(
 
 function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
   return [
-    `masterauth ${secret('password')}`,
+    '# Changes of users and settings reach all servers, and never touch the login of the nodes.',
+    'shared-config yes',
+    `masteruser ${NODE_USER}`,
+    `masterauth ${secret('node-secret')}`,
     `replica-announce-ip ${service.host}`,
     '# Every write is on the disk within a second; with always it is there before its reply.',
     'appendonly yes',
@@ -68,7 +72,8 @@ function sentinelLines(plan: Plan, { host }: Service, secret: Secrets): string[]
     `sentinel announce-ip ${host}`,
     `sentinel sentinel-pass ${secret('password')}`,
     `sentinel monitor ${name} ${primary.host} ${primary.port} ${Math.floor(hosts.length / 2) + 1}`,
-    `sentinel auth-pass ${name} ${secret('password')}`,
+    `sentinel auth-user ${name} ${NODE_USER}`,
+    `sentinel auth-pass ${name} ${secret('node-secret')}`,
     `sentinel down-after-milliseconds ${name} 5000`,
     `sentinel failover-timeout ${name} 60000`,
   ]

@@ -10,6 +10,7 @@ export const SECRETS = 'secrets'
 const FORMS = {
   password: [/^[^\r\n]+$/, 'one line that is not empty'],
   'control-token': [/^[!-~]+$/, 'one word of ASCII'],
+  'node-secret': [/^[^\r\n]{16,}$/, 'one line of 16 characters or more'],
   'cluster-secret': [/^[^\r\n]{16,}$/, 'one line of 16 characters or more'],
 } as const
 

@@ -1,7 +1,8 @@
 /**
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
- * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`.
+ * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`. `main.ts restore` fills a new
+ * release from a backup.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -30,6 +31,11 @@ import { makePrimaryLast } from './primary-last.ts'
 import { renderNode, renderSentinel, renderServer } from './render.ts'
 import { RoleLabel } from './role-label.ts'
 import { forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
+
+const FAILURES = new Map([
+  ['password', 'No new password'],
+  ['restore', 'The restore has failed'],
+])
 
 function log(text: string): void {
   console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
@@ -135,17 +141,18 @@ async function run(role = ''): Promise<void> {
   else if (role === 'manager') await (await import('./cluster/manager.ts')).manage(process.env, log)
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last') log(await makePrimaryLast(process.env))
+  else if (role === 'restore') await (await import('./restore.ts')).restoreRelease(process.env, log)
   else if (role === 'password') {
     const read = process.env.HOLDFAST_CLUSTER_SECRET_FILE ? readOwnPod : readPod
     await changePassword(read(process.env), await text(process.stdin))
     log('All take the new password, and the old one still counts')
   } else {
-    const known = 'server, sentinel, cluster-node, manager, check, primary-last or password'
+    const known = 'server, sentinel, cluster-node, manager, check, restore, primary-last or password'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }
 
 run(process.argv[2]).catch((error: Error) => {
-  log(`${process.argv[2] === 'password' ? 'No new password' : 'This pod cannot start'}: ${error.message}`)
+  log(`${FAILURES.get(process.argv[2] ?? '') ?? 'This pod cannot start'}: ${error.message}`)
   process.exitCode = 1
 })

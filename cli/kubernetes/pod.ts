@@ -41,6 +41,8 @@ export interface OwnPod {
   readonly secure: ConnectionOptions | null
   /** The token of the control plane; '' for none. */
   readonly controlToken: string
+  /** The directives that name the Secrets of the backups, with their paths; '' for none. */
+  readonly backupFiles?: Readonly<Record<string, string>>
   /** Additional users, as lines of an ACL file. */
   readonly users: readonly string[]
 }
@@ -74,6 +76,10 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
     tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
     serverUser: env.HOLDFAST_SERVER_USER ?? '',
+    backupFiles: {
+      'backup-credentials-file': env.HOLDFAST_BACKUP_CREDENTIALS_FILE ?? '',
+      'backup-key-file': env.HOLDFAST_BACKUP_KEY_FILE ?? '',
+    },
     users: readUsers(env.HOLDFAST_USERS_FILE ?? ''),
     password: readSecret(env, 'HOLDFAST_PASSWORD_FILE'),
     secure: readSecure(env),

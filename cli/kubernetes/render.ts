@@ -42,6 +42,8 @@ function writeServer(pod: OwnPod, last: readonly string[]): string {
   if (pod.password !== '') {
     lines.push(line('requirepass', pod.password), line('masterauth', pod.password))
   }
+  for (const [name, path] of Object.entries(pod.backupFiles ?? {}))
+    if (path !== '') lines.push(line(name, path))
   lines.push(...access(pod), ...last)
   return write(pod, 'holdfast.conf', lines, 0o600)
 }

@@ -99,8 +99,12 @@ function addRestore(program: Command): void {
       'an RDB file, plain or in gzip; - for stdin; an append only directory; none for backups',
     )
     .argument('[target]', 'a primary, its sentinels, or a node of a cluster')
-    .addOption(new Option('--replace', 'delete all keys and functions first').conflicts(['merge', 'match']))
+    .addOption(
+      new Option('--replace', 'delete all keys and functions first').conflicts(['merge', 'match', 'onlyDb']),
+    )
     .option('--merge', 'keep the keys and functions that the file does not have')
+    .option('--only-db <number>', 'only the keys of this database', wholeNumber)
+    .option('--with-users', 'also restore the users that commands had made under shared-config')
     .option('--dry-run', 'check everything, say what would happen, and change nothing')
     .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
     .option('-q, --quiet', 'print only errors')

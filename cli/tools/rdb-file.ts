@@ -39,6 +39,12 @@ export interface Visited {
   value: ByteSlice | { readonly values: Values; readonly owner: ValueOwner }
 }
 
+/** The keys that are visited and counted. */
+interface Selection {
+  readonly db: number | undefined
+  readonly names: KeyFilter | null
+}
+
 /** What has been read of a file. */
 export class Contents {
   version = 0
@@ -131,10 +137,10 @@ export async function readRdb(
   file: OpenFile,
   afterPiece: (done: number) => void | Promise<void>,
   visit: (key: Visited) => void = () => {},
-  filter: KeyFilter | null = null,
+  selection: Selection = { db: undefined, names: null },
 ): Promise<Contents> {
   const contents = new Contents()
-  const reader = readerFor(contents, visit, filter)
+  const reader = readerFor(contents, visit, selection)
   try {
     while (!reader.done) {
       const piece = file.read(contents.length)
@@ -151,7 +157,7 @@ export async function readRdb(
   return contents
 }
 
-function readerFor(contents: Contents, visit: (key: Visited) => void, filter: KeyFilter | null): RdbReader {
+function readerFor(contents: Contents, visit: (key: Visited) => void, { db, names }: Selection): RdbReader {
   const keyspace = new Keyspace(1, systemRandom)
   const { values, limits } = keyspace
   const owner = keyspace.newDetached()
@@ -166,7 +172,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, filter: Ke
     bytes: number,
     value: Visited['value'],
   ) => {
-    if (filter !== null && !filter(key.bytes, key.off, key.len)) return
+    if ((db ?? visited.db) !== visited.db || names?.(key.bytes, key.off, key.len) === false) return
     visited.key = key
     visited.expireAtMs = expireAtMs
     visited.bytes = bytes

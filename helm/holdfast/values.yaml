@@ -381,6 +381,28 @@ metrics:
     # -- Annotations, such as the sidecar's Grafana folder.
     annotations: {}
 
+backup:
+  # -- Where the servers keep continuous backups: `s3://bucket/prefix`, or a directory of `server.extraVolumeMounts` that all of them share. Each release needs its own. Empty: no backups.
+  to: ""
+  s3:
+    # -- The URL of the store. Empty: Amazon's.
+    endpoint: ""
+    # -- The region of the bucket.
+    region: us-east-1
+  # -- A Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, if needed, `AWS_SESSION_TOKEN`. A change needs no restart.
+  credentialsSecret: ""
+  # -- A Secret whose `key`, of 32 characters or more, encrypts the backups. Keep a copy outside the cluster.
+  keySecret: ""
+  # -- The longest time between two snapshots.
+  snapshotInterval: 6h
+  # -- How far back a restore can go.
+  retention: 7d
+  restore:
+    # -- The `backup.to` of an earlier release, from which `helm install` fills this one, with the store and Secrets above.
+    from: ""
+    # -- The moment to restore, such as `2026-03-01T14:30:00Z`.
+    at: latest
+
 tests:
   # -- Whether `helm test` has a pod.
   enabled: true

@@ -14,8 +14,15 @@ const AFTER_REFUSAL_MS = 30_000
 /** The thread that reads the replies has other work, so more servers than this take turns. */
 const ASKED_PER_PERIOD = 64
 
-/** Wall-clock ms; commands per second; clients; bytes; keys. */
-type LoadPoint = [at: number, operations: number, clients: number, memory: number, keys: number]
+/** Wall-clock ms; commands per second; clients; bytes; keys; the age of the backups, seconds. */
+type LoadPoint = [
+  at: number,
+  operations: number,
+  clients: number,
+  memory: number,
+  keys: number,
+  backupAge?: number,
+]
 /** Bytes that the replica has not acknowledged, and seconds since its last acknowledgement. */
 type LagPoint = [at: number, bytes: number, seconds: number]
 
@@ -156,6 +163,7 @@ export class Sampler {
       number('used_memory'),
       keys,
     ])
+    if ('backup_age_seconds' in fields) load.at(-1)![5] = number('backup_age_seconds')
     forget(load, now)
     if (fields.role !== 'master') return
     const end = number('master_repl_offset')

@@ -14,7 +14,8 @@ export function seriesRoute(app: FastifyInstance, sampler: Sampler): void {
       schema: {
         summary: 'Load and lag of the servers over the last quarter of an hour, by host:port.',
         description:
-          'load: [Unix ms, commands a second, clients, bytes of memory, keys]; ' +
+          'load: [Unix ms, commands a second, clients, bytes of memory, keys, ' +
+          'and for a primary with backups their age in seconds]; ' +
           'lag: [Unix ms, bytes, seconds].',
         tags: ['state'],
         querystring: {

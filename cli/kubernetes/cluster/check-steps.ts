@@ -11,7 +11,10 @@ type Judge = (view: ClusterView, cluster: LiveCluster) => Promise<string | null>
 
 const MANAGER = 'the log of the manager says what it waits for'
 
-export function clusterSteps(env: NodeJS.ProcessEnv): [string, () => Promise<string | null>][] {
+export function clusterSteps(
+  env: NodeJS.ProcessEnv,
+  writes = true,
+): [string, () => Promise<string | null>][] {
   const service = peerOf(required(env, 'HOLDFAST_CLUSTER_SERVICE'), 'HOLDFAST_CLUSTER_SERVICE')
   const shards = requiredNumber(env, 'HOLDFAST_SHARDS')
   const size = requiredNumber(env, 'HOLDFAST_SHARD_SIZE')
@@ -42,8 +45,8 @@ export function clusterSteps(env: NodeJS.ProcessEnv): [string, () => Promise<str
   const judges: [string, Judge][] = [
     [`the Service leads to a cluster of ${shards} shards with ${size} servers each`, hasShape],
     ['all slots are served, and can fail over', isHealthy],
-    ['every shard takes a write', takeWrites],
   ]
+  if (writes) judges.push(['every shard takes a write', takeWrites])
   if (mode) judges.push([`every primary leads a sync set in the mode ${mode}`, hasLeaders])
   return judges.map(([what, judge]) => [
     what,

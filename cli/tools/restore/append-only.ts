@@ -1,6 +1,7 @@
 /** Turns an append only file into RDB, by running it in a server of our own. The files are only read. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
@@ -35,8 +36,8 @@ function partsOf(path: string): string[] {
   }
 }
 
-/** @param path a manifest, or a single file */
-export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<void> {
+/** `path` is a manifest, or a single file. Returns the metadata. */
+export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<Entry[]> {
   const { untilMs, skipsUnsupported, quiet } = options
   using opened = new DisposableStack()
   const files = partsOf(path)
@@ -66,6 +67,7 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
   writeFunctions(engine.server, writer)
   writeKeys(engine.server, writer, () => true)
   writer.eof()
+  return engine.server.metadata.all()
 }
 
 function load(file: OpenFile, loader: AofLoader, isLast: boolean, advance: (bytes: number) => void): void {

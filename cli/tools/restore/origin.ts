@@ -1,5 +1,6 @@
 /** What `holdfast restore` reads: an RDB file, or something that it first makes one of. */
 import { statSync } from 'node:fs'
+import type { Entry } from '../../../server/engine/metadata/format.ts'
 import type { BackupsFlags } from '../../backups/commands.ts'
 import { LATEST, readTime, timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
@@ -22,6 +23,8 @@ export interface Origin {
   readonly isBuilt: boolean
   /** After `open`: the flags that name the same data again, when the restore itself is in the backups too. */
   readonly again: readonly string[]
+  /** After `open`: the entries that a file which was built leaves out. */
+  readonly metadata: readonly Entry[]
   open(target: Target): Promise<OpenFile>
 }
 
@@ -42,11 +45,15 @@ export function originOf(first: string | undefined, second: string | undefined, 
   const kind = first === undefined ? null : kindOf(first)
   if (kind === 'append-only' && !beforeFlush && from === undefined) {
     const path = findAof(first!)
+    const metadata: Entry[] = []
     const open = async (): Promise<OpenFile> => {
       const { writeAppendOnly } = await import('./append-only.ts')
-      return temporaryFile(path, sink => writeAppendOnly(path, sink, { untilMs, skipsUnsupported, quiet }))
+      return temporaryFile(path, async sink => {
+        for (const entry of await writeAppendOnly(path, sink, { untilMs, skipsUnsupported, quiet }))
+          metadata.push(entry)
+      })
     }
-    return { targetArgument: second, isWhole: false, isBuilt: true, again: [], open }
+    return { targetArgument: second, isWhole: false, isBuilt: true, again: [], metadata, open }
   }
   if ((at ?? beforeFlush ?? from) !== undefined) {
     if (kind !== null || second !== undefined)
@@ -58,18 +65,27 @@ export function originOf(first: string | undefined, second: string | undefined, 
   if (first === undefined)
     throw new Mistake('Name a file, or a moment of the backups with --at or --before-flush.')
   if (first.includes('://')) throw new Mistake('The file comes first: "holdfast restore <file> [target]".')
-  return { targetArgument: second, isWhole: false, isBuilt: false, again: [], open: () => openInput(first) }
+  return {
+    targetArgument: second,
+    isWhole: false,
+    isBuilt: false,
+    again: [],
+    metadata: [],
+    open: () => openInput(first),
+  }
 }
 
 function momentOrigin(targetArgument: string | undefined, flags: OriginFlags): Origin {
   const again: string[] = []
+  const metadata: Entry[] = []
   const open = async (target: Target): Promise<OpenFile> => {
     const { writeMoment } = await import('../../backups/commands.ts')
     return temporaryFile('the backup', async sink => {
-      const { text, points } = await writeMoment(flags, () => target, sink, true)
+      const { text, points, metadata: entries } = await writeMoment(flags, () => target, sink, true)
+      for (const entry of entries) metadata.push(entry)
       again.push(...(flags.beforeFlush ? ['--before-flush'] : []), '--at', timeText(points[0]!.timeMs))
       if (!flags.quiet) warn(`The backup has ${text}.`)
     })
   }
-  return { targetArgument, isWhole: true, isBuilt: true, again, open }
+  return { targetArgument, isWhole: true, isBuilt: true, again, metadata, open }
 }

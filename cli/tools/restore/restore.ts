@@ -22,10 +22,13 @@ import { Destination, InCluster, type Needs } from './destination.ts'
 import { keyFilter } from './key-filter.ts'
 import { type Origin, type OriginFlags, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
+import { expectToTakeUsers, leftOut, restoreUsers, usersIn } from './users.ts'
 
 interface RestoreFlags extends OriginFlags {
   readonly replace?: boolean
   readonly merge?: boolean
+  readonly withUsers?: boolean
+  readonly onlyDb?: number
   readonly dryRun?: boolean
 }
 
@@ -71,7 +74,9 @@ class Destinations implements Disposable {
       // A flush leaves the functions.
       if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
       const replace = destination.isShard && !isWhole ? '' : '--replace deletes them, '
-      const ways = `${replace}--merge overwrites those that the ${isWhole ? 'backup' : 'file'} has`
+      const source = isWhole ? 'backup' : 'file'
+      const some = isWhole ? ', and --match or --only-db some of those' : ''
+      const ways = `${replace}--merge overwrites those that the ${source} has${some}`
       throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
     }
   }
@@ -81,8 +86,12 @@ class Destinations implements Disposable {
   }
 }
 
-function overwrites({ replace, merge, match }: RestoreFlags): boolean {
-  return replace === true || merge === true || match !== undefined
+function isSelection({ match, onlyDb }: RestoreFlags): boolean {
+  return (match ?? onlyDb) !== undefined
+}
+
+function overwrites(flags: RestoreFlags): boolean {
+  return flags.replace === true || flags.merge === true || isSelection(flags)
 }
 
 export async function restore(
@@ -106,18 +115,25 @@ export async function restore(
   for (const { destination, needs } of parts)
     await destination.dryRun(contents, needs, flags.replace === true)
   await destinations.refuseToOverwrite(origin, flags)
-  const keepsFunctions = flags.match !== undefined || (flags.beforeFlush && !flags.replace && !flags.from)
+  const keepsFunctions = isSelection(flags) || (flags.beforeFlush && !flags.replace && !flags.from)
   const libraries = keepsFunctions ? [] : contents.libraries
+  const metadata = [...contents.metadata, ...origin.metadata]
+  const users = flags.withUsers ? usersIn(metadata) : []
+  if (users.length > 0) await expectToTakeUsers(destinations.all[0]!)
+  if (flags.from && !flags.quiet) for (const line of leftOut(metadata, flags.withUsers === true)) warn(line)
   if (flags.dryRun) {
+    if (flags.withUsers && !flags.quiet) print(`Would restore ${count(users.length, 'user')}.`)
     for (const { destination, needs } of flags.quiet ? [] : parts)
       print(await forecast(destination, needs, flags))
     return exitCodes.ok
   }
   const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
-  const how = [...origin.again, ...(flags.match ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
+  const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
   const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
   const outcomes = await write({ file, libraries, again }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
+  await restoreUsers(destinations.all[0]!, users)
+  if (flags.withUsers && !flags.quiet) print(`Restored ${count(users.length, 'user')}.`)
   return exitCodes.ok
 }
 
@@ -179,7 +195,7 @@ async function nextPrimary(target: Target): Promise<Destination | null> {
 async function inspect(
   file: OpenFile,
   destinations: readonly Destination[],
-  { quiet = false, skipUnsupported, match }: RestoreFlags,
+  { quiet = false, skipUnsupported, match, onlyDb }: RestoreFlags,
 ) {
   const parts = destinations.map(destination => {
     const needs: Needs = { keys: 0, bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
@@ -204,7 +220,9 @@ async function inspect(
       needs.samples.set(form, { what: keyText(key.copy()), features, payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }
-  const contents = await withProgress(progress, advance => readRdb(file, advance, visit, keyFilter(match)))
+  const contents = await withProgress(progress, advance =>
+    readRdb(file, advance, visit, { db: onlyDb, names: keyFilter(match) }),
+  )
   if (contents.damage !== null) throw new Mistake(damageText(file.path, contents))
   if (contents.length < file.size && file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)) {
     throw new Mistake(`${file.path} is an append only file; name it uncompressed, and ending in .aof.`)
@@ -224,7 +242,7 @@ async function inspect(
 async function transfer(
   file: OpenFile,
   destinations: readonly Destination[],
-  { replace, match, quiet = false }: RestoreFlags,
+  { replace, match, onlyDb, quiet = false }: RestoreFlags,
 ): Promise<Outcome[]> {
   if (replace) for (const destination of destinations) await destination.empty()
   const parts = destinations.map(destination => ({
@@ -252,7 +270,7 @@ async function transfer(
       }
       advance(done)
     }
-    return readRdb(file, afterPiece, visit, keyFilter(match))
+    return readRdb(file, afterPiece, visit, { db: onlyDb, names: keyFilter(match) })
   })
   for (const { requests } of parts) await requests.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)

@@ -4,6 +4,7 @@ import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs } from '../connect/fields.ts'
 import { count, size } from '../output.ts'
+import { backupProblems, unevenBackups } from './backups.ts'
 import { critical, criticalFirst, type LagLimits, type Problem, type Problems, warning } from './problem.ts'
 import { ofQuorumWrites } from './quorum-problems.ts'
 import { isDown, type ReplicaRow, type Report, rowAt } from './report.ts'
@@ -112,6 +113,8 @@ export function* ofReplica(
     const follows = `${info.master_host}:${info.master_port}`
     yield warning('wrong-primary', where, `${replica} follows ${follows}, not ${primary.where}.`)
   }
+  if (!(info instanceof Mistake) && ofPrimary !== null && isOurs(info) && isOurs(ofPrimary))
+    yield* unevenBackups(where, info, ofPrimary)
   // Redis and Valkey go on after such an error, and acknowledge what they have not applied.
   const failed = info instanceof Mistake || isOurs(info) ? 0 : Number(info.unexpected_error_replies)
   if (failed > 0) {
@@ -149,6 +152,7 @@ export function* ofServer({ where, answer: info }: Asked<Fields>, problem: typeo
     yield warning('aof-failed', where, `The last rewrite of the append only file of ${where} failed.`)
   }
   if (info.role !== 'master') return
+  yield* backupProblems(where, info)
   const limit = Number(info.maxmemory)
   if (limit > 0 && Number(info.used_memory) > limit && info.maxmemory_policy === 'noeviction') {
     const remedy = `Delete keys, or run ${cli('config set maxmemory <more>')}`

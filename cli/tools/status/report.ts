@@ -4,6 +4,7 @@ import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
 import { addressIn, type Fields, hasFlag, keyCount, listedReplicas, product } from '../connect/fields.ts'
 import { Refused } from '../failure.ts'
+import { type BackupRow, backupRow } from './backups.ts'
 import { type Asked, answerOf, infosOf, type Survey } from './survey.ts'
 
 export interface ServerRow {
@@ -14,6 +15,8 @@ export interface ServerRow {
   readonly version: string | null
   readonly keys: number | null
   readonly offset: number | null
+  /** Only of a primary that has `backup-to`. */
+  readonly backup?: BackupRow
 }
 
 export interface ReplicaRow extends ServerRow {
@@ -126,6 +129,7 @@ export function serverRow(
     version: product(info),
     keys: keyCount(info),
     offset: numberOf(info.slave_repl_offset ?? info.master_repl_offset),
+    ...(info.backup_age_seconds !== undefined && { backup: backupRow(info) }),
   }
 }
 

@@ -14,6 +14,7 @@ import type { TargetFlags } from '../flags.ts'
 import { count, print, printJson, table } from '../output.ts'
 import { driftProblems } from '../settings/holdings.ts'
 import { serversOf } from '../settings/members.ts'
+import { describeBackup } from './backups.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
 import type { LagLimits, Problem } from './problem.ts'
 import { problemsOf } from './problems.ts'
@@ -146,6 +147,7 @@ function describe(judged: Judged): string[] {
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
     ...describeMode(judged.quorumWrites, judged.quorumWritesKnown).map(line => `  ${line}`),
+    ...describeBackup(primary.backup).map(line => `  ${line}`),
     ...describeProblems(problems),
   ]
 }

@@ -5,6 +5,7 @@
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
 import { of, quantile, quantileOfRange, rate } from '../selectors.ts'
+import { backups } from './backups.ts'
 import { slo } from './slo.ts'
 
 const ok = words({ 0: ['failed', 'red'], 1: ['ok', 'green'] })
@@ -244,5 +245,6 @@ export const persistenceMemory: DashboardSpec = {
     { title: 'Append only file', panels: appendOnly },
     { title: 'Memory', panels: memory },
     { title: 'Eviction and expiry', panels: eviction },
+    backups,
   ],
 }

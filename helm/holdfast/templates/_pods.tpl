@@ -211,12 +211,12 @@ imagePullSecrets:
 {{- include "holdfast.placement" (dict "root" . "component" "task" "part" (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations" "priorityClassName" | merge (dict "antiAffinity" "none"))) }}
 {{- end -}}
 
-{{- /* Its container. The environment comes last, so that more variables can follow. */ -}}
+{{- /* Its container; the root may have `resources`. The environment comes last, so that more variables can follow. */ -}}
 {{- define "holdfast.taskContainer" -}}
 image: {{ include "holdfast.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources:
-  {{- toYaml (include "holdfast.taskValues" . | fromJson).resources | nindent 2 }}
+  {{- toYaml (.resources | default (include "holdfast.taskValues" . | fromJson).resources) | nindent 2 }}
 securityContext:
   {{- toYaml .Values.securityContext | nindent 2 }}
 env:

@@ -114,6 +114,13 @@ spec:
           port: {{ . }}
         {{- end }}
     {{- end }}
+    {{- if and (eq $component "server") (include "holdfast.backupTo" $ | hasPrefix "s3://") }}
+    {{- $store := dig "s3" "endpoint" "" $.Values.backup | urlParse }}
+    # The store of the backups.
+    - ports:
+        - protocol: TCP
+          port: {{ regexFind ":[0-9]+$" $store.host | trimPrefix ":" | default (eq $store.scheme "http" | ternary 80 443) }}
+    {{- end }}
     {{- with $.Values.networkPolicy.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -42,6 +42,9 @@ data:
     user holdfast-node on ~* &* +@all
     {{- end }}
     {{- end }}
+    {{- if include "holdfast.backupTo" . }}
+    {{- include "holdfast.backupDirectives" . | trim | nindent 4 }}
+    {{- end }}
     repl-diskless-sync-delay 0
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover

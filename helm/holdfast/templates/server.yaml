@@ -89,6 +89,9 @@ spec:
             - name: HOLDFAST_SERVICE_ACCOUNT
               value: /var/run/secrets/kubernetes.io/serviceaccount
             {{- end }}
+            {{- if include "holdfast.backupTo" . }}
+            {{- include "holdfast.backupEnvironment" . | trim | nindent 12 }}
+            {{- end }}
             {{- with $server.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -152,6 +155,9 @@ spec:
             {{- end }}
             - name: tmp
               mountPath: /tmp
+            {{- if include "holdfast.backupTo" . }}
+            {{- include "holdfast.backupMounts" . | trim | nindent 12 }}
+            {{- end }}
             {{- with $server.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -167,6 +173,9 @@ spec:
         {{- include (empty $shard | ternary "holdfast.tokenVolume" "holdfast.busVolume") . | nindent 8 }}
         - name: tmp
           emptyDir: {}
+        {{- if include "holdfast.backupTo" . }}
+        {{- include "holdfast.backupVolumes" . | trim | nindent 8 }}
+        {{- end }}
         {{- with $server.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -1,8 +1,15 @@
 /** The data of the plots in uPlot's format: a row of times, and a row of values for each server. */
 import type { AlignedData } from 'uplot'
 
-/** [Unix ms, commands a second, clients, bytes of memory, keys] */
-export type LoadPoint = [at: number, operations: number, clients: number, memory: number, keys: number]
+/** [Unix ms, commands a second, clients, bytes of memory, keys, seconds since the last restorable moment] */
+export type LoadPoint = [
+  at: number,
+  operations: number,
+  clients: number,
+  memory: number,
+  keys: number,
+  backupAge?: number,
+]
 /** [Unix ms, bytes, seconds] */
 export type LagPoint = [at: number, bytes: number, seconds: number]
 export type SeriesByServer = Record<string, { load: LoadPoint[]; lag: LagPoint[] }>

@@ -119,6 +119,9 @@ export function Facts({ now, isReplica }: { now: Latest[string] | undefined; isR
       <Fact name="clients" value={load?.[2].toLocaleString()} />
       <Fact name="keys" value={load?.[4]?.toLocaleString()} />
       <Fact name="memory" value={load && bytes(load[3])} />
+      {load?.[5] !== undefined && (
+        <Fact name="backup age" value={`${Math.round(load[5]).toLocaleString()} s`} />
+      )}
       {isReplica && <Fact name="to confirm" value={lag && bytes(lag[1])} />}
     </dl>
   )

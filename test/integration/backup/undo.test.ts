@@ -85,6 +85,8 @@ test('an append only directory is restored, and up to a time only if it has time
   await ask(source, 'FLUSHALL', 'SET last 1')
   await holdfast(...restore, '--at', time)
   expect(await ask(target, 'DEBUG DIGEST')).toBe(digest)
+  await holdfast(...restore.slice(0, -1), '--only-db', 9)
+  expect(await ask(target, 'DEBUG DIGEST')).toBe(digest)
   await holdfast(...restore)
   expect(await ask(target, 'DEBUG DIGEST')).toBe(await ask(source, 'DEBUG DIGEST'))
 })

@@ -99,7 +99,8 @@ async function startAll() {
   }
   const looking = Prometheus.start(jobs, ruleFiles)
   looking.catch(() => {})
-  const base = (index: number) => `appendonly yes\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
+  const base = (index: number) =>
+    `appendonly yes\nbackup-to backups\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
   const first = await startHoldfast({ config: base(0) })
   const follow = { config: `${base(1)}replicaof 127.0.0.1 ${first.port}\n` }
   const watch = [

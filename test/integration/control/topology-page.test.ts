@@ -22,7 +22,7 @@ const untilShown = (selector: string, text: string) =>
   expect.poll(() => shown(selector), { timeout: 60_000 }).toContain(text)
 
 beforeAll(async () => {
-  const first = await startHoldfast({ config: 'repl-diskless-sync-delay 0\n' })
+  const first = await startHoldfast({ config: 'repl-diskless-sync-delay 0\nbackup-to backups\n' })
   const follow = { config: `repl-diskless-sync-delay 0\nreplicaof 127.0.0.1 ${first.port}\n` }
   servers = [first, await startHoldfast(follow)]
   const port = await freePort()
@@ -49,7 +49,7 @@ test('says in one sentence that all is well, and who is who', async () => {
   await untilShown('.summary', '1 replica in step, 3 sentinels on watch')
   expect(await shown('.primary h3')).toBe(addressOf(servers[0]!))
   expect(await shown('.replicas h3')).toBe(addressOf(servers[1]!))
-  await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d/)
+  await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d.*backup age\s+\d+ s/s)
   expect(await page.locator('.plot canvas').count()).toBe(2)
   expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(/^Throughput, now: /)
 })

@@ -333,6 +333,18 @@ const data: Record<string, AlertCase> = {
     at: '1m',
     summary: 'a:1 of JOB cannot write its append only file',
   },
+  HoldfastBackupFailing: {
+    series: { 'holdfast_backup_status{@}': flat(0) },
+    quiet: { 'holdfast_backup_status{@}': flat(1) },
+    at: '3m',
+    summary: 'The backups of a:1 of JOB fail',
+  },
+  HoldfastBackupBehind: {
+    series: { 'holdfast_backup_age_seconds{@}': flat(960) },
+    quiet: { 'holdfast_backup_age_seconds{@}': flat(1) },
+    at: '2m',
+    summary: 'The backups of JOB lack the last 16m 0s',
+  },
   HoldfastFsyncSlow: {
     series: histogram('holdfast_fsync_seconds', '0.5', '1'),
     quiet: histogram('holdfast_fsync_seconds', '0.5', '1', true),

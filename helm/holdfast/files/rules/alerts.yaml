@@ -608,6 +608,26 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} cannot write its append only file"
           description: "Writes are refused until it can; mostly the disk is full."
           runbook_url: "docs/runbook.md#holdfastappendfailed"
+      - alert: "HoldfastBackupFailing"
+        expr: "holdfast_backup_status == 0"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "The backups of {{ $labels.instance }} of {{ $labels.job }} fail"
+          description: "Clients are served. INFO persistence and holdfast status name the cause."
+          runbook_url: "docs/runbook.md#holdfastbackupfailing"
+      - alert: "HoldfastBackupBehind"
+        expr: "holdfast_backup_age_seconds > 900"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "The backups of {{ $labels.job }} lack the last {{ $value | humanizeDuration }}"
+          description: "What {{ $labels.instance }} has taken since then cannot be restored."
+          runbook_url: "docs/runbook.md#holdfastbackupbehind"
       - alert: "HoldfastFsyncSlow"
         expr: "instance:holdfast_fsync_seconds:p99_5m > 0.25"
         for: "10m"

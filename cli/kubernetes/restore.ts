@@ -1,0 +1,62 @@
+/** The hook that fills a new release from a backup: `holdfast restore`, as soon as that takes writes. */
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { locate } from '../tools/connect/locate.ts'
+import { Session } from '../tools/connect/session.ts'
+import { readTarget } from '../tools/connect/target.ts'
+import type { TargetFlags } from '../tools/flags.ts'
+import { restore } from '../tools/restore/restore.ts'
+import { clusterSteps } from './cluster/check-steps.ts'
+import { readSecret, required, TLS_FILES } from './pod.ts'
+
+const READY_WITHIN_MS = 900_000
+const POLL_MS = 1000
+
+function targetFlagsOf(env: NodeJS.ProcessEnv): TargetFlags {
+  const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  const { HOLDFAST_TLS_FOLDER: tls, HOLDFAST_CLUSTER_SERVICE: url } = env
+  return {
+    ...(url ? { url } : { sentinel: [required(env, 'HOLDFAST_SENTINELS')], sentinelPassword: password }),
+    ...(tls && {
+      cacert: join(tls, TLS_FILES.ca),
+      cert: join(tls, TLS_FILES.cert),
+      key: join(tls, TLS_FILES.key),
+    }),
+    user: env.HOLDFAST_SERVER_USER ?? '',
+    password,
+  }
+}
+
+/** Why the release is not ready, or null. */
+async function obstacle(env: NodeJS.ProcessEnv, flags: TargetFlags): Promise<string | null> {
+  if (env.HOLDFAST_CLUSTER_SERVICE) {
+    const found = await Promise.all(clusterSteps(env, false).map(([, work]) => work()))
+    return found.find(Boolean) ?? null
+  }
+  const target = readTarget(undefined, flags, 'server')
+  const info = await Session.with((await locate(target)).address, 'server', target, session => session.info())
+  if (info.role !== 'master' || info.loading === '1') return 'there is no primary'
+  return (info.quorum_state ?? 'leader') === 'leader' ? null : 'there is no sync set'
+}
+
+export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<number> {
+  const flags = targetFlagsOf(env)
+  const deadline = performance.now() + READY_WITHIN_MS
+  for (let told = ''; ; await sleep(POLL_MS)) {
+    const why = await obstacle(env, flags).catch((error: Error) => error.message)
+    if (why === null) break
+    if (performance.now() > deadline) throw new Error(`the release takes no writes: ${why}`)
+    if (why !== told) log(`Waiting for the release: ${why}`)
+    told = why
+  }
+  return restore(undefined, undefined, {
+    ...flags,
+    from: required(env, 'HOLDFAST_RESTORE_FROM'),
+    at: required(env, 'HOLDFAST_RESTORE_AT'),
+    s3Endpoint: env.HOLDFAST_BACKUP_S3_ENDPOINT ?? '',
+    s3Region: required(env, 'HOLDFAST_BACKUP_S3_REGION'),
+    credentialsFile: env.HOLDFAST_BACKUP_CREDENTIALS_FILE ?? '',
+    keyFile: env.HOLDFAST_BACKUP_KEY_FILE ?? '',
+    withUsers: env.HOLDFAST_SHARED_CONFIG !== 'no',
+  })
+}

@@ -1,0 +1,36 @@
+/* The row about continuous backups. Without `backup-to` it has no data. */
+import { series } from '../panels.ts'
+import { of } from '../selectors.ts'
+
+const panels = [
+  series({
+    title: 'Age of the last restorable moment',
+    description:
+      'The writes that would be lost with all disks, by primary. About a second while there are writes.',
+    unit: 's',
+    queries: [[of('holdfast_backup_age_seconds'), '{{instance}}']],
+  }),
+  series({
+    title: 'Age of the last backup snapshot',
+    description: 'A restore runs the log since then. It stays below backup-snapshot-interval and an upload.',
+    unit: 's',
+    queries: [[`time() - (${of('holdfast_backup_last_snapshot_timestamp_seconds')} > 0)`, '{{instance}}']],
+  }),
+  series({
+    title: 'Archivers',
+    description: 'One server of each shard archives. A failure is reported by that one and by its primary.',
+    unit: 'short',
+    queries: [
+      [`sum by (job) (${of('holdfast_backup_archiving')})`, '{{job}} archiving'],
+      [`sum by (job) (1 - ${of('holdfast_backup_status')})`, '{{job}} failing'],
+    ],
+  }),
+  series({
+    title: 'Log that waits for the store',
+    description: 'At backup-buffer-size it is given up, and the history has a gap until the next snapshot.',
+    unit: 'bytes',
+    queries: [[of('holdfast_backup_buffer_bytes'), '{{instance}}']],
+  }),
+]
+
+export const backups = { title: 'Backups', panels }

@@ -1,0 +1,59 @@
+{{- /* The servers' directives for backups. The pod adds those that name its Secrets. */ -}}
+{{- define "holdfast.backupDirectives" -}}
+{{- $maxmemory := include "holdfast.bytes" (include "holdfast.maxmemory" . | lower) | int64 -}}
+{{- with .Values.backup -}}
+{{- if hasPrefix "/" .to -}}
+{{- $isMounted := false -}}
+{{- range $.Values.server.extraVolumeMounts }}{{ if hasPrefix (print (trimSuffix "/" .mountPath) "/") (print $.Values.backup.to "/") }}{{ $isMounted = true }}{{ end }}{{ end -}}
+{{- if not $isMounted }}{{ include "holdfast.refuse" (printf "backup.to: %s is in none of server.extraVolumeMounts; a directory must be on a volume that all servers share" .to) }}{{ end -}}
+{{- end -}}
+backup-to {{ .to | quote }}
+{{- with dig "s3" "endpoint" "" . }}
+backup-s3-endpoint {{ . }}
+{{- end }}
+backup-s3-region {{ dig "s3" "region" "us-east-1" . }}
+backup-snapshot-interval {{ default "6h" .snapshotInterval }}
+backup-retention {{ default "7d" .retention }}
+{{- /* It is outside maxmemory, and must fit into the pod's limit. */}}
+backup-buffer-size {{ div (default 1073741824 $maxmemory) 8 | max 8388608 | min 134217728 }}
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.backupEnvironment" -}}
+{{- with .Values.backup }}
+{{- if .credentialsSecret }}
+- name: HOLDFAST_BACKUP_CREDENTIALS_FILE
+  value: /etc/holdfast/backup-credentials
+{{- end }}
+{{- if .keySecret }}
+- name: HOLDFAST_BACKUP_KEY_FILE
+  value: /etc/holdfast/backup-key/key
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "holdfast.backupMounts" -}}
+{{- range $name := list "credentials" "key" }}
+{{- if get $.Values.backup (print $name "Secret") }}
+- name: backup-{{ $name }}
+  mountPath: /etc/holdfast/backup-{{ $name }}
+  readOnly: true
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "holdfast.backupVolumes" -}}
+{{- range $name := list "credentials" "key" }}
+{{- with get $.Values.backup (print $name "Secret") }}
+- name: backup-{{ $name }}
+  secret:
+    secretName: {{ . | quote }}
+    defaultMode: 0440
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* backup.to, or nothing. `helm upgrade --reuse-values` from an earlier chart has no such values. */ -}}
+{{- define "holdfast.backupTo" -}}
+{{- dig "to" "" (default dict .Values.backup) -}}
+{{- end -}}

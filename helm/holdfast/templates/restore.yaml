@@ -1,0 +1,65 @@
+{{- if dig "restore" "from" "" (default dict .Values.backup) }}
+{{- $backup := .Values.backup }}
+{{- $at := $backup.restore.at | default "latest" }}
+{{- if and (eq (trimSuffix "/" $backup.restore.from) (include "holdfast.backupTo" . | trimSuffix "/")) (eq $at "latest") }}
+{{- include "holdfast.refuse" "backup.restore.from: the latest moment in backup.to would be that of the new, empty release. Give backup.to another prefix, or set backup.restore.at" }}
+{{- end }}
+# Fills a new release from a backup.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "holdfast.fullname" . }}-restore
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+    app.kubernetes.io/component: restore
+    # With the proxy of a service mesh, the pod might never end.
+    sidecar.istio.io/inject: "false"
+  annotations:
+    linkerd.io/inject: disabled
+    helm.sh/hook: post-install
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  {{- include "holdfast.taskPod" . | nindent 2 }}
+  containers:
+    - name: restore
+      command: [node, /app/kubernetes/main.js, restore]
+      {{- /* It holds one shard at a time. */}}
+      {{- include "holdfast.taskContainer" (set (omit . "resources") "resources" .Values.server.resources) | nindent 6 }}
+        {{- if include "holdfast.isCluster" . }}
+        - name: HOLDFAST_CLUSTER_SERVICE
+          value: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
+        {{- end }}
+        - name: HOLDFAST_QUORUM_WRITES
+          value: {{ include "holdfast.quorumWrites" . | quote }}
+        - name: HOLDFAST_SHARED_CONFIG
+          value: {{ include "holdfast.sharedConfig" . | quote }}
+        - name: HOLDFAST_RESTORE_FROM
+          value: {{ $backup.restore.from | quote }}
+        - name: HOLDFAST_RESTORE_AT
+          value: {{ $at | quote }}
+        - name: HOLDFAST_BACKUP_S3_ENDPOINT
+          value: {{ dig "s3" "endpoint" "" $backup | quote }}
+        - name: HOLDFAST_BACKUP_S3_REGION
+          value: {{ dig "s3" "region" "us-east-1" $backup | quote }}
+        {{- include "holdfast.backupEnvironment" . | trim | nindent 8 }}
+        {{- with .Values.server.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        {{- include "holdfast.authMount" . | trim | nindent 8 }}
+        {{- include "holdfast.backupMounts" . | trim | nindent 8 }}
+        {{- with .Values.server.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumes:
+    - name: tmp
+      emptyDir: {}
+    {{- include "holdfast.authVolume" . | trim | nindent 4 }}
+    {{- include "holdfast.backupVolumes" . | trim | nindent 4 }}
+    {{- with .Values.server.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}
