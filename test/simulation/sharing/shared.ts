@@ -9,18 +9,23 @@ import type { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
 
 export const SHARED = 'shared-config yes\nmasteruser holdfast-node\nmasterauth inner'
+const LOGIN = 'AUTH holdfast-node inner'
 
 /** A connection that no change of a shared user keeps out. */
 export function connect(world: World, { host }: Machine): VirtualClient {
   const client = new VirtualClient(world, host)
-  client.ask('AUTH holdfast-node inner')
+  client.ask(LOGIN)
   return client
 }
 
-/** The last reply. */
+/** The last reply on such a connection, or null. A host that loses its power closes nothing. */
 export function admin(world: World, server: Machine, ...lines: string[]): string | null {
-  const client = connect(world, server)
-  const replies = lines.map(line => client.ask(line))
+  const client = new VirtualClient(world, server.host)
+  const replies = [LOGIN, ...lines].map(line => {
+    client.send(line)
+    world.runUntil(() => client.replies.length > 0 || client.isClosed || !server.isRunning)
+    return client.replies.shift() ?? null
+  })
   client.close()
   return replies.at(-1)!
 }
