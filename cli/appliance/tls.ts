@@ -1,12 +1,11 @@
 /* `holdfast up --tls`: all nodes have one certificate, in the folder `tls` of the data directory. */
-import { spawnSync } from 'node:child_process'
-import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { createPrivateKey } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
+import { certificatesIn, HOST_DAYS, newKey, sign } from '../certificates.ts'
 import { Mistake } from '../mistake.ts'
-import { orCannot, sentence } from '../tools/failure.ts'
+import { orCannot } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { Access } from './access.ts'
 import { PRIVATE, writeLines } from './edit-config.ts'
@@ -16,8 +15,6 @@ export type TlsFlags = Pick<TargetFlags, 'tls' | 'cert' | 'key' | 'cacert'>
 type Pems = Readonly<Record<keyof typeof FILES, string>>
 
 const FILES = { ca: 'tls/ca.crt', cert: 'tls/tls.crt', key: 'tls/tls.key' } as const
-/** Some clients refuse a certificate that lasts longer. */
-const DAYS = 825
 
 const read = (path: string) => orCannot(`read ${path}`, () => readFileSync(path, 'utf8'))
 
@@ -69,10 +66,8 @@ function checked(pems: Pems, name: string): Pems {
       throw new Mistake(`${what} in PEM format.`)
     }
   }
-  const chainIn = (text: string) =>
-    (text.match(/-+BEGIN CERTIFICATE-.*?-END CERTIFICATE-+/gs) ?? [text]).map(pem => new X509Certificate(pem))
-  const chain = parsed(`${name} must hold a certificate`, () => chainIn(pems.cert))
-  const authorities = parsed('--cacert must name a certificate', () => chainIn(pems.ca))
+  const chain = parsed(`${name} must hold a certificate`, () => certificatesIn(pems.cert))
+  const authorities = parsed('--cacert must name a certificate', () => certificatesIn(pems.ca))
   const key = parsed('--key must name an unencrypted key', () => createPrivateKey(pems.key))
   if (!chain[0]!.checkPrivateKey(key)) throw new Mistake(`The key is not that of ${name}.`)
   if (chain[0]!.validToDate < new Date()) throw new Mistake(`${name} has expired; replace or remove it.`)
@@ -82,26 +77,11 @@ function checked(pems: Pems, name: string): Pems {
   return { ...pems, ca: authorities.join('') }
 }
 
-/** Node makes keys but signs no certificates. */
 function selfSigned(): Pems {
-  const cwd = mkdtempSync(join(tmpdir(), 'holdfast-tls-'))
-  const request = ['[req]', 'prompt=no', 'distinguished_name=name', '[name]', 'CN=holdfast up']
-  const extensions = [
-    '[own]',
-    `subjectAltName=IP:${host},DNS:localhost`,
-    'extendedKeyUsage=serverAuth,clientAuth',
-  ]
-  const args = `req -x509 -newkey rsa:2048 -nodes -keyout key -days ${DAYS} -config config -extensions own`
-  try {
-    writeFileSync(join(cwd, 'config'), `${[...request, ...extensions].join('\n')}\n`)
-    const { error, status, stdout, stderr } = spawnSync('openssl', args.split(' '), { cwd, encoding: 'utf8' })
-    if (error) throw new Mistake('--tls needs the program openssl, or a certificate: --cert and --key.')
-    if (status !== 0)
-      throw new Mistake(sentence(`openssl made no certificate: ${stderr.replaceAll('\n', ' ')}`))
-    return { ca: stdout, cert: stdout, key: read(join(cwd, 'key')) }
-  } finally {
-    rmSync(cwd, { recursive: true })
-  }
+  const key = newKey()
+  const extensions = [`subjectAltName=IP:${host},DNS:localhost`, 'extendedKeyUsage=serverAuth,clientAuth']
+  const cert = sign('holdfast up', key, extensions, HOST_DAYS)
+  return { ca: cert, cert, key }
 }
 
 /** @param fresh the nodes whose files have just been written */
