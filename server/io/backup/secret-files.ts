@@ -10,7 +10,7 @@ const FILE_BYTES_MAX = 64 * 1024
 const KEY_LENGTH_MIN = 32
 const NAMES = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'] as const
 
-export interface Credentials {
+interface Credentials {
   readonly accessKey: string
   readonly secretKey: string
   readonly sessionToken: string

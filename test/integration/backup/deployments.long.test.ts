@@ -33,6 +33,7 @@ test.skipIf(!hasSeaweedFs)(
     const first = await startHoldfast({
       config: `shared-config yes\n${store}\nbackup-key-file ${directory}/key`,
     })
+    await expect.poll(() => ask(first, 'INFO')).toContain('backup_last_snapshot_time:1')
     await ask(first, 'MSET a 1 b 2 c 3', 'ACL SETUSER shop on >pw ~* +get')
     expect(await holdfast('backups', 'verify', '-p', first.port)).toMatchObject({ code: 0 })
     const data = Object.fromEntries(Object.entries(files).map(([name, text]) => [name, btoa(text)]))
