@@ -35,13 +35,13 @@ export async function shardAt(address: Address, target: Target): Promise<string 
 
 /** One node of each shard that has slots. */
 export async function sourcesOf(cluster: LiveCluster, wantsReplicas: boolean): Promise<Source[]> {
-  return (await shardsAtRest(cluster)).map(({ primary, replicas, slots }) => {
+  return Array.fromAsync(await shardsAtRest(cluster), async ({ primary, replicas, slots }) => {
     if (!wantsReplicas) {
-      if (!(primary.answer instanceof Mistake)) return { address: primary.address, slots }
+      if (!(primary.answer instanceof Mistake)) return { address: await cluster.ownAddress(primary), slots }
       throw new Mistake(`${primary.answer.message} It has the slots ${slotsText(slots)}; ${ONE_SHARD}.`)
     }
     const replica = replicas.find(node => heardFrom(node)?.info.master_link_status === 'up')
-    if (replica !== undefined) return { address: replica.address, slots }
+    if (replica !== undefined) return { address: await cluster.ownAddress(replica), slots }
     throw new Mistake(`No replica is in sync with ${primary.where}; leave out --replica.`)
   })
 }

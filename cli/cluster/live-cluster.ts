@@ -132,6 +132,17 @@ export class LiveCluster {
     throw new Mistake(`${view.nodes[0]!.where} is in no cluster with slots; ${remedy}.`)
   }
 
+  /**
+   * Where a further connection reaches that node. The address that the user has named may be that of a load
+   * balancer, such as a Service of Kubernetes; it stays only if the node's own is out of reach.
+   */
+  async ownAddress({ address, line, answer }: NodeView): Promise<Address> {
+    const isNamed = this.target.addresses.some(each => addressText(each) === addressText(address))
+    if (answer instanceof Mistake || answer.lines.length === 1 || !isNamed) return address
+    const visited = await this.visit(line)
+    return visited.answer instanceof Mistake ? address : visited.address
+  }
+
   /** Tries the IP address and the announced name: either may be stale, or lack a certificate. */
   private async visit(line: NodeLine): Promise<NodeView> {
     const { id, tcpPort: port } = line

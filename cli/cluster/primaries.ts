@@ -18,12 +18,16 @@ interface Primary {
  */
 export async function primariesWith(node: Address, target: Target): Promise<Primary[]> {
   const cluster = new LiveCluster({ ...target, addresses: [node] })
-  const { shards, unassigned } = await cluster.readServing().finally(() => cluster.close())
-  if (unassigned.length > 0) throw new Mistake(`No node has the slots ${slotsText(unassigned)}.`)
-  return shards
-    .filter(({ slots }) => slots.length > 0)
-    .map(({ primary, slots }) => {
+  try {
+    const { shards, unassigned } = await cluster.readServing()
+    if (unassigned.length > 0) throw new Mistake(`No node has the slots ${slotsText(unassigned)}.`)
+    const primaries: Primary[] = []
+    for (const { primary, slots } of shards.filter(({ slots }) => slots.length > 0)) {
       if (primary.answer instanceof Mistake) throw primary.answer
-      return { address: primary.address, slots, target: cluster.target }
-    })
+      primaries.push({ address: await cluster.ownAddress(primary), slots, target: cluster.target })
+    }
+    return primaries
+  } finally {
+    cluster.close()
+  }
 }
