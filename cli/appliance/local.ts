@@ -45,6 +45,11 @@ export class LocalAppliance {
     return nodes.map(({ port }) => ({ host, port }))
   }
 
+  /** Its configuration file. */
+  get firstServer(): Access {
+    return new Access(this.nodes[0]!)
+  }
+
   /** Those of `entries` that run. */
   get running(): Address[] {
     return this.entries.filter(address => nodePid(this.nodeAt(address)!) !== undefined)

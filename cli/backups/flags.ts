@@ -13,6 +13,10 @@ export interface MomentFlags {
   readonly at?: string
   readonly beforeFlush?: boolean
   readonly partial?: boolean
+  readonly timeline?: string
+  /** These two only of `restore`. */
+  readonly onlyDb?: number
+  readonly replace?: boolean
 }
 
 export function addStoreFlags(command: Command): Command {
@@ -36,6 +40,7 @@ export function addMomentFlags(command: Command): Command {
   return addStoreFlags(command)
     .option('--at <time>', 'the moment: 2026-03-01T14:30:00Z, 14:30, "10m ago", Unix seconds or latest')
     .option('--before-flush', 'just before the last FLUSHALL or FLUSHDB; with --at, the last up to then')
+    .option('--timeline <ids>', 'which to take where two primaries were archiving; with commas')
     .option('--partial', 'of a cluster, take what there is if some shards lack that moment')
 }
 

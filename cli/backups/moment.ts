@@ -1,7 +1,8 @@
 /** Turns what the operator has asked for into a point of each shard. */
 import type { StoredFlush } from '../../server/backup/layout.ts'
 import { Mistake } from '../mistake.ts'
-import { type Point, QUIET_MS, type ShardHistory } from './shard-history.ts'
+import type { Point, ShardHistory } from './shard-history.ts'
+import { QUIET_MS } from './timelines.ts'
 import { LATEST, timeText } from './times.ts'
 
 /** A cluster is flushed shard by shard. Flushes of different shards that are this close count as one. */
@@ -50,16 +51,19 @@ export async function momentAt(histories: readonly ShardHistory[], askedMs: numb
 }
 
 /**
- * Just before the last flush up to a time.
+ * Just before the last flush up to a time, of one database or of any.
  * @throws Mistake
  */
 export async function momentBeforeFlush(
   histories: readonly ShardHistory[],
   untilMs: number,
+  db?: number,
 ): Promise<Moment> {
   const all: [ShardHistory, StoredFlush][] = []
   for (const history of histories)
-    for (const flush of await history.flushes()) if (flush.timeMs <= untilMs) all.push([history, flush])
+    for (const flush of await history.flushes())
+      if (flush.timeMs <= untilMs && (flush.db < 0 || flush.db === (db ?? flush.db)))
+        all.push([history, flush])
   const round = new Map<ShardHistory, StoredFlush>()
   let first: StoredFlush | undefined
   for (const [history, flush] of all.sort(([, a], [, b]) => a.timeMs - b.timeMs).reverse()) {

@@ -1,5 +1,5 @@
 /** Loads a snapshot of a shard, and runs the log that follows it. */
-import { partName, type SnapshotContent, snapshotName } from '../../server/backup/layout.ts'
+import { contentOf, partName, type SnapshotContent, snapshotName } from '../../server/backup/layout.ts'
 import type { Engine } from '../../server/engine/engine.ts'
 import type { Server } from '../../server/engine/server.ts'
 import { AofError } from '../../server/persistence/aof/aof-error.ts'
@@ -62,7 +62,7 @@ export class Replay {
   /** The route must have a snapshot. */
   static async open(history: ShardHistory, route: Route): Promise<Replay> {
     const bytes = await history.store.get(`${history.shard}/${snapshotName(route.snapshot!)}`)
-    const content: SnapshotContent = JSON.parse(Buffer.from(bytes).toString())
+    const content = contentOf(bytes)
     // Each part has had its checksum compared.
     const directives = {
       databases: String(content.databases),

@@ -1,5 +1,4 @@
 /** The backups of one shard. A week of log has half a million segments, so hours are listed as needed. */
-import { IDLE_MARK_MS } from '../../server/backup/backups.ts'
 import {
   flushesIn,
   isShardFolder,
@@ -16,11 +15,8 @@ import {
 import type { ObjectStore } from '../../server/io/backup/object-store.ts'
 import { Mistake } from '../mistake.ts'
 import { readAhead } from './read-ahead.ts'
-import { needsPredecessor, type Period, snapshotsWithin, Timelines } from './timelines.ts'
+import { needsPredecessor, type Period, QUIET_MS, snapshotsWithin, Timelines } from './timelines.ts'
 import { timeText } from './times.ts'
-
-/** For this long after its last mark, a shard may just have had no writes. */
-export const QUIET_MS: number = IDLE_MARK_MS + 3000
 
 /** A state of the shard's data. */
 export interface Point {
@@ -95,6 +91,19 @@ export class ShardHistory {
     return all.sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
   }
 
+  /** Lets a timeline count where there are several. Returns whether the shard has it around that time. */
+  async prefer(timeline: string, timeMs: number): Promise<boolean> {
+    await this.listAround(timeMs)
+    this.timelines.preferred.push(timeline)
+    return this.timelines.of(timeline).length > 0
+  }
+
+  async hasGapAfter(timeMs: number): Promise<boolean> {
+    await this.listAround(timeMs)
+    await this.list(this.hours.filter(hour => hour > timeMs))
+    return this.timelines.hasGapAfter(timeMs)
+  }
+
   async survey(): Promise<{ periods: Period[]; damage: string[] }> {
     await this.list(this.hours)
     const { periods, orphans } = this.timelines.survey(this.snapshots)
@@ -114,7 +123,7 @@ export class ShardHistory {
   async pointAt(timeMs: number): Promise<Point | null> {
     await this.listAround(timeMs)
     for (const baseless = new Set<Segment>(); ; ) {
-      const segment = this.timelines.at(timeMs, baseless)
+      const { segment, rival } = this.timelines.at(timeMs, baseless)
       if (segment === undefined) {
         if (await this.listBefore(timeMs)) continue
         return null
@@ -124,6 +133,8 @@ export class ShardHistory {
       const [markMs, offset] = index.findLast(([ms]) => ms <= timeMs)!
       const point = { history: this, segment, offset, timeMs: markMs, isCurrent: true, damage: null }
       const { snapshot, pieces } = await this.routeTo(point)
+      if (snapshot !== undefined && rival !== undefined)
+        return { ...point, damage: this.fork(segment, rival) }
       if (snapshot !== undefined) return timeMs <= segment.lastMs ? point : this.extended(point, timeMs)
       const first = pieces[0]!.segment
       if (needsPredecessor(first, this.snapshots)) return { ...point, damage: this.missingBefore(first) }
@@ -180,6 +191,16 @@ export class ShardHistory {
     const [next] = later.sort((a, b) => a.start - b.start)
     if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
     return { ...point, isCurrent: next === undefined && timeMs - point.timeMs <= QUIET_MS }
+  }
+
+  private fork(...both: Segment[]): Mistake {
+    const [older, younger] = both
+      .map(({ timeline }) => this.timelines.of(timeline)[0]!)
+      .sort((a, b) => a.firstMs - b.firstMs)
+    return new Mistake(
+      `Two primaries${this.ofShard} were archiving at that time; add --timeline ${older!.timeline} for the ` +
+        `earlier one, or --timeline ${younger!.timeline} for the later one.`,
+    )
   }
 
   private lackBefore({ firstMs }: Segment): string {

@@ -1,6 +1,6 @@
 /** Finds the backups that the operator means: by `--from`, or by asking the deployment. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { StoreError } from '../../server/backup/store.ts'
 import {
@@ -12,7 +12,6 @@ import {
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
 import { openStore } from '../../server/io/backup/open-store.ts'
 import { readKeys } from '../../server/io/backup/secret-files.ts'
-import { BACKUPS } from '../appliance/layout.ts'
 import { primariesWith } from '../cluster/primaries.ts'
 import { Mistake } from '../mistake.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
@@ -24,11 +23,14 @@ import { warn } from '../tools/output.ts'
 import type { MomentFlags, StoreFlags } from './flags.ts'
 import { flushText, type Moment, momentAt, momentBeforeFlush } from './moment.ts'
 import { ShardHistory } from './shard-history.ts'
-import { readTime, timeText } from './times.ts'
+import { LATEST, readTime, timeText } from './times.ts'
 
 /** How long a tool waits for the last writes to reach the store. */
 const CATCH_UP_MS = 5000
 const POLL_MS = 100
+const AHEAD_MAX_MS = 60_000
+/** The points of shards that take writes are closer than this. */
+const SPREAD_MS = 2000
 
 interface Source {
   readonly location: string
@@ -37,11 +39,15 @@ interface Source {
   readonly lag: string | null
 }
 
-type Told = Partial<StoreOptions> & Pick<Source, 'location' | 'lag'>
+interface Told extends Partial<StoreOptions>, Pick<Source, 'lag'> {
+  readonly location: string
+  /** What each primary has archived last. */
+  readonly heads?: readonly { readonly timeline: string; readonly timeMs: number }[]
+}
 
 /** Runs `work`, in which an error of the store is a Mistake. */
 export async function withSource<T>(
-  flags: StoreFlags,
+  flags: StoreFlags & MomentFlags,
   target: () => Target,
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
@@ -59,22 +65,59 @@ export async function withSource<T>(
   try {
     const histories = await ShardHistory.allIn(openStore(options, keyFile === '' ? [] : readKeys(keyFile)))
     if (histories.length === 0) throw new Mistake(told.lag ?? `There are no backups in ${location}.`)
+    for (const { timeline, timeMs } of flags.timeline === undefined ? (told.heads ?? []) : []) {
+      if (await prefer(histories, timeline, timeMs)) continue
+      throw new Mistake(`Seen from here, ${location} lacks what the target has archived last; see --from.`)
+    }
     return await work({ location, histories, lag: told.lag })
   } catch (error) {
     throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
   }
 }
 
-export function chooseMoment({ histories, lag }: Source, { at, beforeFlush }: MomentFlags): Promise<Moment> {
-  // The last flush may not be in the store, and an earlier one would be taken for it.
-  if (lag !== null && beforeFlush && at === undefined) throw new Mistake(`${lag} Name a time with --at.`)
+async function prefer(
+  histories: readonly ShardHistory[],
+  timeline: string,
+  timeMs: number,
+): Promise<boolean> {
+  return (await Promise.all(histories.map(history => history.prefer(timeline, timeMs)))).includes(true)
+}
+
+export async function chooseMoment(source: Source, flags: MomentFlags): Promise<Moment> {
+  const { histories, lag } = source
+  const askedMs = readTime(flags.at ?? 'latest')
+  for (const timeline of flags.timeline?.split(',') ?? [])
+    if (!(await prefer(histories, timeline, askedMs)))
+      throw new Mistake(`There is no timeline ${timeline} at that time.`)
+  const moment = await (flags.beforeFlush
+    ? chooseFlush(source, flags, askedMs)
+    : momentAt(histories, askedMs))
+  const { timeMs } = moment.points[0]!
+  if (askedMs === LATEST && timeMs > Date.now() + AHEAD_MAX_MS)
+    throw new Mistake(
+      `The history goes up to ${timeText(timeMs)}, so a clock was wrong; name a time with --at.`,
+    )
   if (lag !== null) warn(lag)
-  return (beforeFlush ? momentBeforeFlush : momentAt)(histories, readTime(at ?? 'latest'))
+  return moment
+}
+
+/** If the last flush is not in the store, an earlier one would be taken for it. */
+async function chooseFlush({ histories, lag }: Source, flags: MomentFlags, untilMs: number): Promise<Moment> {
+  if (flags.at !== undefined) return momentBeforeFlush(histories, untilMs, flags.onlyDb)
+  if (lag !== null) throw new Mistake(`${lag} Name a time with --at.`)
+  const moment = await momentBeforeFlush(histories, untilMs, flags.onlyDb)
+  const gaps = await Promise.all(moment.points.map(({ history }) => history.hasGapAfter(moment.askedMs)))
+  const doubt = `The history has a gap after the flush at ${timeText(moment.askedMs)}, which may hide another`
+  if (gaps.includes(true) && flags.replace) throw new Mistake(`${doubt}; add --at latest to take this one.`)
+  if (gaps.includes(true)) warn(`${doubt}.`)
+  return moment
 }
 
 /** Such as `as of 2026-03-01T14:30:00.000Z`. */
 export function momentText({ flush, points }: Moment): string {
-  if (flush === null) return `as of ${timeText(points[0]!.timeMs)}`
+  const [lastMs, firstMs] = [points[0]!.timeMs, points.findLast(({ isCurrent }) => isCurrent)!.timeMs]
+  const earlier = lastMs - firstMs > SPREAD_MS ? ` (a shard has nothing after ${timeText(firstMs)})` : ''
+  if (flush === null) return `as of ${timeText(lastMs)}${earlier}`
   return `from just before the ${flushText(flush)} at ${timeText(flush.timeMs)}`
 }
 
@@ -87,33 +130,50 @@ function checked(flag: string, value: string, check: (value: string) => string |
 /** The history of an appliance can be read while that is stopped. */
 async function askOrLook(target: Target): Promise<Told> {
   const { appliance } = target
-  const location = appliance?.running.length === 0 ? join(appliance.data, BACKUPS) : ''
-  if (existsSync(location)) return { location, lag: null }
+  const stopped = appliance?.running.length === 0 ? appliance.firstServer : null
+  const kept = stopped && optionsIn(name => stopped.value(name), stopped.node.directory)
+  if (kept?.location) return { ...kept, lag: null }
   const located = await attempt(locate(target))
   if (located instanceof Mistake) throw new Mistake(`${located.message} Or name the backups with --from.`)
   const info = await Session.with(located.address, 'server', target, session => session.info('cluster'))
   const primaries =
     info.cluster_enabled === '1' ? await primariesWith(located.address, target) : [{ ...located, target }]
   const all = await Promise.all(primaries.map(each => Session.with(each.address, 'server', each.target, ask)))
-  return all.find(({ lag }) => lag !== null) ?? all[0]!
+  return {
+    ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
+    heads: all.flatMap(({ heads = [] }) => heads),
+  }
 }
 
-/** A server on another machine does not get to name files of this one. */
+/** A server on another machine does not get to name our files of secrets. */
 async function ask(session: Session): Promise<Told> {
   const { backup_location: location } = await session.info('persistence')
   if (location === undefined)
     throw new Mistake(`${session.where} has no backup-to, and so no backups; name others with --from.`)
   const config = parsePairs(await session.request(['CONFIG', 'GET', 'backup-*', 'dir']))
   const isHere = 'path' in session.address || /^(127\.|::1$)/.test(session.remoteIp)
-  const file = (path = ''): string =>
-    !isHere || path === '' ? '' : path.startsWith('/') ? path : join(config.dir!, path)
+  const options = optionsIn(
+    name => (isHere || !name.endsWith('-file') ? (config[name] ?? '') : ''),
+    config.dir ?? '',
+  )
+  const lag = await catchUp(session)
+  const { backup_timeline: timeline, backup_restorable_time_ms: time } = await session.info('persistence')
   return {
+    ...options,
     location,
-    endpoint: config['backup-s3-endpoint'] ?? '',
-    region: config['backup-s3-region'] ?? DEFAULT_REGION,
-    credentialsFile: file(config['backup-credentials-file']),
-    keyFile: file(config['backup-key-file']),
-    lag: await catchUp(session),
+    lag,
+    heads: timeline === undefined ? [] : [{ timeline, timeMs: Number(time) }],
+  }
+}
+
+function optionsIn(directive: (name: string) => string, directory: string): StoreOptions {
+  const place = (value: string): string => (/^(s3:|$)/.test(value) ? value : resolve(directory, value))
+  return {
+    location: place(directive('backup-to')),
+    endpoint: directive('backup-s3-endpoint'),
+    region: directive('backup-s3-region') || DEFAULT_REGION,
+    credentialsFile: place(directive('backup-credentials-file')),
+    keyFile: place(directive('backup-key-file')),
   }
 }
 

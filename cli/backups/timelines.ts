@@ -2,7 +2,14 @@
  * How the segments of a shard fit together. A failover begins a timeline that branches off the last one.
  * Segments may overlap where the archiver has changed.
  */
+import { IDLE_MARK_MS } from '../../server/backup/backups.ts'
 import type { Segment, StoredSnapshot } from '../../server/backup/layout.ts'
+
+/** For this long after its last mark, a shard may just have had no writes. */
+export const QUIET_MS: number = IDLE_MARK_MS + 3000
+/** Timelines that follow each other may seem to overlap this much, by the clocks of their servers. */
+const OVERLAP_MS = 2000
+const CERTAIN = Number.MAX_SAFE_INTEGER
 
 /** A time in which every mark can be restored. */
 export interface Period {
@@ -11,6 +18,7 @@ export interface Period {
 }
 
 export class Timelines {
+  readonly preferred: string[] = []
   /** The segments of each, by their ends. */
   private readonly timelines = new Map<string, Segment[]>()
 
@@ -47,19 +55,37 @@ export class Timelines {
 
   /**
    * The segment with the last mark up to a time. Without quorum writes, a primary that has been replaced may
-   * go on for a while. So the timeline counts whose descendants last longest, and of those the youngest.
+   * go on for a while. So a `preferred` timeline or its ancestor counts; otherwise the one whose descendants
+   * last longest, and of those the youngest. A `rival` has gone on beside it, and may be the right one.
    */
-  at(timeMs: number, excluded: ReadonlySet<Segment>): Segment | undefined {
+  at(timeMs: number, excluded: ReadonlySet<Segment>): { segment?: Segment; rival?: Segment | undefined } {
     const youngestFirst = [...this.timelines.values()].sort((a, b) => b[0]!.firstMs - a[0]!.firstMs)
-    const reach = new Map<string, number>()
+    const reach = new Map(this.preferred.map(timeline => [timeline, CERTAIN]))
     for (const segments of youngestFirst) {
       const { timeline, parent } = segments[0]!
       const untilMs = Math.max(reach.get(timeline) ?? 0, segments.at(-1)!.lastMs)
       for (const each of [timeline, parent]) reach.set(each, Math.max(reach.get(each) ?? 0, untilMs))
     }
+    const reachOf = ({ timeline }: Segment): number => reach.get(timeline)!
     const fits = (segment: Segment): boolean => segment.firstMs <= timeMs && !excluded.has(segment)
     const candidates = youngestFirst.flatMap(segments => segments.findLast(fits) ?? [])
-    return candidates.sort((a, b) => reach.get(b.timeline)! - reach.get(a.timeline)!)[0]
+    const [segment, ...others] = candidates.sort((a, b) => reachOf(b) - reachOf(a))
+    if (segment === undefined) return {}
+    const isRival = (other: Segment): boolean => {
+      const [ours, theirs] = [this.of(segment.timeline), this.of(other.timeline)]
+      const endMs = theirs.at(-1)!.lastMs
+      const sharedMs = Math.min(ours.at(-1)!.lastMs, endMs) - Math.max(ours[0]!.firstMs, theirs[0]!.firstMs)
+      return (
+        sharedMs > OVERLAP_MS &&
+        (reachOf(segment) - endMs < QUIET_MS || other.lastMs - segment.lastMs > QUIET_MS)
+      )
+    }
+    return { segment, rival: reachOf(segment) === CERTAIN ? undefined : others.find(isRival) }
+  }
+
+  hasGapAfter(timeMs: number): boolean {
+    const later = [...this.timelines.values()].flat().filter(({ firstMs }) => firstMs > timeMs)
+    return later.some(({ parent, start }) => this.leadingTo(parent, start) === undefined)
   }
 
   /** The periods, in order, and the segments before which one is missing. */

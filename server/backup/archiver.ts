@@ -13,6 +13,7 @@ import type { Replication } from '../replication/replication.ts'
 import type { HeldLog, HeldMark } from './held-log.ts'
 import { Lane } from './lane.ts'
 import {
+  contentOf,
   flushName,
   partName,
   type SnapshotContent,
@@ -21,7 +22,7 @@ import {
   snapshotName,
   snapshotsIn,
 } from './layout.ts'
-import { BLOCK_BYTES, prune, pruneFormerShards } from './retention.ts'
+import { BLOCK_BYTES, type Limits, prune, pruneFormerShards } from './retention.ts'
 import type { SnapshotFile } from './snapshot-file.ts'
 import { StoreError, type StorePort } from './store.ts'
 
@@ -62,6 +63,8 @@ export class Archiver {
   private readonly lanes: Readonly<Record<'log' | 'snapshots' | 'retention', Lane>>
   private readonly since: number
   private snapshot: StoredSnapshot | null = null
+  /** The one before it, if the log between them has no gap. */
+  private previous: StoredSnapshot | null = null
   private segments = 0
   private segmentsAtSnapshot = 0
   /** The place of the running snapshot, and the first mark after it. */
@@ -113,8 +116,12 @@ export class Archiver {
     const snapshot = listed.find(each => each.timeMs === timeMs)
     try {
       if (snapshot === undefined) throw new StoreError('The last snapshot is not in the store', true)
-      yield* lane.ask('get', `${this.shard}/${snapshotName(snapshot)}`)
-      return snapshot
+      const { databases, renamed } = contentOf(
+        yield* lane.ask('get', `${this.shard}/${snapshotName(snapshot)}`),
+      )
+      if (databases === this.server.keyspace.databases.length && `${renamed}` === `${this.renamed()}`)
+        return snapshot
+      throw new StoreError('The last snapshot was taken with other databases or names of commands', true)
     } catch (error) {
       if (!(error instanceof StoreError && error.isUnreadable)) throw error
       this.server.logger.warning(`Backup: ${error.message}. Taking a new snapshot.`)
@@ -213,6 +220,7 @@ export class Archiver {
     const text = JSON.stringify({ parts, db, databases, renamed: this.renamed() } satisfies SnapshotContent)
     yield* lane.retrying(() => lane.ask('put', `${shard}/${snapshotName(snapshot)}`, Buffer.from(text)))
     server.logger.notice(`Backup: a snapshot of ${keys} keys and ${bytes} bytes is in the store.`)
+    this.previous = this.snapshot
     this.isPruneDue = true
     return snapshot
   }
@@ -227,25 +235,39 @@ export class Archiver {
     })
   }
 
+  // Retention -----------------------------------------------------------------------------------------------
+
+  /** After each snapshot; and while uploads fail, because the store may be full. */
   private *retain(): Task {
-    const { logger, store } = this.server
-    const { held, isMember } = this.parts
+    const { isMember, turns } = this.parts
     const lane = this.lanes.retention
-    for (;;) {
-      yield* lane.until(() => this.isPruneDue)
+    for (let retryAt = 0; ; retryAt = turns.nowMs() + CHECK_MS) {
+      yield* lane.until(() => this.isPruneDue || (this.problem !== '' && turns.nowMs() >= retryAt))
+      const limits = this.limits()
       this.isPruneDue = false
-      const limits = {
-        nowMs: held.last!.timeMs,
-        retentionMs: 1000 * store.number('backup-retention'),
-        bytesMax: store.number('backup-max-size'),
-      }
       try {
-        yield* prune(lane, this.shard, limits)
-        if (isMember !== null) yield* pruneFormerShards(lane, isMember, limits)
+        const isComplete = yield* prune(lane, this.shard, limits)
+        // Other shards than ours may be all that is left of the cluster which this one replaces.
+        if (isMember !== null && isComplete) yield* pruneFormerShards(lane, isMember, limits)
       } catch (error) {
         if (!(error instanceof StoreError)) throw error
-        logger.warning(`Backup: old backups stay until after the next snapshot. ${error.message}.`)
+        if (this.problem === '')
+          this.server.logger.warning(`Backup: old backups stay for now. ${error.message}.`)
       }
+    }
+  }
+
+  private limits(): Limits {
+    const { store } = this.server
+    const { timeMs: nowMs, needsQuorum: isSole } = this.parts.held.last!
+    return {
+      nowMs,
+      retentionMs: 1000 * store.number('backup-retention'),
+      intervalMs: 1000 * store.number('backup-snapshot-interval'),
+      bytesMax: store.number('backup-max-size'),
+      // A primary that is about to be demoted has a first snapshot too.
+      neededMs: this.previous?.timeMs ?? (isSole ? (this.snapshot?.timeMs ?? nowMs) : 0),
+      isSole,
     }
   }
 }

@@ -97,6 +97,7 @@ export class Backups {
       archiver: this.appointment.replica?.name ?? null,
       restorableMs,
       ageMs: Math.max(0, this.nowMs - (restorableMs || (this.tenure?.sinceMs ?? server.startedAt))),
+      timeline: (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || null,
       snapshotMs: this.progress?.snapshotMs ?? 0,
     }
     const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
@@ -312,7 +313,7 @@ export class Backups {
 
   private noteFlush(db: number, keys: number): void {
     const { loading, replicationLog } = this.server
-    if (keys === 0 || loading || this.tenure === null) return
+    if (keys === 0 || loading || this.parts.replication.isReplica()) return
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
     const flush: Flush = { kind: 'flush', timeMs, offset: replicationLog.committed, db, keys }
     this.parts.engine.propagation.write(

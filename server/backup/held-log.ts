@@ -9,7 +9,7 @@ import { hourOf, type Segment, type SegmentIndex, type StoredFlush } from './lay
 /** A segment ends at the first mark after this many bytes. They are copied in one step. */
 const SEGMENT_BYTES = 8 * 2 ** 20
 /** Each is a request to the store, and some applications flush all the time. */
-const FLUSHES_PER_SEGMENT = 8
+const FLUSHES_PER_SECOND = 8
 /** What a note counts for against `backup-buffer-size`. */
 const NOTE_BYTES = 1024
 
@@ -22,6 +22,10 @@ export interface Cut {
   readonly segment: Segment
   readonly content: Uint8Array
   readonly flushes: readonly StoredFlush[]
+}
+
+function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): boolean {
+  return index === all.length - 1 || timeMs - (all[index - FLUSHES_PER_SECOND]?.timeMs ?? 0) >= 1000
 }
 
 export class HeldLog implements LogReader {
@@ -86,7 +90,7 @@ export class HeldLog implements LogReader {
     return {
       segment: { firstMs, lastMs, timeline, start, end, parent: marks[from - 1]!.timeline, isFirst },
       content: Buffer.concat(pieces),
-      flushes: flushes.slice(0, FLUSHES_PER_SEGMENT).map(flush => ({ ...flush, timeline })),
+      flushes: flushes.filter(isListed).map(flush => ({ ...flush, timeline })),
     }
   }
 

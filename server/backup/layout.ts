@@ -52,6 +52,10 @@ export interface SnapshotContent {
   readonly renamed: readonly (readonly string[])[]
 }
 
+export function contentOf(object: Uint8Array): SnapshotContent {
+  return JSON.parse(Buffer.from(object).toString())
+}
+
 export interface StoredFlush extends Omit<Flush, 'kind'> {
   readonly timeline: string
 }

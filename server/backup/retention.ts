@@ -22,27 +22,52 @@ const UPLOAD_MAX_MS = 24 * HOUR_MS
 /** The size never takes the last snapshot but one: it may be the last before a FLUSHALL. */
 const SNAPSHOTS_MIN = 2
 
-interface Limits {
+export interface Limits {
   readonly nowMs: number
   readonly retentionMs: number
-  /** 0 for none. */
+  readonly intervalMs: number
+  /** 0 for none. It takes no snapshot from `neededMs` on. */
   readonly bytesMax: number
+  readonly neededMs: number
+  /** With quorum writes no other server can be a primary, and archive beside us. */
+  readonly isSole: boolean
 }
 
-/** @throws StoreError */
-export function* prune(lane: Lane, shard: string, { nowMs, retentionMs, bytesMax }: Limits): Task {
+/**
+ * Returns whether the history is as long as the retention.
+ * @throws StoreError
+ */
+export function* prune(lane: Lane, shard: string, limits: Limits): Task<boolean> {
+  const { intervalMs, bytesMax, neededMs } = limits
   const snapshots = snapshotsIn(yield* lane.ask('list', `${shard}/snapshots/`))
-  if (snapshots.length === 0) return
+  if (snapshots.length < SNAPSHOTS_MIN) return false
+  // One step of the clock, or a start after a long stop, does not end the whole history.
+  const cutoffMs = Math.min(limits.nowMs, snapshots.at(-2)!.timeMs + 2 * intervalMs) - limits.retentionMs
+  // The last snapshot before the cutoff may be that of a server which was a primary for a moment. The one
+  // that the real history needs there is at most an interval older.
   let first = Math.max(
     0,
-    snapshots.findLastIndex(({ timeMs }) => timeMs <= nowMs - retentionMs),
+    snapshots.findLastIndex(({ timeMs }) => timeMs <= cutoffMs - (limits.isSole ? 0 : intervalMs)),
   )
   if (bytesMax > 0) {
     const sizes = yield* sizesOf(lane, shard, snapshots)
     const kept = (): number => sizes.slice(first).reduce((sum, bytes) => sum + bytes)
-    while (snapshots.length - first > SNAPSHOTS_MIN && kept() > bytesMax) first++
+    while (
+      snapshots.length - first > SNAPSHOTS_MIN &&
+      snapshots[first]!.timeMs < neededMs &&
+      kept() > bytesMax
+    )
+      first++
   }
-  yield* removeBefore(lane, shard, snapshots, snapshots[first]!.timeMs, nowMs)
+  const lastUploadMs = timeIn(snapshots.findLast(({ timeMs }) => timeMs <= limits.nowMs)?.upload ?? '')
+  yield* removeBefore(
+    lane,
+    shard,
+    snapshots,
+    snapshots[first]!.timeMs,
+    lastUploadMs - (limits.isSole ? 0 : UPLOAD_MAX_MS),
+  )
+  return snapshots[0]!.timeMs <= cutoffMs
 }
 
 /**
@@ -57,7 +82,7 @@ export function* pruneFormerShards(lane: Lane, isMember: (shard: string) => bool
     const hours = yield* lane.ask('list', `${shard}/log/`)
     if (hours.some(({ name }) => timeIn(name) + HOUR_MS > untilMs)) continue
     const snapshots = snapshotsIn(yield* lane.ask('list', `${shard}/snapshots/`))
-    yield* removeBefore(lane, shard, snapshots, untilMs, limits.nowMs)
+    yield* removeBefore(lane, shard, snapshots, untilMs, untilMs)
   }
 }
 
@@ -84,7 +109,7 @@ function* removeBefore(
   shard: string,
   snapshots: readonly StoredSnapshot[],
   untilMs: number,
-  nowMs: number,
+  uploadsUntilMs: number,
 ): Task {
   const isOld = (name: string): boolean => timeIn(name) < untilMs
   for (const snapshot of snapshots)
@@ -92,7 +117,7 @@ function* removeBefore(
   yield* removeIn(lane, `${shard}/flushes/`, isOld)
   for (const { name } of yield* lane.ask('list', `${shard}/parts/`)) {
     const owner = snapshots.find(({ upload }) => upload === name)
-    const isUnused = owner === undefined ? timeIn(name) < nowMs - UPLOAD_MAX_MS : owner.timeMs < untilMs
+    const isUnused = owner === undefined ? timeIn(name) < uploadsUntilMs : owner.timeMs < untilMs
     if (isUnused) yield* removeIn(lane, `${shard}/parts/${name}/`, () => true)
   }
   for (const { name } of yield* lane.ask('list', `${shard}/log/`))

@@ -14,6 +14,8 @@ export interface BackupStatus {
     readonly restorableMs: number
     /** The time since then, or since the first write could have been made. */
     readonly ageMs: number
+    /** That of the last archived mark, if it is known. */
+    readonly timeline: string | null
     readonly snapshotMs: number
   } | null
 }

@@ -47,6 +47,10 @@ export const BACKUP: readonly InfoField<Subject>[] = [
     'backup_restorable_time_ms',
     ofShard(({ restorableMs }) => restorableMs),
   ),
+  field(
+    'backup_timeline',
+    ofShard(({ timeline }) => timeline),
+  ),
   hundredths(
     'backup_age_seconds',
     ofShard(({ ageMs }) => ageMs / 1000),

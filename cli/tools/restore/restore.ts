@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
+import { timeText } from '../../backups/times.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
 import { locate } from '../connect/locate.ts'
@@ -25,10 +26,8 @@ import { Requests } from './requests.ts'
 import { expectToTakeUsers, leftOut, restoreUsers, usersIn } from './users.ts'
 
 interface RestoreFlags extends OriginFlags {
-  readonly replace?: boolean
   readonly merge?: boolean
   readonly withUsers?: boolean
-  readonly onlyDb?: number
   readonly dryRun?: boolean
 }
 
@@ -130,11 +129,17 @@ export async function restore(
   const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
   const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
   const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
+  if (flags.replace && !flags.quiet) tellUndo(destinations.all[0]!)
   const outcomes = await write({ file, libraries, again }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
   await restoreUsers(destinations.all[0]!, users)
   if (flags.withUsers && !flags.quiet) print(`Restored ${count(users.length, 'user')}.`)
   return exitCodes.ok
+}
+
+function tellUndo({ before }: Destination): void {
+  if (before.backup_status !== 'ok') return
+  warn(`"holdfast restore --replace --at ${timeText(Number(before.server_time_usec) / 1000)}" undoes this.`)
 }
 
 async function forecast(

@@ -86,8 +86,12 @@ test('without quorum writes, a replaced primary that goes on archiving does not 
   trio.ask(servers[1], 'SET n 1000')
   count(servers[0], 6000)
   const during = world.time.now - 1500
+  count(servers[1], 1500)
+  const { timeline } = servers[1].node.backups.status().shard
+  await expect(counted(during)).rejects.toThrow(`--timeline ${timeline} for the later one`)
+  expect(await counted(during, { timeline })).toBe(1000)
   servers[0].kill()
-  count(servers[1], 2000)
+  world.run(30_000)
   expect(await counted(during)).toBe(1000)
 })
 
@@ -157,9 +161,9 @@ test('retention keeps all that its time asks for, and deletes the rest', async (
   )
   count(servers[0], 20_000)
   const [{ fromMs }] = await periods()
-  expect(EPOCH_MS + world.time.now - fromMs).toBeLessThan(10_000)
+  expect(EPOCH_MS + world.time.now - fromMs).toBeLessThan(12_000)
   expect(await counted(world.time.now - 5000)).toBeGreaterThan(250)
-  expect(store.objects.size).toBeLessThan(25)
+  expect(store.objects.size).toBeLessThan(32)
   await expect(counted(5000)).rejects.toThrow('is outside the history, which begins at')
 })
 
@@ -208,4 +212,34 @@ test.each([
   expect(dataDigest((await restored(world)).server.keyspace)).toBe(
     dataDigest(servers[0].node.server.keyspace),
   )
+})
+
+test('the flush of one database is found among many of another', async () => {
+  const { trio, world, servers, store, counted } = archiving('', 1)
+  const client = trio.connect(servers[0])
+  for (const line of ['SET n 7', 'FLUSHDB', 'SELECT 1']) client.ask(line)
+  for (let n = 0; n < 30; n++) for (const line of ['SET a 1', 'FLUSHDB']) client.ask(line)
+  world.run(2000)
+  expect(store.names('/flushes/').length).toBeLessThan(20)
+  expect(await counted(LATEST, { beforeFlush: true, db: 0 })).toBe(7)
+})
+
+test('an archiver with more databases takes a new snapshot', async () => {
+  const { trio, world, servers } = archiving('', 1)
+  const next = trio.add('databases 32')
+  world.run(1000)
+  trio.ask(servers[0], 'FAILOVER')
+  world.run(500)
+  servers[0].kill()
+  trio.connect(next).sendAtOnce(['SELECT 20', 'SET a 1', 'MOVE a 0'])
+  world.run(3000)
+  expect((await restored(world)).keys).toBe(1)
+})
+
+test('a clock that is a year ahead for a moment deletes no history', async () => {
+  const { servers, count, counted } = archiving('backup-snapshot-interval 5s', 1)
+  count(servers[0], 10_000)
+  servers[0].skewMs = 365 * 86_400_000
+  count(servers[0], 2000)
+  expect(await counted(3500)).toBeGreaterThan(10)
 })

@@ -71,3 +71,18 @@ test('a shard whose history has ended, or is gone, is named', async () => {
   await expect(restored(world)).rejects.toThrow('No shard has a backup of the slots 8192-16383')
   expect((await restored(world, LATEST, { isPartial: true })).keys).toBe(1)
 })
+
+test('the backups of a former shard go only when the present ones are as long as the retention', () => {
+  const scene = new Scene(
+    2,
+    ['backup-to s3://bucket', 'backup-retention 20s', 'backup-snapshot-interval 2s'],
+    2,
+  )
+  const { world } = scene
+  const name = `${'f'.repeat(40)}/snapshots/1-${'0'.repeat(16)}-1-1-1-1.00000000`
+  world.store.objects.set(name, Buffer.alloc(0))
+  world.run(15_000)
+  expect(world.store.objects.has(name)).toBe(true)
+  world.run(40_000)
+  expect(world.store.objects.has(name)).toBe(false)
+})

@@ -9,9 +9,18 @@ import { EPOCH_MS } from '../world/host.ts'
 import type { World } from '../world/world.ts'
 
 /** `atMs` and the result's `fromMs`, the time of the earliest point, are virtual. */
-export async function restored(world: World, atMs = LATEST, { beforeFlush = false, isPartial = false } = {}) {
+export async function restored(
+  world: World,
+  atMs = LATEST,
+  { beforeFlush = false, isPartial = false, timeline = '', db = undefined } = {},
+) {
   const histories = await ShardHistory.allIn(world.store.forTools)
-  const moment = await (beforeFlush ? momentBeforeFlush : momentAt)(histories, EPOCH_MS + Math.floor(atMs))
+  if (timeline) await histories[0].prefer(timeline, EPOCH_MS + atMs)
+  const moment = await (beforeFlush ? momentBeforeFlush : momentAt)(
+    histories,
+    EPOCH_MS + Math.floor(atMs),
+    db,
+  )
   const engine = scratchEngine({})
   const loader = new AofLoader(engine)
   const sink = (chunk: Uint8Array, length: number) => loader.push(chunk, 0, length)

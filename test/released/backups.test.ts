@@ -1,0 +1,48 @@
+/*
+ * Each version of the backups' format still opens, and so do the files of `shared-config`. A folder was written by a
+ * cluster of one node with both features and a key, which was sent: HSET h f v, ACL SETUSER shop on >pw ~shop:* +get,
+ * CONFIG SET timeout 500, SCRIPT LOAD "return 7", SET a 1, FLUSHALL, SET b 2, SHUTDOWN SAVE.
+ */
+import { hash } from 'node:crypto'
+import { copyFileSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { ask, at, holdfast } from '../integration/cli/tool.ts'
+import { directoriesOfEachTest } from '../integration/persistence/saving-fixture.ts'
+import { startHoldfast } from '../support/servers.ts'
+
+const folder = join(import.meta.dirname, 'backups')
+const newDirectory = directoriesOfEachTest()
+const config = 'shared-config yes'
+
+describe.each(readdirSync(folder))('version %s', version => {
+  const path = name => join(folder, version, name)
+
+  test('a backup is restored', async () => {
+    const server = await startHoldfast({ config })
+    const flags = [
+      '--from',
+      path('store'),
+      '--key-file',
+      path('key'),
+      '--before-flush',
+      '--at',
+      '2100-01-01T00:00Z',
+    ]
+    expect((await holdfast('restore', at(server), '--with-users', ...flags)).err).toContain(
+      'not restored: timeout 500',
+    )
+    expect([await ask(server, 'MGET a b'), await ask(server, 'HGET h f')]).toEqual([['1', null], 'v'])
+    expect(await ask(server, 'AUTH shop pw')).toBe('OK')
+  })
+
+  test.each(['dump.rdb', 'shared-config.state'])('%s has the shared changes', async name => {
+    const directory = newDirectory()
+    copyFileSync(path(`node/${name}`), join(directory, name))
+    const server = await startHoldfast({ config, directory })
+    expect(await ask(server, 'CONFIG GET timeout')).toEqual(['timeout', '500'])
+    expect(await ask(server, 'AUTH shop pw')).toBe('OK')
+    if (name === 'dump.rdb')
+      expect(Number(await ask(server, `EVALSHA ${hash('sha1', 'return 7')} 0`))).toBe(7)
+  })
+})
