@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parsed } from '../../server/quorum/shapes.ts'
 import { keyOf, listOf, type Topic, text } from '../../server/sharing/entry.ts'
-import { parseState, type SavedState } from '../../server/sharing/state-file.ts'
+import { NEW_PASSWORDS, parseState, type SavedState } from '../../server/sharing/state-file.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
@@ -91,7 +91,7 @@ export class Access {
   private get rulesInForce(): Line | undefined {
     const { entries = [], edits = [], unedited = [] } = this.sharedState ?? {}
     const isDefault = (topic: Topic) => keyOf(topic) === 'user default'
-    const isEdited = edits.some(isDefault) || new Map(unedited).get('user default')?.length === 0
+    const isEdited = edits.some(isDefault) || new Map(unedited).get('user default')?.includes(NEW_PASSWORDS)
     const changed = isEdited ? undefined : entries.find(isDefault)
     return parsed<Line>(changed?.value ?? '', listOf(text)) ?? this.defaultRules
   }

@@ -1,5 +1,6 @@
 /* Changes the files of a node that does not run. */
 import { chmodSync } from 'node:fs'
+import { NEW_PASSWORDS } from '../../server/sharing/state-file.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { RewriteText } from '../../shared/config/rewrite.ts'
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'
@@ -22,11 +23,24 @@ export function writeLines({ configPath, directory }: Node, lines: readonly Line
 /**
  * With `shared-config` the file then overrules earlier commands about these topics, even if it says what it
  * has always said.
- * @param keys `user default`, `setting maxmemory`
+ * @param keys `user shop`, `setting maxmemory`
  */
-export function markEdited({ sharedState: state, statePath }: Access, keys: readonly string[]): void {
+export function markEdited(access: Access, keys: readonly string[]): void {
+  changeUnedited(access, keys, () => [])
+}
+
+/** The same for only the passwords of `default`. */
+export function markPasswordsEdited(access: Access): void {
+  changeUnedited(access, ['user default'], values => [...values, NEW_PASSWORDS])
+}
+
+function changeUnedited(
+  { sharedState: state, statePath }: Access,
+  keys: readonly string[],
+  change: (values: string[]) => string[],
+): void {
   if (state === null) return
-  const unedited = state.unedited.map(([key, values]) => [key, keys.includes(key) ? [] : values])
+  const unedited = state.unedited.map(([key, values]) => [key, keys.includes(key) ? change(values) : values])
   replace(statePath, `${JSON.stringify({ ...state, unedited })}\n`)
 }
 

@@ -10,7 +10,7 @@ import { fromUtf8 } from '../../shared/config/split-args.ts'
 import { Mistake } from '../mistake.ts'
 import { randomPassword } from '../tools/settings/new-password.ts'
 import { Access, accessOf, hashRule, type Line, topicOf } from './access.ts'
-import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
+import { markPasswordsEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { masterName, type Node } from './layout.ts'
 
 /** The topics that say who may use a node, and how it logs in to the others. */
@@ -95,7 +95,7 @@ export function setPasswords(
         : []),
       [ANONYMOUS_READS, 'no'],
     ])
-    markEdited(access, ['user default'])
+    markPasswordsEdited(access)
   }
   // Whoever had the old password, or needed none, could read it.
   arrangeNodeUser(nodes, true)

@@ -21,7 +21,7 @@ export function configurationOf(
     ...commonLines(plan, service, quoted),
     ...(service.kind === 'server'
       ? [...serverLines(plan, service, quoted), ...wishes]
-      : sentinelLines(plan, service, quoted)),
+      : [...sentinelLines(plan, service, quoted), ...handoverLines(secret('node-secret'))]),
   ]
   return `${lines.join('\n')}\n`
 }
@@ -76,6 +76,13 @@ function sentinelLines(plan: Plan, { host }: Service, secret: Secrets): string[]
     `sentinel auth-pass ${name} ${secret('node-secret')}`,
     `sentinel down-after-milliseconds ${name} 5000`,
     `sentinel failover-timeout ${name} 60000`,
+  ]
+}
+
+function handoverLines(nodeSecret: string): string[] {
+  return [
+    "# A primary that is stopped can ask for a failover, whatever the servers' password has become.",
+    `user ${NODE_USER} on ${quoteIfNeeded(`>${nodeSecret}`)} ~* &* +@all`,
   ]
 }
 

@@ -5,6 +5,8 @@
  */
 
 import { join } from 'node:path'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { hashOf } from '../../shared/acl/user.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
@@ -87,8 +89,14 @@ function access({ controlToken, tlsDirectory, users }: OwnPod): string[] {
   ]
 }
 
+/** Under `sharedConfig: prepare` the ConfigMap declares the nodes' user, and a user has only one line. */
+function withNodePassword(mounted: string, password: string): string {
+  if (password === '') return mounted
+  return mounted.replace(new RegExp(`^user ${NODE_USER} on`, 'm'), `$& #${hashOf(Buffer.from(password))}`)
+}
+
 function write(pod: OwnPod, name: string, lines: readonly string[], mode: number): string {
-  const mounted = readEdited(pod.configPath)
+  const mounted = withNodePassword(readEdited(pod.configPath), pod.password)
   const path = join(pod.dataDirectory, name)
   const note = `# Made at each start of ${pod.name}; changes belong into the chart's values.`
   writePrivate(path, [note, trimEnd(mounted), ...lines, ''], mode)

@@ -3,6 +3,7 @@
  * must be informed are updated here. Simple assignments are repeated on every change of any directive.
  */
 import { settleUsers } from '../../shared/acl/settle.ts'
+import { clientState } from '../../shared/client/client.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
@@ -57,7 +58,8 @@ export function applyConfig(parts: LiveParts): void {
     return refusal
   })
   store.onChange('proto-max-bulk-len', () => {
-    for (const client of server.clients.byId.values()) client.parser.maxBulk = settings.protoMaxBulkLen
+    for (const client of server.clients.byId.values())
+      if (!client.has(clientState.master)) client.parser.maxBulk = settings.protoMaxBulkLen
   })
   store.onChange('requirepass', password => {
     const { host, clients } = server

@@ -8,7 +8,7 @@ import type { Server } from '../engine/server.ts'
 import { oneOf, record, type Shape } from '../quorum/shapes.ts'
 import { type Fact, listOf, pairsOf, text } from './entry.ts'
 import { userOf, valueOfUser } from './in-force.ts'
-import { lockOut } from './node-login.ts'
+import { keepsOthersOut, lockOut } from './node-login.ts'
 import type { SharedState } from './shared-state.ts'
 
 export type Pairs = readonly (readonly [name: string, value: string])[]
@@ -45,7 +45,10 @@ export function resolve(server: Server, state: SharedState, change: Change, loca
     if (typeof user === 'string') return `ERR ${user}`
     const refusal = lockOut(server, name, user)
     if (refusal !== null) return refusal
-    facts.push({ kind: 'user', name, value: valueOfUser(user) })
+    const value = valueOfUser(user)
+    const stored = userOf(users, name, value)
+    if (typeof stored === 'string') return `ERR These rules cannot be stored: ${stored}`
+    facts.push({ kind: 'user', name, value })
   }
   return state.ledger.hasRoom(facts) ? facts : 'ERR The shared users would take too much memory'
 }
@@ -80,7 +83,8 @@ function setDirectives(server: Server, pairs: Pairs, local: boolean): Fact[] | s
   if (password !== undefined) {
     // Also if the directive has that value already: the user may have been changed since.
     const user = host.users.withPassword(password)
-    const refusal = valueIn(pairs, 'masterauth') === password ? null : lockOut(server, DEFAULT_USER, user)
+    const isSafe = valueIn(pairs, 'masterauth') === password && !keepsOthersOut(server, user)
+    const refusal = isSafe ? null : lockOut(server, DEFAULT_USER, user)
     if (refusal !== null) return refusal
     facts.push({ kind: 'user', name: DEFAULT_USER, value: valueOfUser(user) })
   }

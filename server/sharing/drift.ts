@@ -27,7 +27,7 @@ function digestsOf(server: Server): Digests {
   const values = valuesInForce(server)
   for (const user of server.host.users.all()) {
     const key = keyOf({ kind: 'user', name: user.name })
-    values.set(key, comparable(user.line()))
+    values.set(key, comparable(user.line(false)))
   }
   values.set(keyOf({ kind: 'setting', name: 'shared-config' }), server.store.text('shared-config'))
   return [...values].map(([key, value]) => [key, digestOf(value)])

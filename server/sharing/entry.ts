@@ -15,7 +15,7 @@ export interface Fact extends Topic {
 }
 
 export interface Entry extends Fact {
-  /** Wall-clock ms and a random number, in hexadecimal. Of two entries the greater stamp wins. */
+  /** Wall-clock ms, a link (see `follows`) and a random number, in hexadecimal. The greater stamp wins. */
   readonly stamp: string
   /** A digest of what the configuration files said when they were overruled. */
   readonly basis: string
@@ -26,6 +26,7 @@ export const FLUSH: Topic = { kind: 'script', name: 'flush' }
 
 /** Of each half of a stamp, and of a basis. */
 export const DIGITS = 12
+const LINK_DIGITS = 4
 const STORED = /^([0-9a-f]{24}) ([0-9a-f]{12}|) /
 
 export function keyOf({ kind, name }: Topic): string {
@@ -37,8 +38,18 @@ export function topicOf(key: string): Topic {
   return { kind: key.slice(0, blank) as SharedKind, name: key.slice(blank + 1) }
 }
 
-export function stampOf(ms: number, random: string): string {
-  return Math.floor(ms).toString(16).padStart(DIGITS, '0') + random
+/** @param replaced the stamp of the entry before it, or '' */
+export function stampOf(ms: number, random: string, replaced: string): string {
+  return Math.floor(ms).toString(16).padStart(DIGITS, '0') + linkTo(replaced) + random.slice(LINK_DIGITS)
+}
+
+function linkTo(stamp: string): string {
+  return stamp.slice(-LINK_DIGITS).padStart(LINK_DIGITS, '0')
+}
+
+/** Whether no other change lies between the two: a stamp repeats the end of the one that it replaces. */
+export function follows(stamp: string, earlier: string): boolean {
+  return stamp.startsWith(linkTo(earlier), DIGITS)
 }
 
 /** 0 for the empty stamp, which is lower than any other. */

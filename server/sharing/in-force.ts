@@ -54,11 +54,10 @@ export function enforceUsers(server: Server, facts: readonly (Fact & { sinceMs: 
   for (const fact of facts) {
     const { name, value } = fact
     if (name === NODE_USER || value === valueOfUser(before.get(name))) continue
-    const user = userOf(host.users, name, value)
-    if (typeof user === 'string') warnOf(server, fact, user)
-    else if (user === undefined) after.delete(name)
+    const user = userOrDisabled(server, fact)
+    if (user === undefined) after.delete(name)
     else after.set(name, user)
-    since.set(name, fact.sinceMs)
+    since.set(name, Math.min(fact.sinceMs, since.get(name) ?? Infinity))
   }
   if (since.size === 0) return
   host.users.restore(after)
@@ -66,9 +65,23 @@ export function enforceUsers(server: Server, facts: readonly (Fact & { sinceMs: 
   for (const client of [...clients.byId.values()]) {
     const user = after.get(client.user)
     if (user === undefined || client.has(clientState.master | clientState.unauthenticated)) continue
-    if (client.createdAt > (since.get(user.name) ?? Infinity) && !couldLogInAgain(client, user))
+    // The nodes' user also takes the passwords of `default`.
+    const borrows = user.name === NODE_USER && couldLogInAgain(client, before.get(DEFAULT_USER)!)
+    const sinceMs = since.get(borrows ? DEFAULT_USER : user.name) ?? Infinity
+    if (client.createdAt > sinceMs && !couldLogInAgain(client, user, host.sharedUsers))
       server.close(client, client !== clients.current)
   }
+}
+
+/** An entry that cannot be read may have revoked anything. */
+function userOrDisabled({ host: { users }, logger }: Server, { name, value }: Fact): User | undefined {
+  const user = userOf(users, name, value)
+  if (typeof user !== 'string') return user
+  logger.warning(
+    `Shared config: the user '${shown(name)}' is off here, its rules are unreadable: ${shown(user)}`,
+  )
+  const disabled = users.fromRules(name, ['off', 'resetchannels'])
+  return typeof disabled === 'string' ? undefined : disabled
 }
 
 export function warnOf({ logger }: Server, { kind, name }: Fact, why: string): void {

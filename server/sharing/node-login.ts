@@ -1,8 +1,10 @@
 /** The login of the servers to each other, which no shared change may break. */
+import { couldLogInAgain } from '../../shared/acl/log-in.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { hashOf, sameHash, type User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { clientState } from '../../shared/client/client.ts'
 import type { Server } from '../engine/server.ts'
 
 /** With `masteruser holdfast-node` that user exists, also if no file declares it. */
@@ -23,6 +25,15 @@ export function admitsAsNode({ host: { users }, store }: Server, hash: string): 
   return users.default.unlimited && !users.default.noPassword && users.default.admitsHash(hash)
 }
 
+/** Whether other servers may depend on a password that this user no longer has. */
+export function keepsOthersOut({ clients, store }: Server, user: User): boolean {
+  const replicas = [...clients.byId.values()].filter(client => client.has(clientState.replica))
+  return (
+    store.bool('cluster-enabled') ||
+    replicas.some(each => each.user === user.name && !couldLogInAgain(each, user))
+  )
+}
+
 /** The error for a change of a user after which a server like this one could not follow it; or null. */
 export function lockOut({ host, store }: Server, name: string, changed: User | undefined): string | null {
   const password = store.text('masterauth')
@@ -31,7 +42,15 @@ export function lockOut({ host, store }: Server, name: string, changed: User | u
     user?.enabled === true &&
     (name === NODE_USER || user.admits(latin1Bytes(password))) &&
     ['psync', 'replconf'].every(each => user.mayRun(each))
-  if (serves(changed) || !serves(host.users.get(name))) return null
-  const remedy = name === NODE_USER ? '' : `. Change masterauth first, or give them 'masteruser ${NODE_USER}'`
+  const present = host.users.get(name)
+  if (!serves(present)) return null
+  if (serves(changed))
+    return present?.mayRun('acl|setuser') && !changed?.mayRun('acl|setuser')
+      ? `ERR The servers log in to each other as '${name}', and need ACL SETUSER to pass changes on`
+      : null
+  const remedy =
+    name === NODE_USER
+      ? ''
+      : `. Change masterauth on every server first, or give them 'masteruser ${NODE_USER}'`
   return `ERR The servers log in to each other as '${name}', and this would lock them out${remedy}`
 }

@@ -7,7 +7,7 @@ import { parsed, type Shape } from '../quorum/shapes.ts'
 import { type Address, nameOf } from '../quorum/sync-set.ts'
 import type { Wiring } from '../replication/wiring.ts'
 
-export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE'
+export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE' | 'ELSEWHERE'
 
 /** The peer's error, or one that begins with `NO_ANSWER`. */
 export type Answer<Value> = { readonly value: Value } | ErrorReply

@@ -14,6 +14,7 @@ import {
   type Entry,
   type Fact,
   FLUSH,
+  follows,
   formatEntry,
   keyOf,
   parseEntry,
@@ -26,6 +27,7 @@ import {
 import { enforceSetting, enforceUsers, valuesInForce, warnOf } from './in-force.ts'
 import { Ledger } from './ledger.ts'
 import { OwnFiles } from './own-files.ts'
+import { isPasswordEdit, withPasswords } from './password-edit.ts'
 import { StateFile } from './state-file.ts'
 
 /** The name of a setting in the metadata that is none: a primary that shares has been promoted. */
@@ -44,6 +46,8 @@ export class SharedState {
   private readonly edits = new Ledger()
   /** The topics on which the metadata may differ from the ledger. */
   private readonly unlogged = new Map<string, Topic>()
+  /** By user, the stamp of the last entry that this server has seen. */
+  private readonly seen = new Map<string, string>()
   /** With `shared-config-same-files` and no state file: the time of the start. Otherwise 0. */
   private blankSince = 0
   private isUnsaved = false
@@ -79,7 +83,7 @@ export class SharedState {
     if (saved === null && server.store.bool('shared-config-same-files')) this.blankSince = this.now()
     for (const entry of saved?.entries ?? []) ledger.merge(entry)
     for (const edit of saved?.edits ?? []) edits.merge(edit)
-    for (const topic of this.own.read(saved?.unedited)) this.noteEdit(topic, this.nextTime(topic))
+    for (const edit of this.own.read(saved)) this.noteEdit(edit, this.nextTime(edit))
     this.changed(ledger.all())
     const overruled = ledger.all().filter(entry => this.latest(entry)!.value !== this.own.value(entry))
     if (overruled.length > 0) {
@@ -100,7 +104,8 @@ export class SharedState {
     this.wasReplica ||= this.quorum.parts.replication.linkUp()
     if (!this.isReplica) {
       this.isSuperseded = false
-      this.merge(this.edits.all().filter(edit => this.ledger.get(edit) !== undefined))
+      const replacing = this.edits.all().filter(edit => this.ledger.get(edit) !== undefined)
+      this.merge(replacing.map(edit => this.latest(edit)!))
     }
     if (this.isUnsaved) this.save()
   }
@@ -109,7 +114,7 @@ export class SharedState {
   record(facts: readonly Fact[]): Entry[] {
     const made = facts.map(fact => {
       const basis = this.latest(fact)?.basis ?? this.own.basis(fact)
-      return { ...fact, basis, stamp: this.stamp(this.nextTime(fact)) }
+      return { ...fact, basis, stamp: this.stamp(fact, this.nextTime(fact)) }
     })
     this.merge(made)
     return made
@@ -132,6 +137,16 @@ export class SharedState {
     }
   }
 
+  /** The users in force are those of the ACL file. Returns what to call if ACL LOAD succeeds. */
+  readUserFile(): () => void {
+    const values = valuesInForce(this.server)
+    const { allChannels } = this.server.host.users
+    return () => {
+      this.own.take(['user'], values, allChannels)
+      this.save()
+    }
+  }
+
   /** Empties the cache of scripts, except for the shared ones. */
   resetScripts(): void {
     this.scripting.flush()
@@ -142,8 +157,8 @@ export class SharedState {
     return this.server.parts.clock.wallMs()
   }
 
-  private stamp(ms: number): string {
-    return stampOf(ms, this.server.random.hex(DIGITS))
+  private stamp(topic: Topic, ms: number): string {
+    return stampOf(ms, this.server.random.hex(DIGITS), this.ledger.floor(topic))
   }
 
   /** Later than everything that the change replaces, whatever the clocks say. */
@@ -154,15 +169,25 @@ export class SharedState {
     return stamps.reduce((ms, stamp) => Math.max(ms, timeOf(stamp) + 1), this.now())
   }
 
-  private latest(topic: Topic): Entry | undefined {
-    const { ledger, edits } = this
-    return edits.floor(topic) > ledger.floor(topic) ? edits.get(topic) : ledger.get(topic)
+  /** Unless a later entry has replaced it. */
+  private pendingEdit(topic: Topic): Entry | undefined {
+    return this.edits.floor(topic) > this.ledger.floor(topic) ? this.edits.get(topic) : undefined
   }
 
-  private noteEdit(topic: Topic, ms: number): void {
-    const { kind, name } = topic
+  private latest(topic: Topic): Entry | undefined {
+    const entry = this.ledger.get(topic)
+    const edit = this.pendingEdit(topic)
+    if (edit === undefined || !isPasswordEdit(edit.value)) return edit ?? entry
+    const rest = entry?.value || this.own.value(topic)
+    return { ...edit, value: withPasswords(this.server.host.users, topic.name, rest, edit.value) }
+  }
+
+  private noteEdit(edit: Fact, ms: number): void {
     const { own } = this
-    this.edits.merge({ kind, name, value: own.value(topic), basis: own.basis(topic), stamp: this.stamp(ms) })
+    const pending = this.pendingEdit(edit)
+    // New passwords do not withdraw an earlier edit of the other rules.
+    const value = pending === undefined || isPasswordEdit(pending.value) ? edit.value : own.value(edit)
+    this.edits.merge({ ...edit, value, basis: own.basis(edit), stamp: this.stamp(edit, ms) })
   }
 
   private heard(kind: SharedKind, names: ReadonlySet<string>, isWhole: boolean): void {
@@ -199,11 +224,17 @@ export class SharedState {
         continue
       }
       this.isUnsaved = true
-      if (entry !== undefined && timeOf(entry.stamp) < this.blankSince && entry.basis !== own.basis(topic))
-        this.noteEdit(topic, this.blankSince)
+      const edit = entry && timeOf(entry.stamp) < this.blankSince && own.editSince(topic, entry.basis)
+      if (edit) this.noteEdit(edit, this.blankSince)
       const { value = own.value(topic), stamp = '' } = this.latest(topic) ?? {}
       if (kind === 'setting') enforceSetting(server, { ...topic, value })
-      else users.push({ ...topic, value, sinceMs: isLate ? 0 : timeOf(stamp) + 1 })
+      else {
+        // A change that this server has missed may have come at any time after the last that it has seen.
+        const seen = this.seen.get(name) ?? ''
+        const since = follows(stamp, seen) || stamp < seen ? stamp : seen
+        users.push({ ...topic, value, sinceMs: isLate ? 0 : timeOf(since) + 1 })
+        this.seen.set(name, ledger.floor(topic))
+      }
     }
     if (users.length === 0) return
     const before = server.host.users.snapshot()
@@ -250,8 +281,8 @@ export class SharedState {
   private save(): void {
     this.isUnsaved = !this.file.save({
       entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
-      edits: this.edits.all().filter(edit => this.latest(edit) === edit),
-      unedited: this.own.saved(),
+      edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
+      ...this.own.saved(),
     })
   }
 }

@@ -101,13 +101,20 @@ export class Sharing implements SharedUsers {
     const error = file.load()
     if (error !== null) return this.ctx.reply.error(`ERR ${error}`)
     const loaded = users.snapshot()
-    const taken = this.state.expectFile(['user'])
+    const taken = this.state.readUserFile()
     users.restore(before)
-    const refusal = loaded.has(NODE_USER) ? this.putNodeUser(loaded.get(NODE_USER)) : null
+    const nodeUser = loaded.get(NODE_USER)
+    const refusal = nodeUser ? lockOut(this.server, NODE_USER, nodeUser) : null
     if (refusal !== null) return this.ctx.reply.error(refusal)
     const names = [...new Set([...before.keys(), ...loaded.keys()])].filter(name => name !== NODE_USER)
-    taken()
-    this.submit({ does: 'users', pairs: names.map(name => [name, valueOfUser(loaded.get(name))]) })
+    const pairs: Pairs = names.map(name => [name, valueOfUser(loaded.get(name))])
+    replyAfter(this.ctx, done =>
+      this.submissions.submit(this.ctx, { does: 'users', pairs }, failure => {
+        if (failure !== null) return done(failure)
+        taken()
+        done(nodeUser ? this.putNodeUser(nodeUser) : null)
+      }),
+    )
   }
 
   saveUsers(file: UserFile): boolean {
@@ -172,13 +179,14 @@ export class Sharing implements SharedUsers {
 
   /** Returns the error, or null. */
   private putNodeUser(user: User | undefined): string | null {
-    const { users } = this.server.host
+    const { clients, host } = this.server
+    const { users } = host
     const refusal = lockOut(this.server, NODE_USER, user)
     if (refusal !== null) return refusal
     const before = users.snapshot()
     if (user === undefined) users.delete([NODE_USER])
     else users.restore(new Map(before).set(NODE_USER, user))
-    settleUsers(this.ctx, before)
+    settleUsers({ client: clients.current, clients, host }, before)
     return null
   }
 }

@@ -16,7 +16,12 @@ export interface SavedState {
   /** See `OwnFiles`. */
   readonly edits: readonly Entry[]
   readonly unedited: readonly [key: string, values: string[]][]
+  /** `acl-pubsub-default` when the files' users were last read. */
+  readonly allChannels?: boolean
 }
+
+/** Among a user's unedited values: the passwords in the files count as edited, whatever they are. */
+export const NEW_PASSWORDS = '(new passwords)'
 
 const STATE = record({ entries, edits: entries, unedited: pairsOf(listOf(text)) })
 

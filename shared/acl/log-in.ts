@@ -1,7 +1,7 @@
 /** The user of a connection: changed by AUTH and HELLO AUTH, reset by RESET. */
 import { type Client, clientState } from '../client/client.ts'
 import { describeClient } from '../client/describe.ts'
-import type { CommandContext } from '../command/context.ts'
+import type { CommandContext, SharedUsers } from '../command/context.ts'
 import type { Args } from '../resp/args.ts'
 import { hashOf, type User } from './user.ts'
 import type { Users } from './users.ts'
@@ -11,9 +11,10 @@ const CERTIFICATE = 'certificate'
 const proofs = new WeakMap<Client, string>()
 
 /** Whether what the connection has shown would let it in as that user. */
-export function couldLogInAgain(client: Client, user: User): boolean {
+export function couldLogInAgain(client: Client, user: User, shared?: SharedUsers | null): boolean {
   const proof = proofs.get(client) ?? ''
-  return proof === CERTIFICATE ? user.enabled : user.admitsHash(proof)
+  if (proof === CERTIFICATE) return user.enabled
+  return user.admitsHash(proof) || shared?.alsoAdmits(user, proof) === true
 }
 
 /** Logs in with the name and password of a request; false, with an entry in ACL LOG, when they are wrong. */

@@ -182,9 +182,11 @@ export class Selector {
     return this.allKeys || this.keys.some(({ access, text }) => (access & READ) !== 0 && text === '*')
   }
 
-  describeKeys(): string {
+  /** @param exact Redis shows the pattern `%RW~*` as `~*`, after which it would read no other pattern */
+  describeKeys(exact = false): string {
     if (this.allKeys) return '~*'
-    return this.keys.map(({ text, access }) => `${PREFIXES[access]!}~${text}`).join(' ')
+    const rules = this.keys.map(({ text, access }) => `${PREFIXES[access]!}~${text}`)
+    return rules.map(rule => (exact && rule === '~*' ? '%RW~*' : rule)).join(' ')
   }
 
   describeChannels(): string {
@@ -196,10 +198,10 @@ export class Selector {
   }
 
   /** The rules that recreate this object. `alldbs` is left out: it is the default, and Redis refuses it. */
-  describe(): string {
+  describe(exact = false): string {
     const channels = this.allChannels ? '&*' : trimEnd(`resetchannels ${this.describeChannels()}`)
     const databases = this.databases === null ? '' : this.describeDatabases() || 'resetdbs'
-    return [this.describeKeys(), channels, databases, this.commands.describe()]
+    return [this.describeKeys(exact), channels, databases, this.commands.describe()]
       .filter(part => part !== '')
       .join(' ')
   }

@@ -180,20 +180,20 @@ export class User {
   }
 
   /** The rules that recreate this user; each selector is one word. */
-  rules(): string[] {
+  rules(exact = true): string[] {
     const [root, ...others] = this.selectors
     const hashes = this.passwords.map(hash => `#${hash}`)
     return [
       ...this.flags(),
       ...hashes,
-      ...root.describe().split(' '),
-      ...others.map(selector => `(${selector.describe()})`),
+      ...root.describe(exact).split(' '),
+      ...others.map(selector => `(${selector.describe(exact)})`),
     ]
   }
 
-  /** The user as a line of an ACL file. */
-  line(): string {
-    return ['user', this.name, ...this.rules()].join(' ')
+  /** The user as a line of an ACL file; unless `exact`, of ACL LIST (see `Selector.describeKeys`). */
+  line(exact = true): string {
+    return ['user', this.name, ...this.rules(exact)].join(' ')
   }
 }
 

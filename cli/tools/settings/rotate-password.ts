@@ -13,7 +13,7 @@ import type { Session } from '../connect/session.ts'
 import { readCertainTarget } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
-import { count, print } from '../output.ts'
+import { count, print, warn } from '../output.ts'
 import { directiveOf, withSessions } from './everywhere.ts'
 import { readUsers } from './holdings.ts'
 import { findMembers } from './members.ts'
@@ -59,11 +59,21 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
       const unsaved = await attempt(step(plan, () => []))
       if (unsaved instanceof Mistake)
         throw new Mistake(`Nothing was changed, because a restart would undo it. ${unsaved.message}`)
+      for (const server of servers) await warnOfOtherSource(server)
       const failure = await attempt(rotate(plan, flags.finish === true))
       if (failure instanceof Mistake) throw new Mistake(`${failure.message} Run this command again to go on.`)
     }),
   )
   return exitCodes.ok
+}
+
+/** Redis and earlier releases cannot tell, and answer with an error. */
+async function warnOfOtherSource(server: Session): Promise<void> {
+  if ((await attempt(server.ask<string>('REPLCONF', 'SHARED-ELSEWHERE', '"masterauth"'))) !== 'true') return
+  warn(
+    `${server.where} got masterauth from its command line, stdin or an included file. ` +
+      'Remove it there before the next restart, which may otherwise bring the old secret back.',
+  )
 }
 
 async function inspect(servers: Session[], sentinels: Session[]): Promise<Process[]> {

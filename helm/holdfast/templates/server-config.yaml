@@ -38,7 +38,7 @@ data:
     {{- if include "holdfast.usesNodeUser" . }}
     masteruser holdfast-node
     {{- else if .Values.auth.enabled }}
-    {{- /* It takes the password of default. */}}
+    {{- /* The pod adds the Secret's password (cli/kubernetes/render.ts). */}}
     user holdfast-node on ~* &* +@all
     {{- end }}
     {{- end }}

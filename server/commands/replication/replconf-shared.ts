@@ -1,6 +1,7 @@
 /** REPLCONF SHARED-...: what servers ask each other about users and settings; see server/sharing/peers.ts. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { directiveName } from '../../config/shared-directives.ts'
 import { parsed, type Shape } from '../../quorum/shapes.ts'
 import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
 import { CHANGE, type Change } from '../../sharing/change.ts'
@@ -10,12 +11,20 @@ import type { Index } from '../../sharing/other-shards.ts'
 import type { Verb } from '../../sharing/peers.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const BODIES: Readonly<Record<Verb, Shape>> = { CHANGE, MERGE: entries, INDEX: text, COMPARE: pairsOf(text) }
+const BODIES: Readonly<Record<Verb, Shape>> = {
+  CHANGE,
+  MERGE: entries,
+  INDEX: text,
+  COMPARE: pairsOf(text),
+  ELSEWHERE: text,
+}
+/** These need neither the directive nor the right to change users. */
+const QUESTIONS: readonly Verb[] = ['COMPARE', 'ELSEWHERE']
 
 /** Returns false, without a reply, for a request that this server does not know. */
 export function answerShared(ctx: NodeContext, args: Args): boolean {
   const verb = (Object.keys(BODIES) as Verb[]).find(each => args.is(1, `SHARED-${each}`))
-  if (verb === undefined || (verb !== 'COMPARE' && ctx.node.sharing === null)) return false
+  if (verb === undefined || (!QUESTIONS.includes(verb) && ctx.node.sharing === null)) return false
   const error = refusal(ctx, verb)
   const body = error === null ? parsed(args.text(2), BODIES[verb]) : null
   if (body === null) ctx.reply.error(error ?? `ERR REPLCONF SHARED-${verb}: not a request of a server`)
@@ -26,7 +35,7 @@ export function answerShared(ctx: NodeContext, args: Args): boolean {
 function refusal({ client, node, server }: NodeContext, verb: Verb): string | null {
   if (!maySpeakAsMember(server, client))
     return `NOPERM ${notMember(server, client, `REPLCONF SHARED-${verb}`)}`
-  if (verb !== 'COMPARE' && !server.host.users.get(client.user)?.mayRun('acl|setuser'))
+  if (!QUESTIONS.includes(verb) && !server.host.users.get(client.user)?.mayRun('acl|setuser'))
     return `NOPERM REPLCONF SHARED-${verb} is only for users who may run ACL SETUSER`
   if (server.loading) return errors.loading
   if (node.replication.isReplica()) {
@@ -38,8 +47,12 @@ function refusal({ client, node, server }: NodeContext, verb: Verb): string | nu
 }
 
 function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: unknown): void {
-  const send = (value: Index | string[]): void => reply.bulkText(JSON.stringify(value))
+  const send = (value: Index | string[] | boolean): void => reply.bulkText(JSON.stringify(value))
   if (verb === 'COMPARE') return send(differencesFrom(server, body as Digests))
+  if (verb === 'ELSEWHERE') {
+    const name = directiveName(body as string)
+    return send(name !== '' && server.store.givenElsewhere(name))
+  }
   const sharing = node.sharing!
   const { ledger } = sharing.state
   if (verb === 'INDEX')

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { valuesInForce } from '../../../server/sharing/in-force.ts'
 import { Shards } from '../cluster/shards.ts'
+import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { admin, knows, restart, SHARED, settingOf } from './shared.ts'
 
@@ -55,6 +56,36 @@ test('of two changes in a partition the later one wins', () => {
   expect([settingOf(servers, 'timeout'), settingOf(servers, 'tcp-keepalive')].join()).toBe(
     '80,80,80,70,70,70',
   )
+})
+
+test.each([
+  ['nopass', 'PING', ['one', 'two']],
+  ['>old', 'AUTH holdfast-node old', ['one']],
+])('a shard that was away closes what it should not have let in (%s, %s)', (first, login, passwords) => {
+  const shards = formed(2, 3)
+  const { world, servers } = shards
+  const [a, b, c] = servers as [Machine, Machine, Machine]
+  const open = ({ host }: Machine, line = login) => {
+    const client = new VirtualClient(world, host)
+    expect(client.ask(line)).toMatch(/^\+/)
+    world.run(50)
+    return client
+  }
+  admin(world, a, `ACL SETUSER default ${first}`)
+  world.run(50)
+  const early = open(b)
+  shards.isolate(c)
+  // After one request without an answer, no further change waits in the connection.
+  admin(world, a, 'CONFIG SET tcp-keepalive 70')
+  const late = passwords.map(password => {
+    admin(world, a, `CONFIG SET requirepass ${password}`)
+    world.run(50)
+    return open(c)
+  })
+  const node = open(c, 'AUTH holdfast-node inner')
+  world.network.heal()
+  world.run(4000)
+  expect([early, node, late[0]!].map(each => each.isClosed)).toEqual([false, false, true])
 })
 
 test('a shared password, whose hash is in every backup, admits no node to the bus', () => {

@@ -1,5 +1,8 @@
 /* `shared-config` among a primary and its replicas. */
 import { describe, expect, test } from 'vitest'
+import { NEW_PASSWORDS } from '../../../server/sharing/state-file.ts'
+import { readConfig } from '../../../shared/config/parse.ts'
+import { configFiles } from '../../../shared/io/disk/config-files.ts'
 import { Trio } from '../quorum/trio.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
@@ -98,6 +101,10 @@ describe('passwords', () => {
     for (const line of ['CONFIG SET requirepass x', 'ACL SETUSER default -@dangerous'])
       expect(trio.ask(a, line)).toContain('would lock them out')
     expect(trio.ask(a, 'ACL SETUSER default -keys')).toBe('+OK')
+    expect(trio.ask(a, 'ACL SETUSER default -acl')).toContain('need ACL SETUSER')
+    expect(trio.ask(a, 'CONFIG SET masterauth x requirepass x')).toContain('on every server')
+    for (const server of trio.servers) trio.ask(server, 'CONFIG SET masterauth x')
+    expect(trio.ask(a, 'CONFIG SET requirepass x')).toBe('+OK')
   })
 })
 
@@ -167,11 +174,11 @@ describe('files', () => {
     for (const server of servers) restart(world, server)
     expect(settingOf(servers, 'timeout')).toEqual(['300', '300', '300'])
     expect([...knows(servers, 'gone'), ...knows(servers, 'shop')]).not.toContain(true)
-    restart(world, b, config => config.replace('timeout 200', 'timeout 100'))
+    restart(world, b, config => config.replace('timeout 200', 'timeout 150'))
     restart(world, b)
-    expect(settingOf(servers, 'timeout')).toEqual(['300', '100', '300'])
+    expect(settingOf(servers, 'timeout')).toEqual(['300', '150', '300'])
     promote(b)
-    expect(settingOf(servers, 'timeout')).toEqual(['100', '100', '100'])
+    expect(settingOf(servers, 'timeout')).toEqual(['150', '150', '150'])
     ask(a, 'CONFIG SET timeout 400')
     expect(settingOf(servers, 'timeout')).toEqual(['400', '400', '400'])
   })
@@ -204,6 +211,61 @@ describe('files', () => {
     restart(world, b)
     expect(b.disk.text('users.acl')).toContain('user saved')
     expect(knows(servers, 'saved')).not.toContain(true)
+  })
+
+  test.each([0, 2])('a file that is put back after a rewrite and %i restarts is no edit', restarts => {
+    const { trio, world, servers, a, ask } = scene('user gone on')
+    let first = ''
+    restart(world, a, config => (first = config))
+    ask(a, 'ACL SETUSER shop', 'ACL DELUSER gone', 'CONFIG SET requirepass hush', 'CONFIG REWRITE')
+    for (let i = 0; i < restarts; i++) restart(world, a)
+    ask(a, 'CONFIG REWRITE')
+    restart(world, a, () => first)
+    expect([knows(servers, 'shop'), knows(servers, 'gone')].join()).toBe('true,true,true,false,false,false')
+    expect(trio.ask(a, 'GET k')).toMatch(/^-NOAUTH/)
+  })
+
+  test.each(['kept', 'lost', 'marked'])('an edited password keeps the other rules (state %s)', state => {
+    const { trio, world, servers, a, b, ask, promote } = scene(
+      'requirepass old\nshared-config-same-files yes',
+    )
+    b.kill()
+    ask(a, 'ACL SETUSER default -dbsize >live')
+    if (state === 'lost') trio.wipe(b)
+    if (state === 'marked') {
+      const saved = b.disk.text('shared-config.state')!
+      b.disk.install('/shared-config.state', saved.replace('"user default",[', `$&"${NEW_PASSWORDS}",`))
+    }
+    const password = state === 'marked' ? 'old' : 'new'
+    restart(world, b, config => `${config}requirepass ${password}`)
+    restart(world, b)
+    promote(b)
+    for (const server of servers) {
+      expect(ask(server, `AUTH ${password}`, 'DBSIZE')).toMatch(/^-NOPERM/)
+      expect(ask(server, 'AUTH live')).toMatch(/^-WRONGPASS/)
+    }
+  })
+
+  test('another acl-pubsub-default edits no user, and a failed ACL LOAD hides no edit', () => {
+    const { world, a, b, ask } = scene()
+    b.disk.install('/users.acl', 'user gone on\nuser shop on >old\n')
+    restart(world, b, config => `${config}aclfile /users.acl`)
+    ask(b, 'ACL LOAD', 'ACL DELUSER gone', 'CONFIG SET acl-pubsub-default allchannels', 'CONFIG REWRITE')
+    restart(world, b)
+    expect.soft(knows([b], 'gone')).toEqual([false])
+    ask(a, 'ACL SETUSER shop +get')
+    a.kill()
+    b.disk.install('/users.acl', 'user gone on\nuser shop on >new\n')
+    expect(ask(b, 'ACL LOAD')).toMatch(/^-MASTERDOWN/)
+    restart(world, b)
+    expect([ask(b, 'AUTH shop old')![0], ...knows([b], 'gone')]).toEqual(['-', false])
+  })
+
+  test('a server tells whether masterauth is out of the reach of a rewrite', () => {
+    const { a, b, ask } = scene('', '')
+    b.node.server.store.load(readConfig({ file: null, stdin: null, options: 'masterauth x' }, configFiles))
+    const answers = [a, b].map(each => ask(each, 'REPLCONF SHARED-ELSEWHERE "masterauth"'))
+    expect(answers).toEqual(['$5\r\nfalse', '$4\r\ntrue'])
   })
 
   test('a damaged state file, or the lack of masterauth, stops the start', () => {
@@ -244,4 +306,30 @@ test('without the directive nothing is shared, and a replica names each differen
   trio.ask(a, 'CONFIG SET requirepass hush')
   expect(differences()).toEqual(['setting masterauth'])
   expect(a.node.server.metadata.all()).toEqual([])
+})
+
+test('stored rules read back, and unreadable ones switch their user off', () => {
+  const { world, servers, a, ask } = scene()
+  ask(
+    a,
+    'ACL SETUSER u on >old %R~* ~app:* +@all (%RW~* ~b)',
+    'ACL SETUSER u %W~* resetpass >new',
+    'CONFIG REWRITE',
+  )
+  restart(world, a)
+  for (const server of servers) {
+    expect(ask(server, 'AUTH u new')).toBe('+OK')
+    expect(ask(server, 'ACL LIST')).toContain(' ~* ~app:* resetchannels +@all (~* ~b ')
+  }
+  a.node.sharing!.state.record([{ kind: 'user', name: 'u', value: '["on","+unheard-of"]' }])
+  for (const server of servers) expect(ask(server, 'AUTH u new')).toMatch(/^-WRONGPASS/)
+})
+
+test('proto-max-bulk-len does not limit the stream', () => {
+  const { a, b, ask } = scene()
+  const set = `redis.call('set','k',string.rep('x',1100000))`
+  ask(a, 'CONFIG SET proto-max-bulk-len 1mb')
+  const lines = b.log.length
+  ask(a, `EVAL ${set} 0`)
+  expect([ask(b, 'STRLEN k'), b.log.slice(lines)]).toEqual([':1100000', []])
 })

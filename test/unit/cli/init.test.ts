@@ -46,6 +46,11 @@ test.each([
   for (const secret of secrets()) expect(said).not.toContain(secret.trim())
 })
 
+test("the sentinels take the servers' own login", () => {
+  run()
+  expect(read('a/sentinel.conf')).toContain(`user holdfast-node on >${read('secrets/node-secret').trim()} `)
+})
+
 test('no later run changes a secret, and only --force another file', () => {
   run({ tls: true })
   const first = secrets()

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { hashRule } from '../../../cli/appliance/access.ts'
 import { samePeer } from '../../../cli/kubernetes/find-primary.ts'
 import { readPod } from '../../../cli/kubernetes/pod.ts'
 import { renderSentinel, renderServer } from '../../../cli/kubernetes/render.ts'
@@ -55,6 +56,14 @@ test.each([
   ['HOLDFAST_SENTINELS', 's-0.x:26379,'],
 ])('%s=%j is refused by name', (name, value) => {
   expect(() => readPod({ ...env, [name]: value })).toThrow(name)
+})
+
+test("the nodes' user in the ConfigMap gets the Secret's password", () => {
+  const pod = readPod({ ...env, HOLDFAST_CONFIG: join(directory, 'prepare.conf') })
+  writeFileSync(pod.configPath, 'port 6379\nuser holdfast-node on ~* &* +@all\n')
+  expect(readFileSync(renderServer(pod, null), 'utf8')).toContain(
+    `\nuser holdfast-node on ${hashRule(pod.password)} ~* &* +@all\n`,
+  )
 })
 
 test('an empty Secret is refused', () => {

@@ -13,6 +13,6 @@ export const aclList = command<CommandContext>({
   run({ reply, host }) {
     const users = host.users.all()
     reply.array(users.length)
-    for (const user of users) reply.bulkText(user.line())
+    for (const user of users) reply.bulkText(user.line(false))
   },
 })
