@@ -290,6 +290,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const { slotCount, configEpoch } = state.myself
     state.log.notice(`Quorum: taking over the shard's ${slotCount} slots with configEpoch ${configEpoch}.`)
     this.onEstablished(true)
+    // A loss was accepted, and the log has fallen back before a migration that the record knows as complete.
+    // No marker speaks of the keys that are back, and the target may have lost its copy too.
+    if (this.quorum.set!.generation > 1) this.cluster.request('accountForKeys', false)
     this.cluster.handle({ kind: 'review' })
   }
 
