@@ -214,6 +214,9 @@ export class Archiver {
     file.discard()
     // It may show writes that a failover undoes. The log is archived only when that cannot happen.
     yield* lane.until(() => taken.mark !== undefined && this.uploaded > taken.offset)
+    // The process was stopped for long, and its successor has taken the parts for abandoned.
+    const stored = yield* lane.retrying(() => lane.ask('list', `${shard}/parts/${upload}/`))
+    if (stored.length < parts) throw new StoreError('Parts of the snapshot have been deleted')
     const { timeMs, timeline } = taken.mark!
     const snapshot = { timeMs, timeline, offset: taken.offset, keys, bytes, upload }
     const databases = server.keyspace.databases.length

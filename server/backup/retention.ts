@@ -17,7 +17,7 @@ import type { Listed } from './store.ts'
 
 /** The least that a file takes on a disk. */
 export const BLOCK_BYTES = 4096
-/** Parts without a snapshot may be another server's upload for this long. */
+/** Parts without a snapshot may be another primary's upload for this long. */
 const UPLOAD_MAX_MS = 24 * HOUR_MS
 /** The size never takes the last snapshot but one: it may be the last before a FLUSHALL. */
 const SNAPSHOTS_MIN = 2
@@ -65,7 +65,7 @@ export function* prune(lane: Lane, shard: string, limits: Limits): Task<boolean>
     shard,
     snapshots,
     snapshots[first]!.timeMs,
-    lastUploadMs - (limits.isSole ? 0 : UPLOAD_MAX_MS),
+    lastUploadMs - (limits.isSole ? HOUR_MS : UPLOAD_MAX_MS),
   )
   return snapshots[0]!.timeMs <= cutoffMs
 }
