@@ -151,7 +151,10 @@ interface ServerView {
 
 /** @returns undefined when the server does not reply (yet) */
 export async function askServer(probe: Probe<Probed>): Promise<ServerView | undefined> {
-  const [pong, text] = await Promise.all([probe.ask('PING'), probe.ask('INFO', 'replication', 'quorum')])
+  const [pong, text] = await Promise.all([
+    probe.ask('PING'),
+    probe.ask('INFO', 'replication', 'quorum', 'persistence'),
+  ])
   if (pong !== 'PONG' || typeof text !== 'string') return undefined
   const info = parseInfo(text)
   const primary = info.role === 'master'

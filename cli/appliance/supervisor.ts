@@ -10,6 +10,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
 import type { Login } from '../tools/connect/address.ts'
+import type { Fields } from '../tools/connect/fields.ts'
 import { accessOf } from './access.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
@@ -23,6 +24,7 @@ const healthyWithinMs = 60_000
 const restartDelayMs = 5000
 /** A running process that has not replied for this long is reported. */
 const silenceMs = 1500
+const historyWithinMs = 5000
 
 export class Supervisor {
   /** `quorum-writes`, once it is healthy. */
@@ -81,6 +83,19 @@ export class Supervisor {
   /** Waits until the nodes are healthy after a change; returns like `start`. */
   async settle(): Promise<string | undefined> {
     return (await this.until(performance.now() + healthyWithinMs, () => this.problems())) ?? this.supervise()
+  }
+
+  /** A script may send FLUSHALL at once. A large snapshot or a failing store does not hold up the start. */
+  async awaitHistory(): Promise<void> {
+    const servers = this.probes.filter(probe => probe.node.kind === 'server')
+    const lacksHistory = ({ role, backup_status, backup_restorable_time_ms: time = '0' }: Fields): boolean =>
+      role === 'master' && backup_status === 'ok' && time === '0'
+    for (const limit = performance.now() + historyWithinMs; performance.now() < limit; await sleep(POLL_MS)) {
+      const views = await Promise.all(
+        servers.filter(({ node }) => !this.observer.isSpare(node)).map(askServer),
+      )
+      if (this.stopping || !views.some(view => view !== undefined && lacksHistory(view.info))) return
+    }
   }
 
   private supervise(): undefined {

@@ -5,11 +5,12 @@ import { dirname, join, relative } from 'node:path'
 import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
-import { aimHintsAt, programWords, shellWord } from '../hints.ts'
+import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, warn } from '../tools/output.ts'
 import { replacedBackup } from '../tools/status/quorum-problems.ts'
+import { Access } from './access.ts'
 import { busyPorts } from './busy-ports.ts'
 import { applyDirectives, type DirectiveFlags, givenDirectives } from './directives.ts'
 import {
@@ -95,6 +96,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
+  if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
     welcome(supervisor, plan, settings, words)
     await supervisor.watch()
@@ -188,6 +190,8 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   console.log(`\n${describeMode(supervisor.mode, words)}`)
+  if (new Access(plan.nodes[0]!).value('backup-to') !== '')
+    console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))
   for (const line of describePasswords(plan.nodes)) console.log(line)
   const authority = authorityOf(plan)
   if (authority !== undefined) console.log(`Clients need TLS, and must trust ${fromHere(authority)}.`)

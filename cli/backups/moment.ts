@@ -51,6 +51,20 @@ export async function momentAt(histories: readonly ShardHistory[], askedMs: numb
 }
 
 /**
+ * Of flushes with the latest first. Where a shard occurs again, two rounds are close to each other, and the
+ * longest pause divides them.
+ */
+function lastRound<Shard>(flushes: readonly [Shard, StoredFlush][]): [Shard, StoredFlush][] {
+  const pauses: number[] = []
+  for (const [at, [shard, { timeMs }]] of flushes.entries()) {
+    pauses.push(at === 0 ? -1 : flushes[at - 1]![1].timeMs - timeMs)
+    const isAgain = flushes.slice(0, at).some(([other]) => other === shard)
+    if (isAgain || pauses[at]! > ROUND_MS) return flushes.slice(0, pauses.lastIndexOf(Math.max(...pauses)))
+  }
+  return [...flushes]
+}
+
+/**
  * Just before the last flush up to a time, of one database or of any.
  * @throws Mistake
  */
@@ -64,13 +78,8 @@ export async function momentBeforeFlush(
     for (const flush of await history.flushes())
       if (flush.timeMs <= untilMs && (flush.db < 0 || flush.db === (db ?? flush.db)))
         all.push([history, flush])
-  const round = new Map<ShardHistory, StoredFlush>()
-  let first: StoredFlush | undefined
-  for (const [history, flush] of all.sort(([, a], [, b]) => a.timeMs - b.timeMs).reverse()) {
-    if (round.has(history) || (first ?? flush).timeMs - flush.timeMs > ROUND_MS) break
-    round.set(history, flush)
-    first = flush
-  }
+  const round = new Map(lastRound(all.sort(([, a], [, b]) => a.timeMs - b.timeMs).reverse()))
+  const first = [...round.values()].at(-1)
   if (first === undefined) {
     const until = untilMs === LATEST ? '' : ` up to ${timeText(untilMs)}`
     throw new Mistake(`The history has no FLUSHALL or FLUSHDB that deleted keys${until}.`)

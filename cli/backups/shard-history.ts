@@ -12,6 +12,7 @@ import {
   timeIn,
   UNSHARDED,
 } from '../../server/backup/layout.ts'
+import { StoreError } from '../../server/backup/store.ts'
 import type { ObjectStore } from '../../server/io/backup/object-store.ts'
 import { Mistake } from '../mistake.ts'
 import { readAhead } from './read-ahead.ts'
@@ -111,7 +112,11 @@ export class ShardHistory {
   }
 
   async read(segment: Segment): Promise<{ index: SegmentIndex; log: Uint8Array }> {
-    const content = await this.store.get(`${this.shard}/${segmentName(segment)}`)
+    const content = await this.store.get(`${this.shard}/${segmentName(segment)}`).catch(error => {
+      if (!(error instanceof StoreError && error.isUnreadable && error.message.includes(segment.timeline)))
+        throw error
+      throw new Mistake(`${error.message}; moments before ${timeText(segment.firstMs)} do not need it.`)
+    })
     const end = content.indexOf(10)
     return {
       index: JSON.parse(Buffer.from(content.subarray(0, end)).toString()),

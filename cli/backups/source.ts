@@ -13,6 +13,7 @@ import type { StoreOptions } from '../../server/io/backup/object-store.ts'
 import { openStore } from '../../server/io/backup/open-store.ts'
 import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { primariesWith } from '../cluster/primaries.ts'
+import { shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
 import { locate } from '../tools/connect/locate.ts'
@@ -64,15 +65,32 @@ export async function withSource<T>(
     throw new Mistake(told.lag ?? `There is no directory ${location} on this machine.`)
   try {
     const histories = await ShardHistory.allIn(openStore(options, keyFile === '' ? [] : readKeys(keyFile)))
-    if (histories.length === 0) throw new Mistake(told.lag ?? `There are no backups in ${location}.`)
+    if (histories.length === 0)
+      throw new Mistake(
+        told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
+      )
     for (const { timeline, timeMs } of flags.timeline === undefined ? (told.heads ?? []) : []) {
       if (await prefer(histories, timeline, timeMs)) continue
       throw new Mistake(`Seen from here, ${location} lacks what the target has archived last; see --from.`)
     }
     return await work({ location, histories, lag: told.lag })
   } catch (error) {
+    if (error instanceof Mistake && flags.from)
+      throw new Mistake(error.message.replace('"holdfast backups"', () => listing(flags)))
     throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
   }
+}
+
+/** The command that lists the same backups. */
+function listing({ from, s3Endpoint, s3Region, credentialsFile }: StoreFlags): string {
+  const given = Object.entries({
+    from,
+    's3-endpoint': s3Endpoint,
+    's3-region': s3Region,
+    'credentials-file': credentialsFile,
+  })
+  const words = given.flatMap(([flag, value]) => (value ? [`--${flag}`, shellWord(value)] : []))
+  return `"holdfast backups ${words.join(' ')}"`
 }
 
 async function prefer(
@@ -107,7 +125,7 @@ async function chooseFlush({ histories, lag }: Source, flags: MomentFlags, until
   if (lag !== null) throw new Mistake(`${lag} Name a time with --at.`)
   const moment = await momentBeforeFlush(histories, untilMs, flags.onlyDb)
   const gaps = await Promise.all(moment.points.map(({ history }) => history.hasGapAfter(moment.askedMs)))
-  const doubt = `The history has a gap after the flush at ${timeText(moment.askedMs)}, which may hide another`
+  const doubt = `A restart or an outage since ${timeText(moment.askedMs)} may hide a later flush`
   if (gaps.includes(true) && flags.replace) throw new Mistake(`${doubt}; add --at latest to take this one.`)
   if (gaps.includes(true)) warn(`${doubt}.`)
   return moment

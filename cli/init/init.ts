@@ -21,7 +21,7 @@ export function init(flags: InitFlags): string[] {
   const secrets = secretsIn(output, plan, flags.password)
   for (const service of plan.services) {
     output.put(`${service.host}/${service.configFile}`, configurationOf(plan, service, secrets, wishes))
-    output.put(`${service.host}/${service.unit}.service`, unitOf(plan, service))
+    output.put(`${service.host}/${service.unit}.service`, unitOf(plan, service, wishes))
   }
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   const expiry = plan.tls ? addCertificates(output, plan.hosts) : undefined

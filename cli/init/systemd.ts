@@ -1,7 +1,14 @@
 /* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
 import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
 
-export function unitOf({ program, services }: Plan, { kind, port, unit, configFile }: Service): string {
+export function unitOf(
+  { program, services }: Plan,
+  { kind, port, unit, configFile }: Service,
+  wishes: readonly string[],
+): string {
+  // With the dash, a server also starts while the directory of its backups is missing.
+  const backups =
+    kind === 'server' ? /^backup-to "?(\/[^"\n]*)/m.exec(wishes.toReversed().join('\n'))?.[1] : undefined
   // Units stop in reverse order, and a primary's handover needs the sentinels.
   const sentinel = kind === 'server' ? services.find(each => each.kind === 'sentinel') : undefined
   // Loading takes as long as it takes, and so do a handover and a save at the end.
@@ -25,7 +32,7 @@ TimeoutStopSec=${timeout}
 LimitNOFILE=65536
 StateDirectory=${unit}
 StateDirectoryMode=0750
-ReadWritePaths=${CONFIG_DIRECTORY}
+ReadWritePaths=${CONFIG_DIRECTORY}${backups === undefined ? '' : ` -${backups}`}
 ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes

@@ -13,6 +13,7 @@ import type { InitFlags } from './plan.ts'
 const TAKEN: readonly [names: RegExp, instead: string][] = [
   [/^(tls-|cluster-|control-)?port$/, 'use --port'],
   [/^(requirepass|masterauth|primaryauth)$/, 'use --password'],
+  [/^(masteruser|primaryuser|shared-config)$/, "the nodes' login depends on it"],
   [/^(control-token|cluster-secret)$/, 'write it into the directory secrets'],
   [/^(replicaof|slaveof|(replica|slave|cluster)-announce-(ip|hostname))$/, 'use --hosts'],
   [/^(control-tls|tls-(replication|cluster|cert-file|key-file|ca-cert-file))$/, 'use --tls'],
@@ -32,6 +33,8 @@ export function wishesOf({ maxmemory, set = [] }: InitFlags): string[] {
     const [name = '', ...values] = argv
     const instead = TAKEN.find(([names]) => names.test(name))?.[1]
     if (instead !== undefined) throw new Mistake(`--set cannot change ${name}: ${instead}.`)
+    if (/^backup-(to|.*-file)$/.test(name) && !/^(s3:.*|\/(?!(home|root|tmp)\/)[\w./-]+)$/.test(values[0]!))
+      throw new Mistake(`${name} needs a plain absolute path on the hosts, outside /home, /root and /tmp.`)
     if (name === 'user' && new Users(commandsOf('server')).refusal(values) !== null) {
       throw new Mistake('The directive user is refused: it has a rule that ACL SETUSER does not take.')
     }

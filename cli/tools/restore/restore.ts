@@ -111,6 +111,8 @@ export async function restore(
   await destinations.open(target, origin, flags)
   await destinations.refuseToOverwrite(origin, flags)
   const { contents, parts } = await inspect(file, destinations.all, flags)
+  if (isSelection(flags) && contents.keys === 0)
+    throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   for (const { destination, needs } of parts)
     await destination.dryRun(contents, needs, flags.replace === true)
   await destinations.refuseToOverwrite(origin, flags)
@@ -129,7 +131,7 @@ export async function restore(
   const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
   const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
   const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
-  if (flags.replace && !flags.quiet) tellUndo(destinations.all[0]!)
+  if (flags.replace || flags.merge) tellUndo(destinations.all[0]!, flags)
   const outcomes = await write({ file, libraries, again }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
   await restoreUsers(destinations.all[0]!, users)
@@ -137,8 +139,8 @@ export async function restore(
   return exitCodes.ok
 }
 
-function tellUndo({ before }: Destination): void {
-  if (before.backup_status !== 'ok') return
+function tellUndo({ before }: Destination, { quiet }: RestoreFlags): void {
+  if (quiet || before.backup_status !== 'ok') return
   warn(`"holdfast restore --replace --at ${timeText(Number(before.server_time_usec) / 1000)}" undoes this.`)
 }
 

@@ -56,6 +56,7 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
   await withSessions(members.servers, 'server', target, servers =>
     withSessions(members.sentinels, 'sentinel', target, async sentinels => {
       const plan = planOf(await inspect(servers, sentinels), members.name, password, ofSentinels)
+      if (flags.finish) expectValid(plan)
       const unsaved = await attempt(step(plan, () => []))
       if (unsaved instanceof Mistake)
         throw new Mistake(`Nothing was changed, because a restart would undo it. ${unsaved.message}`)
@@ -65,6 +66,18 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
     }),
   )
   return exitCodes.ok
+}
+
+/** A mistyped password would become the only one, and applications would notice at their next connection. */
+function expectValid({ processes, onServers, onSentinels }: Plan): void {
+  const lacking = processes.find(({ isServer, hashes }) => {
+    const rule = hashRule((isServer ? onServers : onSentinels).get(DEFAULT_USER)!)
+    return hashes.get(DEFAULT_USER)?.includes(rule) === false
+  })
+  if (lacking === undefined) return
+  throw new Mistake(
+    `${lacking.session.where} does not take this password yet; check it, or run this without --finish first.`,
+  )
 }
 
 /** Redis and earlier releases cannot tell, and answer with an error. */
@@ -123,7 +136,7 @@ function planOf(processes: Process[], name: string, password: string, ofSentinel
   const areAlike = hashesOn(false).length === 0 || hashesOn(false).some(hash => hashesOn(true).includes(hash))
   if (!areAlike && ofSentinels === undefined)
     throw new Mistake(
-      'The sentinels have a password of their own; give their next in HOLDFAST_NEW_SENTINEL_PASSWORD.',
+      "The sentinels' password is not the servers'; give their next in HOLDFAST_NEW_SENTINEL_PASSWORD.",
     )
   if (ofSentinels !== undefined && hashesOn(false).length === 0)
     throw new Mistake('No sentinel has a password to rotate; leave out HOLDFAST_NEW_SENTINEL_PASSWORD.')

@@ -111,6 +111,8 @@ test.each([['sentinels'], ['cluster']])(
       '-keys',
     )
     expect(await holdfast('config', 'set', 'maxmemory', '1gb', '--data', data)).toMatchObject({ code: 0 })
+    expect((await rotate(data, '--finish').ended).err).toContain('does not take this password yet')
+    await rotate(data).ended
     expect(await rotate(data, '--finish').ended).toMatchObject({ code: 0, err: '' })
     await stop()
     await up(data)

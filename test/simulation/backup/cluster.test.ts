@@ -49,7 +49,7 @@ test.each(
   if (ahead === 'b') expect(warnings[0]).toContain(`The slots ${SLOT} were moving`)
 })
 
-test('the flushes of all shards are undone together', async () => {
+test('the flushes of all shards are undone together, and a later one of one shard alone', async () => {
   const scene = archiving()
   for (const server of scene.servers) {
     scene.demand(server, 'FLUSHALL')
@@ -57,6 +57,14 @@ test('the flushes of all shards are undone together', async () => {
   }
   expect((await restored(scene.world, LATEST, { beforeFlush: true })).keys).toBe(2)
   expect((await restored(scene.world)).keys).toBe(0)
+
+  scene.demand(scene.b[0], 'SET a later')
+  scene.demand(scene.a[0], `SET ${KEY} later`)
+  scene.world.run(3000)
+  scene.demand(scene.a[0], 'FLUSHALL')
+  scene.world.run(1500)
+  const result = await restored(scene.world, LATEST, { beforeFlush: true })
+  expect([stringAt(result, KEY), stringAt(result, 'a')]).toEqual(['later', 'later'])
 })
 
 test('a shard whose history has ended, or is gone, is named', async () => {

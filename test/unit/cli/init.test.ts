@@ -143,3 +143,9 @@ test.each([
   expect(() => run(flags)).toThrow(why)
   expect(existsSync(output)).toBe(false)
 })
+
+test('a server may write to the directory of its backups', () => {
+  expect(() => run({ set: ['backup-key-file=key'] })).toThrow('needs a plain absolute path')
+  run({ set: ['backup-to=/mnt/backups'] })
+  expect(names('a/*.service').filter(name => read(name).includes(' -/mnt/backups\n'))).toHaveLength(1)
+})
