@@ -626,7 +626,7 @@ groups:
           component: "persistence"
         annotations:
           summary: "The backups of {{ $labels.job }} lack the last {{ $value | humanizeDuration }}"
-          description: "What {{ $labels.instance }} has taken since then cannot be restored."
+          description: "The writes of that time cannot be restored."
           runbook_url: "docs/runbook.md#holdfastbackupbehind"
       - alert: "HoldfastFsyncSlow"
         expr: "instance:holdfast_fsync_seconds:p99_5m > 0.25"

@@ -58,7 +58,7 @@ export const persistence: Group<Alert> = {
       severity: 'critical',
       component: 'persistence',
       summary: 'The backups of {{ $labels.job }} lack the last {{ $value | humanizeDuration }}',
-      description: 'What {{ $labels.instance }} has taken since then cannot be restored.',
+      description: 'The writes of that time cannot be restored.',
     },
     {
       name: 'HoldfastFsyncSlow',
