@@ -45,6 +45,7 @@ export const long = [
   'test/integration/clients/job-queues.test.ts',
   'test/integration/clients/word-list-freeze.test.ts',
   'test/integration/cluster/migration-guide.test.ts',
+  'test/integration/deploy/migration.test.ts',
   'test/integration/helm/cluster-pods-tls.test.ts',
   'test/integration/helm/image.test.ts',
   'test/integration/helm/sentinel-pods-tls.test.ts',
