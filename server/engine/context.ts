@@ -195,10 +195,9 @@ export class ServerContext<Parts extends object = object> implements CommandCont
     return !this.inTransaction && !this.client.has(clientState.master)
   }
 
-  /** A blocking pop gives the client an element; see `Consumers`. */
+  /** A blocking pop gives the client an element; see `Waiting.consumers`. */
   consumed(): void {
-    if (this.mayWait())
-      this.engine.waiting.consumers.popped(this.client, this.server.keyspace.state.steadyNow)
+    if (this.mayWait()) this.engine.waiting.consumers.add(this.client)
   }
 
   /**

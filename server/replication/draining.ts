@@ -18,13 +18,11 @@ import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts
 import { isBlockingPop } from '../engine/waiting/consumers.ts'
 import type { Wiring } from './wiring.ts'
 
-/** How long after its pop a consumer is waited for: it may be busy with a long job. */
-const DRAIN_MS = 1000
 /**
- * The part of that time that every consumer gets in the handover. Its pop may be old only because this server
- * was busy, for example with loading the API that asks for the handover.
+ * How long consumers are waited for, from the beginning of the handover. The age of a pop says nothing: its reply
+ * may have waited for the disk, or for this server to load the API that asks for the handover.
  */
-const DRAIN_SHARE_MIN = 0.25
+const DRAIN_MS = 1000
 const SETTLE_MS = 500
 
 const CONTROL_PLANE = 'control-plane:0'
@@ -43,8 +41,6 @@ export class Draining {
   private readonly primaryPort: string | null
   /** Whether that port may have clients of this server, which is a replica. */
   private strays: boolean
-  /** While draining: how long a consumer is waited for, ms. */
-  private patience: number
   /** When draining ends at the latest, or settling does. */
   private until: number
 
@@ -56,7 +52,6 @@ export class Draining {
     this.role = role
     this.primaryPort = port === 0 ? null : `:${port}`
     this.strays = false
-    this.patience = 0
     this.until = 0
     pauses.postpones = (client, entry, flags) => this.postpones(client, entry, flags)
   }
@@ -81,14 +76,13 @@ export class Draining {
   begin(timeoutMs: number): void {
     if (this.phase === 'draining' || this.phase === 'switching') return
     const { engine, server, world } = this.wiring
-    const now = this.wiring.now()
-    this.patience = timeoutMs === 0 ? DRAIN_MS : Math.min(DRAIN_MS, timeoutMs / 4)
-    this.until = now + this.patience
+    const patience = timeoutMs === 0 ? DRAIN_MS : Math.min(DRAIN_MS, timeoutMs / 4)
+    this.until = this.wiring.now() + patience
     engine.waiting.dismissals.replaceKills = true
     this.phase = this.drained() ? 'switching' : 'draining'
     if (this.phase === 'switching') return
     server.pauses.defer()
-    world.later(this.patience)
+    world.later(patience)
   }
 
   /** This server stays a primary, or is one again, or the handover is complete. */
@@ -139,10 +133,7 @@ export class Draining {
   }
 
   private drained(): boolean {
-    const latest = this.wiring.engine.waiting.consumers.latest()
-    if (latest === Number.NEGATIVE_INFINITY) return true
-    const earliest = this.until - (1 - DRAIN_SHARE_MIN) * this.patience
-    return this.wiring.now() >= Math.min(this.until, Math.max(earliest, latest + this.patience))
+    return this.wiring.engine.waiting.consumers.size === 0 || this.wiring.now() >= this.until
   }
 
   private stopDraining(): void {
@@ -165,7 +156,7 @@ export class Draining {
     const { waiting } = wiring.engine
     if (this.phase === 'draining') {
       if (!isBlockingPop(entry) || client.has(clientState.multi)) return false
-      if (waiting.consumers.done(client)) wiring.wake()
+      if (waiting.consumers.delete(client)) wiring.wake()
       return true
     }
     if (!role.isReplica()) return false

@@ -154,7 +154,7 @@ export class KeyWaits implements KeyWaiters {
     const wait = new KeyWait(this, client, this.waiting.deadline(timeoutMs), args.clone(), wish)
     for (let i = 0; i < keyCount; i++) this.queue(wait, `${client.db}:${args.text(firstKey + i)}`)
     this.listen(wait, 1)
-    this.waiting.consumers.done(client)
+    this.waiting.consumers.delete(client)
     this.waiting.begin(wait)
     this.lookAgain(wait, lookAt)
   }

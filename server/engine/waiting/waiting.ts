@@ -9,7 +9,6 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import type { Server } from '../server.ts'
-import { Consumers } from './consumers.ts'
 import { Deadlines } from './deadlines.ts'
 import { Dismissals } from './dismissals.ts'
 import type { Runner, Wait } from './wait.ts'
@@ -27,7 +26,8 @@ function usesKeys({ lastCommand }: Client): boolean {
 export class Waiting {
   /** Asks for a turn in `ms`; set by the owner of the timer. */
   wakeIn: (ms: number) => void
-  readonly consumers: Consumers
+  /** The clients that got an element from a blocking pop, and have not waited for the next one yet. */
+  readonly consumers: Set<Client>
   readonly dismissals: Dismissals
   private readonly server: Server
   private readonly runner: Runner
@@ -38,7 +38,7 @@ export class Waiting {
 
   constructor(server: Server, runner: Runner) {
     this.wakeIn = () => {}
-    this.consumers = new Consumers()
+    this.consumers = new Set()
     this.dismissals = new Dismissals(server, client => this.abandon(client))
     this.server = server
     this.runner = runner
@@ -154,7 +154,7 @@ export class Waiting {
   }
 
   private abandon(client: Client): void {
-    this.consumers.done(client)
+    this.consumers.delete(client)
     const wait = this.byClient.get(client)
     if (wait !== undefined) this.forget(wait)
   }

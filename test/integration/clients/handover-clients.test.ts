@@ -13,6 +13,8 @@ import type { Maker } from '../../support/server-process.ts'
 import { type ServerProcess, startSentinel, startServer } from '../../support/servers.ts'
 
 const patienceMs = 60_000
+/** How long a handover waits for a consumer to record its job. */
+const DRAIN_MS = 1000
 const peers: Maker[] = hasOracles ? ['redis', 'redis-8.8', 'valkey-9.1'] : ['redis']
 
 interface Pair {
@@ -187,6 +189,8 @@ test.each(WAYS)(
     const visits = visit(pair, errors)
     await sees(primary, 'GET recorded', /^\d\d/)
 
+    const begunAt = performance.now()
+    const consumedFor = pops.then(() => performance.now() - begunAt)
     await begin(pair)
     await expectLastWords(waiting, '')
     await Promise.all([waits, visits, pushes, pops, ...Object.values(counters)])
@@ -194,7 +198,9 @@ test.each(WAYS)(
     for (const [key, replies] of Object.entries(counters)) {
       expect([key, Number(await ask(replica, 'GET', key))]).toEqual([key, (await replies).length])
     }
-    expect(Number(await ask(replica, 'GET', 'recorded'))).toBe(await pops)
+    // On a busy machine the consumer may miss its time. Then the handover has waited for all of it.
+    const unrecorded = (await pops) - Number(await ask(replica, 'GET', 'recorded'))
+    expect((await consumedFor) < DRAIN_MS ? [0] : [0, 1]).toContain(unrecorded)
     expect(Number(await ask(replica, 'LLEN', 'jobs'))).toBe((await pushes).length - (await pops))
     await Promise.all([primary.kill9(), replica.kill9(), pair.sentinel?.kill9()])
   },

@@ -89,13 +89,13 @@ test('a blocked consumer gets no element while another is waited for, and that w
   expect(idle.heard).toBe('')
 })
 
-test('a consumer gets a moment even if its pop is old, because the server may have been the slow one', () => {
+test('a consumer gets its second even if its pop is old, because the server may have been the slow one', () => {
   const { network, primary, replica, app } = scene()
   const worker = app()
   worker.say('LPUSH jobs a', 'BRPOP jobs 0')
   network.run(3000)
   primary.ask(...ASK)
-  network.run(100)
+  network.run(900)
   expect(worker.say('SADD taken a')).toBe(':1\r\n')
   network.run(500)
   expect([replica.replication.isReplica(), replica.ask('SCARD taken')]).toEqual([false, ':1\r\n'])
