@@ -116,5 +116,12 @@ export function buildDashboard({ name, title, description, rows }: DashboardSpec
   built.panels?.forEach((panel, at) => {
     panel.id = at + 1
   })
+  // The SDK gives these to every variable, but only those of the type `interval` have them.
+  for (const each of built.templating?.list ?? []) {
+    if (each.type === 'interval') continue
+    delete each.auto
+    delete each.auto_min
+    delete each.auto_count
+  }
   return built
 }
