@@ -73,7 +73,7 @@ const KEYS: Fields = [
   field(
     'expired_time_cap_reached_count',
     s => s.server.keyspace.state.expiredTimeCapReached,
-    gauge('redis_expired_time_cap_reached_total', 'Times expiry had more to do than it may at once.'),
+    counter('redis_expired_time_cap_reached_total', 'Times expiry had more to do than it may at once.'),
   ),
   field('expire_cycle_cpu_milliseconds', s => Math.floor(s.server.stats.expireCycleUsec / 1000)),
   field(
