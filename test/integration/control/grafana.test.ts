@@ -1,7 +1,7 @@
 /*
  * The dashboards and rules with a live appliance: a real Prometheus scrapes a primary, a replica and three
  * sentinels during many evictions and a failover, and a cluster of one node. It evaluates every expression of
- * every panel and rule.
+ * every panel and rule. promtool checks what each kind of process exports.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
@@ -9,6 +9,7 @@ import { until } from '../../support/appliance.ts'
 import { ClusterServer, eventually } from '../../support/cluster.ts'
 import { interpolated, readDashboards, ruleFiles } from '../../support/dashboard-files.ts'
 import { freePort } from '../../support/free-port.ts'
+import { KNOWN_FINDINGS, lint, withAllSampled } from '../../support/metrics-lint.ts'
 import { Prometheus, type Series } from '../../support/prometheus.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
@@ -16,6 +17,30 @@ import { type ServerProcess, startHoldfast, startSentinel } from '../../support/
 
 let prometheus: Prometheus
 const began = Date.now() / 1000
+
+/** The kinds of processes whose metrics promtool checks, each with a sample that only such a one has. */
+const KINDS = {
+  primary: /^redis_connected_slave_offset_bytes\{/m,
+  replica: /^redis_master_link_up\{.*\} 1$/m,
+  'leader of quorum writes': /^holdfast_quorum_members_online [1-9]/m,
+  'server that writes backups': /^holdfast_backup_archiving 1$/m,
+  'server with shared-config': /^holdfast_shared_config 1$/m,
+  'cluster node': /^holdfast_cluster_node_info\{/m,
+  sentinel: /^holdfast_sentinel_switches_total\{.*\} [1-9]/m,
+}
+const scrapes = new Map<keyof typeof KINDS, string>()
+
+/** Keeps the text of /metrics for each of the kinds, from whichever of the processes is of that kind. */
+async function keepMetrics(ports: number[], ...kinds: (keyof typeof KINDS)[]): Promise<void> {
+  const scrape = async (port: number) => (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+  const missing = async () => {
+    for (const text of await Promise.all(ports.map(scrape))) {
+      for (const kind of kinds) if (KINDS[kind].test(text)) scrapes.set(kind, text)
+    }
+    return kinds.filter(kind => !scrapes.has(kind))
+  }
+  await until('all kinds are scraped', missing, left => left.length === 0)
+}
 
 async function send(client: RawClient, ...requests: string[]): Promise<void> {
   for (const request of requests) await client.send(...request.split(' '))
@@ -100,7 +125,7 @@ async function startAll() {
   const looking = Prometheus.start(jobs, ruleFiles)
   looking.catch(() => {})
   const base = (index: number) =>
-    `appendonly yes\nbackup-to backups\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
+    `appendonly yes\nbackup-to backups\nshared-config yes\nrepl-diskless-sync-delay 0\ncontrol-port ${ports[index]}\n`
   const first = await startHoldfast({ config: base(0) })
   const follow = { config: `${base(1)}replicaof 127.0.0.1 ${first.port}\n` }
   const watch = [
@@ -114,30 +139,35 @@ async function startAll() {
   const [second, ...sentinels] = await Promise.all([startHoldfast(follow), ...ports.slice(2).map(sentinel)])
   await startCluster(ofCluster)
   prometheus = await looking
-  return { first, second: second!, sentinels }
+  return { first, second: second!, sentinels, controlPorts: [...ports, ofCluster] }
 }
 
 beforeAll(async () => {
-  const { first, second, sentinels } = await startAll()
+  const { first, second, sentinels, controlPorts } = await startAll()
   await untilInfo(sentinels, 'sentinel', /status=ok,.*slaves=1,sentinels=3/)
   await use(first)
   await storm(first)
   // The failover must not come before the sentinels were scraped, or it would not be seen as a change. Nor
-  // may it come before the rules were evaluated, because only the killed server has a maxmemory, which it
-  // loses.
+  // may maxmemory go before the rules were evaluated, because one of them needs it.
   const seen = [
     'redis_evicted_keys_total > 0',
     'count(holdfast_sentinel_switches_total) == 3',
     'instance:holdfast_memory_used:ratio',
   ]
   expect(await empty(seen)).toEqual([])
+  const client = await first.connect()
+  await send(client, 'CONFIG SET maxmemory 0')
+  client.close()
   await untilInfo([second], 'replication', /master_link_status:up/)
+  await untilInfo([second], 'memory', /^maxmemory:0\r$/m)
+  await keepMetrics(controlPorts, 'primary', 'replica', 'server with shared-config', 'cluster node')
   await first.kill9()
   await untilInfo([second], 'replication', /role:master/)
   await first.start()
   await untilInfo([first], 'replication', /master_link_status:up/)
   await use(second)
   await joinQuorum([first, second])
+  await keepMetrics(controlPorts, 'leader of quorum writes', 'server that writes backups', 'sentinel')
 })
 
 afterAll(async () => {
@@ -196,4 +226,21 @@ test('Prometheus evaluates every rule without an error, and the failover is an a
   expect(rules.filter(({ health }) => health !== 'ok')).toEqual([])
   const firing = 'ALERTS{alertname="HoldfastFailover",alertstate="firing",severity="info"}'
   expect(await empty([firing])).toEqual([])
+})
+
+test('promtool finds only what is known in the metrics of every kind of process', () => {
+  expect([...scrapes.keys()].toSorted()).toEqual(Object.keys(KINDS).toSorted())
+  const all = new Set<string>()
+  for (const [kind, text] of scrapes) {
+    const found = new Set(lint(withAllSampled(text)))
+    expect([...found.difference(new Set(KNOWN_FINDINGS))], kind).toEqual([])
+    for (const finding of found) all.add(finding)
+  }
+  expect([...all].toSorted(), 'the list has nothing that is mended').toEqual(KNOWN_FINDINGS)
+})
+
+test('promtool would find a bad name, also of a metric without samples, and a broken line', () => {
+  const text = `${scrapes.get('sentinel')}# HELP holdfast_bad Counts.\n# TYPE holdfast_bad counter\n`
+  expect(lint(withAllSampled(text))).toContainEqual(expect.stringMatching(/^holdfast_bad .*_total/))
+  expect(() => lint(`${text}holdfast_bad{kind=open} 1\n`)).toThrow('parsing error')
 })
