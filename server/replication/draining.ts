@@ -19,8 +19,8 @@ import { isBlockingPop } from '../engine/waiting/consumers.ts'
 import type { Wiring } from './wiring.ts'
 
 /**
- * How long consumers are waited for, from the beginning of the handover. The age of a pop says nothing: its reply
- * may have waited for the disk, or for this server to load the API that asks for the handover.
+ * How long consumers are waited for, from the beginning of the handover. The age of a pop says nothing: its
+ * reply may have waited for the disk, or for this server to load the API that asks for the handover.
  */
 const DRAIN_MS = 1000
 const SETTLE_MS = 500

@@ -1,6 +1,6 @@
 /**
- * The commands by which a client takes an element. It then exists only in that client, which usually records it
- * with a write: Celery adds the job to `unacked`, and drops it if that fails. A handover waits for that
+ * The commands by which a client takes an element. It then exists only in that client, which usually records
+ * it with a write: Celery adds the job to `unacked`, and drops it if that fails. A handover waits for that
  * (server/replication/draining.ts).
  */
 import type { Client } from '../../../shared/client/client.ts'
