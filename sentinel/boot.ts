@@ -33,7 +33,7 @@ import type { SentinelState } from './core/types.ts'
 import { FailoverWatch, notObserved } from './engine/failover-watch.ts'
 import { coreTime } from './engine/sentinel.ts'
 import { makeClientRoom } from './io/client-room.ts'
-import { ConfigFile, findSaved, refuseConfigFile, repairConfigFile } from './io/config-file.ts'
+import { ConfigFile, findSaved, isReadOnly, refuseConfigFile, repairConfigFile } from './io/config-file.ts'
 import { systemEnvironment } from './io/environment.ts'
 import { Names } from './io/names.ts'
 import { Scripts } from './io/scripts.ts'
@@ -91,8 +91,11 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
 
   const tls = new Tls(store, log)
   const system = new SystemProcess(configFile, build, log, supervision)
+  const isMeant = isReadOnly(configFile)
   const moved = (path: string, reason: string): void => {
-    log.warning(`Sentinel config file ${configFile} is not writable: ${reason}. State is kept in ${path}`)
+    if (isMeant) log.notice(`Sentinel config file ${configFile} is read-only. State is kept in ${path}`)
+    else
+      log.warning(`Sentinel config file ${configFile} is not writable: ${reason}. State is kept in ${path}`)
   }
   const node = createSentinel(
     { store, state, loglevel },

@@ -15,7 +15,7 @@
  * a state file has precedence (config/saved-state.ts), so a save to the configuration file counts only when
  * the state files have been removed.
  */
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
 import { access, readFile, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { sha1Into } from '../../shared/bytes/sha1.ts'
@@ -44,6 +44,11 @@ export function refuseConfigFile(path: string | null, dir = process.cwd()): stri
   const reason = whyNotWritable(path)
   if (reason === null || (existsSync(path) && statePaths(path, dir).some(canBeWritten))) return null
   return `Sentinel config file ${path} is not writable: ${reason}. Exiting...`
+}
+
+/** Whether nobody has the permission to write the file, which shows that it is meant to stay as it is. */
+export function isReadOnly(path: string): boolean {
+  return ((statSync(path, { throwIfNoEntry: false })?.mode ?? WRITE_BITS) & WRITE_BITS) === 0
 }
 
 /**

@@ -37,6 +37,9 @@ type LinkPorts = Pick<SentinelPorts, 'names' | 'network' | 'timers'>
 /** The core lets 100 sends await their replies, and each has a few commands. */
 const LIMITS: ClientLimits = { replyBytes: 16 * 1024 * 1024, requests: 2048 }
 
+/** A pod that waits for the sentinels answers everything with this (cli/kubernetes/last-primary.ts). */
+const NOT_STARTED = /^WAITING /
+
 export class Link {
   private readonly open: OpenLink
   private readonly events: LinkEvents
@@ -52,7 +55,10 @@ export class Link {
     this.open = open
     this.events = events
     this.ports = ports
-    this.timer = ports.timers.after(open.timeoutMs, () => this.down('Connection timed out', false))
+    this.timer = ports.timers.after(open.timeoutMs, () => {
+      ports.names.distrust(open.host)
+      this.down('Connection timed out', false)
+    })
     ports.names.find(open.host, options.mayResolve, address => {
       if (address === null) this.down("Can't resolve the host name", false)
       else if (!this.ended) this.connect(address, options.sourceAddress)
@@ -103,7 +109,8 @@ export class Link {
     if (pass !== null) requests.unshift(user === null ? [authCommand, pass] : [authCommand, user, pass])
     if (kind === 'pubsub') requests.push(['SUBSCRIBE', HELLO_CHANNEL])
     this.client!.askAll(requests, (reply, index) => {
-      if (isError(reply) && pass !== null && index === 0) this.events.authRefused(reply.error)
+      if (isError(reply) && pass !== null && index === 0 && !NOT_STARTED.test(reply.error))
+        this.events.authRefused(reply.error)
       if (index < requests.length - 1) return
       if (isError(reply) && kind === 'pubsub') return this.down(reply.error, false)
       this.timer.cancel()

@@ -8,7 +8,7 @@
  *
  * Departs from Redis, which believes every hello.
  */
-import { ROLE_CHANGED, SHUTTING_DOWN, SLOW_WORK } from '../../../shared/replication/hello.ts'
+import { KNOWN_SERVERS, ROLE_CHANGED, SHUTTING_DOWN, SLOW_WORK } from '../../../shared/replication/hello.ts'
 import type { Step } from '../context.ts'
 import type { LinkId } from '../events.ts'
 import { leaderGreeted } from '../failover/election.ts'
@@ -49,7 +49,8 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   if (owner === undefined) return
   const { master, instance } = owner
   instance.pubsub.lastActivity = step.now
-  if (text.length > MESSAGE_MAX) return
+  // The count of servers is a sentinel's message to that server.
+  if (text.length > MESSAGE_MAX || text.startsWith(KNOWN_SERVERS)) return
   if (text === ROLE_CHANGED) roleChanged(step, master, instance)
   else if (text === SHUTTING_DOWN) noteShutdown(step, instance)
   else if (text.startsWith(SLOW_WORK)) noteSlowWork(step, instance, Number(text.slice(SLOW_WORK.length)))

@@ -121,6 +121,13 @@ test('a password that is refused is told, and the link goes on', async () => {
   expect(heard[0]).toContain('$5\r\nLOGIN\r\n$2\r\nme\r\n$6\r\nsecret\r\n')
 })
 
+test('a pod that has not started yet refuses no password', async () => {
+  const { handle } = answering('-WAITING for the sentinels\r\n', ...NAMED)
+  const [, told] = open(await serve(handle), { pass: 'secret' })
+  await told.next(/^up/)
+  expect(told.events).toEqual(['up 127.0.0.1'])
+})
+
 test('a subscriber hears hellos and nothing else', async () => {
   const channel = '$18\r\n__sentinel__:hello\r\n'
   const subscribed = `*3\r\n$9\r\nsubscribe\r\n${channel}:1\r\n`
@@ -150,6 +157,17 @@ test('nobody listens: refused, and told apart from silence', async () => {
 test('a peer that says nothing is given up in time', async () => {
   const [, told] = open(await serve(() => {}), { timeoutMs: 50 })
   expect(await told.next(/^down/)).toBe('down Connection timed out false')
+})
+
+test('a name whose address is silent is looked up again', async () => {
+  const asked: string[] = []
+  const names = new Names(async name => {
+    asked.push(name)
+    return '127.0.0.1'
+  })
+  const port = await serve(() => {})
+  for (let n = 0; n < 2; n++) await open(port, { host: 'moved', timeoutMs: 50 }, names)[1].next(/^down/)
+  expect(asked).toEqual(['moved', 'moved'])
 })
 
 test('a peer that hangs up ends the link once', async () => {
