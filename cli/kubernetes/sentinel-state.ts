@@ -5,6 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { hashOf } from '../../shared/acl/user.ts'
 import { splitArgs } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
@@ -45,6 +46,23 @@ export function forgetRemovedSentinels(pod: Pod): void {
     return host === undefined || pod.sentinels.some(peer => samePeer(peer, { host, port: Number(port) }))
   })
   if (kept.length < lines.length) writeState(pod, kept)
+}
+
+/**
+ * `main.ts password` adds a new password to the user `default`, which the sentinel saves, and which then
+ * overrules `requirepass`. So the Secret's password ends those before it in that line, or all if it is new
+ * there.
+ */
+export function forgetFormerPasswords(pod: Pod): void {
+  if (pod.password === '') return
+  const own = `#${hashOf(Buffer.from(pod.password))}`
+  const lines = readFileSync(statePath(pod), 'latin1').split('\n')
+  const at = lines.findIndex(line => line.startsWith('user default '))
+  const words = lines[at]?.split(' ') ?? []
+  const hashes = words.filter(word => /^#[0-9a-f]{64}$/.test(word))
+  if (hashes.length === 0 || hashes[0] === own) return
+  const valid = hashes.includes(own) ? hashes.slice(hashes.indexOf(own)) : [own]
+  writeState(pod, lines.with(at, [...words.filter(word => !hashes.includes(word)), ...valid].join(' ')))
 }
 
 /** The words after `sentinel <directive> <name of the primary>`; none for any other line. */

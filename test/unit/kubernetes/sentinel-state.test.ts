@@ -1,10 +1,15 @@
 /* What a sentinel starts with, after the program of its pod has prepared the state file. */
+import { hash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import type { Pod } from '../../../cli/kubernetes/pod.ts'
-import { forgetRemovedSentinels, writeFirstState } from '../../../cli/kubernetes/sentinel-state.ts'
+import {
+  forgetFormerPasswords,
+  forgetRemovedSentinels,
+  writeFirstState,
+} from '../../../cli/kubernetes/sentinel-state.ts'
 import { formatSaved, mergeSaved, parseSaved } from '../../../sentinel/config/saved-state.ts'
 import { findSaved } from '../../../sentinel/io/config-file.ts'
 
@@ -32,6 +37,22 @@ test('with fewer sentinels, the removed ones are forgotten, and the new quorum k
   writeFileSync(configPath, 'sentinel monitor m d-0 6379 2\n')
   forgetRemovedSentinels(pod)
   expect(merged()).toEqual(['sentinel monitor m d-1 6379 2', ...kept])
+})
+
+test.each([
+  ['old', ['old', 'new']],
+  ['new', ['new']],
+  ['other', ['other']],
+])('with the password %s in the Secret, a sentinel that had two takes %j', (password, valid) => {
+  const hashes = (passwords: string[]) => passwords.map(each => `#${hash('sha256', each)}`).join(' ')
+  const other = `user shop on ${hashes(['old'])} +ping`
+  const state = `user default on ${hashes(['old', 'new'])} ~* &* +@all\n${other}`
+  writeFileSync(`${configPath}.state`, formatSaved(configPath, 1, [], state))
+  writeFileSync(configPath, '')
+  forgetFormerPasswords({ ...pod, password })
+  const [own, ...others] = merged()
+  expect(own!.split(' ').sort()).toEqual(`user default on ${hashes(valid)} ~* &* +@all`.split(' ').sort())
+  expect(others).toEqual([other])
 })
 
 test('the first state names the primary that was found, and the other servers as its replicas', () => {
