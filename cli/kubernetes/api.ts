@@ -1,70 +1,86 @@
-/** Requests to the Kubernetes API. The chart's Role allows only those that the pods need. */
+/** Requests to the Kubernetes API. The chart's Roles allow only those that the pods need. */
 
 import { readFileSync } from 'node:fs'
-import { type RequestOptions, request } from 'node:https'
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:https'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { text } from 'node:stream/consumers'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { required } from './pod.ts'
 
-/**
- * Resolves with the text of the reply. Rejects with an error that begins with the status (`404 ...`) if there
- * was one. `patch` is a merge patch.
- */
-export type Api = (method: string, path: string, patch?: object) => Promise<string>
-
-/** Returns null, or the text of an error. */
-type SetLabel = (pod: string, name: string, value: string) => Promise<string | null>
-
-const ANSWER_WITHIN_MS = 3000
+/** A server that takes no connection is given up soon, because the next attempt may reach another. */
+const CONNECT_WITHIN_MS = 3000
+/** A slow one is not: it cancels a request whose client has left, and the next would be as slow. */
+const ANSWER_WITHIN_MS = 30_000
+/** How long one watch lasts, and so about how long a connection that has died silently goes unnoticed. */
+const WATCH_SECONDS = 30
 const SHOWN_MAX = 200
 
-/** Reads token and certificate each time, because the kubelet renews them. */
-export function kubernetesApi(env: NodeJS.ProcessEnv): Api {
-  const directory = required(env, 'HOLDFAST_SERVICE_ACCOUNT')
-  const host = required(env, 'KUBERNETES_SERVICE_HOST')
-  const port = required(env, 'KUBERNETES_SERVICE_PORT')
-  return async (method, path, patch) => {
-    const body = patch === undefined ? '' : JSON.stringify(patch)
-    const token = trim(readFileSync(join(directory, 'token'), 'utf8'))
-    const headers = {
-      authorization: `Bearer ${token}`,
-      ...(patch === undefined ? {} : { 'content-type': 'application/merge-patch+json' }),
-      'content-length': Buffer.byteLength(body),
-      accept: 'application/json',
-    }
-    const ca = readFileSync(join(directory, 'ca.crt'))
-    return send({ host, port, path, method, headers, ca }, body)
-  }
-}
+/** Its methods reject with an error that begins with the status (`404 ...`) if there was one. */
+export class Api {
+  private readonly directory: string
+  private readonly host: string
+  private readonly port: string
 
-export function podLabels(env: NodeJS.ProcessEnv, namespace: string): SetLabel {
-  const api = kubernetesApi(env)
-  return (pod, name, value) =>
-    api('PATCH', `/api/v1/namespaces/${namespace}/pods/${pod}`, {
-      metadata: { labels: { [name]: value } },
-    }).then(
+  constructor(env: NodeJS.ProcessEnv) {
+    this.directory = required(env, 'HOLDFAST_SERVICE_ACCOUNT')
+    this.host = required(env, 'KUBERNETES_SERVICE_HOST')
+    this.port = required(env, 'KUBERNETES_SERVICE_PORT')
+  }
+
+  /** Resolves with the text of the reply. The body of a PATCH is a merge patch. */
+  async ask(method: string, path: string, body?: object): Promise<string> {
+    return text(await this.send(method, path, body, ANSWER_WITHIN_MS))
+  }
+
+  /**
+   * Tells the changes of a list since that version, until the server ends the watch. It keeps no process
+   * alive.
+   * @param path with a query
+   */
+  async watch(path: string, version: string, hear: (event: unknown) => void): Promise<void> {
+    const query = `&watch=true&resourceVersion=${version}&timeoutSeconds=${WATCH_SECONDS}`
+    const input = await this.send('GET', path + query, undefined, WATCH_SECONDS * 1000 + CONNECT_WITHIN_MS)
+    input.socket.unref()
+    for await (const line of createInterface({ input })) hear(JSON.parse(line))
+  }
+
+  /** Sets a label of a pod, or with null removes it. Returns null, or the text of an error. */
+  label(namespace: string, pod: string, name: string, value: string | null): Promise<string | null> {
+    const patch = { metadata: { labels: { [name]: value } } }
+    return this.ask('PATCH', `/api/v1/namespaces/${namespace}/pods/${pod}`, patch).then(
       () => null,
       (error: Error) => error.message,
     )
-}
+  }
 
-function send(options: RequestOptions, body: string): Promise<string> {
-  const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
-  return new Promise((resolve, reject) => {
-    const sent = request({ ...options, signal }, response => {
-      let text = ''
-      response.setEncoding('utf8')
-      response.on('data', chunk => {
-        text += chunk
-      })
-      response.on('error', reject)
-      response.on('end', () => {
-        const { statusCode = 0 } = response
-        if (statusCode >= 200 && statusCode < 300) resolve(text)
-        else reject(new Error(`${statusCode} ${text.slice(0, SHOWN_MAX)}`))
-      })
+  /** Reads token and certificate each time, because the kubelet renews them. */
+  private async send(
+    method: string,
+    path: string,
+    body: object | undefined,
+    withinMs: number,
+  ): Promise<IncomingMessage> {
+    const { directory, host, port } = this
+    const json = body === undefined ? '' : JSON.stringify(body)
+    const headers = {
+      authorization: `Bearer ${trim(readFileSync(join(directory, 'token'), 'utf8'))}`,
+      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-length': Buffer.byteLength(json),
+      accept: 'application/json',
+    }
+    const ca = readFileSync(join(directory, 'ca.crt'))
+    const signal = AbortSignal.timeout(withinMs)
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const sent = request({ host, port, path, method, headers, ca, signal, agent: false }, resolve)
+      setTimeout(() => {
+        if (sent.socket?.connecting) sent.destroy(new Error(`${host}:${port} takes no connection`))
+      }, CONNECT_WITHIN_MS).unref()
+      sent.on('error', reject).end(json)
     })
-    sent.on('error', reject)
-    sent.end(body)
-  })
+    const { statusCode = 0 } = response
+    if (statusCode >= 200 && statusCode < 300) return response
+    throw new Error(`${statusCode} ${(await text(response)).slice(0, SHOWN_MAX)}`)
+  }
 }

@@ -1,20 +1,25 @@
 /**
- * Keeps a new pod unready until the sentinels have found it. A pod has a new address each time, and the
- * cluster's DNS caches the old one for a while. A rolling update that went on meanwhile would leave the
- * sentinels without a majority, or the primary without a replica to hand over to. `minReadySeconds` does not
- * prevent that: before Kubernetes 1.34 it has no effect on a StatefulSet whose pods start in parallel.
+ * Keeps a new pod unready until the others can find it at its new address. A rolling update or a drain that
+ * went on meanwhile would leave the sentinels without a majority, or the primary without a replica to hand
+ * over to. `minReadySeconds` does not prevent that: before Kubernetes 1.34 it has no effect on a StatefulSet
+ * whose pods start in parallel.
  *
- * The wait is bounded, because a sentinel may be down, and a primary never waits.
+ * The waits are bounded, because a sentinel may be down, and a primary never waits.
  */
 import { subscribe } from 'node:diagnostics_channel'
+import { lookup } from 'node:dns/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { SERVING_CHANNEL, type ServingNews } from '../../shared/io/process/serving-news.ts'
+import type { Endpoints } from './endpoints.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
+import { addressesOfPod } from './pod-names.ts'
 
 const ANSWER_WITHIN_MS = 1000
 const LOOK_EVERY_MS = 250
+/** The cluster's DNS has a change of the endpoints this long after a pod. */
+const DNS_FOLLOWS_MS = 1000
 
 /** The subcommand of SENTINEL that lists pods of this kind. */
 type Listing = 'REPLICAS' | 'SENTINELS'
@@ -45,16 +50,30 @@ export async function awaitArrival(
 }
 
 /**
- * The same for a node of a cluster whose redirects name pods: a replica must not be handed the clients while
- * they may still resolve its name to its former address. Nothing tells when their caches have expired.
+ * An application has looked this pod up, the pod is replaced, and the primary hands over to it: the
+ * application is told the name, and gets the former address from a cache. So a replica is not ready while the
+ * cluster's DNS has another answer than the API. Asking too early would put a miss into that cache; without
+ * the API nothing tells when it is late enough, and the wait is not cut short.
  */
-export function awaitNewName(withinMs: number): void {
+export async function awaitNewName(
+  host: string,
+  endpoints: Endpoints | null,
+  withinMs: number,
+): Promise<void> {
   const until = performance.now() + withinMs
+  let isKnown = false
+  const waits = (): boolean => !isKnown && performance.now() < until
   subscribe(SERVING_CHANNEL, message => {
     const news = message as ServingNews
-    if (news.role !== 'master' && performance.now() < until)
-      news.objection = 'its former address may be cached'
+    if (news.role !== 'master' && waits()) news.objection ??= "the cluster's DNS may not have its address yet"
   })
+  while (endpoints !== null && waits()) {
+    const listed = addressesOfPod(endpoints, host) ?? []
+    const isListed = listed.includes(process.env.POD_IP ?? '')
+    await sleep(isListed ? DNS_FOLLOWS_MS : LOOK_EVERY_MS, undefined, { ref: false })
+    const found = isListed ? await lookup(host).catch(() => null) : null
+    isKnown = found !== null && listed.includes(found.address)
+  }
 }
 
 /** Whether the sentinel has had a reply from this pod since then, or names it as the primary. */

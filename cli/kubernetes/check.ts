@@ -8,11 +8,14 @@ import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConnectionOptions } from 'node:tls'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import { lookUp } from '../../shared/io/net/look-up.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
 import { peerOf, readSecret, readSecure, required } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000
-const TRIES = 10
+/** For all steps: the release may just have been installed. Helm waits five minutes for a test. */
+const PASSED_WITHIN_MS = 180_000
+const RETRY_MS = 500
 const SHOWN_MAX = 200
 
 /** Returns null on success, else what is wrong. */
@@ -29,8 +32,9 @@ export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void)
     `metrics of ${control.host} are read with the token`,
     () => readMetrics(control, token, readSecure(env)),
   ])
+  const deadline = performance.now() + PASSED_WITHIN_MS
   let good = true
-  for (const step of steps) good = (await run(step, log)) && good
+  for (const step of steps) good = (await run(step, deadline, log)) && good
   return good
 }
 
@@ -100,7 +104,7 @@ async function readMetrics(
   const { request } = process.getBuiltinModule(secure === null ? 'node:http' : 'node:https')
   const headers: Record<string, string> = token === '' ? {} : { authorization: `Bearer ${token}` }
   const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
-  const sent = request({ host, port, path: '/metrics', headers, signal, ...secure }).end()
+  const sent = request({ host, port, path: '/metrics', headers, signal, lookup: lookUp, ...secure }).end()
   const [response] = (await once(sent, 'response')) as [IncomingMessage]
   let text = ''
   for await (const chunk of response.setEncoding('utf8')) text += chunk
@@ -110,16 +114,15 @@ async function readMetrics(
     : `${statusCode} ${text.slice(0, SHOWN_MAX)}`
 }
 
-/** Retries for some seconds, because a newly installed set needs time to settle. */
-async function run([what, work]: Step, log: (text: string) => void): Promise<boolean> {
-  let why: string | null = ''
-  for (let tries = 0; tries < TRIES; tries++) {
-    if (tries > 0) await sleep(500)
-    why = await work().catch((error: Error) => error.message)
-    if (why !== null) continue
-    log(`ok: ${what}`)
-    return true
+/** Repeats a step until the deadline, and tries it at least once. */
+async function run([what, work]: Step, deadline: number, log: (text: string) => void): Promise<boolean> {
+  for (let told = ''; ; await sleep(RETRY_MS)) {
+    const why = await work().catch((error: Error) => error.message)
+    if (why === null || performance.now() >= deadline) {
+      log(why === null ? `ok: ${what}` : `FAILED: ${what}: ${why}`)
+      return why === null
+    }
+    if (why !== told) log(`Waiting: ${what}: ${why}`)
+    told = why
   }
-  log(`FAILED: ${what}: ${why}`)
-  return false
 }

@@ -1,7 +1,7 @@
 /**
  * Removes the label from a primary that died with its node. A pod labels itself, but a dead one cannot, and
  * the Service would lead to it until Kubernetes notices the loss of the node, after some 40 s. So the replica
- * that followed it and has replaced it removes the label.
+ * that followed it and has replaced it removes the label. The pod is then in neither Service.
  *
  * A former primary that responds is left alone, because it removes its label itself. One that comes back
  * later starts as a replica, or becomes one, and then sets its label again; so this can never affect a pod

@@ -10,7 +10,6 @@
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import {
   ROLE_CHANNEL,
   type RoleNews,
@@ -18,19 +17,20 @@ import {
   type StartNews,
 } from '../../shared/io/process/role-news.ts'
 import { become } from '../become.ts'
-import { podLabels } from './api.ts'
+import { Api } from './api.ts'
 import { awaitArrival, awaitNewName } from './arrival.ts'
 import { check } from './check.ts'
+import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
-import { answers, FormerPrimary } from './former-primary.ts'
 import { primaryNotes, showingNote } from './last-primary.ts'
 import { changePassword } from './password.ts'
 import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
+import { resolvePodNames } from './pod-names.ts'
 import { makePrimaryLast } from './primary-last.ts'
 import { renderNode, renderSentinel, renderServer } from './render.ts'
-import { RoleLabel } from './role-label.ts'
-import { forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
+import { forgetFormerPasswords, forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
+import { followRole } from './services.ts'
 
 const FAILURES = new Map([
   ['password', 'No new password'],
@@ -41,14 +41,14 @@ function log(text: string): void {
   console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
 }
 
-async function startServer(): Promise<void> {
+async function startServer(endpoints: Endpoints | null): Promise<void> {
   const pod = readPod(process.env)
   log(`Asking the sentinels who is the primary of '${pod.primaryName}'`)
   const primary = await awaitPrimary(pod)
   const own = samePeer(primary, pod)
   log(`The primary is ${primary.host}:${primary.port} (epoch ${primary.epoch})${own ? ': this pod' : ''}`)
   const config = renderServer(pod, own ? null : primary)
-  if (process.env.HOLDFAST_ROLE_LABEL) keepLabel(pod, process.env.HOLDFAST_ROLE_LABEL)
+  if (process.env.HOLDFAST_ROLE_LABEL) followRole(process.env, pod, endpoints, log)
   const note = primaryNotes(pod, log)
   subscribe(ROLE_CHANNEL, news => note((news as RoleNews).follows ?? pod))
   subscribe(START_CHANNEL, news => {
@@ -61,6 +61,7 @@ async function startServer(): Promise<void> {
     }
   })
   void awaitArrival(pod, 'REPLICAS', foundWithinMs(process.env), log)
+  void awaitNewName(pod.host, endpoints, foundWithinMs(process.env))
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
   // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
   await become('server', ['--include', config])
@@ -75,22 +76,21 @@ async function awaitPrimary(pod: Pod): Promise<NamedPrimary> {
 }
 
 /** A node takes its role from nodes.conf; one without that waits, blank, for the manager. */
-async function startNode(): Promise<void> {
+async function startNode(endpoints: Endpoints | null): Promise<void> {
   const { env } = process
-  const config = renderNode(
-    readOwnPod(env),
-    required(env, 'POD_IP'),
-    readSecret(env, 'HOLDFAST_CLUSTER_SECRET_FILE'),
-  )
-  awaitNewName(foundWithinMs(env))
+  const pod = readOwnPod(env)
+  const config = renderNode(pod, required(env, 'POD_IP'), readSecret(env, 'HOLDFAST_CLUSTER_SECRET_FILE'))
+  void awaitNewName(pod.host, endpoints, foundWithinMs(env))
   await become('server', ['--include', config])
 }
 
 async function startSentinel(): Promise<void> {
   const pod = readPod(process.env)
   const servers = readServers(process.env)
-  if (hasState(pod)) forgetRemovedSentinels(pod)
-  else if (servers.length > 0) {
+  if (hasState(pod)) {
+    forgetRemovedSentinels(pod)
+    forgetFormerPasswords(pod)
+  } else if (servers.length > 0) {
     const primary = await firstPrimary(pod, servers, log)
     log(`No saved state: ${primary === null ? 'the set is new' : `the primary is ${primary.host}`}`)
     if (primary !== null) writeFirstState(pod, primary, servers)
@@ -99,25 +99,12 @@ async function startSentinel(): Promise<void> {
   await become('sentinel', [renderSentinel(pod)])
 }
 
-function keepLabel(pod: Pod, label: string): void {
-  const setLabel = podLabels(process.env, pod.namespace)
-  const keeper = new RoleLabel({
-    label,
-    setLabel: (name, value) => setLabel(pod.name, name, value),
-    sleep,
-    log,
-  })
-  const former = new FormerPrimary(pod, {
-    takeLabel: name => setLabel(name, label, 'replica'),
-    answers: server => answers(server, pod.secure),
-    sleep,
-    log,
-  })
-  subscribe(ROLE_CHANNEL, message => {
-    const news = message as RoleNews
-    keeper.hear(news.role)
-    former.hear(news)
-  })
+/** Null for a pod that has no access to the API. */
+function followEndpoints(env: NodeJS.ProcessEnv): Endpoints | null {
+  if (!env.HOLDFAST_SERVICES) return null
+  const endpoints = new Endpoints(new Api(env), env.HOLDFAST_SERVICES.split(','), log)
+  resolvePodNames(endpoints)
+  return endpoints
 }
 
 /** As the first process of a container, this one receives only signals that it listens to. */
@@ -135,9 +122,10 @@ function endOnSignals(role: string): void {
 
 async function run(role = ''): Promise<void> {
   if (['server', 'sentinel', 'cluster-node', 'manager'].includes(role)) endOnSignals(role)
-  if (role === 'server') await startServer()
+  const endpoints = followEndpoints(process.env)
+  if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()
-  else if (role === 'cluster-node') await startNode()
+  else if (role === 'cluster-node') await startNode(endpoints)
   else if (role === 'manager') await (await import('./cluster/manager.ts')).manage(process.env, log)
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last') log(await makePrimaryLast(process.env))

@@ -3,9 +3,8 @@
  * only itself, when its own role changes; so there is no delay by polling, and no decision is based on
  * an outdated view of another pod.
  *
- * A pod that is no longer the primary keeps the label until its successor has had the time to set it, and
- * relays the Service's clients meanwhile (server/io/net/primary-port.ts). If kube-proxy saw the Service
- * without a pod for a moment, it would refuse connections for a second.
+ * A pod that is no longer the primary keeps the label until its successor is in the Service (succession.ts).
+ * If kube-proxy saw the Service without a pod for a moment, it would refuse connections for a second.
  *
  * If the API is slow or unavailable, the label is set when it responds again, and nothing waits for that. The
  * label is set again once a minute, because a tool or an operator may have changed it.
@@ -18,8 +17,8 @@ const RETRY_MS = 100
 const RETRY_MAX_MS = 5000
 const RENEW_MS = 60_000
 /**
- * The time from a change of role to the change of the label. A new primary first serves the clients that are
- * waiting for it: the handshake with the API would delay them.
+ * The least time from a change of role to the change of the label. A new primary first serves the clients
+ * that are waiting for it: the handshake with the API would delay them.
  */
 export const LABEL_AFTER_MS = { primary: 100, replica: 1000 } as const
 
@@ -27,6 +26,8 @@ interface RoleLabelOptions {
   readonly label: string
   /** Sets a label of this pod; returns null, or an error text. */
   readonly setLabel: (name: string, value: string) => Promise<string | null>
+  /** Resolves when the primary's Service needs this pod no longer. */
+  readonly replaced: () => Promise<void>
   readonly sleep: (ms: number) => Promise<unknown>
   readonly log: (text: string) => void
 }
@@ -39,7 +40,8 @@ export class RoleLabel {
    * set.
    */
   private current: Label | null
-  private change: NodeJS.Timeout | undefined
+  /** Incremented at each change of role: a wait that began before the last one is out of date. */
+  private changes: number
   private working: boolean
   private renewal: NodeJS.Timeout | undefined
   /** The last label that was logged. */
@@ -49,15 +51,23 @@ export class RoleLabel {
     this.options = options
     this.wanted = null
     this.current = null
+    this.changes = 0
     this.working = false
     this.told = null
   }
 
   /** Called when the server's role has changed. */
   hear(role: Label): void {
-    clearTimeout(this.change)
+    this.changes++
     if (this.wanted === null) this.want(role)
-    else this.change = setTimeout(() => this.want(role), LABEL_AFTER_MS[role])
+    else void this.wantLater(role)
+  }
+
+  private async wantLater(role: Label): Promise<void> {
+    const { changes, options } = this
+    await options.sleep(LABEL_AFTER_MS[role])
+    if (role === 'replica' && this.wanted === 'primary') await options.replaced()
+    if (this.changes === changes) this.want(role)
   }
 
   private want(role: Label): void {

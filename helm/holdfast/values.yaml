@@ -112,7 +112,7 @@ server:
   updateStrategy: RollingUpdate
   # -- Whether a hook moves the role of primary to pod 0 before the servers are replaced; see "Upgrades".
   primaryLastHook: true
-  # -- How long a new replica waits at most for the sentinels to find it before it is ready, seconds; also the
+  # -- How long a new replica waits at most for the sentinels and DNS to find it before it is ready, seconds; also the
   # StatefulSet's minReadySeconds. Keep it above the time for which the cluster caches names (30 s in CoreDNS).
   minReadySeconds: 35
   # -- How long the save at the end may take, seconds. With handoverSeconds and a margin it makes
@@ -302,7 +302,7 @@ binding:
   enabled: true
 
 serviceAccount:
-  # -- Whether the chart makes the account of the servers, and of a cluster's manager.
+  # -- Whether the chart makes the account of the servers, and a second one for the sentinels or a cluster's manager.
   create: true
   # -- Its name; empty: the full name.
   name: ""
@@ -310,7 +310,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes the Role: to patch the servers' own pods, or in cluster mode to keep and delete shards.
+  # -- Whether the chart makes the Roles: to read endpoints, and to patch the servers' own pods, or in cluster mode to
+  # keep and delete shards.
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.
@@ -338,7 +339,7 @@ networkPolicy:
   clients: []
   # -- Who may read metrics; empty: everybody.
   monitoring: []
-  # -- Ports of the Kubernetes API, which the servers or a cluster's manager use, as it listens on them.
+  # -- Ports of the Kubernetes API, which the pods use, as it listens on them.
   apiPorts: [443, 6443, 8443, 16443]
   # -- Further rules for what comes in.
   extraIngress: []

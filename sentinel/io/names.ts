@@ -6,9 +6,9 @@
  * when the resolver fails.
  */
 
-import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { utf8 } from '../../shared/config/split-args.ts'
+import { addressOf } from '../../shared/io/net/look-up.ts'
 import type { Resolver } from '../node/ports.ts'
 
 const FRESH_MS = 5000
@@ -27,13 +27,11 @@ interface Entry {
 /** Resolves one name; rejects when it has no address. */
 type LookUp = (name: string) => Promise<string>
 
-const systemLookUp: LookUp = async name => (await lookup(name)).address
-
 export class Names implements Resolver {
   private readonly lookUp: LookUp
   private readonly entries: Map<string, Entry>
 
-  constructor(lookUp: LookUp = systemLookUp) {
+  constructor(lookUp: LookUp = addressOf) {
     this.lookUp = lookUp
     this.entries = new Map()
   }

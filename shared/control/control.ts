@@ -20,7 +20,7 @@ import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import type { Readiness } from '../info/readiness.ts'
 import { descriptorOf } from '../io/net/socket-handle.ts'
-import { withObjections } from '../io/process/serving-news.ts'
+import { withOpinions } from '../io/process/serving-news.ts'
 import type { Log } from '../ports/log.ts'
 import { type Access, PAGE_PATH, refusal } from './access.ts'
 import { DEADLINES } from './connections.ts'
@@ -189,7 +189,7 @@ function routesOf(options: ControlOptions): Map<string, Route> {
       },
     ],
     ['/readyz', probe(readiness)],
-    ['/servingz', probe(() => withObjections(serving()))],
+    ['/servingz', probe(() => withOpinions(serving()))],
     ['/topology', () => json(200, topology())],
     [
       '/metrics',

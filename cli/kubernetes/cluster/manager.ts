@@ -12,7 +12,7 @@ import { rebalance } from '../../cluster/reshard.ts'
 import { removeNodes } from '../../cluster/shrink.ts'
 import { asMistake, Mistake } from '../../mistake.ts'
 import { attempt } from '../../tools/failure.ts'
-import { kubernetesApi } from '../api.ts'
+import { Api } from '../api.ts'
 import { readSecret, required, requiredNumber } from '../pod.ts'
 import { targetOf } from './access.ts'
 import { type Inventory, inventoryOf } from './inventory.ts'
@@ -56,7 +56,7 @@ class Manager {
     this.domain = required(env, 'HOLDFAST_DOMAIN')
     this.port = requiredNumber(env, 'HOLDFAST_PORT')
     const [namespace, fullname] = [required(env, 'POD_NAMESPACE'), required(env, 'HOLDFAST_FULLNAME')]
-    this.sets = new StatefulSets(kubernetesApi(env), namespace, fullname)
+    this.sets = new StatefulSets(new Api(env), namespace, fullname)
   }
 
   /** Returns the pause before the next one. */

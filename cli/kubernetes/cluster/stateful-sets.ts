@@ -9,6 +9,7 @@ const KEPT = { 'helm.sh/resource-policy': 'keep' }
 
 export interface ShardSet {
   readonly name: string
+  readonly uid: string
   readonly number: number
   readonly size: number
   /** Whether an upgrade or a rollback to fewer shards leaves it alone. */
@@ -25,7 +26,7 @@ export interface Release {
 }
 
 interface Listed {
-  readonly metadata: { name: string; annotations?: Record<string, string> }
+  readonly metadata: { name: string; uid: string; annotations?: Record<string, string> }
   readonly spec: { replicas: number }
 }
 
@@ -44,11 +45,11 @@ export class StatefulSets {
     const text = await this.ask('GET', '?labelSelector=app.kubernetes.io%2Fcomponent%3Dserver')
     const { items } = JSON.parse(text) as { items: Listed[] }
     const prefix = `${this.fullname}-shard-`
-    const sets = items.flatMap(({ metadata: { name, annotations = {} }, spec }): ShardSet[] => {
+    const sets = items.flatMap(({ metadata: { name, uid, annotations = {} }, spec }): ShardSet[] => {
       const number = name.slice(prefix.length)
       if (!name.startsWith(prefix) || !/^\d+$/.test(number)) return []
       const isKept = Object.entries(KEPT).every(([key, value]) => annotations[key] === value)
-      return [{ name, number: Number(number), size: spec.replicas, isKept }]
+      return [{ name, uid, number: Number(number), size: spec.replicas, isKept }]
     })
     const named = (name: string) => items.find(({ metadata }) => metadata.name === name)
     return {
@@ -62,12 +63,13 @@ export class StatefulSets {
     await this.ask('PATCH', `/${name}`, { metadata: { annotations: KEPT } })
   }
 
-  async delete({ name }: ShardSet): Promise<void> {
-    await this.ask('DELETE', `/${name}`)
+  /** Fails if the shard has been made anew since it was read. */
+  async delete({ name, uid }: ShardSet): Promise<void> {
+    await this.ask('DELETE', `/${name}`, { preconditions: { uid } })
   }
 
   private ask(method: string, rest: string, body?: object): Promise<string> {
-    return this.api(method, this.path + rest, body).catch((error: Error) => {
+    return this.api.ask(method, this.path + rest, body).catch((error: Error) => {
       throw new Mistake(`The Kubernetes API has failed ${method} ${this.path}${rest}: ${error.message}`)
     })
   }

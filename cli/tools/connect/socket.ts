@@ -2,6 +2,7 @@
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { failureOf } from '../../../shared/io/net/dial.ts'
+import { lookUp } from '../../../shared/io/net/look-up.ts'
 import { Mistake } from '../../mistake.ts'
 import { sentence } from '../failure.ts'
 import { type Address, addressText } from './address.ts'
@@ -29,7 +30,8 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
   const where = addressText(address)
   const secure = tls !== null && 'host' in address
   const sni = secure && isIP(address.host) === 0 ? { servername: address.host } : {}
-  const socket = secure ? connectTls({ ...sni, ...tls, ...address }) : connect(address)
+  const to = { ...address, lookup: lookUp }
+  const socket = secure ? connectTls({ ...sni, ...tls, ...to }) : connect(to)
   return new Promise((resolve, reject) => {
     let connected = false
     const fail = (text: string) => {

@@ -290,8 +290,9 @@ For maxmemory: what is given, or three quarters of what the memory limit leaves;
 {{- end -}}
 {{- end -}}
 
+{{- /* With sentinels, a former primary relays for up to 30 s, until its successor is in the Service. */ -}}
 {{- define "holdfast.grace" -}}
-{{- add (int .Values.server.handoverSeconds) (int .Values.server.saveSeconds) 10 -}}
+{{- add (int .Values.server.handoverSeconds) (include "holdfast.isCluster" . | empty | ternary 30 0) (int .Values.server.saveSeconds) 10 -}}
 {{- end -}}
 
 {{- /* "true" when a monitoring object is wanted; takes the root and the value. */ -}}

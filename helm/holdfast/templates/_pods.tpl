@@ -76,6 +76,8 @@ priorityClassName: {{ . }}
   value: {{ .root.Values.listen | quote }}
 - name: HOLDFAST_DATA
   value: /data
+- name: TMPDIR
+  value: /data
 - name: HOLDFAST_CONFIG
   value: /etc/holdfast/config/{{ .part }}.conf
 {{- if not (include "holdfast.isCluster" .root) }}
@@ -126,20 +128,13 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{- /* The token and the certificate of the Kubernetes API. */ -}}
-{{- define "holdfast.tokenVolume" -}}
-- name: token
-  projected:
-    defaultMode: 0440
-    sources:
-      - serviceAccountToken:
-          path: token
-          expirationSeconds: 3600
-      - configMap:
-          name: kube-root-ca.crt
-          items:
-            - key: ca.crt
-              path: ca.crt
+{{- /*
+"true" when the values of a part use a volume `tmp` that they do not define. The pods have none otherwise, because
+kubectl drain refuses a pod with an emptyDir.
+*/ -}}
+{{- define "holdfast.needsTmp" -}}
+{{- $named := "\"name\":\"tmp\"" -}}
+{{- if and (list .sidecars .podSpec .extraVolumeMounts | toJson | contains $named) (not (toJson .extraVolumes | contains $named)) -}}true{{- end -}}
 {{- end -}}
 
 {{- /* Users that may do less; the pods of `helm test` need none. */ -}}

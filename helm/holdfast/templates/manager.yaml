@@ -26,7 +26,7 @@ spec:
         {{- include "holdfast.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: manager
     spec:
-      serviceAccountName: {{ include "holdfast.serviceAccount" . | quote }}
+      serviceAccountName: {{ include "holdfast.writerAccount" . | quote }}
       terminationGracePeriodSeconds: 10
       {{- omit (include "holdfast.taskPod" . | fromYaml) "restartPolicy" | toYaml | nindent 6 }}
       containers:
@@ -51,8 +51,7 @@ spec:
               value: {{ .Values.server.controlPort | quote }}
             - name: HOLDFAST_CLUSTER_SECRET_FILE
               value: /etc/holdfast/bus/secret
-            - name: HOLDFAST_SERVICE_ACCOUNT
-              value: /var/run/secrets/kubernetes.io/serviceaccount
+            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
           ports:
             - name: probes
               containerPort: {{ .Values.server.controlPort }}
@@ -66,9 +65,7 @@ spec:
             failureThreshold: {{ index $timing 2 }}
           {{- end }}
           volumeMounts:
-            - name: token
-              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
-              readOnly: true
+            {{- include "holdfast.tokenMount" . | nindent 12 }}
             {{- include "holdfast.busMount" . | nindent 12 }}
             {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
       volumes:

@@ -96,6 +96,8 @@ spec:
           port: {{ $.Values.server.port }}
         {{- if not $isCluster }}
         - protocol: TCP
+          port: {{ $.Values.server.primaryPort }}
+        - protocol: TCP
           port: {{ $.Values.sentinel.port }}
         {{- end }}
     # Names; on OpenShift by 5353.
@@ -106,8 +108,8 @@ spec:
         - protocol: TCP
           port: {{ $port }}
         {{- end }}
-    {{- if eq $component (ternary "manager" "server" $isCluster) }}
-    # The Kubernetes API, for {{ ternary "the shards' StatefulSets" "the pod's own label" $isCluster }}; its address is not known here.
+    {{- if or (include "holdfast.readerAccount" $) (eq $component (ternary "manager" "server" $isCluster)) }}
+    # The Kubernetes API, whose address is not known here.
     - ports:
         {{- range $.Values.networkPolicy.apiPorts }}
         - protocol: TCP

@@ -9,6 +9,18 @@ metadata:
   {{- include "holdfast.annotations" (dict "root" . "own" .Values.serviceAccount.annotations) }}
 automountServiceAccountToken: false
 {{- end }}
+{{- if include "holdfast.hasTwoAccounts" . }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "holdfast.secondAccount" . }}
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" .) }}
+automountServiceAccountToken: false
+{{- end }}
 {{- if .Values.rbac.create }}
 {{- $role := printf "%s-%s" (include "holdfast.fullname" .) (include "holdfast.isCluster" . | empty | ternary "label" "manager") }}
 ---
@@ -58,6 +70,40 @@ roleRef:
   name: {{ $role }}
 subjects:
   - kind: ServiceAccount
-    name: {{ include "holdfast.serviceAccount" . | quote }}
+    name: {{ include "holdfast.writerAccount" . | quote }}
     namespace: {{ include "holdfast.namespace" . }}
+{{- $reading := printf "%s-endpoints" (include "holdfast.fullname" .) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $reading }}
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" .) }}
+rules:
+  # Pods find each other without the caches of the cluster's DNS. The names of these objects are not known in advance.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $reading }}
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" .) }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $reading }}
+subjects:
+  {{- range list (include "holdfast.writerAccount" .) (include "holdfast.readerAccount" .) | compact }}
+  - kind: ServiceAccount
+    name: {{ quote . }}
+    namespace: {{ include "holdfast.namespace" $ }}
+  {{- end }}
 {{- end }}

@@ -4,6 +4,7 @@
 {{- if and (eq (trimSuffix "/" $backup.restore.from) (include "holdfast.backupTo" . | trimSuffix "/")) (eq $at "latest") }}
 {{- include "holdfast.refuse" "backup.restore.from: the latest moment in backup.to would be that of the new, empty release. Give backup.to another prefix, or set backup.restore.at" }}
 {{- end }}
+{{- $reader := include "holdfast.readerAccount" . }}
 # Fills a new release from a backup.
 apiVersion: v1
 kind: Pod
@@ -20,6 +21,9 @@ metadata:
     helm.sh/hook: post-install
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
+  {{- with $reader }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   {{- include "holdfast.taskPod" . | nindent 2 }}
   containers:
     - name: restore
@@ -43,6 +47,9 @@ spec:
         - name: HOLDFAST_BACKUP_S3_REGION
           value: {{ dig "s3" "region" "us-east-1" $backup | quote }}
         {{- include "holdfast.backupEnvironment" . | trim | nindent 8 }}
+        {{- if $reader }}
+        {{- include "holdfast.apiEnvironment" . | nindent 8 }}
+        {{- end }}
         {{- with .Values.server.extraEnv }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -51,6 +58,9 @@ spec:
           mountPath: /tmp
         {{- include "holdfast.authMount" . | trim | nindent 8 }}
         {{- include "holdfast.backupMounts" . | trim | nindent 8 }}
+        {{- if $reader }}
+        {{- include "holdfast.tokenMount" . | nindent 8 }}
+        {{- end }}
         {{- with .Values.server.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -59,6 +69,9 @@ spec:
       emptyDir: {}
     {{- include "holdfast.authVolume" . | trim | nindent 4 }}
     {{- include "holdfast.backupVolumes" . | trim | nindent 4 }}
+    {{- if $reader }}
+    {{- include "holdfast.tokenVolume" . | nindent 4 }}
+    {{- end }}
     {{- with .Values.server.extraVolumes }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -1,5 +1,6 @@
 {{- if not (include "holdfast.isCluster" .) }}
 {{- $sentinel := .Values.sentinel }}
+{{- $reader := include "holdfast.readerAccount" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -39,6 +40,9 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
+      {{- with $reader }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 15
@@ -64,6 +68,9 @@ spec:
               value: {{ $sentinel.port | quote }}
             - name: HOLDFAST_SERVERS_FILE
               value: /etc/holdfast/config/servers
+            {{- if $reader }}
+            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
+            {{- end }}
             {{- with $sentinel.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -110,8 +117,13 @@ spec:
               readOnly: true
             {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
             {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
+            {{- if $reader }}
+            {{- include "holdfast.tokenMount" . | nindent 12 }}
+            {{- end }}
+            {{- if include "holdfast.needsTmp" $sentinel }}
             - name: tmp
               mountPath: /tmp
+            {{- end }}
             {{- with $sentinel.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -124,8 +136,13 @@ spec:
             name: {{ include "holdfast.fullname" . }}-sentinel
         {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
         {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
+        {{- if $reader }}
+        {{- include "holdfast.tokenVolume" . | nindent 8 }}
+        {{- end }}
+        {{- if include "holdfast.needsTmp" $sentinel }}
         - name: tmp
           emptyDir: {}
+        {{- end }}
         {{- with $sentinel.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

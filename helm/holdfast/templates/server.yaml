@@ -4,6 +4,7 @@
 {{- range $shard := include "holdfast.shards" . | fromJsonArray }}
 {{- with $ }}
 {{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
+{{- $hasToken := or (not $shard) (include "holdfast.readerAccount" .) }}
 {{- if $shard }}
 ---
 {{- end }}
@@ -50,7 +51,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "holdfast.serviceAccount" . | quote }}
-      {{- if not $shard }}
+      {{- if $hasToken }}
       # The token is mounted below, where it is used.
       {{- end }}
       automountServiceAccountToken: false
@@ -86,8 +87,13 @@ spec:
             {{- else }}
             - name: HOLDFAST_ROLE_LABEL
               value: {{ include "holdfast.roleLabel" . }}
-            - name: HOLDFAST_SERVICE_ACCOUNT
-              value: /var/run/secrets/kubernetes.io/serviceaccount
+            - name: HOLDFAST_PRIMARY_PORT
+              value: {{ $server.primaryPort | quote }}
+            - name: HOLDFAST_PRIMARY_DOMAIN
+              value: {{ include "holdfast.primaryDomain" . | quote }}
+            {{- end }}
+            {{- if $hasToken }}
+            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
             {{- end }}
             {{- if include "holdfast.backupTo" . }}
             {{- include "holdfast.backupEnvironment" . | trim | nindent 12 }}
@@ -148,13 +154,14 @@ spec:
             {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
             {{- if $shard }}
             {{- include "holdfast.busMount" . | nindent 12 }}
-            {{- else }}
-            - name: token
-              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
-              readOnly: true
             {{- end }}
+            {{- if $hasToken }}
+            {{- include "holdfast.tokenMount" . | nindent 12 }}
+            {{- end }}
+            {{- if include "holdfast.needsTmp" $server }}
             - name: tmp
               mountPath: /tmp
+            {{- end }}
             {{- if include "holdfast.backupTo" . }}
             {{- include "holdfast.backupMounts" . | trim | nindent 12 }}
             {{- end }}
@@ -170,9 +177,16 @@ spec:
             name: {{ include "holdfast.serverConfigMap" . }}
         {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
         {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- include (empty $shard | ternary "holdfast.tokenVolume" "holdfast.busVolume") . | nindent 8 }}
+        {{- if $shard }}
+        {{- include "holdfast.busVolume" . | nindent 8 }}
+        {{- end }}
+        {{- if $hasToken }}
+        {{- include "holdfast.tokenVolume" . | nindent 8 }}
+        {{- end }}
+        {{- if include "holdfast.needsTmp" $server }}
         - name: tmp
           emptyDir: {}
+        {{- end }}
         {{- if include "holdfast.backupTo" . }}
         {{- include "holdfast.backupVolumes" . | trim | nindent 8 }}
         {{- end }}

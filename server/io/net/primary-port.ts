@@ -7,13 +7,15 @@
  * a relayed connection after some seconds; the client reconnects, by then directly to the primary. The
  * clients that a primary had on this port are dismissed when it is demoted (server/replication/draining.ts).
  */
+import { channel } from 'node:diagnostics_channel'
 import type { Server as NetServer, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { dial } from '../../../shared/io/net/dial.ts'
+import { DEMOTION_CHANNEL, type DemotionNews } from '../../../shared/io/process/role-news.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { Relay } from './relay.ts'
 
-/** By then a load balancer has followed a failover. */
+/** A load balancer has followed a failover this long after it was told. */
 const FOLLOWED_MS = 3000
 
 export class PrimaryPort {
@@ -84,8 +86,15 @@ export class PrimaryPort {
   /** The role or the primary has changed, so the relays lead to a former primary. */
   private roleChanged(): void {
     const primary = !this.replication.isReplica()
-    if (this.wasPrimary && !primary) this.followed = sleep(FOLLOWED_MS)
+    if (this.wasPrimary && !primary) this.followed = balancerFollowed()
     this.wasPrimary = primary
     this.endRelays()
   }
+}
+
+async function balancerFollowed(): Promise<void> {
+  const news: DemotionNews = { replaced: null }
+  channel(DEMOTION_CHANNEL).publish(news)
+  await news.replaced
+  await sleep(FOLLOWED_MS)
 }

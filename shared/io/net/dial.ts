@@ -2,6 +2,7 @@
 import { isIP, type OnReadOpts, Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { systemReason } from '../disk/config-files.ts'
+import { lookUp } from './look-up.ts'
 
 const HOST_NAME = /^[\w.-]{1,253}$/
 
@@ -28,7 +29,7 @@ export function dial(
   const refusal = refuse(host, port, source)
   if (refusal !== null) return new Socket().destroy(new Error(refusal))
   const reading = onread === undefined ? {} : { onread }
-  const to = { host, port, ...(source === '' ? {} : { localAddress: source }) }
+  const to = { host, port, lookup: lookUp, ...(source === '' ? {} : { localAddress: source }) }
   if (secure !== null) {
     const { connect } = process.getBuiltinModule('node:tls')
     // SNI, by which a proxy finds the server; it must not be an address.

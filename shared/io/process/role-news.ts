@@ -10,6 +10,14 @@ export interface RoleNews {
   readonly follows: Peer | null
 }
 
+/** The name of the channel on which a primary with a `primary-port` announces that it has stepped down. */
+export const DEMOTION_CHANNEL = 'holdfast.demotion'
+
+export interface DemotionNews {
+  /** Set by a subscriber that can see it: resolves when the load balancer has been told of the successor. */
+  replaced: Promise<void> | null
+}
+
 /** The name of the channel on which a server announces, once, that it is about to load its data. */
 export const START_CHANNEL = 'holdfast.start'
 

@@ -12,8 +12,8 @@ import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { type Answer, Conversation } from '../../../shared/io/net/conversation.ts'
 import { freePort } from '../../support/free-port.ts'
-import { dnsEnvironment } from '../../support/kubernetes/dns-environment.ts'
 import { node } from '../../support/programs.ts'
+import { dnsEnvironment } from './dns-environment.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const offered = join(root, 'examples/deploy')

@@ -53,7 +53,7 @@ test('each shard is spread over nodes and zones, and loses one pod at a time', (
   }
 })
 
-test('only nodes reach the bus, and only the manager the Kubernetes API', () => {
+test('only nodes reach the bus, and they and the manager reach the Kubernetes API', () => {
   const rulesWith = (policy: string, way: 'ingress' | 'egress', port: number) => {
     const spec = find(manifest, 'NetworkPolicy', policy).spec as Record<
       string,
@@ -64,10 +64,9 @@ test('only nodes reach the bus, and only the manager the Kubernetes API', () => 
   const nodes = [{ podSelector: { matchLabels: { 'app.kubernetes.io/component': 'server' } } }]
   expect(rulesWith('holdfast-server', 'ingress', 16_379)).toMatchObject([{ from: nodes }])
   expect(rulesWith('holdfast-server', 'egress', 16_379)).toMatchObject([{ to: nodes }])
-  expect(rulesWith('holdfast-server', 'egress', 6443)).toEqual([])
+  expect(rulesWith('holdfast-server', 'egress', 6443)).toHaveLength(1)
   expect(rulesWith('holdfast-manager', 'egress', 6443)).toHaveLength(1)
   expect(rulesWith('holdfast-manager', 'egress', 6379)).toHaveLength(1)
-  expect(JSON.stringify(find(manifest, 'StatefulSet', shards[0]!))).not.toContain('serviceAccountToken')
 })
 
 test('Argo CD prunes no shard that may be removed, and an uninstallation leaves none', () => {

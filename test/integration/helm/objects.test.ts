@@ -147,10 +147,46 @@ test('the order of an update can be left to the operator', () => {
   expect(spec).toMatchObject({ updateStrategy: { type: 'OnDelete' } })
 })
 
-test('the grace period covers the handover and the save', () => {
+test('the grace period covers the handover, the wait for the Service, and the save', () => {
   const { spec } = of({ 'server.handoverSeconds': 20, 'server.saveSeconds': 100 }, 'StatefulSet', 'holdfast')
   const { template } = spec as { template: { spec: { terminationGracePeriodSeconds: number } } }
-  expect(template.spec.terminationGracePeriodSeconds).toBe(130)
+  expect(template.spec.terminationGracePeriodSeconds).toBe(160)
+})
+
+test('kubectl drain meets no emptyDir, unless a value mounts the volume tmp', () => {
+  expect(JSON.stringify(byDefault)).not.toContain('emptyDir')
+  const sidecars = [{ name: 'side', image: 'side', volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }] }]
+  const { spec } = of({ 'server.sidecars': sidecars }, 'StatefulSet', 'holdfast')
+  expect(spec.template.spec.volumes).toContainEqual({ name: 'tmp', emptyDir: {} })
+})
+
+test.each([
+  [
+    {},
+    'holdfast',
+    ['holdfast holdfast', 'holdfast-sentinel holdfast-sentinel', 'holdfast-check holdfast-sentinel'],
+  ],
+  [{ 'rbac.create': false }, undefined, ['holdfast holdfast']],
+  [{ 'serviceAccount.create': false, 'serviceAccount.name': 'ours' }, 'ours', ['holdfast ours']],
+  [
+    { 'cluster.enabled': true },
+    'holdfast-manager',
+    [
+      'holdfast-manager holdfast-manager',
+      ...['shard-0', 'shard-1', 'shard-2', 'check'].map(name => `holdfast-${name} holdfast`),
+    ],
+  ],
+  [{ 'cluster.enabled': true, 'serviceAccount.create': false }, 'holdfast', ['holdfast-manager holdfast']],
+])('with %j, no pod that only reads has a token that may change something', (values, writer, tokens) => {
+  const manifest = render({ ...knownSecrets, ...values })
+  const holders = manifest
+    .filter(object => JSON.stringify(object).includes('serviceAccountToken'))
+    .map(({ metadata, spec }) => `${metadata.name} ${(spec.template?.spec ?? spec).serviceAccountName}`)
+  expect(holders.sort()).toEqual(tokens.toSorted())
+  const bound = manifest.find(
+    ({ kind, metadata }) => kind === 'RoleBinding' && !/endpoints/.test(metadata.name),
+  )
+  expect(bound?.subjects.map(({ name }) => name).join()).toBe(writer)
 })
 
 test('monitoring is there where the cluster knows it', () => {

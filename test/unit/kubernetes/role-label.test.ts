@@ -8,6 +8,7 @@ class Scene {
   readonly answers: (string | null)[] = []
   /** If set, a request waits for this. */
   hold: Promise<void> | null = null
+  replaced: Promise<void> = Promise.resolve()
   readonly label = new RoleLabel({
     label: 'role',
     setLabel: async (_name, value) => {
@@ -16,6 +17,7 @@ class Scene {
       this.did.push(failure === null ? value : `${value}: ${failure}`)
       return failure
     },
+    replaced: () => this.replaced,
     sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
     log: () => {},
   })
@@ -40,6 +42,15 @@ test('the new primary has the label before the old one gives it up', async () =>
   expect(old.did).toEqual(['primary'])
   await vi.advanceTimersByTimeAsync(500)
   expect(old.did).toEqual(['primary', 'replica'])
+})
+
+test('the old primary keeps the label for as long as the Service needs it', async () => {
+  const scene = new Scene()
+  scene.replaced = new Promise(resolve => setTimeout(resolve, 20_000))
+  await scene.become('primary', 0)
+  expect(await scene.become('replica', 19_000)).toEqual(['primary'])
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(scene.did).toEqual(['primary', 'replica'])
 })
 
 test('a handover that is undone changes no label', async () => {

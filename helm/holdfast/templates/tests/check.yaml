@@ -1,6 +1,7 @@
 {{- if .Values.tests.enabled }}
 {{- $name := include "holdfast.fullname" . }}
 {{- $domain := printf "%s.svc.%s" (include "holdfast.namespaceName" .) .Values.clusterDomain }}
+{{- $reader := include "holdfast.readerAccount" . }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -13,6 +14,9 @@ metadata:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
+  {{- with $reader }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   {{- include "holdfast.taskPod" . | nindent 2 }}
   containers:
     - name: check
@@ -39,12 +43,15 @@ spec:
         - name: HOLDFAST_CONTROL_TOKEN_FILE
           value: /etc/holdfast/auth/control-token
         {{- end }}
-      {{- with include "holdfast.authMount" . }}
+        {{- if $reader }}
+        {{- include "holdfast.apiEnvironment" . | nindent 8 }}
+        {{- end }}
+      {{- with print (empty $reader | ternary "" (include "holdfast.tokenMount" .)) (include "holdfast.authMount" .) }}
       volumeMounts:
         {{- trim . | nindent 8 }}
       {{- end }}
-  {{- with include "holdfast.authVolume" . }}
+  {{- with print (empty $reader | ternary "" (include "holdfast.tokenVolume" .)) (include "holdfast.authVolume" .) }}
   volumes:
-    {{- . | nindent 4 }}
+    {{- trim . | nindent 4 }}
   {{- end }}
 {{- end }}

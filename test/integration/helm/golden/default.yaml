@@ -50,6 +50,8 @@
           - protocol: TCP
             port: 6379
           - protocol: TCP
+            port: 6378
+          - protocol: TCP
             port: 26379
       - ports:
           - protocol: UDP
@@ -117,6 +119,8 @@
           - protocol: TCP
             port: 6379
           - protocol: TCP
+            port: 6378
+          - protocol: TCP
             port: 26379
       - ports:
           - protocol: UDP
@@ -127,6 +131,15 @@
             port: 5353
           - protocol: TCP
             port: 5353
+      - ports:
+          - protocol: TCP
+            port: 443
+          - protocol: TCP
+            port: 6443
+          - protocol: TCP
+            port: 8443
+          - protocol: TCP
+            port: 16443
 - apiVersion: policy/v1
   kind: PodDisruptionBudget
   metadata:
@@ -171,6 +184,18 @@
   kind: ServiceAccount
   metadata:
     name: holdfast
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.1.0
+  automountServiceAccountToken: false
+- apiVersion: v1
+  kind: ServiceAccount
+  metadata:
+    name: holdfast-sentinel
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -237,7 +262,7 @@
       helm.sh/chart: holdfast-0.1.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: e685b99ef02ff686f460c554ced788cee4b896facd8ee716d938cbcea4f9e624
+    servers: ca664ef5bdf957a2f02571423a0a25a61eaaf7a8d948c0abe46ac6c5ddd99993
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -329,6 +354,25 @@
         - holdfast-5
         - holdfast-6
 - apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata:
+    name: holdfast-endpoints
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.1.0
+  rules:
+    - apiGroups:
+        - discovery.k8s.io
+      resources:
+        - endpointslices
+      verbs:
+        - list
+        - watch
+- apiVersion: rbac.authorization.k8s.io/v1
   kind: RoleBinding
   metadata:
     name: holdfast-label
@@ -346,6 +390,28 @@
   subjects:
     - kind: ServiceAccount
       name: holdfast
+      namespace: default
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata:
+    name: holdfast-endpoints
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.1.0
+  roleRef:
+    apiGroup: rbac.authorization.k8s.io
+    kind: Role
+    name: holdfast-endpoints
+  subjects:
+    - kind: ServiceAccount
+      name: holdfast
+      namespace: default
+    - kind: ServiceAccount
+      name: holdfast-sentinel
       namespace: default
 - apiVersion: v1
   kind: Service
@@ -506,6 +572,7 @@
         annotations:
           checksum/config: 2bc35cff9ff6da2f133accb400b44235bbb3d70cfc6249b780b3b5d4477db830
       spec:
+        serviceAccountName: holdfast-sentinel
         automountServiceAccountToken: false
         enableServiceLinks: false
         terminationGracePeriodSeconds: 15
@@ -562,6 +629,8 @@
                 value: "* -::*"
               - name: HOLDFAST_DATA
                 value: /data
+              - name: TMPDIR
+                value: /data
               - name: HOLDFAST_CONFIG
                 value: /etc/holdfast/config/sentinel.conf
               - name: HOLDFAST_PRIMARY_NAME
@@ -580,6 +649,10 @@
                 value: "26379"
               - name: HOLDFAST_SERVERS_FILE
                 value: /etc/holdfast/config/servers
+              - name: HOLDFAST_SERVICE_ACCOUNT
+                value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
             ports:
               - name: sentinel
                 containerPort: 26379
@@ -631,8 +704,9 @@
               - name: auth
                 mountPath: /etc/holdfast/auth
                 readOnly: true
-              - name: tmp
-                mountPath: /tmp
+              - name: token
+                mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+                readOnly: true
         volumes:
           - name: config
             configMap:
@@ -646,8 +720,18 @@
                   path: password
                 - key: control-token
                   path: control-token
-          - name: tmp
-            emptyDir: {}
+          - name: token
+            projected:
+              defaultMode: 440
+              sources:
+                - serviceAccountToken:
+                    path: token
+                    expirationSeconds: 3600
+                - configMap:
+                    name: kube-root-ca.crt
+                    items:
+                      - key: ca.crt
+                        path: ca.crt
     volumeClaimTemplates:
       - metadata:
           name: data
@@ -701,7 +785,7 @@
         serviceAccountName: holdfast
         automountServiceAccountToken: false
         enableServiceLinks: false
-        terminationGracePeriodSeconds: 80
+        terminationGracePeriodSeconds: 110
         securityContext:
           fsGroup: 65532
           fsGroupChangePolicy: OnRootMismatch
@@ -755,6 +839,8 @@
                 value: "* -::*"
               - name: HOLDFAST_DATA
                 value: /data
+              - name: TMPDIR
+                value: /data
               - name: HOLDFAST_CONFIG
                 value: /etc/holdfast/config/server.conf
               - name: HOLDFAST_PRIMARY_NAME
@@ -773,8 +859,14 @@
                 value: "6379"
               - name: HOLDFAST_ROLE_LABEL
                 value: holdfast.io/role
+              - name: HOLDFAST_PRIMARY_PORT
+                value: "6378"
+              - name: HOLDFAST_PRIMARY_DOMAIN
+                value: holdfast-primary.default.svc.cluster.local
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
             ports:
               - name: redis
                 containerPort: 6379
@@ -831,8 +923,6 @@
               - name: token
                 mountPath: /var/run/secrets/kubernetes.io/serviceaccount
                 readOnly: true
-              - name: tmp
-                mountPath: /tmp
         volumes:
           - name: config
             configMap:
@@ -858,8 +948,6 @@
                     items:
                       - key: ca.crt
                         path: ca.crt
-          - name: tmp
-            emptyDir: {}
     volumeClaimTemplates:
       - metadata:
           name: data
@@ -933,7 +1021,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: e685b99ef02ff686f460c554ced788cee4b896facd8ee716d938cbcea4f9e624
+            value: ca664ef5bdf957a2f02571423a0a25a61eaaf7a8d948c0abe46ac6c5ddd99993
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
@@ -974,6 +1062,7 @@
       helm.sh/hook: test
       helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
   spec:
+    serviceAccountName: holdfast-sentinel
     restartPolicy: Never
     automountServiceAccountToken: false
     enableServiceLinks: false
@@ -1021,11 +1110,30 @@
             value: holdfast-0.holdfast-data.default.svc.cluster.local:9379
           - name: HOLDFAST_CONTROL_TOKEN_FILE
             value: /etc/holdfast/auth/control-token
+          - name: HOLDFAST_SERVICE_ACCOUNT
+            value: /var/run/secrets/kubernetes.io/serviceaccount
+          - name: HOLDFAST_SERVICES
+            value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
         volumeMounts:
+          - name: token
+            mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+            readOnly: true
           - name: auth
             mountPath: /etc/holdfast/auth
             readOnly: true
     volumes:
+      - name: token
+        projected:
+          defaultMode: 440
+          sources:
+            - serviceAccountToken:
+                path: token
+                expirationSeconds: 3600
+            - configMap:
+                name: kube-root-ca.crt
+                items:
+                  - key: ca.crt
+                    path: ca.crt
       - name: auth
         secret:
           secretName: holdfast-auth

@@ -1,7 +1,6 @@
 /*
- * The cluster's DNS for local processes: names from a file of `{ name: address }`, which is read for each
- * query, so that a pod's address can change. The pods' processes preload this module (NODE_OPTIONS=--import),
- * and tests that look up names import it. Other names are resolved by the system.
+ * The DNS of a network of containers, for local processes: names from a file of `{ name: address }`. The
+ * processes preload this module (dns-environment.ts). Other names are resolved by the system.
  */
 import dns from 'node:dns'
 import { readFileSync } from 'node:fs'
@@ -9,12 +8,7 @@ import { syncBuiltinESMExports } from 'node:module'
 
 type Callback = (error: Error | null, address?: unknown, family?: number) => void
 
-let path = process.env.CLUSTER_HOSTS ?? ''
-
-/** From here on, names are looked up in that file. */
-export function useHosts(file: string): void {
-  path = file
-}
+const path = process.env.CLUSTER_HOSTS ?? ''
 
 /** Undefined: not a name of the cluster. Null: a name of the cluster without an address. */
 function find(name: string): string | null | undefined {

@@ -1,4 +1,4 @@
-/* How a process of a pod gets the cluster's DNS (cluster-dns.ts). */
+/* How a process gets the names of the other containers (cluster-dns.ts). */
 import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { join } from 'node:path'
