@@ -1,4 +1,4 @@
-# Eleven verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
+# Twelve verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
 # that runs everything comes with it, so the host needs only make, npm and any Node from 20 on.
 
 PORT = 6379
@@ -12,7 +12,7 @@ BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
 export PATH := $(BIN):$(PATH)
 
-.PHONY: help check test up down bench sim lab dist soak-snapshot peer-tests
+.PHONY: help check test up down bench sim lab dist soak-snapshot peer-tests kube-test
 .DEFAULT_GOAL := help
 
 help: ## list the verbs
@@ -59,6 +59,9 @@ soak-snapshot: $(INSTALLED) ## save again and again while everything changes: ma
 
 peer-tests: dist ## run Valkey's own tests against ours: make peer-tests [UNITS="unit/multi unit/acl"]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/peer-tests.ts "$(UNITS)"
+
+kube-test: dist ## the chart on a real Kubernetes of its own, as root: make kube-test [FILES="sentinels upgrade"]; see docs/contributing.md
+	@exec test/kube/main.sh $(FILES:%=test/kube/%.test.ts)
 
 $(INSTALLED): package.json package-lock.json
 	@sh bundle/dependencies.sh

@@ -46,9 +46,7 @@ export const long = [
   'test/integration/clients/word-list-freeze.test.ts',
   'test/integration/cluster/migration-guide.test.ts',
   'test/integration/deploy/migration.test.ts',
-  'test/integration/helm/cluster-pods-tls.test.ts',
   'test/integration/helm/image.test.ts',
-  'test/integration/helm/sentinel-pods-tls.test.ts',
   'test/integration/lab/lab.test.ts',
   'test/integration/package/install-from-git.test.ts',
 ]
@@ -135,6 +133,8 @@ export default defineConfig({
         include: ofSockets,
         env: { IO_THREADS: '3' },
       }),
+      // Only inside the cluster of `make kube-test`.
+      ...(process.env.KUBE_CLUSTER ? [project('kube', { timeout: 15 * minute })] : []),
     ],
   },
 })

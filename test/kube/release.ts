@@ -1,0 +1,219 @@
+/*
+ * A release of the chart, named `holdfast`, in a namespace of its own with the Pod Security level
+ * `restricted`.
+ */
+import { join } from 'node:path'
+import type { ConnectionOptions } from 'node:tls'
+import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
+import { parseInfo } from '../../cli/tools/connect/fields.ts'
+import { Conversation } from '../../shared/io/net/conversation.ts'
+import { chartDirectory, type Values, valueArgs } from '../support/kubernetes/manifest.ts'
+import { directory, endpointsOf, get, type Pod, podsIn, run, until } from './kubernetes.ts'
+
+export const ROLE_LABEL = 'holdfast.io/role'
+const CHARTS = { current: chartDirectory, released: join(directory, 'released/helm/holdfast') }
+
+export class Release {
+  readonly namespace: string
+  values: Values
+  version: keyof typeof CHARTS = 'current'
+  password = ''
+  tls: ConnectionOptions | null = null
+
+  constructor(name: string, values: Values) {
+    this.namespace = `${name}-${process.pid}`
+    this.values = values
+  }
+
+  get isCluster(): boolean {
+    return this.values['cluster.enabled'] === true
+  }
+
+  get hasQuorumWrites(): boolean {
+    return (this.values['server.quorumWrites'] ?? 'no') !== 'no'
+  }
+
+  service(name: string): string {
+    return `holdfast-${name}.${this.namespace}.svc.cluster.local`
+  }
+
+  kubectl(line: string | string[], input = ''): Promise<string> {
+    return run('kubectl', ['-n', this.namespace, ...(Array.isArray(line) ? line : line.split(' '))], input)
+  }
+
+  helm(verb: string, ...args: string[]): Promise<string> {
+    return run('helm', [verb, 'holdfast', '-n', this.namespace, ...args])
+  }
+
+  createSecret(name: string, stringData: Record<string, string>): Promise<string> {
+    return this.kubectl(
+      'create -f -',
+      JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData }),
+    )
+  }
+
+  /**
+   * Does not wait for the pods, like the README's command. Password and CA are read where applications find
+   * them.
+   */
+  async install(): Promise<void> {
+    await this.apply('install')
+    const { data } = await get(`/api/v1/namespaces/${this.namespace}/secrets/holdfast-binding`)
+    this.password = atob(data.password)
+    if (!data.caData) return
+    const name = this.values['tls.existingSecret']
+    const own = name && (await get(`/api/v1/namespaces/${this.namespace}/secrets/${name}`)).data
+    this.tls = {
+      ca: atob(data.caData),
+      ...(own && { cert: atob(own['tls.crt']), key: atob(own['tls.key']) }),
+    }
+  }
+
+  async upgrade(changed: Values = {}): Promise<void> {
+    this.values = { ...this.values, ...changed }
+    await this.apply('upgrade')
+    await this.settled()
+  }
+
+  private apply(verb: string): Promise<string> {
+    const values = valueArgs({ ...this.values, 'image.tag': this.version })
+    return this.helm(verb, CHARTS[this.version], ...values, '--timeout=10m')
+  }
+
+  async pods(component?: string): Promise<Pod[]> {
+    const all = await podsIn(this.namespace)
+    return all.filter(({ labels }) => !component || labels['app.kubernetes.io/component'] === component)
+  }
+
+  async pod(name: string): Promise<Pod> {
+    return (await this.pods()).find(pod => pod.name === name)!
+  }
+
+  /** The reply as text, also an error. */
+  async ask({ ip, labels }: Pod, line: string, login = ['', this.password] as const): Promise<string> {
+    const port = labels['app.kubernetes.io/component'] === 'sentinel' ? 26379 : 6379
+    const tls = this.tls && { ...this.tls, servername: this.service('any') }
+    return Conversation.open({ host: ip, port }, 3000, login, tls)
+      .then(talk => talk.ask(...line.split(' ')).finally(() => talk.close()))
+      .then(String, String)
+  }
+
+  /** The volumes are new when the pods return. */
+  async deleteWithVolumes(...names: string[]): Promise<void> {
+    await this.kubectl(['delete', 'pvc', '--wait=false', ...names.map(name => `data-${name}`)])
+    await this.kubectl(['delete', 'pod', '--grace-period=1', ...names])
+  }
+
+  /**
+   * Waits until all workloads are up to date and ready, and all parts agree. Returns the primaries, by shard.
+   */
+  async settled(): Promise<Pod[]> {
+    const look = async () => {
+      const problem = await this.unfinished()
+      if (problem !== null) throw new Error(problem)
+      return this.agreedPrimaries()
+    }
+    // A rolling update takes longer than one wait may, so each has only to get further.
+    for (let last = ''; ; ) {
+      const pods = async () => String((await this.pods()).map(({ uid }) => uid))
+      const before = last
+      const found = await until('the release settles', () =>
+        look().catch(async error => {
+          last = await pods()
+          if (last === before) throw error
+          return 'further' as const
+        }),
+      )
+      if (found !== 'further') return found
+    }
+  }
+
+  private async unfinished(): Promise<string | null> {
+    const path = `/apis/apps/v1/namespaces/${this.namespace}`
+    const lists = await Promise.all([get(`${path}/statefulsets`), get(`${path}/deployments`)])
+    const workloads = lists.flatMap(({ items }) => items)
+    for (const { metadata, spec, status } of workloads) {
+      const counts = [status.replicas, status.readyReplicas, status.updatedReplicas]
+      if (status.observedGeneration !== metadata.generation || counts.some(n => n !== spec.replicas))
+        return `${metadata.name} has ${JSON.stringify(status)}`
+    }
+    const pods = await this.pods()
+    const wanted = workloads.reduce((sum, { spec }) => sum + spec.replicas, 0)
+    return pods.length === wanted && pods.every(({ readyAt }) => readyAt > 0) ? null : 'a pod is not ready'
+  }
+
+  private async agreedPrimaries(): Promise<Pod[]> {
+    const servers = await this.pods('server')
+    const infos = await Promise.all(servers.map(async pod => parseInfo(await this.ask(pod, 'INFO'))))
+    const size = Number(this.values['server.replicas'] ?? 3)
+    const isWell = (info: Record<string, string>): boolean =>
+      info.role === 'master'
+        ? Number(info.connected_slaves) === size - 1 &&
+          (!this.hasQuorumWrites ||
+            `${info.quorum_state} ${info.quorum_members} ${info.quorum_members_online}` ===
+              `leader ${size} ${size}`)
+        : info.master_link_status === 'up'
+    const ill = servers.find((_, at) => !isWell(infos[at]!))
+    if (ill) throw new Error(`${ill.name} says ${await this.ask(ill, 'INFO replication quorum')}`)
+    const primaries = servers.filter((_, at) => infos[at]!.role === 'master')
+    const shards = this.isCluster ? Number(this.values['cluster.shards'] ?? 3) : 1
+    if (primaries.length !== shards) throw new Error(`there are ${primaries.length} primaries`)
+    if (!this.isCluster) await this.expectNamed(primaries[0]!, servers)
+    return primaries
+  }
+
+  private async expectNamed(primary: Pod, servers: Pod[]): Promise<void> {
+    const others = servers.filter(pod => pod !== primary).map(({ name }) => name)
+    const behind = await Promise.all(
+      ['primary', 'replica'].map(role => endpointsOf(this.namespace, `holdfast-${role}`)),
+    )
+    if (behind.join(' ') !== `${primary.name} ${others}`)
+      throw new Error(`the Services have ${behind.join(' and ')}`)
+    const sentinels = await this.pods('sentinel')
+    for (const sentinel of sentinels) {
+      const view = await this.ask(sentinel, 'SENTINEL MASTER mymaster')
+      const healthy = (await this.ask(sentinel, 'SENTINEL REPLICAS mymaster')).match(/flags,slave,/g) ?? []
+      const agrees = new RegExp(
+        `ip,${primary.name}\\..*flags,master,.*num-other-sentinels,${sentinels.length - 1},`,
+      )
+      if (!agrees.test(view) || healthy.length !== others.length)
+        throw new Error(`${sentinel.name} has ${healthy.length} replicas and ${view}`)
+    }
+  }
+
+  async logs(lines = -1): Promise<Map<string, string>> {
+    const { items } = await get(`/api/v1/namespaces/${this.namespace}/pods`)
+    const read = (name: string) => this.kubectl(`logs ${name} --tail=${lines}`).catch(String)
+    return new Map(await Promise.all(items.map(async ({ metadata: { name } }) => [name, await read(name)])))
+  }
+}
+
+/**
+ * A release for the tests of a file or a `describe`. Each goes on from the state that the last one has left,
+ * so after a failure the logs are printed and the others fail too. KEEP=yes leaves it installed.
+ */
+export function useRelease(name: string, values: Values): Release {
+  const release = new Release(name, values)
+  const { namespace } = release
+  let isBroken = false
+  beforeAll(async () => {
+    await release.kubectl(`create namespace ${namespace}`)
+    await release.kubectl(`label namespace ${namespace} pod-security.kubernetes.io/enforce=restricted`)
+  })
+  beforeEach(() => {
+    if (isBroken) throw new Error('the test before this one failed')
+  })
+  afterEach(async ({ task }) => {
+    if (task.result?.state !== 'fail' || isBroken) return
+    isBroken = true
+    console.log(await release.kubectl('get pods -o wide --show-labels'))
+    for (const [pod, log] of await release.logs(30)) console.log(`--- ${pod}\n${log}`)
+  })
+  afterAll(async () => {
+    if (process.env.KEEP === 'yes') return
+    await release.kubectl('delete statefulset,deployment --all --cascade=orphan')
+    await release.kubectl('delete pod --all --grace-period=1')
+    await release.kubectl(`delete namespace ${namespace} --wait=false`)
+  })
+  return release
+}
