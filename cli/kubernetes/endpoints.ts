@@ -90,7 +90,16 @@ function apply(slices: Map<string, Slice>, { type, object }: SliceEvent): void {
   else if (type !== 'ERROR') slices.set(object.metadata.name, object)
 }
 
+/** Those of one pod, by its full name. */
+export function endpointsOfPod(
+  endpoints: Pick<Endpoints, 'of'>,
+  service: string,
+  name: string,
+): Endpoint[] | null {
+  return endpoints.of(service)?.filter(({ pod }) => pod === firstLabel(name)) ?? null
+}
+
 /** `holdfast-0` of `holdfast-0.holdfast-data.default.svc.cluster.local` */
-export function firstLabel(name: string): string {
+function firstLabel(name: string): string {
   return name.split('.', 1)[0]!
 }

@@ -9,7 +9,7 @@ import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { NAME_CHANNEL, type NameNews } from '../../shared/io/net/look-up.ts'
-import { type Endpoints, firstLabel } from './endpoints.ts'
+import { type Endpoints, endpointsOfPod } from './endpoints.ts'
 
 /** How long after its start a process waits for the API's first answer. */
 const FIRST_ANSWER_MS = 5000
@@ -28,7 +28,7 @@ export function resolvePodNames(endpoints: Endpoints): void {
  * Null if the API does not tell. A pod may be listed twice for a moment, once as it was before its deletion.
  */
 export function addressesOfPod(endpoints: Endpoints, name: string): string[] | null {
-  const own = endpoints.of(serviceOf(name))?.filter(({ pod }) => pod === firstLabel(name))
+  const own = endpointsOfPod(endpoints, serviceOf(name), name)
   own?.sort((a, b) => Number(a.isTerminating) - Number(b.isTerminating))
   return own?.map(({ address }) => address) ?? null
 }

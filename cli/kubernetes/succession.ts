@@ -8,7 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../shared/io/net/conversation.ts'
-import { type Endpoints, firstLabel } from './endpoints.ts'
+import { type Endpoints, endpointsOfPod } from './endpoints.ts'
 import { serviceOf } from './pod-names.ts'
 
 /** The chart adds this to the grace period of a pod. */
@@ -26,8 +26,7 @@ export async function awaitSuccessor(
 ): Promise<void> {
   const isComing = (peer: Peer | null): boolean => {
     if (peer === null) return false
-    const find = (service: string) =>
-      endpoints.of(service)?.filter(({ pod }) => pod === firstLabel(peer.host))
+    const find = (service: string) => endpointsOfPod(endpoints, service, peer.host)
     // One that is being deleted never gets there, and without the API nothing can be seen.
     const isStaying = find(serviceOf(peer.host))?.some(({ isTerminating }) => !isTerminating) ?? false
     return isStaying && !find(primaryService)?.some(({ isReady }) => isReady)
