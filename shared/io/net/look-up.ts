@@ -4,7 +4,6 @@
  * (cli/kubernetes/pod-names.ts) is a bundle of its own, and shares no module with the server.
  */
 import { channel } from 'node:diagnostics_channel'
-import { lookup } from 'node:dns'
 import { isIP, type LookupFunction } from 'node:net'
 
 export const NAME_CHANNEL = 'holdfast.name'
@@ -19,6 +18,8 @@ const names = channel(NAME_CHANNEL)
 
 /** For the option `lookup` of sockets. */
 export const lookUp: LookupFunction = (name, options, done) => {
+  // Loaded here, as node:net does: a process that dials only addresses never needs it.
+  const { lookup } = process.getBuiltinModule('node:dns')
   const news: NameNews = { name, addresses: null }
   names.publish(news)
   if (news.addresses === null) return lookup(name, options, done)
