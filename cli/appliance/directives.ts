@@ -2,7 +2,9 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { StoreError } from '../../server/backup/store.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
+import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
@@ -57,7 +59,19 @@ export async function givenDirectives({ maxmemory, set = [] }: DirectiveFlags): 
     if (!(error instanceof ConfigError)) throw error
     throw new Mistake(sentence(utf8(`Cannot set ${error.place?.text ?? 'that'}: ${error.reason}`)))
   }
+  const keyFile = lines.findLast(([name]) => name === 'backup-key-file')?.[1]
+  if (keyFile) checkKeyFile(utf8(keyFile))
   return lines
+}
+
+/** A server does not start without its key, and the line would stay in its file for later runs. */
+function checkKeyFile(path: string): void {
+  try {
+    readKeys(path)
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error
+    throw new Mistake(sentence(`Cannot set backup-key-file: ${error.message}`))
+  }
 }
 
 /** As in a configuration file, or with = after the name. */

@@ -12,6 +12,7 @@ import { USUAL } from '../../../cli/appliance/wording.ts'
 
 test.each([
   ['maxmemory=lots', 'Cannot set maxmemory: argument must be a memory value.'],
+  ['backup-key-file=/no/such.key', 'Cannot set backup-key-file: Cannot read /no/such.key: No such file'],
   ['maxmemroy 1gb', 'Cannot set maxmemroy'],
   ['maxmemory', 'takes a directive and its value'],
   ['timeout 1\nport 1', 'wrong number of arguments'],
