@@ -3,7 +3,7 @@
  * pool of threads, which syncs the append only file.
  */
 import { randomUUID } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { systemReason } from '../../../shared/io/disk/config-files.ts'
@@ -27,14 +27,29 @@ export class DirectoryStore implements ObjectStore {
     const path = join(this.root, name)
     let failure: string | null
     try {
-      const firstNew = mkdirSync(dirname(path), { recursive: true, mode: 0o750 }) ?? path
-      for (let made = dirname(path); made.length >= firstNew.length; made = dirname(made))
-        this.files.syncDirectoryNow(dirname(made))
+      this.makeDirectory(dirname(path))
       failure = replaceFile(this.files, `${path}.${randomUUID()}.tmp`, path, bytes, { bits: 0o640 })
     } catch (error) {
       failure = systemReason(error)
     }
     if (failure !== null) throw new StoreError(`Cannot write to ${this.root}: ${failure}`)
+  }
+
+  /**
+   * With its parents, and durably. Node's `recursive` never returns where a file system answers ENOENT
+   * although the parent exists, as /proc does.
+   */
+  private makeDirectory(path: string): void {
+    const parent = dirname(path)
+    if (parent === path || existsSync(path)) return
+    this.makeDirectory(parent)
+    try {
+      mkdirSync(path, 0o750)
+    } catch (error) {
+      // Another archiver may have been faster.
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    }
+    this.files.syncDirectoryNow(parent)
   }
 
   async get(name: string): Promise<Uint8Array> {

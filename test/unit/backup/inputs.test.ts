@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readTime } from '../../../cli/backups/times.ts'
 import { checkEndpoint, checkLocation } from '../../../server/config/directives/backup.ts'
+import { DirectoryStore } from '../../../server/io/backup/directory-store.ts'
 import { seal, unseal } from '../../../server/io/backup/envelope.ts'
 import { readCredentials, readKeys } from '../../../server/io/backup/secret-files.ts'
 
@@ -36,6 +37,17 @@ test('a location or an endpoint cannot hold a secret, and a mistyped URL is no d
   ])
     expect(checkLocation(wrong), wrong).not.toBe(null)
   expect(checkEndpoint('https://id:secret@host')).not.toBe(null)
+})
+
+test('a directory is made with its parents, and one that cannot be made is an error', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-store-'))
+  const put = (root: string) => new DirectoryStore(root).put('main/log/a', Buffer.from('abc'))
+  const root = join(directory.path, 'new/deeper')
+  await put(root)
+  expect(await new DirectoryStore(root).list('main/log')).toEqual([{ name: 'a', bytes: 3 }])
+  await expect(put(join(root, 'main/log/a/below'))).rejects.toThrow('below: Not a directory')
+  if (process.platform === 'linux')
+    await expect(put('/proc/none/backups')).rejects.toThrow('Cannot write to /proc/none/backups: ')
 })
 
 function saved<T>(content: string | Buffer, read: (path: string) => T): T {
