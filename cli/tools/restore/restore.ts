@@ -131,7 +131,7 @@ export async function restore(
   const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
   const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
   const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
-  if (flags.replace || flags.merge) tellUndo(destinations.all[0]!, flags)
+  if (overwrites(flags)) tellUndo(destinations.all[0]!, flags)
   const outcomes = await write({ file, libraries, again }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
   await restoreUsers(destinations.all[0]!, users)
@@ -139,9 +139,19 @@ export async function restore(
   return exitCodes.ok
 }
 
-function tellUndo({ before }: Destination, { quiet }: RestoreFlags): void {
+function tellUndo({ before }: Destination, { quiet, match, onlyDb }: RestoreFlags): void {
   if (quiet || before.backup_status !== 'ok') return
-  warn(`"holdfast restore --replace --at ${timeText(Number(before.server_time_usec) / 1000)}" undoes this.`)
+  const at = `--at ${timeText(Number(before.server_time_usec) / 1000)}`
+  const selection = [
+    ...(match === undefined ? [] : ['--match']),
+    ...(onlyDb === undefined ? [] : ['--only-db']),
+  ]
+  // After a selection, --replace would also take back what clients have written to other keys.
+  if (selection.length === 0) warn(`"holdfast restore --replace ${at}" undoes this.`)
+  else
+    warn(
+      `"holdfast restore ${at}" with the same ${selection.join(' and ')} brings back what this overwrites.`,
+    )
 }
 
 async function forecast(

@@ -32,8 +32,11 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
     `Would restore 2 keys to ${at(server)}, which holds 7 keys.\n`,
   )
   expect(await ask(server, 'GET user:1')).toBe('wrong')
-  await holdfast(...some)
+  const { err } = await holdfast(...some)
   expect(await ask(server, 'MGET user:1 other')).toEqual(['a', 'new'])
+  const [, undoAt] = /restore --at (\S+) \S+" with the same --match brings back/.exec(err) ?? []
+  await holdfast(...some.with(3, undoAt))
+  expect(await ask(server, 'GET user:1')).toBe('wrong')
   await server.stop()
 
   await holdfast('backups', 'export', 'dump.rdb', '--from', store, '--before-flush')
