@@ -27,8 +27,13 @@ import type { StorePort } from './store.ts'
 
 /** The time between two marks while there are writes. */
 const MARK_MS = 100
-/** Without writes. A little more than between the PINGs for replicas, each of which causes a mark. */
+/**
+ * Without writes. Each is an object in the store, by which a restore tells a quiet shard from one whose
+ * archiver has failed.
+ */
 export const IDLE_MARK_MS = 12_000
+/** Messages and keepalives are held like writes, so this many bytes of them cause a mark too. */
+const INERT_BYTES_MAX = 64 * 1024
 /** Times go on rising after a clock was set back by less than this. After more, a new history begins. */
 const SET_BACK_MAX_MS = 60_000
 /** How long a shutdown waits for the last mark to be committed, and then to be stored. */
@@ -58,6 +63,8 @@ export class Backups {
   private problem = ''
   /** Of this time as a primary; null before its first mark. */
   private tenure: { readonly timeline: string; readonly sinceMs: number; markedAt: number } | null = null
+  /** The log's `inertBytes` at the last mark. */
+  private inertAtMark = 0
   private claimedVersion = -1
   private reported = { text: '', at: 0 }
   /** A shutdown has passed its last upload. */
@@ -162,6 +169,7 @@ export class Backups {
     if (note.kind === 'flush') return held.addFlush(note)
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
+    this.inertAtMark = this.server.replicationLog.inertBytes
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress
   }
@@ -183,8 +191,13 @@ export class Backups {
     else this.restorableMs = this.isMarked ? this.nowMs : Math.max(this.restorableMs, held.last!.timeMs)
   }
 
+  /** Whether the data is as at the last mark. */
   private get isMarked(): boolean {
-    return this.held.last?.offset === this.server.replicationLog.end
+    return this.held.last?.offset === this.server.replicationLog.end - this.inertSinceMark
+  }
+
+  private get inertSinceMark(): number {
+    return this.server.replicationLog.inertBytes - this.inertAtMark
   }
 
   /** The offset from which this server could go on archiving without a new snapshot. */
@@ -286,9 +299,9 @@ export class Backups {
     appointment.review({ now, archived: this.archived, safeUntil, isBusy })
     const chosen = appointment.report?.name ?? this.name
     // The first segment and the first snapshot each wait for a mark.
-    const isAwaited = (held.last?.progress ?? null) === null && this.problem === ''
-    const isDue =
-      !this.isMarked || held.last!.archiver !== chosen || now - this.tenure.markedAt >= IDLE_MARK_MS
+    const isAwaited = (this.progress === null || !held.last?.progress) && this.problem === ''
+    const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || this.inertSinceMark >= INERT_BYTES_MAX
+    const isDue = !this.isMarked || held.last!.archiver !== chosen || isOld
     if (!isDue && !isAwaited) return
     this.tenure.markedAt = now
     this.mark(this.tenure.timeline, chosen)

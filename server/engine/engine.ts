@@ -160,11 +160,14 @@ export class Engine<Parts extends object = object> {
     this.waiting.resume()
   }
 
-  /** Logs the running command for the replicas although it changed no data (PUBLISH). */
-  replicate(args: Args): void {
+  /** Logs a command for the replicas although it changed no data here: a message, or DEBUG REPLICATE's. */
+  replicate(args: Args, isMessage: boolean): void {
     const { pauses, replicationLog } = this.server
-    if (replicationLog.backlog && !pauses.frozen && !this.ctx.client.has(master))
-      this.propagation.write(this.ctx.db.index, args)
+    if (!replicationLog.backlog || pauses.frozen || this.ctx.client.has(master)) return
+    const { end } = replicationLog
+    this.propagation.write(this.ctx.db.index, args)
+    // In a transaction, a write that was held back is logged with it.
+    if (isMessage && !this.propagation.inTransaction) replicationLog.inertBytes += replicationLog.end - end
   }
 
   private send(): void {

@@ -20,7 +20,7 @@ interface HostEngine {
   readonly waiting: Waiting
   readonly propagation: Propagation
   stopMonitor(client: Client): void
-  replicate(args: Args): void
+  replicate(args: Args, isMessage: boolean): void
 }
 
 export class ServerHost implements CommandHost {
@@ -84,7 +84,7 @@ export class ServerHost implements CommandHost {
 
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
     const { broadcast } = this.server
-    if (message === undefined || broadcast === null) this.engine.replicate(args)
+    if (message === undefined || broadcast === null) this.engine.replicate(args, message !== undefined)
     else broadcast(message === 'sharded', args.view(1), args.view(2))
   }
 }

@@ -38,6 +38,11 @@ interface FileDifferences {
 export class CommandLog {
   /** Offset after the last byte written. */
   end: number
+  /**
+   * How many bytes of keepalives and published messages this server has logged. They change no data, so
+   * backups need not hurry for them. Whatever is not counted here may be a change.
+   */
+  inertBytes: number
   /** Offset of the MULTI whose EXEC we have not logged yet, or -1. */
   openAt: number
   /** Offset of the first byte that is retained. */
@@ -80,6 +85,7 @@ export class CommandLog {
 
   constructor() {
     this.end = 0
+    this.inertBytes = 0
     this.openAt = -1
     this.start = 0
     this.active = false

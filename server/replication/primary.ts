@@ -330,10 +330,12 @@ export class Primary {
     return replicationLog.end - Math.max(offset, peer.offset) + settings.protoMaxBulkLen
   }
 
-  /** Adds a command of our own to the stream, without selecting a database. */
+  /** Adds a keepalive to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
-    if (this.around.isReplica() || this.peers.size === 0 || this.wiring.server.pauses.frozen) return
-    this.wiring.server.replicationLog.append(bytes, 0, bytes.length)
+    const { pauses, replicationLog } = this.wiring.server
+    if (this.around.isReplica() || this.peers.size === 0 || pauses.frozen) return
+    replicationLog.append(bytes, 0, bytes.length)
+    replicationLog.inertBytes += bytes.length
     this.wiring.wake()
   }
 

@@ -6,6 +6,7 @@ import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'
 import { EPOCH_MS } from '../world/host.ts'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { restored } from './restored.ts'
 
 function archiving(config = 'quorum-writes receipt', count = 3) {
@@ -46,6 +47,57 @@ test('one replica archives, and the store never lacks a write that was confirmed
   expect(archivers()[0]).not.toBe(servers[0])
   expect(new Set(store.writers)).toEqual(new Set([archivers()[0].host]))
   expect([17, 18, 19]).toContain(await counted(times.get(20) - 10))
+})
+
+test.each(['receipt', 'no'])('an idle appliance with quorum-writes %s archives rarely', async mode => {
+  const { trio, world, servers, store, status, count, counted, periods } = archiving(`quorum-writes ${mode}`)
+  const [primary] = servers
+  for (const n of [1, 2, 3])
+    new SentinelMachine(world, `10.0.2.${n}`, `sentinel monitor m ${primary.host} 6379 2\n`).boot()
+  const { size } = count(primary, 200)
+  world.run(2000)
+  store.writers.length = 0
+  const client = trio.connect(primary)
+  for (let step = 0; step < 74; step++) {
+    client.ask('PUBLISH news nothing')
+    client.ask('WAIT 2 100')
+    world.run(500)
+    expect(status(primary).shard.ageMs).toBeLessThan(1000)
+    if (step % 8 === 0) expect(await counted(world.time.now)).toBe(size)
+  }
+  expect(store.writers).toHaveLength(3)
+  client.ask('INCR n')
+  world.run(1400)
+  expect(await counted()).toBe(size + 1)
+  expect(await periods()).toHaveLength(1)
+  expect(status(primary).problem).toBe('')
+})
+
+test.each(['INCR n', 'MULTI|INCR n|PUBLISH news n|EXEC', 'DEBUG REPLICATE INCR n'])(
+  'the age counts from a write among messages until the store has it: %s',
+  async lines => {
+    const { trio, world, servers, store, status, counted } = archiving('enable-debug-command yes')
+    const client = trio.connect(servers[0])
+    store.faultFor = () => 'down'
+    for (const line of ['PUBLISH news before', ...lines.split('|'), 'PUBLISH news after']) client.ask(line)
+    world.run(1000)
+    expect(status(servers[0]).shard.ageMs).toBeGreaterThanOrEqual(900)
+    store.faultFor = () => null
+    world.run(1500)
+    expect(status(servers[0]).shard.ageMs).toBeLessThan(200)
+    expect(await counted()).toBe(1)
+  },
+)
+
+test('messages alone do not fill the buffer', async () => {
+  const { trio, world, servers, store, periods } = archiving('backup-buffer-size 1mb')
+  for (let step = 0; step < 40; step++) {
+    trio.ask(servers[0], `PUBLISH news ${'x'.repeat(30_000)}`)
+    world.run(150)
+  }
+  world.run(1500)
+  expect(store.names('/snapshots/')).toHaveLength(1)
+  expect(await periods()).toHaveLength(1)
 })
 
 test('the history goes on without a snapshot when the archiver dies, and through a failover', async () => {
