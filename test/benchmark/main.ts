@@ -1,6 +1,7 @@
 /*
  * `make bench`: compares Holdfast with its peers, and prints Markdown. Verdicts do not change the exit code:
- * it is 1 if a row of the comparison could not be measured, and 2 for a wrong command line.
+ * it is 1 if a row of the comparison could not be measured, and 2 for a wrong command line, or if `--write`
+ * lacks a row.
  *
  * Servers and load share the cores of this machine, without pinning. So on two cores, the requests per second
  * are those of a server with one core and a client with the other; the CPU time per request varies less.
@@ -19,7 +20,8 @@ import { handover } from './handover.ts'
 import { memory } from './memory.ts'
 import { openLoad } from './open-load.ts'
 import { type Comparison, type Options, type Part, readOptions } from './options.ts'
-import { report, withReport } from './report.ts'
+import { demandPageRows, pageTable, withReport } from './page.ts'
+import { report } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
 import { slicing } from './slicing.ts'
@@ -48,16 +50,16 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
 
 async function compare(comparison: Comparison): Promise<void> {
   const { rounds, keys, against, write } = comparison
+  if (write) demandPageRows(comparison.rows)
   const args = process.argv.slice(2).filter(word => word !== '--write')
   const origin =
     `\`make bench${args.length === 0 ? '' : ` ARGS="${args.join(' ')}"`}\`: ${rounds} rounds, ` +
     `${keys.toLocaleString('en')} keys, Node ${process.versions.node}.\n${availableParallelism()} cores of ` +
     `${cpus()[0]?.model}, with a load average of ${loadavg()[0]!.toFixed(1)} at the start.`
   const results = await throughput(comparison)
-  const text = `${origin}\n\n${report(results, against !== undefined)}`
-  console.log(`${text}\n`)
+  console.log(`${origin}\n\n${report(results, against !== undefined)}\n`)
   const page = join(import.meta.dirname, '../../docs/performance.md')
-  if (write) writeFileSync(page, withReport(readFileSync(page, 'utf8'), text))
+  if (write) writeFileSync(page, withReport(readFileSync(page, 'utf8'), `${origin}\n\n${pageTable(results)}`))
   if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
 }
 

@@ -25,12 +25,15 @@ const measures: Record<Exclude<Figure, 'growth'>, (sample: Sample, workload: Wor
 }
 
 /** One figure of one row, with its verdict. */
-interface Line {
+export interface Line {
   setup: Setup
   figure: Figure
   group: string
   bar: string
   verdict: Verdict
+  /** The medians of Holdfast and of the faster peer, the latter with its name. */
+  ours: string
+  peer: string
   /** By the heads of their columns. */
   cells: Record<string, string>
 }
@@ -88,16 +91,18 @@ function lineOf(result: Result, figure: Figure, bar: Bar, values: Values): Line 
     group: workload.group,
     bar: limit,
     verdict,
+    ours: shown(median(first('subject'))),
+    peer: `${shown(median(values(peer)))} (${peer.name})`,
     cells: { ...cells, bar: limit, verdict },
   }
 }
 
-function rowName({ name, pipeline }: Workload): string {
+export function rowName({ name, pipeline }: Workload): string {
   return pipeline === 1 ? name : `${name}, pipeline ${pipeline}`
 }
 
 /** @param isEarlier the peer is an earlier commit, so every bar is to be no worse */
-function linesOf(result: Result, all: Result[], isEarlier: boolean): Line[] {
+export function linesOf(result: Result, all: Result[], isEarlier: boolean): Line[] {
   const { workload, setup } = result
   const lines = (Object.entries(workload.bars) as [Figure, Bar][]).map(([figure, bar]) => {
     const level = 'atMost' in bar ? { atMost: 1 } : { atLeast: 1 }
@@ -142,15 +147,4 @@ export function report(results: Result[], isEarlier: boolean): string {
       .filter(({ failure }) => failure !== undefined)
       .map(({ workload, setup, failure }) => `Not measured: ${rowName(workload)}, ${setup}: ${failure}`),
   ].join('\n\n')
-}
-
-const begin = '<!-- make bench ARGS=--write replaces from here -->'
-const end = '<!-- to here -->'
-
-/** The page with the text between its two marks replaced. */
-export function withReport(page: string, text: string): string {
-  const from = page.indexOf(begin)
-  const to = page.indexOf(end, from)
-  if (from < 0 || to < 0) throw new Error(`the page lacks the marks ${begin} and ${end}`)
-  return `${page.slice(0, from)}${begin}\n\n${text}\n\n${page.slice(to)}`
 }

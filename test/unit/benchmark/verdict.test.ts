@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { Role } from '../../benchmark/lineup.ts'
-import { report, withReport } from '../../benchmark/report.ts'
+import { readOptions } from '../../benchmark/options.ts'
+import { demandPageRows, pageTable, withReport } from '../../benchmark/page.ts'
+import { report } from '../../benchmark/report.ts'
 import type { Result, Series } from '../../benchmark/throughput.ts'
 import { judge, ratios, spreadOf } from '../../benchmark/verdict.ts'
 import { idOf, workloads } from '../../benchmark/workloads.ts'
@@ -96,8 +98,30 @@ describe('the report', () => {
     expect(text([failed])).toBe('Not measured: GET, bare: it ended')
   })
 
+  const page = readFileSync(new URL('../../../docs/performance.md', import.meta.url), 'utf8')
+  const selected = (...args: string[]) => readOptions(['--write', ...args]).comparison.rows
+  const usualRun = () =>
+    selected().map(row => ({ ...result(idOf(row.workload), row.setup === 'bare' ? 3 : 1, 4, 2), ...row }))
+
+  test('writes the rows that the page has, and no others', () => {
+    const table = pageTable(usualRun())
+    const firstColumns = (text: string) => text.match(/^\|[^|]*\|[^|]*/gm)
+    expect(firstColumns(table)).toEqual(firstColumns(page.split(/<!--.*-->/)[1]))
+    expect(table.replace(/ +/g, ' ').split('\n')).toEqual(
+      expect.arrayContaining([
+        '| SET | CPU, µs | 1.00 | 2.00 (Redis) | 0.50 (0.50-0.50) | 2.0 % |',
+        '| SET, bare | CPU, µs | 3.00 | 2.00 (Redis) | 1.50 (1.50-1.50) | 2.0 % |',
+      ]),
+    )
+  })
+
+  test('writes no page from which a row would vanish', () => {
+    expect(() => demandPageRows(selected('--quick'))).toThrow(/lacks: SET, pipeline 16, bare; SET, bare$/)
+    const run = usualRun().map(row => (row.workload.tls ? { ...row, failure: 'it ended' } : row))
+    expect(() => pageTable(run)).toThrow(/lacks: TLS GET$/)
+  })
+
   test('replaces its own place in the page, and nothing else', () => {
-    const page = readFileSync(new URL('../../../docs/performance.md', import.meta.url), 'utf8')
     const written = withReport(withReport(page, 'the first report'), 'the second report')
     expect(written).toBe(withReport(page, 'the second report'))
     expect(written).toContain('the second report')
