@@ -3,7 +3,7 @@ import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from
 import { join } from 'node:path'
 import { run, until } from './tree.ts'
 
-/** The name that the marker of slot 12000 had in release 9e966a09. */
+/** The name that the marker of slot 12000 had in release 0.1.0. */
 const MARKER_NAME = 'holdfast:slot-migration:01000001110101'
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Converts the markers of release 9e966a09, which are keys: one in the first slot of each migration, with
+ * Converts the markers of release 0.1.0, which are keys: one in the first slot of each migration, with
  * the text that `parseMarker` reads. They arrive in its files, or in its stream while it is the primary.
  * `engine/metadata/marker-names.ts` tells them from the keys of users.
  */

@@ -5,7 +5,7 @@
  *
  *   ranges[;offered|taken name peer-id peer-shard shard version|-]
  *
- * Release 9e966a09 has the peer's config epoch in place of the last two.
+ * Release 0.1.0 has the peer's config epoch in place of the last two.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Metadata } from '../../engine/metadata/metadata.ts'

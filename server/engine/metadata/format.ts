@@ -6,7 +6,7 @@
  *   CLEAR
  *
  * In the log a change is `PING "holdfast-metadata <words>"`, which Redis and Valkey pass over. So does
- * release 9e966a09, which would fail on an unknown command in the form of `log/optional-commands.ts`. In RDB
+ * release 0.1.0, which would fail on an unknown command in the form of `log/optional-commands.ts`. In RDB
  * an entry is an auxiliary field `holdfast-metadata` with the words of its SET.
  *
  * These three changes are all that a reader knows, for ever: what is new goes into kinds and versions.

@@ -1,5 +1,5 @@
 /**
- * Release 9e966a09 kept the marker of a migration in a key named `holdfast:slot-migration:` and 14 digits,
+ * Release 0.1.0 kept the marker of a migration in a key named `holdfast:slot-migration:` and 14 digits,
  * and a primary converts those that it finds (`cluster/migration/marker-keys.ts`). A user's key of such a
  * name must never pass for one. So the first of them is preceded, in the log, by an entry which says that
  * these names are ordinary in this data set. Data without such a key needs no entry.

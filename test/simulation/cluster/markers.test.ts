@@ -1,4 +1,4 @@
-/* The markers of migrations as metadata, and the keys that were markers in release 9e966a09. */
+/* The markers of migrations as metadata, and the keys that were markers in release 0.1.0. */
 import { describe, expect, test } from 'vitest'
 import { listMarkers, writeMarker } from '../../../server/cluster/migration/marker.ts'
 import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'

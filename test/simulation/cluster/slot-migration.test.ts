@@ -14,7 +14,7 @@ import { Writer } from './writer.ts'
 
 const dataOf = (server: Machine): string => contents(server.node.server.keyspace)
 
-test('every slot has a name for the marker key of release 9e966a09', () => {
+test('every slot has a name for the marker key of release 0.1.0', () => {
   const slots = times(SLOT_COUNT, slot => keySlot(markerKey(slot), 0, markerKey(slot).length))
   expect(slots.findIndex((slot, n) => slot !== n)).toBe(-1)
 })
