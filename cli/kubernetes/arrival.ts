@@ -7,7 +7,8 @@
  * The waits are bounded, because a sentinel may be down, and a primary never waits.
  */
 import { subscribe } from 'node:diagnostics_channel'
-import { lookup } from 'node:dns/promises'
+import { Resolver } from 'node:dns/promises'
+import { isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { SERVING_CHANNEL, type ServingNews } from '../../shared/io/process/serving-news.ts'
@@ -67,13 +68,20 @@ export async function awaitNewName(
     const news = message as ServingNews
     if (news.role !== 'master' && waits()) news.objection ??= "the cluster's DNS may not have its address yet"
   })
+  const address = process.env.POD_IP ?? ''
   while (endpoints !== null && waits()) {
-    const listed = addressesOfPod(endpoints, host) ?? []
-    const isListed = listed.includes(process.env.POD_IP ?? '')
+    const isListed = addressesOfPod(endpoints, host)?.includes(address) ?? false
     await sleep(isListed ? DNS_FOLLOWS_MS : LOOK_EVERY_MS, undefined, { ref: false })
-    const found = isListed ? await lookup(host).catch(() => null) : null
-    isKnown = found !== null && listed.includes(found.address)
+    isKnown = isListed && (await isOnlyAddress(host, address))
   }
+}
+
+/** Asks the name server itself: `lookup` would find a pod's own name in its /etc/hosts. */
+async function isOnlyAddress(host: string, address: string): Promise<boolean> {
+  const resolver = new Resolver({ timeout: ANSWER_WITHIN_MS, tries: 1 })
+  const answer = isIPv6(address) ? resolver.resolve6(host) : resolver.resolve4(host)
+  const found = await answer.catch(() => [])
+  return found.length === 1 && found[0] === address
 }
 
 /** Whether the sentinel has had a reply from this pod since then, or names it as the primary. */
