@@ -1,3 +1,10 @@
+{{- /* The schema refuses the other directives that the chart sets, but cannot say which value to use. */ -}}
+{{- $own := dict "maxmemory" "maxmemory" "maxmemory-policy" "maxmemoryPolicy" "appendonly" "persistence.appendonly" "appendfsync" "persistence.appendfsync" "quorum-writes" "quorumWrites" "shared-config" "sharedConfig" "shutdown-timeout" "handoverSeconds" }}
+{{- range $name, $_ := .Values.server.config }}
+{{- with get $own $name }}
+{{- include "holdfast.refuse" (printf "server.config.%s: set server.%s instead" $name .) }}
+{{- end }}
+{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -310,6 +310,7 @@ test.each<[Values, string]>([
     { 'server.quorumWrites': 'receipt', 'server.podDisruptionBudget.maxUnavailable': '40%' },
     'without 2 of 3 servers',
   ],
+  [{ 'server.config.maxmemory-policy': 'allkeys-lru' }, 'set server.maxmemoryPolicy instead'],
   [{ 'server.port': 9379 }, 'server.controlPort: 9379 is the port of clients, too'],
   [{ 'server.primaryPort': 6379 }, 'server.primaryPort: 6379 is another port'],
   [{ 'sentinel.controlPort': 26379 }, 'sentinel.controlPort: 26379 is'],
