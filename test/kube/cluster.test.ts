@@ -72,7 +72,9 @@ test('more servers in each shard, then fewer', async () => {
 })
 
 test('all pods are deleted', async () => {
-  await applications.through('all pods deleted', 'nothing lost', () => release.kubectl('delete pod --all'))
+  await applications.through('all pods deleted', 'nothing lost', () =>
+    release.kubectl('delete pod --all --wait=false'),
+  )
 })
 
 test('a new installation goes on with the volumes', async () => {

@@ -1,4 +1,5 @@
 /* A primary with sentinels and quorum writes, as the README installs it, through all that happens to pods. */
+import { lookup } from 'node:dns/promises'
 import { expect, test } from 'vitest'
 import { Conversation } from '../../shared/io/net/conversation.ts'
 import { Applications } from './applications.ts'
@@ -110,6 +111,22 @@ test('the primary is killed while the API refuses labels: the Service follows la
   )
 })
 
+test('a replaced replica is not ready while DNS has its former address', async () => {
+  const old = await primary()
+  const { name, ip } = (await release.pods('server')).find(pod => pod.name !== old.name)!
+  const host = `${name}.${release.service('data')}`
+  const cached = async () => (await lookup(host)).address
+  expect(await cached()).toBe(ip)
+  await applications.through('handover to a new pod', 'planned', async () => {
+    await release.kubectl(`delete pod ${name}`)
+    await release.settled()
+    expect.soft(await cached()).toBe((await release.pod(name)).ip)
+    const request = `SENTINEL FAILOVER mymaster TO ${host} 6379`
+    expect(await release.ask(await release.pod('holdfast-sentinel-0'), request)).toBe('OK')
+    await untilReplaced(old)
+  })
+})
+
 test('the node of the primary is cut off: its pod is in no Service', async () => {
   const old = await primary()
   await applications.through('node cut off', 'nothing lost', () =>
@@ -157,15 +174,18 @@ test('more servers, then fewer: a primary that is removed hands over to pod 0', 
   expect((await primary()).name).toBe('holdfast-0')
 })
 
+// kubectl's own wait can hang when a pod of the same name is already back.
 test('all pods are deleted', async () => {
-  await applications.through('all pods deleted', 'nothing lost', () => release.kubectl('delete pod --all'))
+  await applications.through('all pods deleted', 'nothing lost', () =>
+    release.kubectl('delete pod --all --wait=false'),
+  )
 })
 
 test('all pods are deleted at once, and the primary and the sentinels lose their volumes', async () => {
   const names = [await primary(), ...(await release.pods('sentinel'))].map(({ name }) => name)
   await applications.through('all deleted, 4 volumes lost', 'nothing lost', async () => {
     await release.kubectl(['delete', 'pvc', '--wait=false', ...names.map(name => `data-${name}`)])
-    await release.kubectl('delete pod --all --grace-period=1')
+    await release.kubectl('delete pod --all --grace-period=1 --wait=false')
   })
 })
 
