@@ -104,7 +104,7 @@ server:
   # -- What happens when maxmemory is reached.
   maxmemoryPolicy: noeviction
   # -- Further directives of redis.conf, by name; a list stands for several lines. What the chart sets itself
-  # (ports, addresses, TLS, passwords, replication) is refused.
+  # (ports, addresses, TLS, passwords, replication) is refused; helm calls that a "false schema".
   config: {}
   # -- How long a primary that is told to end may take to hand over, seconds (shutdown-timeout).
   handoverSeconds: 10
