@@ -10,7 +10,7 @@ import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
 import { type RdbEntry, type RdbHandler, RdbReader } from '../../server/rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../../server/rdb/read/value-codecs.ts'
-import { type, typeOf } from '../../server/values/type-numbers.ts'
+import { typeName } from '../../server/values/types.ts'
 import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'
 import { copyBytes } from '../../shared/bytes/copy.ts'
@@ -25,7 +25,6 @@ import type { KeyFilter } from './restore/key-filter.ts'
 const PIECE_BYTES = 256 * 1024
 const KEY_SHOWN_MAX = 100
 const IGNORED_MAX = 32
-const TYPE_NAMES = new Map(Object.entries(type).map(([name, number]) => [number, name]))
 
 /** A key with its value. The object and its bytes are valid during the visit. */
 export interface Visited {
@@ -166,7 +165,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, { db, name
   const [name, record] = [new ByteSlice(), { values, owner }]
   const visited: Visited = { db: 0, key: name, expireAtMs: -1, bytes: 0, value: record }
   const found = (
-    typeName: string,
+    type: string,
     key: ByteSlice,
     expireAtMs: number,
     bytes: number,
@@ -177,13 +176,13 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, { db, name
     visited.expireAtMs = expireAtMs
     visited.bytes = bytes
     visited.value = value
-    contents.count(typeName, visited, now)
+    contents.count(type, visited, now)
     visit(visited)
   }
   const collection = ({ key, expireAtMs }: RdbEntry) => {
     name.bytes = key
     name.len = key.length
-    found(TYPE_NAMES.get(typeOf(owner.records.meta))!, name, expireAtMs, keyspace.arena.used - idle, record)
+    found(typeName(record.values, owner), name, expireAtMs, keyspace.arena.used - idle, record)
     owner.discard()
     while (keyspace.reclaim());
   }

@@ -16,6 +16,8 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { EventClass, KeyEvents } from '../keyspace/key-events.ts'
 import { CommandBuffer } from '../log/command-buffer.ts'
+import type { PagedType } from '../values/paged/paged-type.ts'
+import { openPaged } from '../values/paged/paged-types.ts'
 import { type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import { LARGE } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
@@ -138,6 +140,11 @@ export class ServerContext<Parts extends object = object> implements CommandCont
     if (ref === 0 || typeOf(this.db.records.meta) === wanted) return ref
     this.reply.error(errors.wrongType)
     return -1
+  }
+
+  /** Whether the record looked up last has this paged type. If so, it is open in `values.blocks`. */
+  holds(wanted: PagedType): boolean {
+    return typeOf(this.db.records.meta) === wanted.number && openPaged(this.values, this.db) === wanted
   }
 
   /**

@@ -1,7 +1,7 @@
 /** The keys that take the most memory, found by a walk over all databases in small steps. */
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Server } from '../engine/server.ts'
-import { valueType } from '../values/types.ts'
+import { typeName } from '../values/types.ts'
 
 export interface BigKey {
   db: number
@@ -55,7 +55,12 @@ export class BigKeysWalk {
     records.load(ref)
     const { keyAt, keyLength } = records
     const shown = records.bytes.subarray(keyAt, keyAt + Math.min(keyLength, KEY_SHOWN))
-    const entry = { db: this.db, key: latin1(shown), type: valueType(records.meta).name, bytes }
+    const entry = {
+      db: this.db,
+      key: latin1(shown),
+      type: typeName(values, server.keyspace.databases[this.db]!),
+      bytes,
+    }
     const at = found.findIndex(each => each.bytes < bytes)
     found.splice(at < 0 ? found.length : at, 0, entry)
     if (found.length > count) found.length = count

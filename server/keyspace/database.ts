@@ -11,7 +11,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import { RAW, UNSHARED } from '../values/string/string-forms.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
-import type { ValueOwner } from '../values/value-owner.ts'
+import { ENCODING, LARGE, type ValueOwner } from '../values/value-owner.ts'
 import type { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
@@ -326,6 +326,13 @@ export class Database implements ValueOwner {
   resizeValue(length: number): void {
     const records = this.records
     if (!records.resizePacked(length)) this.refit(records.meta, length)
+  }
+
+  /** Makes room for a new value of the same type, of `length` undefined bytes. The expiry stays. */
+  renew(length: number): void {
+    const { records } = this
+    const { meta, expireAt } = records
+    if ((meta & LARGE) !== 0 || !records.reuse(length)) this.recreate(meta & ~ENCODING, length, expireAt)
   }
 
   /** Replaces the record by one for `length` bytes of value: the contents are kept, new bytes undefined. */

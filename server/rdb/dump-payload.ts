@@ -6,10 +6,13 @@
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import type { Blocks } from '../values/paged/blocks.ts'
 import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
+import { moduleName, typeOfModule } from './paged/module-id.ts'
+import { writeBlocks } from './paged/write-paged.ts'
 import { RdbError } from './rdb-error.ts'
 import {
   isKnownForm,
@@ -21,8 +24,8 @@ import {
   VERSION_WRITTEN,
 } from './rdb-format.ts'
 import { ByteSlice, RdbCursor, SHORT } from './read/rdb-cursor.ts'
-import { KeyMetaRun, moduleName } from './read/skip-values.ts'
-import { BUFFER_SIZE, RdbWriter } from './write/rdb-writer.ts'
+import { KeyMetaRun } from './read/skip-values.ts'
+import { BUFFER_SIZE, type RdbSink, RdbWriter } from './write/rdb-writer.ts'
 import { rdbType, ValueWriter } from './write/write-value.ts'
 
 /** Size of version and checksum in bytes. */
@@ -85,6 +88,20 @@ export function dumpValue(
 }
 
 /**
+ * Passes the payload for a paged value to `sink`, and yields after each piece. `meta` is word 0 of its
+ * record.
+ */
+export function* dumpBlocks(meta: number, blocks: Blocks, sink: RdbSink): Generator<void> {
+  const dialect = dialectOf(VERSION_WRITTEN)
+  const writer = new RdbWriter(sink, { compression: false, dialect })
+  writer.byte(rdbType(meta, dialect))
+  yield* writeBlocks(writer, blocks)
+  writer.byte(dialect.version & 255)
+  writer.byte(dialect.version >>> 8)
+  writer.writeChecksum()
+}
+
+/**
  * Whether `bytes[off, off + len)` is a payload of a version that we support, with the right checksum.
  * Otherwise RESTORE replies "DUMP payload version or checksum are wrong". The checksum can be ignored.
  */
@@ -137,7 +154,8 @@ export function unsupportedType(bytes: Uint8Array, off: number, len: number): st
     const type = dumpType(bytes, off + size, len - size)
     if (type === TYPE_ARRAY) return 'array'
     if (type !== TYPE_MODULE_2) return null
-    return readDumpPayload(bytes, off + size, len - size, cursor => moduleName(cursor.length64()))
+    const id = readDumpPayload(bytes, off + size, len - size, cursor => cursor.length64())
+    return typeOfModule(id) === undefined ? moduleName(id) : null
   } catch (error) {
     if (error instanceof RdbError) return null
     throw error

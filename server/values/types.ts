@@ -4,12 +4,16 @@
  */
 import { hashType } from './hash/hash-type.ts'
 import { listType } from './list/list-type.ts'
+import { moduleType } from './paged/module-type.ts'
+import { openPaged, pagedTypes } from './paged/paged-types.ts'
 import { setType } from './set/set-type.ts'
 import { sortedType } from './sorted-set/sorted-type.ts'
 import { streamType } from './stream/stream-type.ts'
 import { stringType } from './string/string-type.ts'
 import { type TypeNumber, type, typeOf } from './type-numbers.ts'
+import type { ValueOwner } from './value-owner.ts'
 import type { Collection, ValueType } from './value-type.ts'
+import type { Values } from './values.ts'
 
 const ROWS: { readonly [n in TypeNumber]: ValueType } = {
   [type.string]: stringType,
@@ -17,15 +21,27 @@ const ROWS: { readonly [n in TypeNumber]: ValueType } = {
   [type.set]: setType,
   [type.zset]: sortedType,
   [type.hash]: hashType,
+  [type.module]: moduleType,
   [type.stream]: streamType,
 }
 
-/** Indexed by type number. */
-export const valueTypes: readonly ValueType[] = Object.values(ROWS)
+const valueTypes: readonly ValueType[] = Object.values(ROWS)
 
 /** The type of the record with this word 0. */
 export function valueType(meta: number): ValueType {
   return ROWS[typeOf(meta)]
+}
+
+/** Everything that TYPE can answer for a key. */
+export const typeNames: readonly string[] = [
+  ...valueTypes.filter(row => row !== moduleType),
+  ...pagedTypes,
+].map(({ name }) => name)
+
+/** TYPE's answer for the record that `owner` has loaded. */
+export function typeName(values: Values, owner: ValueOwner): string {
+  const row = valueType(owner.records.meta)
+  return (row === moduleType ? openPaged(values, owner) : row).name
 }
 
 /** The row of a type whose values have elements. */

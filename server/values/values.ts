@@ -4,8 +4,10 @@
  */
 import type { Arena } from '../memory/arena.ts'
 import { Hashes } from './hash/hash.ts'
+import { Documents } from './json/documents.ts'
 import type { Limits } from './limits.ts'
 import { Lists } from './list/list.ts'
+import { Blocks } from './paged/blocks.ts'
 import { Sets } from './set/set.ts'
 import { SortedSets } from './sorted-set/sorted-set.ts'
 import { Streams } from './stream/stream.ts'
@@ -16,6 +18,8 @@ export class Values {
   readonly hashes: Hashes
   readonly zsets: SortedSets
   readonly streams: Streams
+  readonly blocks: Blocks
+  readonly documents: Documents
 
   constructor(arena: Arena, limits: Limits) {
     this.lists = new Lists(arena, limits)
@@ -23,5 +27,7 @@ export class Values {
     this.hashes = new Hashes(arena, limits)
     this.zsets = new SortedSets(arena, limits)
     this.streams = new Streams(arena, limits)
+    this.blocks = new Blocks(arena)
+    this.documents = new Documents(this.blocks)
   }
 }

@@ -4,14 +4,14 @@ import { globAll, matchGlob } from '../../../shared/bytes/glob.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { valueTypes } from '../../values/types.ts'
+import { typeNames } from '../../values/types.ts'
 
 export type ScanOptions = {
   count: number
   /** Argument of the pattern; 0 for none. */
   pattern: number
-  /** Type number; -1 for any, -2 for a type that no key has. SCAN only. */
-  type: number
+  /** The name of a type; null for any, empty for one that no key has. SCAN only. */
+  type: string | null
   /** HSCAN NOVALUES and ZSCAN NOSCORES: return only the fields or members. */
   noValues: boolean
 }
@@ -25,7 +25,7 @@ export function readScanOptions(
   from: number,
   extra: 'TYPE' | 'NOVALUES' | 'NOSCORES' | '' = '',
 ): ScanOptions | null {
-  const options = { count: 10, pattern: 0, type: -1, noValues: false }
+  const options: ScanOptions = { count: 10, pattern: 0, type: null, noValues: false }
   for (let i = from; i < args.argc; i += 2) {
     if (extra.startsWith('NO') && args.is(i, extra)) {
       options.noValues = true
@@ -41,8 +41,7 @@ export function readScanOptions(
     } else if (args.is(i, 'MATCH')) {
       options.pattern = globAll(args.buf, args.off[i + 1]!, args.len[i + 1]!) ? 0 : i + 1
     } else if (extra === 'TYPE' && args.is(i, extra)) {
-      const wanted = valueTypes.find(({ name }) => args.is(i + 1, upperCase(name)))
-      options.type = wanted?.number ?? -2
+      options.type = typeNames.find(name => args.is(i + 1, upperCase(name))) ?? ''
     } else return refuse(ctx, errors.syntax)
   }
   return options

@@ -3,6 +3,7 @@ import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { hasPassed } from '../../values/has-passed.ts'
+import { typeName } from '../../values/types.ts'
 import { cursorText, readCursor } from './scan-cursor.ts'
 import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 
@@ -49,8 +50,8 @@ export const scan = command<ServerContext>({
 
 function matches(ctx: ServerContext, args: Args, ref: number, { pattern, type }: ScanOptions): boolean {
   const { records } = ctx.db
-  if (type !== -1 && records.type(ref) !== type) return false
-  if (pattern === 0) return true
+  if (type === null && pattern === 0) return true
   records.load(ref)
+  if (type !== null && typeName(ctx.values, ctx.db) !== type) return false
   return matchesScan(args, pattern, records.bytes, records.keyAt, records.keyLength)
 }

@@ -2,9 +2,10 @@
  * The data as the commands that recreate it: the base of an append only file without `aof-use-rdb-preamble`.
  * An entry is one command, or one for each 64 of its elements, then PEXPIREAT if the key expires. Fields that
  * expire have commands of their own, as in Redis 7.4. Idle times and frequencies of use have no command and
- * are omitted.
+ * are omitted. A paged value is one RESTORE.
  */
 
+import { dumpBlocks, dumpValue } from '../../rdb/dump-payload.ts'
 import { writeStreamParts } from '../../rdb/stream/stream-parts.ts'
 import {
   type EntryHead,
@@ -16,6 +17,7 @@ import {
 } from '../../rdb/write/image.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
+import type { Blocks } from '../../values/paged/blocks.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
@@ -116,6 +118,8 @@ class CommandImage implements Image {
         return this.sortedSet(owner, head)
       case type.hash:
         return this.hash(owner, head)
+      case type.module:
+        return this.restore(owner, head)
       case type.stream:
         return this.stream(owner, head)
       case type.string:
@@ -182,6 +186,32 @@ class CommandImage implements Image {
     else this.elements.alone(head)
     for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) this.elements.field(hashes)
     return false
+  }
+
+  private restore(owner: ValueOwner, head: EntryHead): boolean {
+    const payload = dumpValue(this.values, owner, false)
+    this.beginRestore(head, payload.length)
+    this.writer.raw(payload, 0, payload.length)
+    this.writer.end()
+    return false
+  }
+
+  /** The payload is made twice, because its length precedes it. */
+  *paged(head: EntryHead, blocks: Blocks): Iterator<void> {
+    let total = 0
+    yield* dumpBlocks(head.meta, blocks, (_chunk, length) => (total += length))
+    this.beginRestore(head, total)
+    yield* dumpBlocks(head.meta, blocks, (chunk, length) => this.writer.raw(chunk, 0, length))
+    this.writer.end()
+    this.expiry(head)
+  }
+
+  private beginRestore({ bytes, keyAt, keyLength }: EntryHead, payloadLength: number): void {
+    const { writer } = this
+    writer.request(4, 'RESTORE')
+    writer.bytes(bytes, keyAt, keyLength)
+    writer.integer(0)
+    writer.begin(payloadLength)
   }
 
   private stream(owner: ValueOwner, head: EntryHead): boolean {

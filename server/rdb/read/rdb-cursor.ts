@@ -215,6 +215,13 @@ export class RdbCursor {
     return (BigInt(high) << 32n) | BigInt(this.uint32be())
   }
 
+  peekLength64(): bigint {
+    const { pos } = this
+    const n = this.length64()
+    this.pos = pos
+    return n
+  }
+
   private uint32be(): number {
     this.require(4)
     const { buf, pos } = this

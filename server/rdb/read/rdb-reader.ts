@@ -10,6 +10,7 @@
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { moduleName } from '../paged/module-id.ts'
 import {
   CHECKSUM_SINCE,
   isKnownForm,
@@ -38,7 +39,7 @@ import {
   VERSION_VALKEY,
 } from '../rdb-format.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
-import { ArrayRun, KeyMetaRun, ModuleRun, moduleName } from './skip-values.ts'
+import { ArrayRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
 
 /**
  * Receives the contents of a stream. Slices and arrays are valid only during the call, unless stated
@@ -80,6 +81,8 @@ export interface RdbValueRun {
 /** Reads values of one type byte; the codec passes complete values to a handler of its own. */
 export interface RdbTypeCodec {
   open(entry: RdbEntry): RdbValueRun
+  /** For the values of modules: whether it reads the type and version with this ID. */
+  takesModule?(id: bigint): boolean
 }
 
 /** A key that this server cannot store as it is. */
@@ -283,7 +286,7 @@ export class RdbReader {
     const codec = isKnownForm(type, this.version) ? this.codecs.get(type) : undefined
     if (codec === undefined && typeName(type) === '') this.unknown(type, at)
     cursor.string(this.key)
-    if (codec === undefined) {
+    if (codec === undefined || codec.takesModule?.(cursor.peekLength64()) === false) {
       this.skipEntry(type, at)
       return
     }

@@ -1,9 +1,10 @@
 /**
- * Reads past what this server cannot store: the arrays of Redis 8.8, and whatever a module wrote (values,
+ * Reads past what this server cannot store: the arrays of Redis 8.8, and what other modules wrote (values,
  * auxiliary data, metadata of keys). Each is read element by element, so memory use does not depend on its
  * size.
  */
 
+import { LETTERS } from '../paged/module-id.ts'
 import {
   MODULE_OPCODE_DOUBLE,
   MODULE_OPCODE_EOF,
@@ -25,16 +26,7 @@ const META_CLASSES_MAX = 7
 /** The bit of a class with which its module allows a server to load the key without it. */
 const META_OPTIONAL = 1
 
-const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
-
 const skipped = new ByteSlice()
-
-/** The nine letters of a module type's ID, six bits each; the ten bits after them are a version. */
-export function moduleName(id: bigint): string {
-  let name = ''
-  for (let shift = 58n; shift >= 10n; shift -= 6n) name += `${LETTERS}-_`[Number((id >> shift) & 63n)]!
-  return name
-}
 
 /** The four letters of a class of metadata, in the upper 24 bits. */
 function metaName(spec: number): string {

@@ -3,6 +3,7 @@
  * 12.
  */
 import { type TypeNumber, type } from '../../values/type-numbers.ts'
+import { moduleCodec } from '../paged/read-paged.ts'
 import {
   TYPE_HASH,
   TYPE_HASH_2,
@@ -15,6 +16,7 @@ import {
   TYPE_LIST_QUICKLIST,
   TYPE_LIST_QUICKLIST_2,
   TYPE_LIST_ZIPLIST,
+  TYPE_MODULE_2,
   TYPE_SET,
   TYPE_SET_INTSET,
   TYPE_SET_LISTPACK,
@@ -78,6 +80,8 @@ const FORMS: { readonly [n in TypeNumber]: readonly (readonly [typeByte: number,
     [TYPE_HASH_METADATA, timedHash],
     [TYPE_HASH_LISTPACK_EX, timedListpackHash],
   ],
+  // Read by `moduleCodec`.
+  [type.module]: [],
   [type.stream]: [
     [TYPE_STREAM_LISTPACKS, StreamRun],
     [TYPE_STREAM_LISTPACKS_2, StreamRun],
@@ -107,9 +111,9 @@ export function valueCodecs(
     const Run = form.packed === undefined ? ElementsRun : PackedRun
     return { open: entry => new Run(form, reading, entry, onValue) }
   }
-  return new Map(
+  return new Map<number, RdbTypeCodec>(
     Object.values(FORMS)
       .flat()
       .map(([typeByte, form]) => [typeByte, codecOf(form)]),
-  )
+  ).set(TYPE_MODULE_2, moduleCodec(builder, onValue))
 }

@@ -8,6 +8,7 @@
  */
 import type { Hashes } from '../../values/hash/hash.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
+import type { Blocks } from '../../values/paged/blocks.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
@@ -78,6 +79,8 @@ export interface Image {
   item(item: SortedSets): void
   field(field: Hashes): void
   node(node: QuicklistNode): void
+  /** Writes a paged value, a piece for each step of the result; `blocks` must stay as they are. */
+  paged(head: EntryHead, blocks: Blocks): Iterator<void>
   /** Takes the parts of a stream. */
   readonly streams: StreamSink
 }

@@ -1,10 +1,12 @@
 /** The image as RDB, through a writer that has written the header; the owner writes the end. */
 import type { Hashes } from '../../values/hash/hash.ts'
 import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
+import type { Blocks } from '../../values/paged/blocks.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
+import { writeBlocks } from '../paged/write-paged.ts'
 import type { StreamSink } from '../stream/stream-sink.ts'
 import { type EntryHead, type Image, type ImageForm, type ImageSink, type Shape, UNTIMED } from './image.ts'
 import type { RdbWriter } from './rdb-writer.ts'
@@ -87,6 +89,10 @@ class RdbImage implements Image {
 
   alone({ earliest }: Shape): void {
     this.earliest = earliest
+  }
+
+  paged(_head: EntryHead, blocks: Blocks): Iterator<void> {
+    return writeBlocks(this.writer, blocks)
   }
 
   member(member: Slice): void {

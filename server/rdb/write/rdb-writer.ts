@@ -171,6 +171,11 @@ export class RdbWriter {
   /** Writes the end, opcode and checksum (zeros when disabled), and flushes. */
   eof(): void {
     this.byte(OPCODE_EOF)
+    this.writeChecksum()
+  }
+
+  /** Writes the checksum of everything so far, and flushes. */
+  writeChecksum(): void {
     this.flush()
     if (this.checksum) this.crc.writeTo(this.buf, 0)
     else this.buf.fill(0, 0, 8)

@@ -5,6 +5,7 @@ import { SortedWalk } from '../../values/sorted-set/sorted-walk.ts'
 import { MemberWalk } from '../../values/table/member-walk.ts'
 import { type TypeNumber, type, typeOf } from '../../values/type-numbers.ts'
 import { VARIANT, type ValueOwner } from '../../values/value-owner.ts'
+import { PagedWalk } from '../paged/paged-walk.ts'
 import { StreamWalk } from '../stream/stream-walk.ts'
 import { ElementWalk } from './element-walk.ts'
 import { type EntryHead, UNTIMED } from './image.ts'
@@ -68,6 +69,7 @@ const WALKS: { readonly [n in TypeNumber]: WalkClass | null } = {
   [type.set]: SetWalk,
   [type.zset]: SortedSetWalk,
   [type.hash]: HashWalk,
+  [type.module]: PagedWalk,
   [type.stream]: StreamWalk,
 }
 

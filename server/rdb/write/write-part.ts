@@ -25,6 +25,8 @@ const WRITERS: { readonly [n in TypeNumber]: PartWriter | null } = {
     hashes.visit(ref)
     image.field(hashes)
   },
+  // Written by `PagedWalk`.
+  [type.module]: null,
   // Only nodes; groups are written by `GroupWalk`.
   [type.stream]: ({ streams }, image, ref) => {
     streams.node.load(ref)

@@ -13,6 +13,7 @@ import { type, typeOf } from '../../values/type-numbers.ts'
 import { LARGE, VARIANT, type ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import type { Dialect } from '../dialect.ts'
+import { writePaged } from '../paged/write-paged.ts'
 import {
   NODE_PACKED,
   TYPE_HASH,
@@ -21,6 +22,7 @@ import {
   TYPE_HASH_LISTPACK_EX,
   TYPE_HASH_METADATA,
   TYPE_LIST_QUICKLIST_2,
+  TYPE_MODULE_2,
   TYPE_SET,
   TYPE_SET_INTSET,
   TYPE_STRING,
@@ -57,6 +59,8 @@ export function rdbType(meta: number, dialect: Dialect): number {
       if (variant && dialect.fieldTimes === 'valkey') return TYPE_HASH_2
       if (variant) return large ? TYPE_HASH_METADATA : TYPE_HASH_LISTPACK_EX
       return large ? TYPE_HASH : TYPE_HASH_LISTPACK
+    case type.module:
+      return TYPE_MODULE_2
     case type.stream:
       return dialect.streamType
     case type.string:
@@ -101,6 +105,8 @@ export class ValueWriter {
         return large ? this.writeSortedSet(owner) : this.writePacked(owner)
       case type.hash:
         return large || variant ? this.writeHash(owner) : this.writePacked(owner)
+      case type.module:
+        return writePaged(this.writer, this.values, owner)
       case type.stream:
         return this.writeStream(owner)
       case type.string:

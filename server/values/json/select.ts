@@ -1,0 +1,113 @@
+/** Finds the values that a path names. */
+import { compare } from './compare.ts'
+import { JsonError, MATCHES_MAX } from './limits.ts'
+import type { Selector, Step, Term, Test } from './path.ts'
+import { JsonText } from './text.ts'
+
+export interface Match {
+  /** The position of the value, and that of its name if it is a member's; else the same. */
+  readonly at: number
+  readonly from: number
+  /** The number of objects and arrays around it. */
+  readonly depth: number
+}
+
+const ROOT: Match = { at: 0, from: 0, depth: 0 }
+/** The work of applying a selector or a test once, in bytes that could be looked at instead. */
+const SELECTOR_WORK = 8
+
+/** @throws JsonError if that is too much work */
+export function select(text: JsonText, steps: readonly Step[], start = ROOT): Match[] {
+  let matches = [start]
+  for (const { descends, selectors } of steps) {
+    const found: Match[] = []
+    for (const match of matches) {
+      for (const each of descends ? containersIn(text, match) : [match]) {
+        for (const selector of selectors) apply(text, selector, each, found)
+        if (found.length > MATCHES_MAX) throw tooMany()
+      }
+    }
+    if (found.length === 0) return found
+    matches = found
+  }
+  return matches
+}
+
+function tooMany(): JsonError {
+  return new JsonError(`ERR a path may match at most ${MATCHES_MAX} values`)
+}
+
+/** The value and all objects and arrays inside it, each before its contents. Reads every byte once. */
+function containersIn(text: JsonText, start: Match): Match[] {
+  const found: Match[] = []
+  const visit = (at: number, depth: number): number => {
+    const kind = text.kind(at)
+    if (kind !== 'object' && kind !== 'array') return text.end(at)
+    text.spend(SELECTOR_WORK)
+    if (found.push({ at, from: at, depth }) > MATCHES_MAX) throw tooMany()
+    let end = at + 1
+    for (let child = text.first(at); child >= 0; child = text.after(end))
+      end = visit(kind === 'object' ? text.valueOf(child) : child, depth + 1)
+    return end + 1
+  }
+  visit(start.at, start.depth)
+  return found
+}
+
+function apply(text: JsonText, selector: Selector, parent: Match, found: Match[]): void {
+  text.spend(SELECTOR_WORK)
+  const kind = text.kind(parent.at)
+  const depth = parent.depth + 1
+  if (kind !== 'object' && kind !== 'array') return
+  if (selector.is === 'name') {
+    const from = kind === 'object' ? text.member(parent.at, selector.name) : -1
+    if (from >= 0) found.push({ at: from + selector.name.length + 1, from, depth })
+    return
+  }
+  const isOfAll = selector.is === 'all' || selector.is === 'filter'
+  if (!isOfAll && kind !== 'array') return
+  const [first, end, step] = isOfAll ? [0, Infinity, 1] : rangeOf(text, parent.at, selector)
+  let from = first < end ? text.element(parent.at, first) : -1
+  for (let n = first; from >= 0; from = ++n < end ? text.after(text.end(from)) : -1) {
+    if ((n - first) % step !== 0) continue
+    const child = { at: kind === 'object' ? text.valueOf(from) : from, from, depth }
+    if (selector.is === 'filter' && !holds(text, selector.test, child)) continue
+    if (found.push(child) > MATCHES_MAX) throw tooMany()
+  }
+}
+
+function rangeOf(
+  text: JsonText,
+  array: number,
+  selector: Extract<Selector, { is: 'index' | 'slice' }>,
+): [first: number, end: number, step: number] {
+  const counted = (index: number): number => (index < 0 ? index + text.size(array) : index)
+  if (selector.is === 'slice')
+    return [Math.max(0, counted(selector.from)), counted(selector.to), selector.step]
+  const index = counted(selector.index)
+  return [Math.max(0, index), index + 1, 1]
+}
+
+function holds(text: JsonText, test: Test, current: Match): boolean {
+  text.spend(SELECTOR_WORK)
+  switch (test.is) {
+    case 'some':
+      return test.tests.some(each => holds(text, each, current))
+    case 'every':
+      return test.tests.every(each => holds(text, each, current))
+    case 'not':
+      return !holds(text, test.test, current)
+    case 'present':
+      return valuesOf(text, test.term, current).length > 0
+    case 'comparison': {
+      const { how, left, right } = test
+      const [lefts, rights] = [valuesOf(text, left, current), valuesOf(text, right, current)]
+      const [a, b] = [left instanceof JsonText ? left : text, right instanceof JsonText ? right : text]
+      return lefts.some(x => rights.some(y => compare(how, a, x.at, b, y.at, text)))
+    }
+  }
+}
+
+function valuesOf(text: JsonText, term: Term, current: Match): Match[] {
+  return term instanceof JsonText ? [ROOT] : select(text, term.steps, term.isRelative ? current : ROOT)
+}

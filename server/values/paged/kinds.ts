@@ -1,0 +1,6 @@
+/** The number in the root of a paged value that tells its type. It is stored in no file. */
+export const kind = {
+  json: 0,
+} as const
+
+export type Kind = (typeof kind)[keyof typeof kind]

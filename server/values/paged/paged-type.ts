@@ -1,0 +1,61 @@
+/**
+ * The descriptor of a type whose values are `Blocks`. Its `save` and `load` are all that RDB, DUMP,
+ * snapshots, append only files, slot migration and DEBUG DIGEST need of it.
+ */
+import type { TypeNumber } from '../type-numbers.ts'
+import type { ValueOwner } from '../value-owner.ts'
+import type { Values } from '../values.ts'
+import type { Blocks } from './blocks.ts'
+import type { Kind } from './kinds.ts'
+
+export interface PagedType {
+  readonly number: TypeNumber
+  readonly kind: Kind
+  /** In TYPE's reply, and for a module's type its nine letters in RDB. */
+  readonly name: string
+  /** The versions of the stored form that `load` reads. `save` writes the first. */
+  readonly versions: readonly [number, ...number[]]
+  /**
+   * Writes the same items for equal values, and changes nothing. It yields after each block or so. Commands
+   * run then, so it must not keep a flyweight that they use; `blocks` stays as it is.
+   */
+  save(blocks: Blocks, out: ItemWriter): Iterable<void>
+  /** Builds a value in `source.owner`. It trusts nothing, and allocates only for what has arrived. */
+  load(source: Source): Iterable<void>
+}
+
+/** Takes the items of a stored value. Those of a module's type get their opcodes. */
+export interface ItemWriter {
+  /** Unsigned, of up to 64 bits. */
+  integer(n: number | bigint): void
+  double(n: number): void
+  string(bytes: Uint8Array): void
+  /** Begins a string of `length` bytes, which follow as `raw` pieces. */
+  beginString(length: number): void
+  raw(bytes: Uint8Array): void
+}
+
+export interface ItemReader {
+  /** Above 2^53 its low bits are lost. */
+  integer(): number
+  integer64(): bigint
+  double(): number
+  /** Valid until the next `take`. */
+  string(): Uint8Array
+}
+
+/** A stored value that is arriving. */
+export interface Source {
+  readonly version: number
+  /** A new record that no table holds. It is freed if the load fails. */
+  readonly owner: ValueOwner
+  /** Commands use these flyweights during a `take`. */
+  readonly values: Values
+  /**
+   * `yield* source.take(items => ...)` reads the next few items. While they are incomplete, `read` is
+   * interrupted and later called again, so it must change nothing.
+   */
+  take<T>(read: (items: ItemReader) => T): Generator<void, T>
+  /** Refuses the value as damaged. */
+  fail(what: string): never
+}

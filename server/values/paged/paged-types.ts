@@ -1,0 +1,32 @@
+/** All paged types, one row each. */
+import { jsonType } from '../json/json-type.ts'
+import { LARGE, type ValueOwner } from '../value-owner.ts'
+import type { Values } from '../values.ts'
+import type { Blocks } from './blocks.ts'
+import { type Kind, kind } from './kinds.ts'
+import type { ItemWriter, PagedType } from './paged-type.ts'
+
+const ROWS: { readonly [k in Kind]: PagedType } = {
+  [kind.json]: jsonType,
+}
+
+export const pagedTypes: readonly PagedType[] = Object.values(ROWS)
+
+export function typeOfBlocks(blocks: Blocks): PagedType {
+  return ROWS[blocks.kind as Kind]
+}
+
+/**
+ * The type of the owner's value, which it opens in `values.blocks`. Only a short JSON document has no blocks:
+ * its text is in its record.
+ */
+export function openPaged({ blocks }: Values, owner: ValueOwner): PagedType {
+  return (owner.records.meta & LARGE) === 0 ? jsonType : typeOfBlocks(blocks.openValue(owner))
+}
+
+/** Writes all items of the value that `openPaged` has opened. */
+export function savePaged({ blocks }: Values, { records }: ValueOwner, out: ItemWriter): void {
+  const { meta, valueBytes, valueAt, valueLength } = records
+  if ((meta & LARGE) === 0) out.string(valueBytes.subarray(valueAt, valueAt + valueLength))
+  else for (const _ of typeOfBlocks(blocks).save(blocks, out));
+}
