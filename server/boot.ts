@@ -36,6 +36,7 @@ import { type Given, readConfiguration } from './io/process/read-config.ts'
 import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
 import { processInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
+import { loadRe2 } from './io/re2-module.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
 import { workers } from './io/threads/workers.ts'
 import { renameWarnings } from './log/renamed-commands.ts'
@@ -126,6 +127,7 @@ async function run(given: Given, build: Build): Promise<void> {
     network,
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
+    loadRe2,
     threads: systemThreads,
     backupStore,
   })

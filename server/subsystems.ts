@@ -14,6 +14,7 @@ import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
 import type { Drift } from './sharing/drift.ts'
 import type { Sharing } from './sharing/sharing.ts'
+import type { Patterns } from './values/json/pattern.ts'
 
 export interface Subsystems {
   readonly replication: Replication
@@ -22,6 +23,7 @@ export interface Subsystems {
   /** Null without `backup-to`. */
   readonly backups: { status(): BackupStatus } | null
   readonly scripting: Scripting
+  readonly patterns: Patterns
   /** Null without `shared-config`. */
   readonly sharing: Sharing | null
   readonly drift: Drift

@@ -7,6 +7,7 @@ import { connectionCommands } from './connection/index.ts'
 import { geoCommands } from './geo/index.ts'
 import { hashCommands } from './hash/index.ts'
 import { hyperloglogCommands } from './hyperloglog/index.ts'
+import { jsonCommands } from './json/index.ts'
 import { keysCommands } from './keys/index.ts'
 import { listCommands } from './list/index.ts'
 import { replicationCommands } from './replication/index.ts'
@@ -39,4 +40,5 @@ export const allCommands: Command<any>[] = [
   ...hashCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...jsonCommands,
 ]

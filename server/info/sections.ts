@@ -7,6 +7,7 @@ import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { CLUSTER } from './cluster.ts'
 import { MEMORY } from './memory.ts'
+import { MODULES } from './modules.ts'
 import { PERSISTENCE } from './persistence.ts'
 import { CPU, SERVER } from './process.ts'
 import { QUORUM } from './quorum.ts'
@@ -28,7 +29,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Replication', usual: true, fields: REPLICATION },
   { title: 'Quorum', usual: true, fields: QUORUM },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },
-  { title: 'Modules', usual: true, fields: [] },
+  { title: 'Modules', usual: true, fields: MODULES },
   { title: 'Commandstats', usual: false, fields: COMMANDS },
   { title: 'Errorstats', usual: true, fields: ERRORS },
   { title: 'Latencystats', usual: false, fields: LATENCIES },

@@ -4,12 +4,14 @@ import { systemClock, systemRandom } from '../../shared/io/system.ts'
 import type { OfflineParts } from '../node/offline-node.ts'
 import { luaWorld } from './lua-module.ts'
 import { processInfo } from './process/system-process.ts'
+import { loadRe2 } from './re2-module.ts'
 
 export function offlineParts(build = readBuild()): OfflineParts {
   return {
     clock: systemClock,
     random: systemRandom,
     lua: luaWorld,
+    loadRe2,
     processInfo: () => processInfo(build, ''),
   }
 }

@@ -19,6 +19,7 @@ import { Quorum } from '../quorum/quorum.ts'
 import { Replication } from '../replication/replication.ts'
 import { Scripting } from '../scripting/scripting.ts'
 import type { Subsystems } from '../subsystems.ts'
+import { Patterns } from '../values/json/pattern.ts'
 import type { NodeConfig } from './config.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
 import { createSharing } from './create-sharing.ts'
@@ -132,6 +133,7 @@ export function createNode(
     persistence,
     backups,
     scripting,
+    patterns: new Patterns(ports.loadRe2),
     ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,

@@ -10,7 +10,7 @@ import { defaultConfig } from './config.ts'
 import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
 
-export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua'> {
+export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2'> {
   processInfo(): ProcessInfo
 }
 
@@ -21,12 +21,13 @@ export function offlineNode(parts: OfflineParts): Node {
 
 function nothing(): void {}
 
-export function offlinePorts({ clock, random, lua, processInfo }: OfflineParts): NodePorts {
+export function offlinePorts({ clock, random, lua, loadRe2, processInfo }: OfflineParts): NodePorts {
   const never = () => ({ cancel: nothing })
   return {
     clock,
     random,
     lua,
+    loadRe2,
     timers: { after: never, every: never, soon: nothing, idleMs: () => 0, close: nothing },
     log: { debug: nothing, verbose: nothing, notice: nothing, warning: nothing },
     observe: {

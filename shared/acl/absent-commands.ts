@@ -1,6 +1,6 @@
 /**
- * Commands and categories that only Redis 8.8, Valkey 9.1 or the modules shipped with them have. Rules may
- * name them, so that their users' files load and are written back whole; such a rule allows nothing. Any
+ * Commands and categories that only Redis 8.8, Valkey 9.1 or the modules shipped with them may have. Rules
+ * may name them, so that their users' files load and are written back whole; such a rule allows nothing. Any
  * other unknown name is refused, since a mistyped `-flushall` must not pass.
  */
 
@@ -11,16 +11,7 @@ vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vse
 clusterscan trimslots cluster|migration`.split(/[ \n]/),
 )
 
-const MODULE_CATEGORIES = [
-  '@bloom',
-  '@cms',
-  '@cuckoo',
-  '@json',
-  '@search',
-  '@tdigest',
-  '@timeseries',
-  '@topk',
-]
+const MODULE_CATEGORIES = ['@bloom', '@cms', '@cuckoo', '@search', '@tdigest', '@timeseries', '@topk']
 const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\.[a-z_|]+$/
 
 /** `name` is in lower case, with the `@` of a category. */

@@ -27,6 +27,7 @@ export const CATEGORIES = [
   '@connection',
   '@transaction',
   '@scripting',
+  '@json',
 ] as const
 
 type Category = (typeof CATEGORIES)[number]
@@ -39,6 +40,7 @@ const OF_GROUP: Record<CommandGroup, Category | null> = {
   hash: '@hash',
   'sorted-set': '@sortedset',
   stream: '@stream',
+  json: '@json',
   bitmap: '@bitmap',
   hyperloglog: '@hyperloglog',
   geo: '@geo',

@@ -17,6 +17,7 @@ export type CommandGroup =
   | 'set'
   | 'sorted-set'
   | 'stream'
+  | 'json'
   | 'bitmap'
   | 'hyperloglog'
   | 'geo'

@@ -1,9 +1,10 @@
 /**
  * Lines about modules, which Holdfast cannot run. The packages of Redis 8 and Valkey's bundle load their own
  * modules whether anybody uses them or not, so those lines and the modules' directives are accepted without
- * an effect; a key of such a module still stops the load. Any other module was somebody's choice: its line
- * stops the start.
+ * an effect; a key of a type that is not built in still stops the load. Any other module was somebody's
+ * choice: its line stops the start.
  */
+import { BUILT_IN_MODULES } from './built-in-modules.ts'
 import type { Args } from './directive.ts'
 
 const BUNDLED_FILES = [
@@ -19,6 +20,10 @@ const BUNDLED_FILES = [
 const BUNDLED_DIRECTIVE = /^((bf|cf|search|ts)-|(bf|json|search)\.)/
 
 const fileOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+
+export function isBuiltIn(path: string): boolean {
+  return BUILT_IN_MODULES.some(({ files }) => files.includes(fileOf(path)))
+}
 
 export function isBundledDirective(name: string): boolean {
   return BUNDLED_DIRECTIVE.test(name)
@@ -45,7 +50,9 @@ export function idleModuleLines(
 ): { name: string; reason: string }[] {
   const modules = (lines.get('loadmodule') ?? []).map(([path]) => ({
     name: 'loadmodule',
-    reason: `there are no modules, so the commands and types of ${fileOf(path!)} are missing`,
+    reason: isBuiltIn(path!)
+      ? `the commands and types of ${fileOf(path!)} are built in`
+      : `there are no modules, so the commands and types of ${fileOf(path!)} are missing`,
   }))
   const directives = [...lines.keys()].filter(isBundledDirective)
   return [...modules, ...directives.map(name => ({ name, reason: 'there are no modules' }))]

@@ -256,6 +256,15 @@ export class ReplyWriter {
     this.line()
   }
 
+  /** Begins a bulk string in pieces: `len` raw bytes follow, and then `endBulk`. */
+  beginBulk(len: number): void {
+    this.header(36, len)
+  }
+
+  endBulk(): void {
+    this.line()
+  }
+
   bulkBytes(bytes: Uint8Array): void {
     this.bulk(bytes, 0, bytes.length)
   }

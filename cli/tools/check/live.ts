@@ -1,9 +1,10 @@
 /** Checks running servers and sentinels, with commands that only read. */
 import { ARENA_BYTES_MAX } from '../../../server/memory/arena.ts'
 import { verifyDumpPayload } from '../../../server/rdb/dump-payload.ts'
-import { type } from '../../../server/values/type-numbers.ts'
+import { typeNames } from '../../../server/values/types.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
-import { refuseModule } from '../../../shared/config/modules.ts'
+import { BUILT_IN_MODULES } from '../../../shared/config/built-in-modules.ts'
+import { isBuiltIn, refuseModule } from '../../../shared/config/modules.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
 import {
@@ -126,6 +127,7 @@ function checkModules(modules: Fields[], where: string, findings: Findings): voi
   for (const { name, path } of modules) {
     // Valkey lists its Lua engine.
     if (name === 'lua') continue
+    if (isBuiltIn(path ?? '') || BUILT_IN_MODULES.some(module => module.name === name)) continue
     const severity = path === '' || (path !== undefined && refuseModule(path) === null) ? 'note' : 'blocker'
     findings.add(
       severity,
@@ -139,7 +141,7 @@ function checkModules(modules: Fields[], where: string, findings: Findings): voi
 /** TYPE does not count as a use of the key. */
 async function scanTypes(session: Session, info: Fields, findings: Findings): Promise<void> {
   const unsupported = new KeysByType()
-  const known = new Set([...Object.keys(type), 'none'])
+  const known = new Set([...typeNames, 'none'])
   const must = <T>(reply: T | Declined): T => {
     if (reply instanceof Declined) throw new Mistake(sentence(`Could not check all keys: ${reply.text}`))
     return reply

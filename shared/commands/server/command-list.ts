@@ -1,4 +1,6 @@
-/** COMMAND LIST: the names of commands and subcommands, optionally filtered by category or pattern. */
+/**
+ * COMMAND LIST: the names of commands and subcommands, optionally filtered by module, category or pattern.
+ */
 import { lowerCase } from '../../bytes/ascii.ts'
 import { matchGlob } from '../../bytes/glob.ts'
 import { latin1Bytes } from '../../bytes/text.ts'
@@ -6,6 +8,7 @@ import { categories } from '../../command/categories.ts'
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 import type { CommandEntry } from '../../command/entry.ts'
+import { BUILT_IN_MODULES } from '../../config/built-in-modules.ts'
 import type { Args } from '../../resp/args.ts'
 import { errors } from '../../resp/errors.ts'
 
@@ -37,7 +40,10 @@ export const commandList = command<CommandContext>({
 function readFilter(args: Args): ((entry: CommandEntry) => boolean) | null {
   if (args.argc === 2) return () => true
   if (args.argc !== 5 || !args.is(2, 'FILTERBY')) return null
-  if (args.is(3, 'MODULE')) return () => false
+  if (args.is(3, 'MODULE')) {
+    const groups = BUILT_IN_MODULES.find(({ name }) => name === args.text(4))?.groups ?? []
+    return ({ definition }) => groups.includes(definition.group)
+  }
   if (args.is(3, 'ACLCAT')) {
     const category = `@${lowerCase(args.text(4))}`
     return entry => categories(entry.definition).includes(category)

@@ -35,16 +35,20 @@ export class Subject {
   readonly room: ServerRoom
   private readonly fields: FieldExpireCycle
 
-  constructor(seed: number) {
+  /** `more` are further commands. */
+  constructor(seed: number, more = []) {
     this.random = SeededRandom.fromState(seed)
-    this.room = new ServerRoom({
-      'set-max-listpack-entries': '16',
-      'hash-max-listpack-entries': '16',
-      'zset-max-listpack-entries': '16',
-      'list-max-listpack-size': this.pick('-2', '-1', '4', '40'),
-      'list-compress-depth': this.pick('0', '0', '1', '2'),
-      'stream-node-max-entries': this.pick('1', '7', '100'),
-    })
+    this.room = new ServerRoom(
+      {
+        'set-max-listpack-entries': '16',
+        'hash-max-listpack-entries': '16',
+        'zset-max-listpack-entries': '16',
+        'list-max-listpack-size': this.pick('-2', '-1', '4', '40'),
+        'list-compress-depth': this.pick('0', '0', '1', '2'),
+        'stream-node-max-entries': this.pick('1', '7', '100'),
+      },
+      more,
+    )
     this.fields = new FieldExpireCycle(this.keyspace)
   }
 

@@ -1,4 +1,5 @@
 import { command } from '../../../../shared/command/command.ts'
+import { BUILT_IN_MODULES } from '../../../../shared/config/built-in-modules.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 
 export const moduleList = command<ServerContext>({
@@ -6,11 +7,18 @@ export const moduleList = command<ServerContext>({
   group: 'server',
   since: '4.0.0',
   arity: 2,
-  summary: 'Answers with an empty list, since no module can be loaded.',
+  summary: 'Names the modules of Redis whose commands are built in.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript'],
   tips: ['nondeterministic_output_order'],
   run({ reply }) {
-    reply.array(0)
+    reply.array(BUILT_IN_MODULES.length)
+    for (const { name, version } of BUILT_IN_MODULES) {
+      reply.map(4)
+      for (const word of ['name', name, 'ver']) reply.bulkText(word)
+      reply.integer(version)
+      for (const word of ['path', '', 'args']) reply.bulkText(word)
+      reply.array(0)
+    }
   },
 })

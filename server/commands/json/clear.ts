@@ -1,0 +1,31 @@
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { oneKey } from '../../../shared/command/command.ts'
+import { type Edit, outermost } from '../../values/json/documents.ts'
+import { changed, edit, jsonCommand, pathAt, selectOnce, writeDocument } from './document.ts'
+
+export const jsonClear = jsonCommand({
+  name: 'JSON.CLEAR',
+  arity: -2,
+  summary: 'Empties the objects and arrays at a path, sets the numbers there to 0, and counts them.',
+  complexity: 'O(P) for P bytes that the path passes.',
+  syntax: 'key [path]',
+  flags: ['write'],
+  keys: oneKey('RW', 'access', 'update'),
+  run(ctx, args) {
+    const path = pathAt(args, 2)
+    const text = writeDocument(ctx, args)
+    const edits = selectOnce(text, path.steps).flatMap(({ at }): Edit[] => {
+      const kind = text.kind(at)
+      if (kind === 'number')
+        return text.source(at) === '0' ? [] : [{ from: at, to: text.end(at), bytes: ZERO }]
+      const hasContents = (kind === 'object' || kind === 'array') && text.first(at) >= 0
+      return hasContents
+        ? [{ from: at, to: text.end(at), bytes: latin1Bytes(kind === 'array' ? '[]' : '{}') }]
+        : []
+    })
+    if (edit(ctx, edits)) changed(ctx, args, 'json.clear')
+    ctx.reply.integer(outermost(edits).length)
+  },
+})
+
+const ZERO = latin1Bytes('0')

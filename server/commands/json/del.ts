@@ -1,0 +1,28 @@
+import { oneKey } from '../../../shared/command/command.ts'
+import { growthOf, NO_BYTES, outermost, removals } from '../../values/json/documents.ts'
+import { select } from '../../values/json/select.ts'
+import { changed, documentOf, edit, jsonCommand, pathAt } from './document.ts'
+
+export const jsonDel = jsonCommand({
+  name: 'JSON.DEL',
+  arity: -2,
+  summary: 'Removes the values at a path and counts them; the key goes with its root or its last value.',
+  complexity: 'O(P) for P bytes that the path passes.',
+  syntax: 'key [path]',
+  flags: ['write'],
+  keys: oneKey('RW', 'delete'),
+  run(ctx, args) {
+    const path = pathAt(args, 2)
+    const text = documentOf(ctx, ctx.db.write(args, 1))
+    if (text === null) return ctx.reply.integer(0)
+    const spans = select(text, path.steps).map(({ from }) => ({ from, to: text.end(from), bytes: NO_BYTES }))
+    const removed = outermost(spans)
+    if (removed.length > 0) {
+      const edits = path.steps.length === 0 ? removed : removals(text, removed)
+      if (text.length + growthOf(edits) <= '{}'.length) ctx.db.remove()
+      else edit(ctx, edits)
+      changed(ctx, args, 'json.del')
+    }
+    ctx.reply.integer(removed.length)
+  },
+})

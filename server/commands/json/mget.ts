@@ -1,0 +1,33 @@
+import { jsonType } from '../../values/json/json-type.ts'
+import { Output } from '../../values/json/output.ts'
+import { select } from '../../values/json/select.ts'
+import { documentOf, jsonCommand, pathAt } from './document.ts'
+import { replyEach } from './each-match.ts'
+import { writeArray } from './reply-value.ts'
+
+export const jsonMget = jsonCommand({
+  name: 'JSON.MGET',
+  arity: -3,
+  summary: 'Gives the text at one path for each of several documents.',
+  complexity: 'O(P+V) for P bytes that the path passes and V bytes of values.',
+  syntax: 'key... path',
+  flags: ['readonly'],
+  keys: [{ flags: ['RO', 'access'], begin: { index: 1 }, find: { last: -2, step: 1, limit: 0 } }],
+  run(ctx, args) {
+    const path = pathAt(args, args.argc - 1)
+    const out = new Output()
+    const spans = Array.from({ length: args.argc - 2 }, (_, n) => {
+      const ref = ctx.db.read(args, n + 1)
+      if (ref === 0 || !ctx.holds(jsonType)) return null
+      const text = documentOf(ctx, ref)!
+      const matches = select(text, path.steps)
+      const from = out.length
+      if (!path.isLegacy) writeArray(text, matches, out)
+      else if (matches.length === 0) return null
+      else out.copy(text, matches[0]!.at, text.end(matches[0]!.at))
+      return { from, length: out.length - from }
+    })
+    const { bytes } = out
+    replyEach(ctx, { isLegacy: false }, spans, ({ from, length }) => ctx.reply.bulk(bytes, from, length))
+  },
+})

@@ -1,0 +1,19 @@
+/**
+ * The modules of Redis 8 whose commands and types are part of the server. MODULE LIST and INFO name them,
+ * because libraries look there before they use them.
+ */
+
+export interface BuiltInModule {
+  readonly name: string
+  readonly version: number
+  /** The groups of its commands. */
+  readonly groups: readonly string[]
+  /** The files from which Redis and Valkey load it. */
+  readonly files: readonly string[]
+}
+
+const REDIS_8_8 = 80800
+
+export const BUILT_IN_MODULES: readonly BuiltInModule[] = [
+  { name: 'ReJSON', version: REDIS_8_8, groups: ['json'], files: ['rejson.so', 'libjson.so'] },
+]

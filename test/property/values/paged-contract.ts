@@ -1,0 +1,127 @@
+/** What every paged type must pass: its values are data like any other. */
+import { describe, expect, it } from 'vitest'
+import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
+import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { Shaker } from '../../support/shaker.ts'
+import { ServerRoom } from '../../unit/commands/server-room.ts'
+import {
+  contents,
+  leaked,
+  Subject,
+  takeSnapshot,
+  Written,
+  WrittenCommands,
+} from '../../unit/keyspace/snapshot-scene.ts'
+import { WorkerWritten } from '../../unit/keyspace/worker-written.ts'
+
+const SEED = Number(process.env.HOLDFAST_SEED ?? 1)
+const KEYS = ['small', 'big']
+const FOOTER = 10
+
+/**
+ * `fill(subject)` creates the keys `small` (a payload of some hundred bytes) and `big` (over 100 KB), and
+ * `change(subject, key)` runs a random command on one of them, which may be missing. Both use `subject.say`
+ * and `subject.random`.
+ */
+export function describePagedType(name, { commands, fill, change }) {
+  class Changing extends Subject {
+    constructor() {
+      super(SEED, commands)
+      fill(this)
+    }
+
+    override change() {
+      const key = KEYS[this.random.below(2)]
+      if (this.random.below(100) === 0) this.say('COPY', KEYS[this.random.below(2)], key, 'REPLACE')
+      else change(this, key)
+    }
+
+    dump(key) {
+      const reply = this.say('DUMP', key)
+      return Buffer.from(reply.slice(reply.indexOf('\n') + 1, -2), 'latin1')
+    }
+  }
+
+  describe(`${name} as data`, () => {
+    it.each([
+      ['as RDB', () => new Written()],
+      ['as commands', () => new WrittenCommands()],
+      ['beside a worker', () => new WorkerWritten()],
+    ])('a snapshot %s has the values as they were, while they change and move', (_, result) => {
+      const subject = new Changing()
+      const shaker = new Shaker(subject.keyspace, SEED)
+      for (let round = 0; round < 3; round++) {
+        const { then, loaded } = takeSnapshot(subject, 20, result(), () => shaker.shake())
+        expect(loaded).toBe(then)
+      }
+      const before = contents(subject.keyspace)
+      expect(shaker.pass()).toBe(0)
+      expect(contents(subject.keyspace)).toBe(before)
+      shaker.letGo()
+      expect(leaked(subject.keyspace)).toBe(0)
+    })
+
+    it('its log makes the same values on another server, at another time', () => {
+      const subject = new Changing()
+      for (let n = 0; n < 300; n++) subject.change()
+      const replica = new ServerRoom({}, commands)
+      replica.pass(12_345)
+      replica.server.random.below(2)
+      const loader = new AofLoader(replica.engine)
+      replica.server.setLoading(true)
+      const { replicationLog } = subject.room.server
+      for (let at = 0; at < replicationLog.end; ) {
+        const piece = Buffer.from(replicationLog.read(at, 65_536))
+        at += piece.length
+        loader.push(piece, 0, piece.length)
+      }
+      expect(loader.finish().torn).toBe(false)
+      expect(contents(replica.server.keyspace)).toBe(contents(subject.keyspace))
+    })
+
+    it('RESTORE and COPY make the same value, and DEL frees it', () => {
+      const subject = new Changing()
+      const before = contents(subject.keyspace)
+      for (const key of KEYS) {
+        const payload = subject.dump(key)
+        expect(subject.say('COPY', key, 'copy', 'REPLACE')).toBe(':1\r\n')
+        expect(subject.dump('copy')).toEqual(payload)
+        expect(subject.say('RESTORE', 'copy', 0, payload.latin1Slice(), 'REPLACE')).toBe('+OK\r\n')
+        expect(subject.dump('copy')).toEqual(payload)
+        expect(subject.say('TYPE', 'copy')).toBe(`+${name}\r\n`)
+        expect(subject.say('GET', 'copy')).toMatch(/^-WRONGTYPE/)
+        subject.say('DEL', 'copy')
+      }
+      expect(contents(subject.keyspace)).toBe(before)
+      expect(leaked(subject.keyspace)).toBe(0)
+    })
+
+    it('a damaged payload is refused, or is a value that commands can use', () => {
+      const subject = new Changing()
+      const { random } = subject
+      const payload = subject.dump('small')
+      let refused = 0
+      for (let n = 0; n < 400; n++) {
+        const at = 1 + random.below(payload.length - FOOTER - 1)
+        const isCut = n % 4 === 0
+        const damaged = Buffer.concat(
+          isCut ? [payload.subarray(0, at), payload.subarray(-FOOTER)] : [payload],
+        )
+        if (!isCut)
+          damaged[at] = random.below(2) === 0 ? random.below(256) : damaged[at] ^ (1 << random.below(8))
+        const crc = new Crc64()
+        crc.update(damaged, 0, damaged.length - 8)
+        crc.writeTo(damaged, damaged.length - 8)
+        const reply = subject.say('RESTORE', 'small', 0, damaged.latin1Slice(), 'REPLACE')
+        if (reply.startsWith('-ERR Bad data format')) refused++
+        else {
+          expect([reply, isCut]).toEqual(['+OK\r\n', false])
+          for (let k = 0; k < 5; k++) change(subject, 'small')
+          subject.dump('small')
+        }
+      }
+      expect(refused).toBeGreaterThan(100)
+      expect(leaked(subject.keyspace)).toBe(0)
+    })
+  })
+}
