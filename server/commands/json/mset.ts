@@ -1,6 +1,10 @@
 import { manyKeys } from '../../../shared/command/command.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { growthOf } from '../../values/json/documents.ts'
 import { JsonError } from '../../values/json/limits.ts'
+import type { JsonValue } from '../../values/json/parse.ts'
+import type { Path } from '../../values/json/path.ts'
 import { changed, checkGrowth, documentOf, edit, jsonCommand, pathAt, valueAt } from './document.ts'
 import { NOT_AT_ROOT, setRoot, setting } from './set-value.ts'
 
@@ -14,7 +18,7 @@ export const jsonMset = jsonCommand({
   keys: manyKeys(1, 3, 'RW', 'update'),
   run(ctx, args) {
     if (args.argc % 3 !== 1) throw new JsonError("ERR wrong number of arguments for 'json.mset' command")
-    const writes = Array.from({ length: (args.argc - 1) / 3 }, (_, n) => {
+    const writes = Array.from({ length: (args.argc - 1) / 3 }, (_, n): Write => {
       const i = 1 + 3 * n
       const [path, value] = [pathAt(args, i + 1), valueAt(ctx, args, i + 2)]
       const text = documentOf(ctx, ctx.db.write(args, i))
@@ -23,19 +27,36 @@ export const jsonMset = jsonCommand({
       checkGrowth(ctx, text, growthOf(setting(ctx, text, path, value, null)))
       return { i, path, value }
     })
-    for (const { i, path, value } of writes) {
-      const text = documentOf(ctx, ctx.db.writeAgain(args, i))
-      try {
-        if (path.steps.length === 0) setRoot(ctx, text !== null, value.bytes, value.bytes.length)
-        else if (!edit(ctx, setting(ctx, text!, path, value, null))) continue
-      } catch (error) {
-        // An earlier write to the same key has made this one fail. Replicas get those that were made.
-        const log = ctx.logAs('JSON.MSET')
-        for (let k = 1; k < i; k++) log?.arg(args, k)
-        throw error
-      }
-      changed(ctx, args, 'json.mset', i)
-    }
-    ctx.reply.ok()
+    const made = writes.filter(write => make(ctx, args, write))
+    if (made.length === writes.length) return ctx.reply.ok()
+    // Replicas have no limits, and might make the others too.
+    const log = made.length === 0 ? null : ctx.logAs('JSON.MSET')
+    for (const { i } of made)
+      log
+        ?.arg(args, i)
+        .arg(args, i + 1)
+        .arg(args, i + 2)
+    ctx.reply.null()
   },
 })
+
+interface Write {
+  /** The argument with the key. */
+  readonly i: number
+  readonly path: Path
+  readonly value: JsonValue
+}
+
+/** False if the path leads nowhere, or an earlier write to the same key has made this one impossible. */
+function make(ctx: NodeContext, args: Args, { i, path, value }: Write): boolean {
+  const text = documentOf(ctx, ctx.db.writeAgain(args, i))
+  try {
+    if (path.steps.length === 0) setRoot(ctx, text !== null, value.bytes, value.bytes.length)
+    else if (!edit(ctx, setting(ctx, text!, path, value, null))) return false
+  } catch (error) {
+    if (error instanceof JsonError) return false
+    throw error
+  }
+  changed(ctx, args, 'json.mset', i)
+  return true
+}
