@@ -1,6 +1,6 @@
 // The servers that take part in a row of the comparison: how they are started, emptied and waited for.
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { asArguments, Certificates } from '../support/certificates.ts'
@@ -10,7 +10,8 @@ import { node } from '../support/programs.ts'
 import { plain } from '../support/reply.ts'
 import { type Maker, type ServerProcess, startServer } from '../support/server-process.ts'
 import { type BareNode, startBareNode } from './bare-node.ts'
-import { ask, untilInfo } from './contestants.ts'
+import { ask, info, untilInfo } from './contestants.ts'
+import type { Peer } from './row.ts'
 
 export const setups = ['appliance', 'bare'] as const
 export type Setup = (typeof setups)[number]
@@ -30,13 +31,15 @@ export interface Needs {
   tls: boolean
   ioThreads: number | undefined
   earlier: Earlier | undefined
+  /** With the path of its module. */
+  peer: Peer | undefined
 }
 
 interface Candidate {
   name: string
   maker: Maker
   program?: string
-  directives?: Record<string, number>
+  directives?: Record<string, string | number>
 }
 
 export interface Entrant {
@@ -46,6 +49,8 @@ export interface Entrant {
   replica: ServerProcess | undefined
   /** Where the load connects. */
   port: number
+  /** `dataBytes` of the empty server. */
+  emptyBytes: number
 }
 
 export interface Lineup {
@@ -79,7 +84,7 @@ export function buildEarlier(revision: string): Earlier {
 }
 
 /** The subject, then its peers. */
-function candidates({ ioThreads, earlier }: Needs): Candidate[] {
+function candidates({ ioThreads, earlier, peer }: Needs): Candidate[] {
   const directives = ioThreads === undefined ? {} : { 'io-threads': ioThreads }
   const holdfast: Candidate = { name: 'Holdfast', maker: 'holdfast', directives }
   if (earlier) return [holdfast, { ...holdfast, name: earlier.commit, program: earlier.program }]
@@ -89,23 +94,32 @@ function candidates({ ioThreads, earlier }: Needs): Candidate[] {
       { name: 'without', maker: 'holdfast' },
     ]
   }
+  if (peer) return [holdfast, onlyPeer(peer)]
   if (!hasOracles) return [holdfast, { name: 'redis-server on the PATH', maker: 'redis' }]
   return [holdfast, { name: 'Valkey 9.1', maker: 'valkey-9.1' }, { name: 'Redis 8.8', maker: 'redis-8.8' }]
+}
+
+function onlyPeer({ maker, module }: Peer): Candidate {
+  if (module !== undefined && !existsSync(module)) throw new Error(`needs ${module}; see --modules`)
+  const name = maker === 'redis-8.8' ? 'Redis 8.8' : 'Valkey 9.1'
+  return { name, maker, directives: module === undefined ? {} : { loadmodule: module } }
 }
 
 async function enter(candidate: Candidate, role: Role, setup: Setup, tls?: Certificates): Promise<Entrant> {
   const { name, maker, program } = candidate
   const start = (directives: Record<string, string | number>) =>
     startServer(maker, { args: asArguments(directives), ...(program === undefined ? {} : { program }) })
+  const loadmodule = candidate.directives?.loadmodule
   const tlsPort = tls && (await freePort())
   const server = await start({
     ...candidate.directives,
     ...(tls && { ...tls.directives, 'tls-port': tlsPort, 'tls-auth-clients': 'no' }),
     ...(setup === 'appliance' && { ...logging, 'repl-diskless-sync-delay': 0 }),
   })
-  const replica = setup === 'appliance' ? await start({}) : undefined
+  const replica =
+    setup === 'appliance' ? await start(loadmodule === undefined ? {} : { loadmodule }) : undefined
   if (replica) await ask(replica, 'REPLICAOF', '127.0.0.1', server.port)
-  return { name, role, server, replica, port: tlsPort ?? server.port }
+  return { name, role, server, replica, port: tlsPort ?? server.port, emptyBytes: 0 }
 }
 
 export async function startLineup(needs: Needs): Promise<Lineup> {
@@ -123,9 +137,20 @@ export async function startLineup(needs: Needs): Promise<Lineup> {
   }
 }
 
+/** used_memory without the buffers of clients, files and replicas, less that of the empty server. */
+export async function dataBytes({ server, emptyBytes }: Entrant): Promise<number> {
+  let bytes = (await info(server, 'used_memory')) - emptyBytes
+  for (const field of ['mem_clients_normal', 'mem_aof_buffer', 'mem_total_replication_buffers'])
+    bytes -= await info(server, field)
+  return bytes
+}
+
 /** Removes the keys, the settings and the append only file that an earlier row has left. */
-export async function empty({ server }: Entrant, setup: Setup): Promise<void> {
+export async function empty(entrant: Entrant, setup: Setup): Promise<void> {
+  const { server } = entrant
   await ask(server, 'FLUSHALL')
+  await untilInfo(server, 'lazyfree_pending_objects', pending => pending === 0)
+  entrant.emptyBytes += await dataBytes(entrant)
   await ask(server, 'CONFIG', 'SET', 'maxmemory', maxmemory[setup], 'maxmemory-policy', 'noeviction')
   if (setup === 'bare') return
   await ask(server, 'BGREWRITEAOF')

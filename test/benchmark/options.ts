@@ -1,7 +1,9 @@
 // The command line of the benchmark.
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Setup, setups } from './lineup.ts'
-import { idOf, isCalled, type Workload, workloads } from './workloads.ts'
+import type { Workload } from './row.ts'
+import { idOf, isCalled, workloads } from './workloads.ts'
 
 /** The parts that are selections of the comparison's rows, by setup. */
 const selections: Record<string, Partial<Record<Setup, string[]>>> = {
@@ -37,6 +39,8 @@ export interface Comparison {
   scale: number
   /** A commit that takes the place of the peers. */
   against: string | undefined
+  /** The directory with the peers' modules. */
+  modules: string
   write: boolean
 }
 
@@ -60,6 +64,7 @@ For the comparison (part throughput):
   --rows NAMES      all, groups, rows, or their first words: standard,tls,get-p16; also --commands
   --setup SETUPS    ${setups.join(',')}
   --against COMMIT  compares this tree with a commit, in place of Valkey and Redis
+  --modules DIR     has the modules that the peers need for the group types, which you have built
   --keys N          1000000 (200000 if quick)
   --scale FACTOR    multiplies the requests of a round: 1 (0.4 if quick)
   --write           puts the tables into docs/performance.md
@@ -89,10 +94,11 @@ export function readOptions(argv: readonly string[]): Options {
     options: {
       ...{ help: flag, quick: flag, write: flag },
       ...{ only: text, rounds: text, rows: text, commands: text, setup: text },
-      ...{ against: text, keys: text, scale: text },
+      ...{ against: text, keys: text, scale: text, modules: text },
     },
   })
   const { quick, write, against } = values
+  const modules = resolve(values.modules ?? '.')
   if (values.help) throw new Error(usage)
   const named = names('only', values.only, word => word === 'all' || partNames.includes(word))
   const only = named?.includes('all') ? partNames : (named ?? ['throughput'])
@@ -126,6 +132,6 @@ export function readOptions(argv: readonly string[]): Options {
     quick,
     only: parts.filter(part => only.includes(part)),
     rounds: rounds ?? (quick ? 2 : 5),
-    comparison: { rows, rounds: rounds ?? (quick ? 5 : 11), keys, scale, against, write },
+    comparison: { rows, rounds: rounds ?? (quick ? 5 : 11), keys, scale, against, modules, write },
   }
 }

@@ -1,9 +1,9 @@
 // The results of the comparison as Markdown: a count of the verdicts for each bar, then a table per figure.
 import type { Setup } from './lineup.ts'
+import type { Figure, Workload } from './row.ts'
 import { markdownTable, median } from './table.ts'
 import type { Result, Sample, Series } from './throughput.ts'
 import { type Bar, judge, ratios, type Verdict, verdicts } from './verdict.ts'
-import type { Figure, Workload } from './workloads.ts'
 
 const titles: Record<Figure, string> = {
   cpu: 'CPU per request, µs (user + system)',
@@ -12,6 +12,7 @@ const titles: Record<Figure, string> = {
   p99: 'p99, µs',
   rate: 'requests per second',
   hitRate: 'hit rate, %',
+  memory: 'used_memory of the data, MiB',
   growth: 'CPU with ten times the keys, as a factor',
 }
 
@@ -21,6 +22,7 @@ const measures: Record<Exclude<Figure, 'growth'>, (sample: Sample, workload: Wor
   p50: ({ p50Us }) => p50Us,
   p99: ({ p99Us }) => p99Us,
   rate: ({ requests, seconds }) => requests / seconds,
+  memory: ({ usedBytes }) => usedBytes / 2 ** 20,
   hitRate: ({ misses, requests }, { readShare = 1 }) => 100 * (1 - misses / (requests * readShare)),
 }
 

@@ -3,6 +3,7 @@
  * other, in an order that changes.
  */
 import { once } from 'node:events'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { Worker } from 'node:worker_threads'
@@ -10,6 +11,8 @@ import { stopAll } from '../support/server-process.ts'
 import { ClosedLoad, type Run } from './closed-load.ts'
 import {
   buildEarlier,
+  dataBytes,
+  type Entrant,
   empty,
   type Lineup,
   type Role,
@@ -19,9 +22,11 @@ import {
 } from './lineup.ts'
 import type { Comparison } from './options.ts'
 import { type CpuTimes, cpuTimes, cpuTimesSince } from './process-usage.ts'
-import { encode, idOf, type Workload } from './workloads.ts'
+import { encode, type Workload } from './row.ts'
+import { idOf } from './workloads.ts'
 
-export type Sample = Run & CpuTimes
+/** `usedBytes` is used_memory, less that of the empty server. */
+export type Sample = Run & CpuTimes & { usedBytes: number }
 
 export interface Series {
   name: string
@@ -42,6 +47,7 @@ interface Lane extends Series {
   pid: number
   load: ClosedLoad
   settle(): Promise<void>
+  usedBytes(): Promise<number>
 }
 
 /** Rounds that are not counted, in which V8 compiles the command; in a new process, all the rest too. */
@@ -95,7 +101,8 @@ async function runRound(lanes: Lane[], round: number, pipelines: Buffer[]): Prom
     const run = await lane.load.run(pipelines)
     await lane.settle()
     await sleep(restMs)
-    samples[lanes.indexOf(lane)] = { ...run, ...cpuTimesSince(lane.pid, before) }
+    const times = cpuTimesSince(lane.pid, before)
+    samples[lanes.indexOf(lane)] = { ...run, ...times, usedBytes: await lane.usedBytes() }
   }
   return samples
 }
@@ -111,16 +118,16 @@ async function measure(
     Array.from({ length: count }, (_, i) => pipelineOf(workload, 1 + round * count + i, options.keys))
   const lanes: Lane[] = []
   const loops: Worker[] = []
-  const addLane = (name: string, role: Role, pid: number, port: number, settle = async () => {}) => {
+  const addLane = (name: string, role: Role, pid: number, port: number, entrant?: Entrant) => {
     const load = new ClosedLoad(workload)
-    lanes.push({ name, role, pid, load, settle, samples: [] })
+    const settle = async () => entrant && untilReplicated(entrant)
+    const usedBytes = async () => (entrant && workload.bars.memory ? dataBytes(entrant) : 0)
+    lanes.push({ name, role, pid, load, settle, usedBytes, samples: [] })
     return load.connect(port)
   }
   try {
     for (const entrant of entrants)
-      await addLane(entrant.name, entrant.role, entrant.server.pid, entrant.port, () =>
-        untilReplicated(entrant),
-      )
+      await addLane(entrant.name, entrant.role, entrant.server.pid, entrant.port, entrant)
     const first = pipelineOf(workload, 0, options.keys)
     const [replies] = await Promise.all(lanes.map(({ load }) => load.repliesTo(first)))
     // The floor can only repeat one exchange.
@@ -161,7 +168,9 @@ export async function throughput(options: Comparison): Promise<Result[]> {
     console.error(
       `${results.length + 1}/${options.rows.length} after ${seconds} s: ${idOf(workload)}, ${setup}`,
     )
-    const needs = { setup, tls: workload.tls ?? false, ioThreads: workload.ioThreads, earlier }
+    const module = workload.peer?.module && join(options.modules, workload.peer.module)
+    const peer = workload.peer && { ...workload.peer, ...(module && { module }) }
+    const needs = { setup, tls: workload.tls ?? false, ioThreads: workload.ioThreads, earlier, peer }
     try {
       if (!isDeepStrictEqual(needs, lineup?.needs)) await stop()
       const warmUp = lineup === undefined ? warmUpRounds.first : warmUpRounds.usual

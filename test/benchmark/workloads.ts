@@ -2,62 +2,13 @@
  * The rows of the comparison: the requests, the data that they need, and the bars that they are held to.
  * Keys and elements are named as redis-benchmark names them. Neighbours with the same `data` share one fill.
  */
-import type { ServerProcess } from '../support/server-process.ts'
-import { channel, type Shape } from './closed-load.ts'
+import { channel } from './closed-load.ts'
 import { ask, info } from './contestants.ts'
 import { geoadd } from './positions.ts'
 import { digits, pour, pourStream, send, type Type } from './pour.ts'
+import { any, type Details, encode, level, random, rows, type Workload } from './row.ts'
 import { prepareScripts, scripts } from './scripts.ts'
-import type { Bar } from './verdict.ts'
-
-export type Figure = 'cpu' | 'mainThread' | 'p50' | 'p99' | 'rate' | 'hitRate' | 'growth'
-
-export interface Size {
-  keys: number
-  /** Of all rounds together. */
-  requests: number
-}
-
-export interface Workload extends Shape {
-  name: string
-  /** `standard` are the tests of redis-benchmark; `more` run only when they are named. */
-  group: 'standard' | 'traffic' | 'weak' | 'threads' | 'more'
-  /** The words of request number `n`, or an inline request. */
-  request(n: number, keys: number): readonly string[] | string
-  /** Requests in one round. */
-  requests: number
-  /** Fills an empty server. */
-  data?: (server: ServerProcess, size: Size) => Promise<void>
-  /** The requests use the data up. */
-  drains?: boolean
-  /** The share of requests that are reads which may miss. Without it, a miss is a fault of the workload. */
-  readShare?: number
-  /** Threads that spin beside the load. */
-  busyLoops?: number
-  /** Holdfast with this many is compared with Holdfast without. */
-  ioThreads?: number
-  /** The row that is like this one, with ten times the keys. */
-  tenthOf?: string
-  /** The first one decides which peer is the faster. */
-  bars: Partial<Record<Figure, Bar>>
-}
-
-/** `weight` divides the requests of a round, so that rounds of all rows take about the same time. */
-type Details = Partial<Workload> & { weight?: number }
-
-const level = { atMost: 1 }
-
-function rows(group: Workload['group'], usualPipelines: number[]) {
-  return (name: string, request: Workload['request'], details: Details = {}, pipelines = usualPipelines) =>
-    pipelines.map((pipeline): Workload => {
-      const requests = pipeline === 1 ? 5000 : 32_000
-      // Without a pipeline, the system calls outweigh a light command.
-      const weight = Math.max(1, (details.weight ?? 1) / (pipeline === 1 ? 6 : 1))
-      const standard = { cpu: { atMost: pipeline === 1 ? 1 : 0.8 }, p99: { atMost: 1.1 } }
-      const bars = group === 'standard' ? standard : { cpu: level }
-      return { name, group, request, pipeline, clients: 50, requests: requests / weight, bars, ...details }
-    })
-}
+import { jsonRows } from './types/json.ts'
 
 const standard = rows('standard', [16, 1])
 const traffic = rows('traffic', [16])
@@ -65,19 +16,6 @@ const weak = rows('weak', [16])
 const threads = rows('threads', [1])
 const more = rows('more', [16, 1])
 
-export function encode(request: readonly string[] | string): string {
-  if (typeof request === 'string') return `${request}\r\n`
-  return request.reduce((text, word) => `${text}$${word.length}\r\n${word}\r\n`, `*${request.length}\r\n`)
-}
-
-/** A number in [0, 1) that looks random and depends only on `n`, so all servers get the same requests. */
-function random(n: number): number {
-  let bits = Math.imul(n ^ (n >>> 16) ^ 0x9e3779b9, 0x85ebca6b)
-  bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35)
-  return ((bits ^ (bits >>> 16)) >>> 0) / 2 ** 32
-}
-
-const any = (n: number, count: number) => digits(Math.floor(random(n) * count))
 const key = (n: number, keys: number) => `key:${any(n, keys)}`
 const element = (n: number, keys: number) => `element:${any(n, keys)}`
 const tenKeys = (n: number, keys: number) => Array.from({ length: 10 }, (_, i) => key(10 * n + i, keys))
@@ -266,6 +204,7 @@ export const workloads: Workload[] = [
   ),
 
   // These need other servers, so they come last.
+  jsonRows,
   traffic('TLS SET', set, tls, [16, 1]),
   traffic('TLS GET', get, tls, [16, 1]),
   threads('io-threads SET', set, threaded),
