@@ -351,6 +351,7 @@ export class Engine<Parts extends object = object> {
     const { ctx, server } = this
     const { replicationLog, keyspace } = server
     server.dirty += ctx.dirty
+    ctx.db.changes?.settle()
     if (keyspace.arena.used >= this.gates.memoryMark && this.gates.closed !== -1) this.gates.refresh()
     server.confirmation.commit.changed(client, entry, args)
     if (!replicationLog.active) return

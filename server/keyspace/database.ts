@@ -15,6 +15,7 @@ import { ENCODING, LARGE, type ValueOwner } from '../values/value-owner.ts'
 import type { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
+import type { KeyChanges } from './key-changes.ts'
 import type { Presence } from './key-events.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
@@ -40,6 +41,7 @@ export class Database implements ValueOwner {
    * elsewhere.
    */
   replicaKeysWithExpire: Set<string> | null
+  changes: KeyChanges | null = null
   private readonly state: KeyspaceState
   /** The key looked up last: its place in the request, its hash, and its record (0 when there is none). */
   private keyBuf: Uint8Array
@@ -108,7 +110,7 @@ export class Database implements ValueOwner {
   writeKey(buf: Uint8Array, off: number, len: number): number {
     const ref = this.locate(buf, off, len)
     if (ref !== 0) {
-      this.table.beforeChange()
+      this.beforeChange(ref)
       this.touch()
     } else if (this.state.isReplica && !this.state.applying) this.dropHidden()
     return ref
@@ -122,21 +124,21 @@ export class Database implements ValueOwner {
     const { state, table } = this
     const ref = this.locate(args.buf, args.off[i]!, args.len[i]!)
     if (ref !== 0 || !state.isReplica || state.applying) {
-      if (ref !== 0) table.beforeChange()
+      if (ref !== 0) this.beforeChange(ref)
       return ref
     }
     const hidden = table.find(this.hash, this.keyBuf, this.keyOff, this.keyLen)
     if (hidden === 0) return 0
     this.records.load(hidden)
     this.ref = hidden
-    table.beforeChange()
+    this.beforeChange(hidden)
     return hidden
   }
 
   /** `write` for a key that this command has already looked up for changes: does not count as another use. */
   writeAgain(args: Args, i: number): number {
     const ref = this.peek(args, i)
-    if (ref !== 0) this.table.beforeChange()
+    if (ref !== 0) this.beforeChange(ref)
     return ref
   }
 
@@ -207,6 +209,11 @@ export class Database implements ValueOwner {
     this.removeExpired()
   }
 
+  private beforeChange(ref: number): void {
+    this.table.beforeChange()
+    this.changes?.changing(ref)
+  }
+
   private touch(): void {
     const state = this.state
     if (state.noTouch || state.lrm) return
@@ -250,6 +257,7 @@ export class Database implements ValueOwner {
     const meta = (typeNumber << TYPE_SHIFT) | this.state.newClock()
     const ref = this.records.create(meta, this.keyBuf, this.keyOff, this.keyLen, len, expireAt)
     this.table.insert(this.hash, ref)
+    this.changes?.changing(ref)
     if (expireAt >= 0) {
       this.expires.add(ref)
       this.table.countExpiring(1)
@@ -395,14 +403,7 @@ export class Database implements ValueOwner {
 
   /** Deletes the key looked up last, which must exist. */
   remove(): void {
-    const records = this.records
-    const ref = this.ref
-    this.lost()
-    this.leave(ref)
-    this.table.beforeChange()
-    this.table.removeFound(this.hash)
-    records.destroy(ref)
-    this.ref = 0
+    this.records.destroy(this.take())
   }
 
   /** Removes the record of the key looked up last from the database without freeing it: for `put`. */
@@ -451,7 +452,7 @@ export class Database implements ValueOwner {
     this.hash = hashBytes(this.keyBuf, this.keyOff, this.keyLen)
     this.hot = 0
     this.table.find(this.hash, this.keyBuf, this.keyOff, this.keyLen)
-    this.table.beforeChange()
+    this.beforeChange(ref)
     this.ref = ref
   }
 
@@ -467,6 +468,7 @@ export class Database implements ValueOwner {
   /** Enters a record in the table, and in the indexes it belongs to. */
   private enter(ref: number): void {
     this.table.insert(this.hash, ref)
+    this.changes?.changing(ref)
     const meta = this.records.word0(ref)
     if ((meta & EXPIRES) !== 0) this.expires.add(ref)
     if ((meta & EXPIRES) !== 0) this.table.countExpiring(1)
@@ -475,6 +477,7 @@ export class Database implements ValueOwner {
   }
 
   private leave(ref: number): void {
+    this.changes?.removing(ref)
     const meta = this.records.word0(ref)
     if ((meta & EXPIRES) !== 0) this.expires.remove(ref)
     if ((meta & EXPIRES) !== 0) this.table.countExpiring(-1)

@@ -191,6 +191,7 @@ export class Keyspace {
 
   /** `empty` for a database that clients cannot see, or will not see empty. */
   flush(db: Database): number {
+    db.changes?.replacing()
     db.replicaKeysWithExpire?.clear()
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
@@ -271,7 +272,11 @@ export class Keyspace {
   /** SWAPDB: exchanges the contents of two databases. */
   swap(a: Database, b: Database): void {
     const { events } = this.state
-    if (a !== b) events.exchanging(a.index, b.index)
+    if (a !== b) {
+      events.exchanging(a.index, b.index)
+      a.changes?.replacing()
+      b.changes?.replacing()
+    }
     ;[a.table, b.table] = [b.table, a.table]
     ;[a.expires, b.expires] = [b.expires, a.expires]
     ;[a.timedHashes, b.timedHashes] = [b.timedHashes, a.timedHashes]
