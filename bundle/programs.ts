@@ -4,7 +4,8 @@
  *
  * A bundled module takes itself to stand where its source would stand below dist/, so a path that begins with
  * `import.meta` leads to the same place in both forms. `new URL('./name.ts', import.meta.url)` is the program
- * of a worker thread, and becomes a bundle of its own.
+ * of a worker thread, and becomes a bundle of its own. `createRequire(import.meta.url)('./name.ts')` becomes
+ * a part like `import('./name.ts')`, which shares the program's modules, but is loaded synchronously.
  */
 import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
@@ -45,6 +46,9 @@ const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
 
 /** Files and directories that the programs read but do not import. They keep their places. */
 const READ = ['LICENSE', 'cli/launch/hide-node.sh']
+
+/** Marks an `import()` that is to become a plain `require`. */
+const AT_ONCE = '__atOnce'
 
 const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
 
@@ -129,7 +133,10 @@ function inPlace(place: Place): Plugin {
       async handler(code, id) {
         if (id.includes('node_modules')) return null
         const threads = code.matchAll(/new URL\(\s*'(\.[^']+\.ts)',\s*import\.meta\.url\s*\)/g)
-        let text = code
+        let text = code.replace(
+          /createRequire\(import\.meta\.url\)\(('\.[^']+\.ts')\)/g,
+          `${AT_ONCE}(import($1))`,
+        )
         for (const [whole, specifier] of threads) {
           const source = relative(root, resolve(dirname(id), specifier!))
           const [chunk] = await bundle(place, source, '[name]-[hash].js')
@@ -142,6 +149,17 @@ function inPlace(place: Place): Plugin {
         // Lines do not move, so no map is needed.
         return { code: text, map: null }
       },
+    },
+    renderChunk(code) {
+      if (!code.includes(AT_ONCE)) return null
+      const marked = new RegExp(
+        `${AT_ONCE}\\(Promise\\.resolve\\(\\)\\.then\\(\\(\\) => (require\\("[^"]+"\\))\\)\\)`,
+        'g',
+      )
+      const text = code.replace(marked, (whole, required: string) => required.padEnd(whole.length))
+      if (text.includes(AT_ONCE))
+        throw new Error('An import of a part no longer has the form that we rewrite')
+      return { code: text, map: null }
     },
   }
 }

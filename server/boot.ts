@@ -37,6 +37,7 @@ import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
 import { processInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
 import { loadRe2 } from './io/re2-module.ts'
+import { searchModules } from './io/search-modules.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
 import { workers } from './io/threads/workers.ts'
 import { renameWarnings } from './log/renamed-commands.ts'
@@ -128,6 +129,7 @@ async function run(given: Given, build: Build): Promise<void> {
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     loadRe2,
+    search: searchModules,
     threads: systemThreads,
     backupStore,
   })

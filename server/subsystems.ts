@@ -12,6 +12,7 @@ import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
+import type { Search } from './search/search.ts'
 import type { Drift } from './sharing/drift.ts'
 import type { Sharing } from './sharing/sharing.ts'
 import type { Patterns } from './values/json/pattern.ts'
@@ -24,6 +25,7 @@ export interface Subsystems {
   readonly backups: { status(): BackupStatus } | null
   readonly scripting: Scripting
   readonly patterns: Patterns
+  readonly search: Search
   /** Null without `shared-config`. */
   readonly sharing: Sharing | null
   readonly drift: Drift

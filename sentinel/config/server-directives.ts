@@ -68,6 +68,7 @@ busy-reply-threshold/lua-time-limit hz dynamic-hz io-threads io-threads-do-reads
 prefetch-batch-max-size min-io-threads-avoid-copy-reply lua-enable-deprecated-api lua-enable-insecure-api
 extended-redis-compatibility debug-context io-threads-always-active lookahead slowlog-entry-max-argc
 slowlog-entry-max-string-len min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded
+search-timeout search-default-dialect
 `
 
 /** Values that Redis's own files contain or that it writes itself: no warning is logged for them. */

@@ -12,6 +12,7 @@ import { keysCommands } from './keys/index.ts'
 import { listCommands } from './list/index.ts'
 import { replicationCommands } from './replication/index.ts'
 import { scriptingCommands } from './scripting/index.ts'
+import { searchCommands } from './search/index.ts'
 import { serverCommands } from './server/index.ts'
 import { setCommands } from './set/index.ts'
 import { sortedSetCommands } from './sorted-set/index.ts'
@@ -41,4 +42,5 @@ export const allCommands: Command<any>[] = [
   ...setCommands,
   ...sortedSetCommands,
   ...jsonCommands,
+  ...searchCommands,
 ]

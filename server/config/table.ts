@@ -16,6 +16,7 @@ import { network } from './directives/network.ts'
 import { observability } from './directives/observability.ts'
 import { persistence } from './directives/persistence.ts'
 import { replication } from './directives/replication.ts'
+import { search } from './directives/search.ts'
 import { security } from './directives/security.ts'
 
 export const directives: readonly Directive[] = [
@@ -29,6 +30,7 @@ export const directives: readonly Directive[] = [
   ...backup,
   ...security,
   ...dataStructures,
+  ...search,
   ...observability,
   ...cluster,
   ...advanced,

@@ -13,6 +13,7 @@ import { CPU, SERVER } from './process.ts'
 import { QUORUM } from './quorum.ts'
 import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
+import { SEARCH } from './search.ts'
 import { SHARING } from './sharing.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
@@ -30,6 +31,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Quorum', usual: true, fields: QUORUM },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },
   { title: 'Modules', usual: true, fields: MODULES },
+  { title: 'Search', usual: false, fields: SEARCH },
   { title: 'Commandstats', usual: false, fields: COMMANDS },
   { title: 'Errorstats', usual: true, fields: ERRORS },
   { title: 'Latencystats', usual: false, fields: LATENCIES },

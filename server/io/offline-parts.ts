@@ -5,6 +5,7 @@ import type { OfflineParts } from '../node/offline-node.ts'
 import { luaWorld } from './lua-module.ts'
 import { processInfo } from './process/system-process.ts'
 import { loadRe2 } from './re2-module.ts'
+import { searchModules } from './search-modules.ts'
 
 export function offlineParts(build = readBuild()): OfflineParts {
   return {
@@ -12,6 +13,7 @@ export function offlineParts(build = readBuild()): OfflineParts {
     random: systemRandom,
     lua: luaWorld,
     loadRe2,
+    search: searchModules,
     processInfo: () => processInfo(build, ''),
   }
 }

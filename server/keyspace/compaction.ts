@@ -48,6 +48,8 @@ export class Compaction {
   /** The share of the thread's time that the pass is given, in percent; 0 between passes. */
   percent: number
   readonly mover: Mover
+  /** Moves the blocks that belong to no key, like a `Compactor`. Set by the search indexes. */
+  others: ((mover: Mover) => Iterator<void>) | null = null
   private readonly keyspace: Keyspace
   /** Has its own views, like the compactors: a snapshot that is told of a move uses others meanwhile. */
   private readonly records: Records
@@ -63,6 +65,7 @@ export class Compaction {
   private segment: number
   private segmentEnd: number
   private unfinished: Unfinished | null
+  private otherSteps: Iterator<void> | null = null
   /** Whether a snapshot knows that the found record changes. */
   private told: boolean
   private warmed: number
@@ -106,7 +109,7 @@ export class Compaction {
     const { arena, state } = this.keyspace
     this.running = false
     this.percent = 0
-    this.unfinished = null
+    this.unfinished = this.otherSteps = null
     this.stuck = arena.evacuating
     arena.endEvacuation()
     state.defrag.ms += Math.max(0, state.now - state.defrag.since)
@@ -120,12 +123,13 @@ export class Compaction {
     // What was removed may fill the pages too; and a removed consumer still refers to its group.
     if (keyspace.reclaimable()) keyspace.reclaim()
     else if (this.sizeClass < CLASS_COUNT) this.choosePages()
-    else if (arena.evacuating === 0 || this.db === databases.length) this.end()
+    else if (arena.evacuating === 0) this.end()
     else {
       mover.work = mover.moved = mover.seen = 0
-      const db = databases[this.db]!
-      this.visitSegment(db)
-      db.table.forget()
+      const db = databases[this.db]
+      if (db === undefined) this.visitOthers()
+      else this.visitSegment(db)
+      db?.table.forget()
       state.defrag.hits += mover.moved
       state.defrag.misses += mover.seen - mover.moved
     }
@@ -137,6 +141,13 @@ export class Compaction {
     const { arena } = this.keyspace
     const before = arena.evacuating
     while (this.sizeClass < CLASS_COUNT && arena.evacuating === before) arena.evacuate(this.sizeClass++)
+  }
+
+  /** After the last database. No snapshot has these blocks. */
+  private visitOthers(): void {
+    this.told = true
+    this.otherSteps ??= this.others?.(this.mover) ?? null
+    if (this.otherSteps?.next().done !== false) this.end()
   }
 
   private visitSegment(db: Database): void {

@@ -228,10 +228,7 @@ export class Database implements ValueOwner {
   // Changes to the key looked up last
   // -------------------------------------------------------------------------------
 
-  /**
-   * Stores the string `buf[off, off + len)` under the key, with expiry `expireAt` (ms since 1970; -1 for
-   * none).
-   */
+  /** Stores the string `buf[off, off + len)` under the key. `expireAt` is ms since 1970, or -1 for none. */
   set(buf: Uint8Array, off: number, len: number, expireAt: number): void {
     const records = this.records
     if (this.ref === 0) {
@@ -275,10 +272,7 @@ export class Database implements ValueOwner {
     records.expireAt = at
   }
 
-  /**
-   * Notes that a client set the expiry of the key looked up last, or of its fields: see
-   * `replicaKeysWithExpire`.
-   */
+  /** A client has set the expiry of the key looked up last, or of a field: see `replicaKeysWithExpire`. */
   private noteDate(): void {
     const { state, replicaKeysWithExpire } = this
     if (!state.isReplica || state.applying || state.loading || replicaKeysWithExpire === null) return

@@ -18,6 +18,7 @@ import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
 import { Replication } from '../replication/replication.ts'
 import { Scripting } from '../scripting/scripting.ts'
+import { Search } from '../search/search.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Patterns } from '../values/json/pattern.ts'
 import type { NodeConfig } from './config.ts'
@@ -90,12 +91,15 @@ export function createNode(
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after })
   watchDirectives(quorum)
+  const patterns = new Patterns(ports.loadRe2)
+  const search = new Search(engine, ports.search, patterns, work => background.add(work))
   cron.listeners.push(
     () => replication.cron(),
     now => migrations.cron(now),
     reportLink(ports.process, replication),
     () => persistence.cron(),
     () => aof.tick(),
+    () => search.cron(),
   )
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
@@ -133,7 +137,8 @@ export function createNode(
     persistence,
     backups,
     scripting,
-    patterns: new Patterns(ports.loadRe2),
+    patterns,
+    search,
     ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,

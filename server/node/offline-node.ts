@@ -10,7 +10,7 @@ import { defaultConfig } from './config.ts'
 import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
 
-export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2'> {
+export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2' | 'search'> {
   processInfo(): ProcessInfo
 }
 
@@ -21,13 +21,14 @@ export function offlineNode(parts: OfflineParts): Node {
 
 function nothing(): void {}
 
-export function offlinePorts({ clock, random, lua, loadRe2, processInfo }: OfflineParts): NodePorts {
+export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo }: OfflineParts): NodePorts {
   const never = () => ({ cancel: nothing })
   return {
     clock,
     random,
     lua,
     loadRe2,
+    search,
     timers: { after: never, every: never, soon: nothing, idleMs: () => 0, close: nothing },
     log: { debug: nothing, verbose: nothing, notice: nothing, warning: nothing },
     observe: {

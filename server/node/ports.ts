@@ -18,6 +18,7 @@ import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Scripting } from '../scripting/scripting.ts'
+import type { SearchPort } from '../search/search.ts'
 import type { LoadRe2 } from '../values/json/pattern.ts'
 import type { FilePieces } from './disk/file-pieces.ts'
 import type { FileEvents } from './disk/growing-file.ts'
@@ -35,6 +36,7 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
+  readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null
   /** Where `backup-to` leads; without it there are no backups. */

@@ -11,7 +11,7 @@ vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vse
 clusterscan trimslots cluster|migration`.split(/[ \n]/),
 )
 
-const MODULE_CATEGORIES = ['@bloom', '@cms', '@cuckoo', '@search', '@tdigest', '@timeseries', '@topk']
+const MODULE_CATEGORIES = ['@bloom', '@cms', '@cuckoo', '@tdigest', '@timeseries', '@topk']
 const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\.[a-z_|]+$/
 
 /** `name` is in lower case, with the `@` of a category. */

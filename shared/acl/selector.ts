@@ -157,7 +157,8 @@ export class Selector {
       entry.keys.find(args, found)
       for (let i = 0; i < found.count; i++) {
         const at = found.at[i]!
-        if (!this.allowsKey(args, at, accessOf(found.use[i]!))) return { reason: 'key', at }
+        if (!this.allowsKey(args.buf, args.off[at]!, args.len[at]!, accessOf(found.use[i]!)))
+          return { reason: 'key', at }
       }
     }
     const channels = this.allChannels ? undefined : CHANNELS[entry.name]
@@ -169,12 +170,16 @@ export class Selector {
     return null
   }
 
-  private allowsKey({ buf, off, len }: Args, at: number, wanted: number): boolean {
+  private allowsKey(buf: Uint8Array, off: number, len: number, wanted: number): boolean {
     for (const { access, glob } of this.keys) {
       if ((access & wanted) !== wanted) continue
-      if (matchGlob(glob, 0, glob.length, buf, off[at]!, len[at]!, false)) return true
+      if (matchGlob(glob, 0, glob.length, buf, off, len, false)) return true
     }
     return false
+  }
+
+  allowsKeyTo(key: Uint8Array, to: 'read' | 'write'): boolean {
+    return this.allKeys || this.allowsKey(key, 0, key.length, to === 'read' ? READ : WRITE)
   }
 
   /** Whether every key may be read, whatever its name. */

@@ -168,6 +168,19 @@ export class User {
     )
   }
 
+  /** Tests the keys that a request finds for itself in database `db`. Null if it may use them all. */
+  allowedKeys(
+    entry: CommandEntry,
+    args: Args,
+    db: number,
+    to: 'read' | 'write',
+  ): ((key: Uint8Array) => boolean) | null {
+    const databases = this.defaults.databases()
+    const selectors = this.selectors.filter(selector => selector.check(entry, args, db, databases) === null)
+    if (to === 'read' && selectors.some(selector => selector.readsAllKeys())) return null
+    return key => selectors.some(selector => selector.allowsKeyTo(key, to))
+  }
+
   flags(): string[] {
     const flags = [this.enabled ? 'on' : 'off']
     if (this.noPassword) flags.push('nopass')

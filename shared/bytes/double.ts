@@ -116,7 +116,7 @@ export function formatDouble17g(n: number): string {
 }
 
 /** Formats a double like C's `%.<precision>g`. */
-function formatDoubleG(n: number, precision: number): string {
+export function formatDoubleG(n: number, precision: number): string {
   if (Number.isNaN(n)) return 'nan'
   if (n === Infinity) return 'inf'
   if (n === -Infinity) return '-inf'

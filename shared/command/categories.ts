@@ -28,6 +28,7 @@ export const CATEGORIES = [
   '@transaction',
   '@scripting',
   '@json',
+  '@search',
 ] as const
 
 type Category = (typeof CATEGORIES)[number]
@@ -41,6 +42,7 @@ const OF_GROUP: Record<CommandGroup, Category | null> = {
   'sorted-set': '@sortedset',
   stream: '@stream',
   json: '@json',
+  search: '@search',
   bitmap: '@bitmap',
   hyperloglog: '@hyperloglog',
   geo: '@geo',

@@ -18,6 +18,7 @@ export type CommandGroup =
   | 'sorted-set'
   | 'stream'
   | 'json'
+  | 'search'
   | 'bitmap'
   | 'hyperloglog'
   | 'geo'

@@ -32,6 +32,7 @@ const floors: Record<string, string[][]> = {
     ['replication'],
     ['quorum'],
     ['sharing'],
+    ['search'],
     ['info'],
     ['commands'],
     ['node', 'cluster/node', 'backup'],

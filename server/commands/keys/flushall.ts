@@ -1,8 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { readFlushMode } from './flush.ts'
 
-export const flushall = command<ServerContext>({
+export const flushall = command<NodeContext>({
   name: 'FLUSHALL',
   group: 'server',
   since: '1.0.0',
@@ -21,6 +21,7 @@ export const flushall = command<ServerContext>({
     if (!readFlushMode(ctx, args)) return
     const { keyspace } = ctx.server
     ctx.server.beforeFlush(-1, keyspace.keys())
+    ctx.node.search.dropAll()
     ctx.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())
     ctx.server.onReplaced('FLUSHALL')

@@ -1,8 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { readFlushMode } from './flush.ts'
 
-export const flushdb = command<ServerContext>({
+export const flushdb = command<NodeContext>({
   name: 'FLUSHDB',
   group: 'server',
   since: '1.0.0',
@@ -20,6 +20,7 @@ export const flushdb = command<ServerContext>({
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
     ctx.server.beforeFlush(ctx.db.index, ctx.db.table.count)
+    if (ctx.db.index === 0) ctx.node.search.dropAll()
     ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1
     ctx.reply.ok()
   },

@@ -10,7 +10,16 @@ interface KindRow {
   readonly isOfShard: boolean
 }
 
-export type Kind = 'migration' | 'slots' | 'backup-slots' | 'marker-names' | 'user' | 'setting' | 'script'
+export type Kind =
+  | 'migration'
+  | 'slots'
+  | 'backup-slots'
+  | 'marker-names'
+  | 'user'
+  | 'setting'
+  | 'script'
+  | 'index'
+  | 'index-alias'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
@@ -25,4 +34,7 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   user: { version: 1, isOfShard: false },
   setting: { version: 1, isOfShard: false },
   script: { version: 1, isOfShard: false },
+  /** These two: server/search/stored.ts */
+  index: { version: 1, isOfShard: false },
+  'index-alias': { version: 1, isOfShard: false },
 }

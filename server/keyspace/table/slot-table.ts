@@ -264,9 +264,18 @@ export class SlotTable extends Table {
   }
 
   override scan(cursor: number, emit: (ref: number) => void): number {
+    return this.scanSlots(this.shownCounts, cursor, emit)
+  }
+
+  /** `scan`, with the hidden slots. */
+  scanAll(cursor: number, emit: (ref: number) => void): number {
+    return this.scanSlots(this.counts, cursor, emit)
+  }
+
+  private scanSlots(counts: SlotCounts, cursor: number, emit: (ref: number) => void): number {
     const rest = this.openAt(cursor)
     const slot = this.opened
-    if (this.shownCounts.of(slot) === 0) return (this.shownCounts.next(slot) % SLOT_COUNT) * TWO32
+    if (counts.of(slot) === 0) return (counts.next(slot) % SLOT_COUNT) * TWO32
     const low = rest % 256
     const next = super.scan(low * TWO32 + (rest - low), emit)
     return this.cursorAt(slot, (next % TWO32) + Math.floor(next / TWO32))

@@ -14,7 +14,7 @@ import { VirtualDisk, VirtualFiles } from './disk.ts'
 import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
 
-const { lua, loadRe2 } = offlineParts()
+const { lua, loadRe2, search } = offlineParts()
 
 export class Machine extends Host {
   disk!: VirtualDisk
@@ -85,7 +85,7 @@ export class Machine extends Host {
   private ports(life: Life): NodePorts {
     const { time, network } = this.world
     const common = this.commonPorts(life)
-    const offline = offlinePorts({ ...common, lua, loadRe2, processInfo: () => PROCESS })
+    const offline = offlinePorts({ ...common, lua, loadRe2, search, processInfo: () => PROCESS })
     return {
       ...offline,
       ...common,

@@ -1,0 +1,28 @@
+/** The commands of the query engine. */
+import { ftAliasadd } from './aliasadd.ts'
+import { ftAliasdel } from './aliasdel.ts'
+import { ftAliasupdate } from './aliasupdate.ts'
+import { ftAlter } from './alter.ts'
+import { ftCreate } from './create.ts'
+import { ftDrop } from './drop.ts'
+import { ftDropindex } from './dropindex.ts'
+import { ftInfo } from './info.ts'
+import { ftList } from './list.ts'
+import { replicatedForms } from './replicated.ts'
+import { ftSearch } from './search.ts'
+import { ftTagvals } from './tagvals.ts'
+
+export const searchCommands = [
+  ftAliasadd,
+  ftAliasdel,
+  ftAliasupdate,
+  ftAlter,
+  ftCreate,
+  ftDrop,
+  ftDropindex,
+  ftInfo,
+  ftList,
+  ftSearch,
+  ftTagvals,
+  ...replicatedForms,
+]

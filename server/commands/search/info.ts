@@ -1,0 +1,16 @@
+import { answering } from '../../search/steps.ts'
+import { searchCommand } from './search-command.ts'
+
+export const ftInfo = searchCommand({
+  name: 'FT.INFO',
+  arity: 2,
+  summary: 'Describes an index: its definition, its size, and how far it is built.',
+  complexity: 'O(F) for F fields, and O(N) for N documents if the user may not read all keys.',
+  syntax: 'index',
+  flags: ['readonly'],
+  run(ctx, args, search) {
+    const { describeIndex, writeDescription } = search.code
+    const index = search.indexes.get(args.text(1), 'Unknown index name')
+    search.run(ctx, answering(describeIndex(index, search.viewer(ctx, args)), writeDescription))
+  },
+})

@@ -1,0 +1,28 @@
+import { answering } from '../../search/steps.ts'
+import { searchCommand } from './search-command.ts'
+
+export const ftSearch = searchCommand({
+  name: 'FT.SEARCH',
+  arity: -3,
+  summary: 'Counts the documents that match a query, and gives some of them in order.',
+  complexity:
+    'O(N log L) for N documents that match its most selective clause, and L results up to the last.',
+  syntax:
+    'index query [NOCONTENT] [VERBATIM] [NOSTOPWORDS] [WITHSCORES] [WITHSORTKEYS] ' +
+    '[INKEYS (key-count:integer inkey...)] [INFIELDS (field-count:integer infield...)] ' +
+    '[RETURN (count:integer [field...])] [SLOP slop:integer] [INORDER] [TIMEOUT timeout:integer] ' +
+    '[LANGUAGE language] [SCORER scorer] [SORTBY (sortby order=[ASC|DESC])] [LIMIT (offset:integer num:integer)] ' +
+    '[PARAMS (nargs:integer (name value)...)] [DIALECT dialect:integer]',
+  flags: ['readonly'],
+  run(ctx, args, search) {
+    const { parseSearch, searchLocally, writeSearch } = search.code
+    const index = search.indexes.get(args.text(1))
+    const request = parseSearch(args, index.definition, search.defaultDialect)
+    const steps = searchLocally(index, request, search.viewer(ctx, args))
+    search.run(
+      ctx,
+      answering(steps, (reply, result) => writeSearch(reply, request, result)),
+      request.query.options.timeoutMs,
+    )
+  },
+})

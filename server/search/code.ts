@@ -1,0 +1,10 @@
+/** What commands use of the query engine. `server/io/search-modules.ts` loads it when it is first needed. */
+export { Catalog } from './catalog.ts'
+export { describeIndex, writeDescription } from './describe.ts'
+export type { Index } from './index/index.ts'
+export { Indexes } from './indexes.ts'
+export { writeSearch } from './reply.ts'
+export { parseSearch } from './request.ts'
+export { searchLocally } from './results.ts'
+export { fieldNamed } from './schema/definition.ts'
+export { tagValues } from './tag-values.ts'

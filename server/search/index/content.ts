@@ -1,0 +1,101 @@
+/** Takes from a key what its index needs. As in Redis, one unfit value keeps the whole document out. */
+import { trim } from '../../../shared/bytes/ascii.ts'
+import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
+import type { Kind } from '../../values/json/text.ts'
+import { quoted, SearchError } from '../error.ts'
+import type { Definition, Field, FieldType } from '../schema/definition.ts'
+import { numberOf } from '../words.ts'
+import type { Source } from './source.ts'
+
+/** Of the indexed values of one document, which is indexed at once. */
+const INDEXED_BYTES_MAX = 16 * 2 ** 20
+
+/** The JSON values that a type takes, alone or in arrays. */
+const KINDS: Readonly<Record<FieldType, readonly Kind[]>> = {
+  TEXT: ['string'],
+  TAG: ['string', 'boolean'],
+  NUMERIC: ['number'],
+  GEO: ['string'],
+  VECTOR: ['number'],
+}
+
+export type Value =
+  | { readonly is: 'missing' }
+  | { readonly is: 'texts'; readonly texts: readonly string[] }
+  | { readonly is: 'numbers'; readonly numbers: readonly number[] }
+
+export interface Content {
+  readonly score: number
+  readonly due: number
+  /** For each field. */
+  readonly values: readonly Value[]
+}
+
+const MISSING: Value = { is: 'missing' }
+
+/** @throws SearchError */
+export function contentOf(source: Source, definition: Definition): Content {
+  let bytes = 0
+  const values = definition.fields.map(field => {
+    const texts = field.flags.has('NOINDEX') ? null : textsOf(source, field)
+    if (texts === null) return MISSING
+    for (const text of texts) bytes += text.length + 1
+    if (bytes > INDEXED_BYTES_MAX) throw tooLarge()
+    return fieldValue(texts, field)
+  })
+  const { scoreField } = definition
+  const score = scoreField === null ? Number.NaN : numberOf(source.valueAt(scoreField) ?? '')
+  return { values, score: Number.isFinite(score) ? score : definition.score, due: source.due }
+}
+
+function tooLarge(): SearchError {
+  return new SearchError(`The indexed values have more than ${INDEXED_BYTES_MAX} bytes`)
+}
+
+function textsOf(source: Source, field: Field): string[] | null {
+  if (field.jsonPath === null) {
+    const text = source.hashField(field.path)
+    return text === null ? null : [text]
+  }
+  const { json } = source
+  const found = source.select(field.jsonPath)
+  if (found.length === 0) return null
+  const texts: string[] = []
+  let bytes = 0
+  for (const value of found) {
+    if ((bytes += json.end(value) - value) > INDEXED_BYTES_MAX) throw tooLarge()
+    for (const at of json.kind(value) === 'array' ? json.children(value) : [value]) {
+      const kind = json.kind(at)
+      if (kind === 'null') continue
+      if (!KINDS[field.type].includes(kind)) throw unfit(field, `a JSON ${kind}`)
+      texts.push(kind === 'string' ? json.string(at) : json.source(at))
+    }
+  }
+  return texts
+}
+
+function fieldValue(texts: string[], field: Field): Value {
+  if (field.type === 'TEXT' || field.type === 'TAG') return { is: 'texts', texts }
+  const numbers = texts.map(text => {
+    const number = field.type === 'GEO' ? positionOf(text) : numberOf(text)
+    if (Number.isNaN(number)) throw unfit(field, quoted(text))
+    return number
+  })
+  return { is: 'numbers', numbers }
+}
+
+/** The score of "longitude,latitude", or NaN. */
+function positionOf(text: string): number {
+  const [longitude = Number.NaN, latitude = Number.NaN, more] = trim(text)
+    .split(/ *[, ] */, 3)
+    .map(numberOf)
+  return more === undefined && isOnEarth(longitude, latitude) ? scoreOf(longitude, latitude) : Number.NaN
+}
+
+export function isOnEarth(longitude: number, latitude: number): boolean {
+  return Math.abs(longitude) <= LONGITUDE_MAX && Math.abs(latitude) <= LATITUDE_MAX
+}
+
+function unfit({ type, name }: Field, what: string): SearchError {
+  return new SearchError(`Invalid value for the ${type} field ${quoted(name)}: ${what}`)
+}

@@ -1,0 +1,176 @@
+/**
+ * One index: which keys belong to it, and how it catches up with them. It is built by a scan of the database
+ * while writes go on. Both only say "look at this key again", so their order does not matter.
+ */
+import type { Keyspace } from '../../keyspace/keyspace.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import { SearchError } from '../error.ts'
+import type { Definition } from '../schema/definition.ts'
+import { type Pause, type Steps, UNTIMED } from '../steps.ts'
+import { Entry } from '../storage/entry.ts'
+import type { Linguist } from '../text/language.ts'
+import { contentOf } from './content.ts'
+import type { Source } from './source.ts'
+import { Store } from './store.ts'
+
+/** A step of the scan visits buckets until it has a key, but no more than this. */
+const BUCKETS_PER_STEP = 16
+
+/** What all indexes of a node share. */
+export interface Surroundings {
+  readonly keyspace: Keyspace
+  readonly linguist: Linguist
+  readonly source: Source
+  /** Looks at the keys that have changed. */
+  settle(): void
+}
+
+interface Scan {
+  cursor: number
+  /** Whether the cursor has come round. */
+  isAtEnd: boolean
+  /** Records that it has passed, and those of their keys that it has yet to look at. */
+  passed: number
+  readonly keys: string[]
+}
+
+function newScan(): Scan {
+  return { cursor: 0, isAtEnd: false, passed: 0, keys: [] }
+}
+
+export class Index {
+  readonly name: string
+  readonly store: Store
+  readonly source: Source
+  /** Whether its scan restores what clients have already seen, as after a load. */
+  isRebuilding = false
+  /** Its memory may be gone. */
+  isDropped = false
+  uses = 0
+  /** Attempts to index a document that had an unfit value, and the last of them. */
+  failures = 0
+  lastFailure: { readonly key: string; readonly error: string } | null = null
+  /** The fields before this one know all documents; -1 until the first scan has ended. */
+  private completeFields = -1
+  private scan: Scan | null = newScan()
+  private readonly surroundings: Surroundings
+
+  constructor(name: string, definition: Definition, surroundings: Surroundings) {
+    const { keyspace, linguist } = surroundings
+    this.name = name
+    this.surroundings = surroundings
+    this.store = new Store(keyspace.arena, definition, linguist)
+    this.source = surroundings.source
+  }
+
+  get definition(): Definition {
+    return this.store.definition
+  }
+
+  get isBuilding(): boolean {
+    return this.scan !== null
+  }
+
+  /** Whether it has yet to look at any key. */
+  get isNew(): boolean {
+    return this.scan?.passed === 0 && this.store.clock === 0
+  }
+
+  /** 0 to 1. */
+  get progress(): number {
+    if (this.scan === null) return 1
+    return Math.min(
+      0.99,
+      this.scan.passed / Math.max(1, this.surroundings.keyspace.databases[0]!.table.count),
+    )
+  }
+
+  /** In the arena. */
+  get bytes(): number {
+    return this.store.allBlocks.reduce((sum, { footprint }) => sum + footprint, 0)
+  }
+
+  /** Takes a definition with further fields. */
+  extend(definition: Definition): void {
+    this.store.definition = definition
+    this.scan = newScan()
+  }
+
+  covers(key: string): boolean {
+    return this.definition.prefixes.some(prefix => key.startsWith(prefix))
+  }
+
+  /** Makes the index agree with a key that it covers. */
+  refresh(key: string): void {
+    const { definition, source, store } = this
+    if (!source.open(key, definition)) return store.remove(key)
+    try {
+      store.put(key, contentOf(source, definition))
+    } catch (error) {
+      if (!(error instanceof SearchError)) throw error
+      this.failures++
+      this.lastFailure = { key, error: error.message }
+      store.remove(key)
+    }
+  }
+
+  /** One step of the scan, with at most one document. */
+  build(): void {
+    const { keyspace } = this.surroundings
+    const scan = this.scan!
+    const visit = (ref: number): void => {
+      scan.passed++
+      const key = this.source.candidateKey(ref)
+      if (key !== null && this.covers(key)) scan.keys.push(key)
+    }
+    for (let n = 0; n < BUCKETS_PER_STEP && scan.keys.length === 0 && !scan.isAtEnd; n++) {
+      scan.cursor = keyspace.state.bySlot
+        ? keyspace.slots.scanAll(scan.cursor, visit)
+        : keyspace.databases[0]!.table.scan(scan.cursor, visit)
+      scan.isAtEnd = scan.cursor === 0
+    }
+    if (scan.keys.length > 0) this.refresh(scan.keys.pop()!)
+    if (scan.isAtEnd && scan.keys.length === 0) this.endScan()
+  }
+
+  endScan(): void {
+    this.scan = null
+    this.isRebuilding = false
+    this.completeFields = this.definition.fields.length
+  }
+
+  /**
+   * Ends when the first `fields` fields agree with all keys, and nothing in the index has expired. A replica
+   * keeps expired keys until its primary deletes them, and a primary until it finds them.
+   */
+  *catchUp(fields: number): Steps<void> {
+    while (this.completeFields < fields) {
+      this.build()
+      yield* this.pause(UNTIMED)
+    }
+    const { keyspace } = this.surroundings
+    const { documents, dues } = this.store
+    const entry = new Entry(documents)
+    const { now } = keyspace.state
+    this.surroundings.settle()
+    for (
+      let id = dues.first();
+      id >= 0 && hasPassed(entry.open(id).due, Math.min(now, keyspace.state.now));
+      id = dues.first()
+    ) {
+      this.refresh(entry.key)
+      yield* this.pause(UNTIMED)
+    }
+  }
+
+  /** Every pause of work on the index goes through here. */
+  *pause(pause?: Pause): Steps<void> {
+    yield pause
+    this.checkAlive()
+  }
+
+  checkAlive(): void {
+    if (this.isDropped)
+      throw new SearchError('ERR The index was dropped or its data replaced while the query ran')
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Reads the keys that documents come from. It has flyweights of its own, and leaves no trace: a read is no
+ * use of the key, and what has expired is passed over, not deleted.
+ */
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { Keyspace } from '../../keyspace/keyspace.ts'
+import { Records } from '../../keyspace/records.ts'
+import { hasPassed } from '../../values/has-passed.ts'
+import { jsonType } from '../../values/json/json-type.ts'
+import { JsonError, workAllowed } from '../../values/json/limits.ts'
+import { type Path, parsePath } from '../../values/json/path.ts'
+import type { Patterns } from '../../values/json/pattern.ts'
+import { select } from '../../values/json/select.ts'
+import type { JsonText } from '../../values/json/text.ts'
+import { NO_OWNER } from '../../values/no-owner.ts'
+import { openPaged } from '../../values/paged/paged-types.ts'
+import { type, typeOf } from '../../values/type-numbers.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
+import { Values } from '../../values/values.ts'
+import { SearchError } from '../error.ts'
+import { type Definition, fieldNamed, type Place } from '../schema/definition.ts'
+
+export class Source {
+  /** When the key expires, or a field that has been read; Infinity for never. */
+  due = Number.POSITIVE_INFINITY
+  /** Of the open JSON document. */
+  json!: JsonText
+  private definition!: Definition
+  private readonly keyspace: Keyspace
+  private readonly records: Records
+  private readonly owner: ValueOwner
+  private readonly values: Values
+
+  constructor(keyspace: Keyspace, patterns: Patterns) {
+    this.keyspace = keyspace
+    this.records = new Records(keyspace.arena)
+    this.owner = { ...NO_OWNER, records: this.records }
+    this.values = new Values(keyspace.arena, keyspace.limits)
+    this.values.documents.text.patterns = patterns
+  }
+
+  /** The key of a record whose type an index could take; else null. Its value need not be complete. */
+  candidateKey(ref: number): string | null {
+    const { records } = this
+    const found = records.type(ref)
+    if (found !== type.hash && found !== jsonType.number) return null
+    records.load(ref)
+    return latin1(records.bytes, records.keyAt, records.keyLength)
+  }
+
+  /** False unless the key is alive, and of the definition's type. It is open until the data changes. */
+  open(key: string, definition: Definition): boolean {
+    const { keyspace, owner, records, values } = this
+    const ref = keyspace.databases[0]!.table.peek(latin1Bytes(key))
+    if (ref === 0) return false
+    records.load(ref)
+    this.definition = definition
+    this.due = records.expireAt < 0 ? Number.POSITIVE_INFINITY : records.expireAt
+    if (hasPassed(this.due, keyspace.state.now)) return false
+    if (definition.on === 'HASH') {
+      if (typeOf(records.meta) !== type.hash) return false
+      values.hashes.open(owner)
+      return true
+    }
+    if (typeOf(records.meta) !== jsonType.number || openPaged(values, owner) !== jsonType) return false
+    this.json = values.documents.open(owner)
+    return true
+  }
+
+  /** The value of a field of the open hash. */
+  hashField(name: string): string | null {
+    const { hashes } = this.values
+    if (!hashes.find(latin1Bytes(name), 0, name.length) || this.hasFieldExpired) return null
+    if (hashes.expiry !== 0) this.due = Math.min(this.due, hashes.expiry)
+    return latin1(hashes.value.bytes, hashes.value.off, hashes.value.len)
+  }
+
+  /**
+   * The positions in `json` of the values at a path.
+   * @throws SearchError
+   */
+  select({ steps }: Path): number[] {
+    const { json } = this
+    json.work = workAllowed(json.length)
+    try {
+      return select(json, steps).map(({ at }) => at)
+    } catch (error) {
+      throw error instanceof JsonError ? new SearchError(error.message) : error
+    } finally {
+      json.work = Number.POSITIVE_INFINITY
+    }
+  }
+
+  /** A value as replies show it. Of several values at a path, that is the first. */
+  valueAt({ path, jsonPath }: Place): string | null {
+    if (jsonPath === null) return this.hashField(path)
+    const { json } = this
+    const [at] = this.select(jsonPath)
+    if (at === undefined) return null
+    const kind = json.kind(at)
+    if (kind === 'boolean') return json.source(at) === 'true' ? '1' : '0'
+    return kind === 'null' ? null : kind === 'string' ? json.string(at) : json.source(at)
+  }
+
+  /** `valueAt` for a name in the schema, any field of a hash, or any path that begins with `$`. */
+  field(name: string): string | null {
+    const { definition } = this
+    const field = fieldNamed(definition, name)
+    if (field !== undefined) return this.valueAt(field)
+    if (definition.on === 'HASH') return this.hashField(name)
+    const jsonPath = pathIn(name)
+    return jsonPath === null ? null : this.valueAt({ path: name, jsonPath })
+  }
+
+  /** The fields of a hash; a JSON document as the one field `$`. */
+  all(): [name: string, value: string][] {
+    if (this.definition.on === 'JSON') return [['$', this.json.source(0)]]
+    const { hashes } = this.values
+    const { element, value } = hashes
+    const fields: [string, string][] = []
+    for (let next = hashes.walk(0); next >= 0; next = hashes.walk(next)) {
+      if (this.hasFieldExpired) continue
+      fields.push([
+        latin1(element.bytes, element.off, element.len),
+        latin1(value.bytes, value.off, value.len),
+      ])
+    }
+    return fields
+  }
+
+  private get hasFieldExpired(): boolean {
+    const { expiry } = this.values.hashes
+    return expiry !== 0 && hasPassed(expiry, this.keyspace.state.now)
+  }
+}
+
+function pathIn(name: string): Path | null {
+  try {
+    return name.startsWith('$') ? parsePath(name) : null
+  } catch (error) {
+    if (error instanceof JsonError) return null
+    throw error
+  }
+}

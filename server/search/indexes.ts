@@ -1,0 +1,199 @@
+/**
+ * All indexes of a node. They are derived: they follow the definitions in the metadata and the keys of
+ * database 0, whatever changes these, and are never stored or sent.
+ */
+import type { Server } from '../engine/server.ts'
+import type { KeyChanges } from '../keyspace/key-changes.ts'
+import type { Keyspace } from '../keyspace/keyspace.ts'
+import type { Mover } from '../memory/mover.ts'
+import type { Patterns } from '../values/json/pattern.ts'
+import { Blocks } from '../values/paged/blocks.ts'
+import { type } from '../values/type-numbers.ts'
+import { SearchError } from './error.ts'
+import { Index, type Surroundings } from './index/index.ts'
+import { Source } from './index/source.ts'
+import { hasPhonetics } from './index/store.ts'
+import type { Definition } from './schema/definition.ts'
+import { parseDefinition } from './schema/parse-definition.ts'
+import { partsOf } from './stored.ts'
+import { type Languages, Linguist } from './text/language.ts'
+
+/** With this many changed keys that no command has settled, background work does it. */
+const UNSETTLED_MAX = 64
+
+interface Known {
+  readonly stored: string
+  /** The error, for a definition from elsewhere that we cannot build. */
+  readonly index: Index | SearchError
+}
+
+export class Indexes implements KeyChanges, Surroundings {
+  /** Those that can be used. */
+  all: Index[] = []
+  readonly keyspace: Keyspace
+  readonly linguist: Linguist
+  readonly source: Source
+  private readonly server: Server
+  private readonly wake: () => void
+  private readonly known = new Map<string, Known>()
+  private readonly changed = new Set<string>()
+
+  /** `wake` asks for slices. */
+  constructor(server: Server, loadLanguages: () => Languages, patterns: Patterns, wake: () => void) {
+    this.server = server
+    this.keyspace = server.keyspace
+    this.linguist = new Linguist(loadLanguages)
+    this.source = new Source(server.keyspace, patterns)
+    this.wake = wake
+    server.keyspace.compaction.others = mover => this.compact(mover)
+  }
+
+  /** The name of the index with this name or alias. */
+  resolve(name: string): string | undefined {
+    return [name, this.server.metadata.get('index-alias', name)].find(
+      each => each !== undefined && this.known.has(each),
+    )
+  }
+
+  /** @throws SearchError; `missing` differs from command to command, and clients compare it */
+  get(name: string, missing = `No such index ${name.slice(0, 256)}`): Index {
+    const resolved = this.resolve(name)
+    if (resolved === undefined) throw new SearchError(missing)
+    const { index } = this.known.get(resolved)!
+    if (index instanceof SearchError) throw index
+    return index
+  }
+
+  // Definitions
+  // ----------------------------------------------------------------------------------------------
+
+  /** These entries of the metadata may have changed. */
+  follow(names: Iterable<string>, isLoaded: boolean): void {
+    for (const name of names) {
+      const stored = this.server.metadata.get('index', name)
+      const old = this.known.get(name)
+      if (stored === old?.stored) continue
+      const index = stored === undefined ? null : this.define(name, stored, old)
+      if (old?.index instanceof Index && old.index !== index) this.discard(old.index)
+      if (index === null) this.known.delete(name)
+      else this.known.set(name, { stored: stored!, index })
+      if (index instanceof Index && (isLoaded || this.server.loading)) index.isRebuilding = true
+    }
+    this.list()
+  }
+
+  private define(name: string, stored: string, old: Known | undefined): Index | SearchError {
+    let definition: Definition
+    try {
+      definition = parseDefinition(partsOf(stored))
+    } catch (error) {
+      if (!(error instanceof SearchError)) throw error
+      const why = error.message.replace(/^ERR /, '')
+      this.server.logger.warning(`The index '${name}' is kept, but cannot be used: ${why}`)
+      return new SearchError(`ERR The index cannot be used: ${why}`)
+    }
+    const isAltered = old?.index instanceof Index && stored.startsWith(`${old.stored.slice(0, -1)},`)
+    // Words get their sounds when they first appear.
+    if (!isAltered || hasPhonetics(definition) !== hasPhonetics(old.index.definition))
+      return new Index(name, definition, this)
+    old.index.extend(definition)
+    return old.index
+  }
+
+  private discard(index: Index): void {
+    index.isDropped = true
+    for (const { root } of index.store.allBlocks) this.keyspace.discard(type.module, root)
+  }
+
+  private list(): void {
+    this.all = [...this.known.values()].map(({ index }) => index).filter(index => index instanceof Index)
+    this.keyspace.databases[0]!.changes = this.all.length > 0 ? this : null
+    if (this.hasWork) this.wake()
+  }
+
+  // Keys: see KeyChanges
+  // -------------------------------------------------------------------------------------
+
+  changing(ref: number): void {
+    const key = this.coveredKey(ref)
+    if (key !== null && this.changed.add(key).size === UNSETTLED_MAX) this.wake()
+  }
+
+  /** At once, so that eviction sees all the memory that a key frees. */
+  removing(ref: number): void {
+    const key = this.coveredKey(ref)
+    if (key === null) return
+    this.changed.delete(key)
+    for (const index of this.all) if (index.covers(key)) index.store.remove(key)
+  }
+
+  replacing(): void {
+    this.changed.clear()
+    if (this.all.every(index => index.isNew && index.isRebuilding)) return
+    for (const old of this.all) {
+      const index = new Index(old.name, old.definition, this)
+      index.isRebuilding = true
+      this.discard(old)
+      this.known.set(old.name, { ...this.known.get(old.name)!, index })
+    }
+    this.list()
+  }
+
+  settle(): void {
+    if (this.changed.size === 0) return
+    for (const key of this.changed) this.refresh(key)
+    this.changed.clear()
+  }
+
+  /** During a load indexes stay empty. They are built after it, once. */
+  private coveredKey(ref: number): string | null {
+    if (this.server.loading) {
+      this.replacing()
+      return null
+    }
+    const key = this.source.candidateKey(ref)
+    return key !== null && this.all.some(index => index.covers(key)) ? key : null
+  }
+
+  private refresh(key: string): void {
+    for (const index of this.all) if (index.covers(key)) index.refresh(key)
+  }
+
+  // Background work
+  // ------------------------------------------------------------------------------------------
+
+  get hasWork(): boolean {
+    return !this.server.loading && (this.changed.size > 0 || this.all.some(index => index.isBuilding))
+  }
+
+  /** True while there is more to do. */
+  slice(budgetUs: number): boolean {
+    const { clock } = this.server.parts
+    const until = clock.monotonicUs() + budgetUs
+    while (this.hasWork) {
+      const [key] = this.changed
+      if (key === undefined) this.all.findLast(index => index.isBuilding)!.build()
+      else {
+        this.changed.delete(key)
+        this.refresh(key)
+      }
+      if (clock.monotonicUs() >= until) break
+    }
+    return this.hasWork
+  }
+
+  private *compact(mover: Mover): Generator<void> {
+    const compactor = Blocks.compactor(mover)
+    for (const index of this.all) {
+      for (const blocks of index.store.allBlocks) {
+        const steps = compactor.compact(blocks.root)
+        for (let isDone = false; !isDone && !index.isDropped; ) {
+          isDone = steps.next().done === true
+          // Its directory may have moved.
+          blocks.open(blocks.root)
+          if (mover.tired) yield
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Runs a query in steps. A document that does not change meanwhile is found exactly once. One that is written
+ * during a pause is judged as it is when the query comes to it, or missed; it is never found twice.
+ */
+import type { Index } from '../index/index.ts'
+import type { Source } from '../index/source.ts'
+import { type Pause, type Steps, UNTIMED } from '../steps.ts'
+import { Entry } from '../storage/entry.ts'
+import { IdSet } from '../storage/id-set.ts'
+import type { Row } from '../storage/rows.ts'
+import type { Viewer } from '../viewer.ts'
+import { Plan } from './plan.ts'
+import type { Query } from './tree.ts'
+
+/** Finding the place of a range, in units of `Pace`. */
+const SEEK_WORK = 8
+
+/** A document as it was when it matched. It may be kept over pauses. */
+export class Match {
+  readonly key: string
+  readonly score: number
+  /** As `Query.distances` names them; NaN for none. */
+  readonly distances: readonly number[]
+  /** Rises in the order in which documents entered the index. */
+  readonly serial: number
+  private readonly written: number
+  private readonly run: Run
+
+  constructor(run: Run, entry: Entry, score: number) {
+    this.key = entry.key
+    this.score = score
+    this.distances = [...run.plan.distances]
+    this.serial = entry.serial
+    this.written = entry.written
+    this.run = run
+  }
+
+  /** Its fields, until the next pause or `open`; null if it is gone, or no longer matches. */
+  open(): Source | null {
+    const { index, plan } = this.run
+    index.checkAlive()
+    const { documents } = index.store
+    if (index.store.clock !== plan.since) {
+      const id = documents.find(this.key)
+      if (id < 0) return null
+      const entry = new Entry(documents).open(id)
+      if (entry.written !== this.written && !plan.test(entry)) return null
+    }
+    return index.source.open(this.key, index.definition) ? index.source : null
+  }
+}
+
+export class Run {
+  readonly index: Index
+  readonly plan: Plan
+  private readonly viewer: Viewer
+  private readonly entry: Entry
+
+  private constructor(index: Index, plan: Plan, viewer: Viewer) {
+    this.index = index
+    this.plan = plan
+    this.viewer = viewer
+    this.entry = new Entry(index.store.documents)
+  }
+
+  static *begin(index: Index, query: Query, viewer: Viewer): Steps<Run> {
+    return new Run(index, yield* Plan.of(index, query), viewer)
+  }
+
+  /** Calls `visit` for each match, in no certain order, while the plan has its score and distances. */
+  *each(visit: (entry: Entry) => void): Steps<void> {
+    const { index, plan } = this
+    const { documents } = index.store
+    const { parts } = plan.root.candidates
+    if (parts === null) {
+      for (let id = 0, end = documents.blocks.count; id < end; id++) {
+        if (this.admits(id)) visit(this.entry)
+        if (plan.pace.isDue()) yield* index.pause()
+      }
+      return
+    }
+    const seen = new IdSet()
+    for (const ids of batchesOf(parts)) {
+      if (plan.pace.isDue(SEEK_WORK)) yield* index.pause()
+      for (const id of ids) {
+        if (seen.add(id) && this.admits(id)) visit(this.entry)
+        if (plan.pace.isDue()) yield* index.pause()
+      }
+    }
+  }
+
+  /** Opens the entry. */
+  private admits(id: number): boolean {
+    const { entry, viewer } = this
+    if (!this.index.store.documents.has(id) || !this.plan.test(entry.open(id))) return false
+    return viewer.seesAll || viewer.sees(entry.key)
+  }
+}
+
+function* batchesOf(parts: NonNullable<Plan['root']['candidates']['parts']>): Generator<readonly number[]> {
+  for (const part of parts) {
+    if (!('rows' in part)) {
+      yield part
+      continue
+    }
+    for (let next: Row | null = part.from; next !== null; ) {
+      const ids: number[] = []
+      next = part.rows.read(next, part.to, ids)
+      yield ids
+    }
+  }
+}
+
+export function isPause(step: Match | Pause): step is Pause {
+  return step === undefined || step === UNTIMED
+}
+
+/** All matches of a query, between its pauses. Its user may pause after any of them. */
+export function* matchesOf(
+  index: Index,
+  query: Query,
+  viewer: Viewer,
+  isScored: boolean,
+): Generator<Match | Pause> {
+  const run = yield* Run.begin(index, query, viewer)
+  const found: Match[] = []
+  for (const pause of run.each(entry =>
+    found.push(new Match(run, entry, isScored ? run.plan.score(entry) : 0)),
+  )) {
+    yield* found.splice(0)
+    yield pause
+  }
+  yield* found
+}

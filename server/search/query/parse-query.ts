@@ -1,0 +1,306 @@
+/**
+ * Parses a query by recursive descent. The dialects differ in what binds tighter:
+ *
+ *              2                     1
+ *   a b | c d  (a b) | (c d)         the same for plain words, but (a) (b) | (c) is (a) ((b) | (c))
+ *   -a b       (-a) b                -(a b), up to the next `-`, `~` or phrase; likewise `~`
+ *   @f:a b|c   ((@f:a) b) | c        @f:((a b) | c)
+ *
+ * Dialect 1 has no parameters, vectors, comparisons or single quotes, and where dialect 2 refuses a field
+ * that is unknown or of another type, it matches nothing.
+ *
+ * A clause that has only stop words is null: it is left out, as if it had not been written.
+ */
+import { quoted, SearchError } from '../error.ts'
+import { type Definition, type Field, type FieldType, fieldNamed } from '../schema/definition.ts'
+import type { Pattern } from '../text/patterns.ts'
+import { normalTag, tokensOf, wordEnd } from '../text/tokens.ts'
+import { folded } from '../text/unicode.ts'
+import { Attributes } from './attributes.ts'
+import { type QueryOptions, slopOf } from './options.ts'
+import { type Bracketed, comparedWith, readBracketed, readTags, readWordPattern } from './parse-values.ts'
+import { VectorParser } from './parse-vectors.ts'
+import { Scanner } from './scanner.ts'
+import { ALL, allOf, NONE, type Node, type Query } from './tree.ts'
+
+const QUERY_BYTES_MAX = 2 ** 20
+const DEPTH_MAX = 128
+const CLAUSES_MAX = 10_000
+const NO_STOP_WORDS: ReadonlySet<string> = new Set()
+
+/** As in Redis, a number is one word with its sign and its point. */
+const NUMERAL = /(?:-\d+(?:\.\d+)?|\d+\.\d+)(?![\w\\*\x80-\xff])/y
+const COMPARISON = /[\0- ]*(?:==|!=|<=|>=|<|>)/y
+const IS_MISSING = /ismissing[\0- ]*\((?=[\0- ]*@)/iy
+const VECTOR_RANGE = /[\0- ]*VECTOR_RANGE\b/iy
+const KNN = /=>[\0- ]*\[[\0- ]*KNN\b/iy
+
+/** The TEXT fields that words are sought in. */
+type Scope = readonly Field[]
+
+/** @throws SearchError */
+export function parseQuery(text: string, definition: Definition, options: QueryOptions): Query {
+  if (text.length > QUERY_BYTES_MAX)
+    throw new SearchError(`ERR A query may have at most ${QUERY_BYTES_MAX} bytes`)
+  return new Parser(text, definition, options).query()
+}
+
+class Parser {
+  private readonly scanner: Scanner
+  private readonly vectors: VectorParser
+  private readonly definition: Definition
+  private readonly options: QueryOptions
+  private readonly stopWords: ReadonlySet<string>
+  /** Where words without a field are sought. */
+  private readonly everywhere: Scope
+  private fieldsUsed = 0
+  private depth = 0
+  private clauses = 0
+
+  constructor(text: string, definition: Definition, options: QueryOptions) {
+    const { inFields } = options
+    this.scanner = new Scanner(text, options)
+    this.vectors = new VectorParser(this.scanner, definition)
+    this.definition = definition
+    this.options = options
+    this.stopWords = options.keepsStopWords ? NO_STOP_WORDS : definition.stopWords
+    this.everywhere = definition.fields.filter(
+      ({ type, name }) => type === 'TEXT' && (inFields?.includes(name) ?? true),
+    )
+  }
+
+  query(): Query {
+    const { scanner, options, vectors } = this
+    const parts = [(scanner.skip() === '' ? null : this.expression(this.everywhere)) ?? NONE]
+    const hasNearest = !scanner.isFirstDialect && scanner.match(KNN) !== null
+    const nearest = hasNearest ? vectors.nearest(() => this.typedField('VECTOR')!) : null
+    if (scanner.skip() !== '') throw scanner.error()
+    for (const filter of options.filters) parts.push(this.filter(filter))
+    if (options.inKeys !== null) parts.push({ is: 'keys', keys: options.inKeys })
+    return { root: allOf(parts), nearest, distances: vectors.distances, fieldsUsed: this.fieldsUsed, options }
+  }
+
+  // Operators -----------------------------------------------------------------------------------------------
+
+  private expression(scope: Scope): Node | null {
+    if (this.scanner.isFirstDialect) return this.sequence(() => this.alternatives(() => this.unary(scope)))
+    return this.alternatives(() => this.sequence(() => this.unary(scope)))
+  }
+
+  private alternatives(part: () => Node | null): Node | null {
+    const { scanner } = this
+    const found = [part()]
+    while (scanner.skip() === '|' && scanner.take('|')) found.push(part())
+    const parts = found.filter(each => each !== null)
+    return parts.length > 1 ? { is: 'or', parts } : (parts[0] ?? null)
+  }
+
+  /** Clauses that must all match, while `goesOn` is true for the character that begins the next one. */
+  private sequence(part: () => Node | null, goesOn: (next: string) => boolean = () => true): Node | null {
+    const { options, scanner } = this
+    const found = [part()]
+    while (!['', ')', '|', '='].includes(scanner.skip()) && goesOn(scanner.next)) found.push(part())
+    const parts = found.filter(each => each !== null)
+    if (parts.length <= 1) return parts[0] ?? null
+    return { is: 'and', parts, slop: options.slop, isInOrder: options.isInOrder }
+  }
+
+  private unary(scope: Scope): Node | null {
+    const { scanner } = this
+    if (++this.depth > DEPTH_MAX) throw new SearchError(`ERR A query may be ${DEPTH_MAX} levels deep`)
+    scanner.skip()
+    const numeral = scanner.match(NUMERAL)
+    let node: Node | null
+    if (numeral !== null) node = this.attributed(this.word({ is: 'exact', text: numeral }, scope))
+    else if (scanner.take('-')) node = this.prefixed('not', scope)
+    else if (scanner.take('~')) node = this.prefixed('optional', scope)
+    else if (scanner.isFirstDialect && this.isAtPlainWord()) {
+      node = this.sequence(
+        () => this.attributed(this.primary(scope)),
+        () => this.isAtPlainWord(),
+      )
+    } else node = this.attributed(this.primary(scope))
+    this.depth--
+    return node
+  }
+
+  private prefixed(is: 'not' | 'optional', scope: Scope): Node | null {
+    const rest = (): Node | null => this.alternatives(() => this.unary(scope))
+    const part = this.scanner.isFirstDialect
+      ? this.sequence(rest, next => !'-~"'.includes(next))
+      : this.unary(scope)
+    return part === null ? null : { is, part }
+  }
+
+  private isAtPlainWord(): boolean {
+    const { text, at } = this.scanner
+    const end = wordEnd(text, at)
+    return end > at && text[end] !== '*'
+  }
+
+  private attributed(node: Node | null): Node | null {
+    const attributes = new Attributes().read(this.scanner)
+    const weight = attributes.number('weight', 0)
+    const slop = attributes.number('slop', -1)
+    const isInOrder = attributes.flag('inorder')
+    const usesSound = attributes.flag('phonetic')
+    attributes.end()
+    if (node === null) return null
+    let part = usesSound === undefined ? node : withSound(node, usesSound)
+    if (part.is === 'and') {
+      part = {
+        ...part,
+        slop: slop === undefined ? part.slop : slopOf(slop),
+        isInOrder: isInOrder ?? part.isInOrder,
+      }
+    }
+    return weight === undefined ? part : { is: 'weighted', part, weight }
+  }
+
+  // Clauses -------------------------------------------------------------------------------------------------
+
+  private primary(scope: Scope): Node | null {
+    const { scanner } = this
+    const { next, text, at } = scanner
+    this.count()
+    if (scanner.take('(')) {
+      const node = this.expression(scope)
+      scanner.expect(')')
+      return node
+    }
+    if (next === '@') return this.aboutField()
+    if (next === '"' || next === "'") return this.phrase(scanner.inQuotes(), scope)
+    if (next === '*' && text[at + 1] !== '$' && wordEnd(text, at + 1) === at + 1 && scanner.take('*'))
+      return ALL
+    if (!scanner.isFirstDialect && scanner.match(IS_MISSING) !== null) return this.missing()
+    return this.word(readWordPattern(scanner), scope)
+  }
+
+  private count(): void {
+    if (++this.clauses > CLAUSES_MAX)
+      throw new SearchError(`ERR A query may have at most ${CLAUSES_MAX} clauses`)
+  }
+
+  private word(given: Pattern, fields: Scope, isVerbatim = this.options.isVerbatim): Node | null {
+    const pattern = { ...given, text: folded(given.text) }
+    const isExact = pattern.is === 'exact'
+    if (isExact && this.stopWords.has(pattern.text)) return null
+    if (pattern.text === '' && !fields.some(({ flags }) => flags.has('INDEXEMPTY'))) throw notEmpty()
+    this.count()
+    for (const field of fields) this.use(field)
+    const expands = isExact && !isVerbatim
+    return { is: 'word', pattern, fields, usesStem: expands, usesSound: expands }
+  }
+
+  private phrase(text: string, scope: Scope): Node | null {
+    const words = text === '' ? [''] : tokensOf(text, this.stopWords)
+    const parts = words
+      .map(word => this.word({ is: 'exact', text: word }, scope, true))
+      .filter(part => part !== null)
+    return parts.length > 1 ? { is: 'and', parts, slop: 0, isInOrder: true } : (parts[0] ?? null)
+  }
+
+  private missing(): Node {
+    const field = this.typedField(null)!
+    this.scanner.expect(')')
+    if (field.flags.has('INDEXMISSING')) return { is: 'missing', field }
+    throw new SearchError(`'ismissing' requires field '${field.name}' to be defined with 'INDEXMISSING'`)
+  }
+
+  private aboutField(): Node | null {
+    const { scanner } = this
+    const names: { at: number; name: string }[] = []
+    do names.push({ at: scanner.at++, name: scanner.word() })
+    while (scanner.next === '|')
+    const first = (type: FieldType): Field | null => {
+      if (names.length > 1) throw scanner.error()
+      return this.fieldOf(names[0]!.name, type, names[0]!.at)
+    }
+    const operator = scanner.isFirstDialect ? null : scanner.match(COMPARISON)?.replace(/[\0- ]/g, '')
+    if (operator) {
+      const part: Node = {
+        is: 'range',
+        field: first('NUMERIC')!,
+        interval: comparedWith(operator, scanner.number()),
+      }
+      return operator === '!=' ? { is: 'not', part } : part
+    }
+    scanner.expect(':')
+    if (scanner.skipBlanks().take('{')) return this.tags(first('TAG'), readTags(scanner))
+    if (scanner.take('[')) {
+      if (!scanner.isFirstDialect && scanner.match(VECTOR_RANGE) !== null)
+        return this.vectors.within(first('VECTOR')!)
+      const bracketed = readBracketed(scanner)
+      scanner.expect(']')
+      return bounded(bracketed, first)
+    }
+    const fields = names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at))
+    const scope = this.everywhere.filter(field => fields.includes(field))
+    return scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope)
+  }
+
+  private tags(field: Field | null, given: readonly Pattern[]): Node {
+    if (field === null) return NONE
+    if (!field.flags.has('INDEXEMPTY') && given.some(({ text }) => text === '')) throw notEmpty()
+    return {
+      is: 'tag',
+      field,
+      patterns: given.map(pattern => ({ ...pattern, text: normalTag(pattern.text, field) })),
+    }
+  }
+
+  private filter({ field, bounds }: QueryOptions['filters'][number]): Node {
+    const scanner = new Scanner(bounds, this.options)
+    const bracketed = readBracketed(scanner)
+    this.count()
+    if (scanner.next !== '') throw scanner.error()
+    return bounded(bracketed, type => this.fieldOf(field, type, -1))
+  }
+
+  // Fields --------------------------------------------------------------------------------------------------
+
+  /** Reads `@name`. */
+  private typedField(type: FieldType | null): Field | null {
+    const { scanner } = this
+    scanner.expect('@')
+    const at = scanner.at - 1
+    return this.fieldOf(scanner.word(), type, at)
+  }
+
+  /** Null only in dialect 1. `at` is the place of its `@`, or -1 outside the query. */
+  private fieldOf(name: string, type: FieldType | null, at: number): Field | null {
+    const field = fieldNamed(this.definition, name)
+    if (field !== undefined && (type === null || field.type === type)) return this.use(field)
+    if (this.scanner.isFirstDialect) return null
+    const what = field === undefined ? 'Unknown field' : `Expected a ${type} field`
+    throw new SearchError(
+      at < 0 ? `${what} ${quoted(name)}` : `${what} at offset ${at} near ${name.slice(0, 128)}`,
+    )
+  }
+
+  private use(field: Field): Field {
+    this.fieldsUsed = Math.max(this.fieldsUsed, field.number + 1)
+    return field
+  }
+}
+
+function bounded(bracketed: Bracketed, fieldOf: (type: FieldType) => Field | null): Node {
+  const field = fieldOf('interval' in bracketed ? 'NUMERIC' : 'GEO')
+  if (field === null) return NONE
+  return 'interval' in bracketed
+    ? { is: 'range', field, ...bracketed }
+    : { is: 'circle', field, ...bracketed }
+}
+
+function withSound(node: Node, usesSound: boolean): Node {
+  if ('parts' in node) return { ...node, parts: node.parts.map(part => withSound(part, usesSound)) }
+  if ('part' in node) return { ...node, part: withSound(node.part, usesSound) }
+  if (node.is !== 'word') return node
+  if (usesSound && !node.fields.some(field => field.isPhonetic))
+    throw new SearchError('The field does not support phonetics')
+  return { ...node, usesSound: usesSound && node.pattern.is === 'exact' }
+}
+
+function notEmpty(): SearchError {
+  return new SearchError('Use `INDEXEMPTY` in field creation in order to index and query for empty strings')
+}

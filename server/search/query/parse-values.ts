@@ -1,0 +1,126 @@
+/** Reads what a query asks of one field: a pattern for a word, tags, a range, a circle. */
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { quoted, SearchError } from '../error.ts'
+import { isOnEarth } from '../index/content.ts'
+import type { Interval } from '../storage/number-rows.ts'
+import type { Pattern } from '../text/patterns.ts'
+import type { Scanner } from './scanner.ts'
+import type { CircleNode } from './tree.ts'
+
+const EDITS_MAX = 3
+/** These are compared with every word of the dictionary. */
+const INEXACT_BYTES_MAX = 256
+const METRES: ReadonlyMap<string, number> = new Map(
+  Object.entries({ m: 1, km: 1000, ft: 0.3048, mi: 1609.34 }),
+)
+/** In a tag, a backslash before a letter or digit is itself. */
+const TAG_ESCAPE = /\\([^0-9A-Za-z\x80-\xff])/g
+
+function inexact(pattern: Pattern): Pattern {
+  if (pattern.is === 'prefix' || pattern.text.length <= INEXACT_BYTES_MAX) return pattern
+  throw new SearchError(`ERR A pattern may have at most ${INEXACT_BYTES_MAX} bytes`)
+}
+
+function affixed(text: string, hasStart: boolean, hasEnd: boolean): Pattern {
+  if (!hasStart && !hasEnd) return { is: 'exact', text }
+  return inexact({ is: !hasStart ? 'prefix' : hasEnd ? 'infix' : 'suffix', text })
+}
+
+/** `w'a?c*'`, if that is next. */
+function readWildcard(scanner: Scanner): Pattern | null {
+  if (scanner.isFirstDialect || !scanner.text.startsWith("w'", scanner.at)) return null
+  const inside = ++scanner.at + 1
+  if (!scanner.text.includes("'", inside)) {
+    scanner.at--
+    return null
+  }
+  if (scanner.text[inside] !== '$') return inexact({ is: 'wildcard', text: scanner.inQuotes() })
+  scanner.at = inside
+  const text = scanner.value()
+  scanner.expect("'")
+  return inexact({ is: 'wildcard', text })
+}
+
+/** `word`, `pre*`, `*fix`, `*in*`, `%fuzzy%` or a wildcard. */
+export function readWordPattern(scanner: Scanner): Pattern {
+  const wildcard = readWildcard(scanner)
+  if (wildcard !== null) return wildcard
+  let distance = 0
+  while (distance < EDITS_MAX && scanner.take('%')) distance++
+  if (distance > 0) {
+    const text = scanner.skipBlanks().value()
+    scanner.expect('%'.repeat(distance))
+    return inexact({ is: 'fuzzy', text, distance })
+  }
+  const hasStart = scanner.take('*')
+  return affixed(scanner.value(), hasStart, scanner.take('*'))
+}
+
+/** After `{`. */
+export function readTags(scanner: Scanner): Pattern[] {
+  const patterns: Pattern[] = []
+  do patterns.push(readWildcard(scanner.skipBlanks()) ?? readTag(scanner))
+  while (scanner.skipBlanks().take('|'))
+  scanner.expect('}')
+  return patterns
+}
+
+/** Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. */
+function readTag(scanner: Scanner): Pattern {
+  const hasStart = scanner.take('*')
+  const { next } = scanner
+  const isQuoted = next === '"' || (next === "'" && !scanner.isFirstDialect)
+  const text =
+    next === '$'
+      ? scanner.value()
+      : (isQuoted ? scanner.inQuotes() : plainTag(scanner)).replace(TAG_ESCAPE, '$1')
+  return affixed(text, hasStart, scanner.take('*'))
+}
+
+function plainTag(scanner: Scanner): string {
+  const { text, at: start } = scanner
+  let end = start
+  for (let at = start; at < text.length && !'|{}*'.includes(text[at]!); at++) {
+    if (text[at] === '\\' && at + 1 < text.length) end = ++at + 1
+    else if (text[at]! > ' ') end = at + 1
+  }
+  if (end === start) throw scanner.error()
+  return text.slice(start, (scanner.at = end))
+}
+
+export type Bracketed = { readonly interval: Interval } | Omit<CircleNode, 'is' | 'field'>
+
+/** One number, two bounds, or a position with a radius and its unit; up to `]` or the end. */
+export function readBracketed(scanner: Scanner): Bracketed {
+  const isAtEnd = (): boolean => ['', ']'].includes(scanner.skipToNumber())
+  const first = scanner.bound()
+  const second = isAtEnd() ? first : scanner.bound()
+  if (isAtEnd()) {
+    return {
+      interval: {
+        min: first.value,
+        excludesMin: first.isExcluded,
+        max: second.value,
+        excludesMax: second.isExcluded,
+      },
+    }
+  }
+  const [longitude, latitude, radius] = [first.value, second.value, scanner.number()]
+  scanner.skipToNumber()
+  const unit = scanner.value()
+  const metres = METRES.get(lowerCase(unit))
+  if (metres === undefined) throw new SearchError(`Invalid GeoFilter unit ${quoted(unit)}`)
+  if (!isOnEarth(longitude, latitude)) throw new SearchError('Invalid GeoFilter lat/lon')
+  if (!(radius > 0 && Number.isFinite(radius))) throw new SearchError('Invalid GeoFilter radius')
+  return { longitude, latitude, metres: radius * metres }
+}
+
+/** The numbers that an operator other than `!=` admits. */
+export function comparedWith(operator: string, n: number): Interval {
+  return {
+    min: operator.startsWith('<') ? Number.NEGATIVE_INFINITY : n,
+    max: operator.startsWith('>') ? Number.POSITIVE_INFINITY : n,
+    excludesMin: operator === '>',
+    excludesMax: operator === '<',
+  }
+}

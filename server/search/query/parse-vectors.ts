@@ -1,0 +1,77 @@
+/** Reads the clauses about vectors, and keeps the names of their distances. */
+import { quoted, SearchError } from '../error.ts'
+import { vectorBytes } from '../index/vector-bytes.ts'
+import { type Definition, type Field, fieldNamed } from '../schema/definition.ts'
+import { EF_MAX } from '../schema/parse-field.ts'
+import { Attributes } from './attributes.ts'
+import type { Scanner } from './scanner.ts'
+import type { Nearest, WithinNode } from './tree.ts'
+
+/** The most results of a search, as in Redis. */
+export const RESULTS_MAX = 1_000_000
+
+export class VectorParser {
+  readonly distances: string[] = []
+  private readonly scanner: Scanner
+  private readonly definition: Definition
+
+  constructor(scanner: Scanner, definition: Definition) {
+    this.scanner = scanner
+    this.definition = definition
+  }
+
+  /** After `[VECTOR_RANGE`. */
+  within(field: Field): WithinNode {
+    const { scanner } = this
+    const radius = scanner.number()
+    if (radius < 0) throw new SearchError('The radius of a vector range must not be negative')
+    const vector = this.vector(field)
+    scanner.expect(']')
+    const attributes = new Attributes().read(scanner)
+    const isGraph = field.vector!.algorithm === 'HNSW'
+    const epsilon = (isGraph ? attributes.number('epsilon', 0) : undefined) ?? field.vector!.epsilon
+    const name = attributes.text('yield_distance_as')
+    attributes.end()
+    return { is: 'within', field, vector, radius, epsilon, slot: name === undefined ? -1 : this.slotOf(name) }
+  }
+
+  /** After `=>[KNN`. `readField` reads `@name`. */
+  nearest(readField: () => Field): Nearest {
+    const { scanner } = this
+    const count = scanner.number()
+    if (!Number.isInteger(count) || count < 0 || count > RESULTS_MAX) {
+      throw new SearchError(`KNN takes a number of neighbours from 0 to ${RESULTS_MAX}`)
+    }
+    const field = readField()
+    const vector = this.vector(field)
+    const attributes = new Attributes()
+    while (!scanner.skipBlanks().take(']')) attributes.readValue(scanner.word(), scanner)
+    attributes.read(scanner)
+    const isGraph = field.vector!.algorithm === 'HNSW'
+    const efRuntime =
+      (isGraph ? attributes.number('ef_runtime', 1, EF_MAX) : undefined) ?? field.vector!.efRuntime
+    const name = attributes.text('as') ?? attributes.text('yield_distance_as') ?? `__${field.name}_score`
+    // Hints for how Redis should find the same neighbours.
+    for (const hint of ['hybrid_policy', 'batch_size', 'shard_k_ratio']) attributes.text(hint)
+    attributes.end()
+    return { field, vector, count, efRuntime: Math.floor(efRuntime), slot: this.slotOf(name) }
+  }
+
+  private vector(field: Field): string {
+    const { scanner } = this
+    if (scanner.skipBlanks().next !== '$') throw scanner.error()
+    const vector = scanner.value()
+    const expected = vectorBytes(field.vector!)
+    if (vector.length === expected) return vector
+    throw new SearchError(
+      `The query vector has ${vector.length} bytes, but ${quoted(field.name)} takes ${expected}`,
+    )
+  }
+
+  private slotOf(name: string): number {
+    if (this.distances.includes(name) || fieldNamed(this.definition, name) !== undefined) {
+      throw new SearchError(`Property ${quoted(name)} already exists`)
+    }
+    return this.distances.push(name) - 1
+  }
+}

@@ -1,0 +1,237 @@
+/** Turns a query's tree into clauses over one index: words become terms, and bounds become ranges of rows. */
+import { areasOf } from '../../values/geo/areas.ts'
+import { Position } from '../../values/geo/position.ts'
+import { Circle } from '../../values/geo/shape.ts'
+import { SearchError } from '../error.ts'
+import type { Index } from '../index/index.ts'
+import type { Store } from '../index/store.ts'
+import type { Field } from '../schema/definition.ts'
+import { Pace, type Steps } from '../steps.ts'
+import { type Entry, numberAt } from '../storage/entry.ts'
+import { type Interval, isInside } from '../storage/number-rows.ts'
+import type { Row } from '../storage/rows.ts'
+import { NO_TERM, SOUNDS, STEMS, tagSpace, WORDS } from '../storage/terms.ts'
+import { commonPrefix, matcherOf, type Pattern } from '../text/patterns.ts'
+import { type Candidates, type Clause, EVERY_DOCUMENT, Filter, inRanges } from './clause.ts'
+import { Occurrences, Word } from './occurrences.ts'
+import { And, Optional, Or, Weighted } from './operators.ts'
+import { Scoring } from './scoring.ts'
+import type { CircleNode, Node, Query, WordNode } from './tree.ts'
+
+/** The terms that the words, tags and patterns of one query may stand for. */
+const TERMS_MAX = 200_000
+/** Looking up a term or a key, in units of `Pace`. */
+const TERM_WORK = 8
+/** This many words of an entry are as much work as the rest of it. */
+const WORDS_PER_UNIT = 32
+
+export class Plan {
+  readonly pace = new Pace()
+  /** The distances that the last test has found, as `Query.distances` names them; NaN for none. */
+  readonly distances: number[]
+  root!: Clause
+  private readonly index: Index
+  private readonly store: Store
+  private readonly query: Query
+  private readonly occurrences: Occurrences
+  private readonly scoring: Scoring
+  /** The index's clock when the query began. */
+  readonly since: number
+  private clauses = 0
+  private terms = 0
+  private hasWords = false
+
+  private constructor(index: Index, query: Query) {
+    this.index = index
+    this.store = index.store
+    this.query = query
+    this.since = index.store.clock
+    this.distances = query.distances.map(() => Number.NaN)
+    this.occurrences = new Occurrences(index.definition.fields, this.isMeant)
+    this.scoring = new Scoring(query.options.scorer, index.store)
+  }
+
+  static *of(index: Index, query: Query): Steps<Plan> {
+    index.uses++
+    yield* index.catchUp(query.fieldsUsed)
+    const plan = new Plan(index, query)
+    plan.root = yield* plan.clauseOf(query.root)
+    return plan
+  }
+
+  /** Whether a document matches. */
+  test(entry: Entry): boolean {
+    this.pace.spend(this.clauses + (this.occurrences.isEmpty ? 0 : entry.tokens / WORDS_PER_UNIT))
+    if (this.distances.length > 0) this.distances.fill(Number.NaN)
+    return this.root.test(entry)
+  }
+
+  /** After a `test` that was true. Without words in the query, a document has its own score. */
+  score(entry: Entry): number {
+    return this.hasWords ? this.scoring.ofDocument(this.root.score(entry), entry) : entry.score
+  }
+
+  /** A term may end during a pause, and another get its number. */
+  private readonly isMeant = (term: number, entry: Entry): boolean =>
+    entry.written <= this.since || this.store.terms.birthOf(term) <= this.since
+
+  private *clauseOf(node: Node): Steps<Clause> {
+    this.clauses++
+    if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
+    switch (node.is) {
+      case 'all':
+        return new Filter(EVERY_DOCUMENT, () => true)
+      case 'none':
+        return new Filter(inRanges([]), () => false)
+      case 'and':
+        return new And(yield* this.clausesOf(node.parts), node)
+      case 'or':
+        return new Or(yield* this.clausesOf(node.parts), this.query.options.scorer === 'DISMAX')
+      case 'not': {
+        const { hasWords } = this
+        const part = yield* this.clauseOf(node.part)
+        this.hasWords = hasWords
+        return new Filter(EVERY_DOCUMENT, entry => !part.test(entry))
+      }
+      case 'optional':
+        return new Optional(yield* this.clauseOf(node.part))
+      case 'weighted':
+        return new Weighted(yield* this.clauseOf(node.part), node.weight)
+      case 'word':
+        return yield* this.word(node)
+      case 'tag':
+        return yield* this.tag(node.field, node.patterns)
+      case 'range':
+        return this.numbers(node.field, [node.interval], n => isInside(n, node.interval))
+      case 'circle':
+        return this.circle(node)
+      case 'missing':
+        return new Filter(EVERY_DOCUMENT, entry => !entry.has(node.field.number))
+      case 'keys':
+        return yield* this.keys(node.keys)
+      case 'within':
+        throw new SearchError('vectors')
+    }
+  }
+
+  private *clausesOf(nodes: readonly Node[]): Steps<Clause[]> {
+    const clauses: Clause[] = []
+    for (const node of nodes) clauses.push(yield* this.clauseOf(node))
+    return clauses
+  }
+
+  private *word({ pattern, fields, usesStem, usesSound }: WordNode): Steps<Clause> {
+    const { linguist, definition } = this.store
+    const stemmed = usesStem ? fields.filter(({ flags }) => !flags.has('NOSTEM')) : []
+    const sounded = usesSound ? fields.filter(({ isPhonetic }) => isPhonetic) : []
+    const forms: [terms: number[], fields: readonly Field[]][] = [
+      [yield* this.termsOf(WORDS, pattern), fields],
+    ]
+    if (stemmed.length > 0) {
+      const stem = linguist.stem(pattern.text, this.query.options.language ?? definition.language)
+      const itself = yield* this.termsOf(WORDS, { is: 'exact', text: stem })
+      forms.push([[...itself, ...this.wordsWith(STEMS, stem)], stemmed])
+    }
+    if (sounded.length > 0) forms.push([this.wordsWith(SOUNDS, linguist.sound(pattern.text)), sounded])
+    const candidates = yield* this.membersOf(new Set(forms.flatMap(([terms]) => terms)))
+    const word = new Word(this.occurrences, candidates, this.scoring.ofWord(candidates.count))
+    for (const [terms, where] of forms) {
+      const isIn: boolean[] = []
+      for (const { number } of where) isIn[number] = true
+      for (const term of terms) this.occurrences.seek(term, word, isIn)
+    }
+    this.hasWords = true
+    return word
+  }
+
+  private *tag({ number }: Field, patterns: readonly Pattern[]): Steps<Clause> {
+    const terms = new Set<number>()
+    for (const pattern of patterns)
+      for (const term of yield* this.termsOf(tagSpace(number), pattern)) terms.add(term)
+    return new Filter(yield* this.membersOf(terms), entry => {
+      const [start, end] = [entry.start(number), entry.end(number)]
+      this.pace.spend((end - start) / WORDS_PER_UNIT)
+      for (let at = start; at < end; at++) {
+        if (terms.has(entry.words[at]!) && this.isMeant(entry.words[at]!, entry)) return true
+      }
+      return false
+    })
+  }
+
+  /** The values in `intervals` are candidates. */
+  private numbers({ number }: Field, intervals: readonly Interval[], admits: (n: number) => boolean): Clause {
+    const rows = this.store.numbersOf(number)
+    return new Filter(inRanges(intervals.map(interval => rows.range(interval))), entry => {
+      const [start, end] = [entry.start(number), entry.end(number)]
+      this.pace.spend((end - start) / WORDS_PER_UNIT)
+      for (let at = start; at < end; at += 2) if (admits(numberAt(entry.words, at))) return true
+      return false
+    })
+  }
+
+  private circle({ field, longitude, latitude, metres }: CircleNode): Clause {
+    const circle = new Circle(longitude, latitude, metres)
+    const position = new Position()
+    const areas = areasOf(circle, false).map(area => ({ ...area, excludesMin: false, excludesMax: true }))
+    return this.numbers(field, areas, score => {
+      position.decode(score)
+      return circle.distanceTo(position.longitude, position.latitude) >= 0
+    })
+  }
+
+  private *keys(keys: readonly string[]): Steps<Clause> {
+    const ids: number[] = []
+    const wanted = new Set<string>()
+    for (const key of keys) {
+      const id = this.store.documents.find(key)
+      wanted.add(key)
+      if (id >= 0) ids.push(id)
+      if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
+    }
+    return new Filter({ count: ids.length, parts: [ids] }, entry => wanted.has(entry.key))
+  }
+
+  // Terms ---------------------------------------------------------------------------------------------------
+
+  private *termsOf(space: string, pattern: Pattern): Steps<number[]> {
+    const { terms } = this.store
+    if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
+    if (pattern.is === 'exact') return [terms.find(space, pattern.text)].filter(term => term !== NO_TERM)
+    const matches = matcherOf(pattern)
+    const found: number[] = []
+    for (const batch of terms.walk(space, commonPrefix(pattern))) {
+      for (const [term, text] of batch) if (matches(text)) found.push(term)
+      this.checkTerms(found.length)
+      if (this.pace.isDue(batch.length)) yield* this.index.pause()
+    }
+    return found
+  }
+
+  /** The words that have this stem or sound. */
+  private wordsWith(space: string, text: string): number[] {
+    const { terms } = this.store
+    const term = terms.find(space, text)
+    const words: number[] = []
+    if (term === NO_TERM) return words
+    const { rows, from, to } = terms.members(term)
+    for (let next: Row | null = from; next !== null; ) next = rows.read(next, to, words)
+    return words
+  }
+
+  private *membersOf(terms: ReadonlySet<number>): Steps<Candidates> {
+    this.checkTerms(terms.size)
+    this.terms += terms.size
+    const parts = [...terms].map(term => this.store.terms.members(term))
+    let count = 0
+    for (const term of terms) {
+      count += this.store.terms.memberCount(term)
+      if (this.pace.isDue()) yield* this.index.pause()
+    }
+    return { count, parts }
+  }
+
+  private checkTerms(more: number): void {
+    if (this.terms + more <= TERMS_MAX) return
+    throw new SearchError(`ERR The words, tags and patterns of a query may match at most ${TERMS_MAX} terms`)
+  }
+}

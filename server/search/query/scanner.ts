@@ -1,0 +1,122 @@
+/** The smallest parts of a query: marks, words, numbers and parameters. */
+import { quoted, SearchError } from '../error.ts'
+import { unescaped, wordEnd } from '../text/tokens.ts'
+import { numberOf } from '../words.ts'
+import type { QueryOptions } from './options.ts'
+
+/** Between clauses, the punctuation that has no meaning counts as blank. */
+const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\$)+/y
+const BLANKS = /[\0- ]+/y
+const BETWEEN_NUMBERS = /[\0- ,]+/y
+const NUMBER = /(?:inf(?:inity)?|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
+
+export class Scanner {
+  at = 0
+  readonly text: string
+  readonly isFirstDialect: boolean
+  private readonly parameters: ReadonlyMap<string, string>
+
+  constructor(text: string, { dialect, parameters }: QueryOptions) {
+    this.text = text
+    this.isFirstDialect = dialect === 1
+    this.parameters = parameters
+  }
+
+  /** The next character; '' at the end. */
+  get next(): string {
+    return this.text.charAt(this.at)
+  }
+
+  /** Goes to the next clause, operator or closing mark, and returns its first character. */
+  skip(): string {
+    for (;;) {
+      this.match(BETWEEN_CLAUSES)
+      if (this.next !== "'" || (!this.isFirstDialect && this.closingQuote() >= 0)) return this.next
+      this.at++
+    }
+  }
+
+  skipBlanks(): this {
+    this.match(BLANKS)
+    return this
+  }
+
+  take(mark: string): boolean {
+    if (!this.text.startsWith(mark, this.at)) return false
+    this.at += mark.length
+    return true
+  }
+
+  /** After blanks. */
+  expect(mark: string): void {
+    if (!this.skipBlanks().take(mark)) throw this.error()
+  }
+
+  /** Passes what a sticky pattern matches here; null if it does not. */
+  match(pattern: RegExp): string | null {
+    pattern.lastIndex = this.at
+    if (!pattern.test(this.text)) return null
+    return this.text.slice(this.at, (this.at = pattern.lastIndex))
+  }
+
+  /** Without its escapes. */
+  word(): string {
+    const end = wordEnd(this.text, this.at)
+    if (end === this.at) throw this.error()
+    return unescaped(this.text.slice(this.at, (this.at = end)))
+  }
+
+  /** A word, or the value of `$name`. */
+  value(): string {
+    if (this.next !== '$' || this.isFirstDialect) return this.word()
+    this.at++
+    const name = this.word()
+    const value = this.parameters.get(name)
+    if (value === undefined) throw new SearchError(`No such parameter ${quoted(name)}`)
+    return value
+  }
+
+  /** What stands between the quote that is next and its partner, with its escapes. */
+  inQuotes(): string {
+    const end = this.closingQuote()
+    if (end < 0) throw this.error()
+    return this.text.slice(this.at + 1, (this.at = end + 1) - 1)
+  }
+
+  skipToNumber(): string {
+    this.match(BETWEEN_NUMBERS)
+    return this.next
+  }
+
+  /** A number or a parameter, with a sign; `(` before it, or in the parameter, if `mayExclude`. */
+  bound(mayExclude = true): { readonly value: number; readonly isExcluded: boolean } {
+    this.skipToNumber()
+    const began = this.at
+    let isExcluded = this.take('(')
+    const sign = this.take('-') ? -1 : 1
+    if (sign === 1) this.take('+')
+    let text = this.next === '$' ? this.value() : (this.match(NUMBER) ?? '')
+    if (text.startsWith('(')) [text, isExcluded] = [text.slice(1), true]
+    const value = sign * numberOf(text)
+    if (Number.isNaN(value) || (isExcluded && !mayExclude)) throw this.error(began)
+    return { value, isExcluded }
+  }
+
+  number(): number {
+    return this.bound(false).value
+  }
+
+  error(at: number = this.at, what = 'Syntax error'): SearchError {
+    const near = this.text.slice(at, Math.min(at + 32, Math.max(at + 1, wordEnd(this.text, at))))
+    return new SearchError(`${what} at offset ${at} near ${near || 'the end'}`)
+  }
+
+  private closingQuote(): number {
+    const { text, next } = this
+    for (let at = this.at + 1; at < text.length; at++) {
+      if (text[at] === next) return at
+      if (text[at] === '\\') at++
+    }
+    return -1
+  }
+}

@@ -1,0 +1,84 @@
+/** A parsed query. Its fields exist and have the right types, and its parameters have been put in. */
+import type { Field } from '../schema/definition.ts'
+import type { Interval } from '../storage/number-rows.ts'
+import type { Pattern } from '../text/patterns.ts'
+import type { QueryOptions } from './options.ts'
+
+export interface WordNode {
+  readonly is: 'word'
+  readonly pattern: Pattern
+  /** The TEXT fields that it may be in. */
+  readonly fields: readonly Field[]
+  /** Whether other words with its stem match, and those with its sound in PHONETIC fields. */
+  readonly usesStem: boolean
+  readonly usesSound: boolean
+}
+
+export interface AndNode {
+  readonly is: 'and'
+  readonly parts: readonly Node[]
+  /** How many other words may stand between those of the parts. */
+  readonly slop: number
+  readonly isInOrder: boolean
+}
+
+export interface CircleNode {
+  readonly is: 'circle'
+  readonly field: Field
+  readonly longitude: number
+  readonly latitude: number
+  readonly metres: number
+}
+
+export interface VectorQuery {
+  readonly field: Field
+  /** Its bytes. */
+  readonly vector: string
+  /** Its place in `Query.distances`; -1 if its distance has no name. */
+  readonly slot: number
+}
+
+export interface WithinNode extends VectorQuery {
+  readonly is: 'within'
+  readonly radius: number
+  readonly epsilon: number
+}
+
+export type Node =
+  | { readonly is: 'all' | 'none' }
+  | WordNode
+  | AndNode
+  | CircleNode
+  | WithinNode
+  | { readonly is: 'or'; readonly parts: readonly Node[] }
+  | { readonly is: 'not' | 'optional'; readonly part: Node }
+  | { readonly is: 'weighted'; readonly part: Node; readonly weight: number }
+  | { readonly is: 'tag'; readonly field: Field; readonly patterns: readonly Pattern[] }
+  | { readonly is: 'range'; readonly field: Field; readonly interval: Interval }
+  | { readonly is: 'missing'; readonly field: Field }
+  | { readonly is: 'keys'; readonly keys: readonly string[] }
+
+/** KNN: of the documents that match, only the `count` nearest. */
+export interface Nearest extends VectorQuery {
+  readonly count: number
+  readonly efRuntime: number
+}
+
+export interface Query {
+  readonly root: Node
+  readonly nearest: Nearest | null
+  /** The names under which results have distances. */
+  readonly distances: readonly string[]
+  /** It uses no field from this number on. */
+  readonly fieldsUsed: number
+  readonly options: QueryOptions
+}
+
+export const ALL: Node = { is: 'all' }
+export const NONE: Node = { is: 'none' }
+
+export function allOf(parts: readonly Node[]): Node {
+  return parts.length === 1
+    ? parts[0]!
+    : { is: 'and', parts, slop: Number.POSITIVE_INFINITY, isInOrder: false }
+}

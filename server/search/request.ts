@@ -1,0 +1,94 @@
+/** Reads a request of FT.SEARCH. Options come in any order. */
+import type { Args } from '../../shared/resp/args.ts'
+import { notBuilt, quoted, SearchError } from './error.ts'
+import { defaultQueryOptions, readQueryOption } from './query/options.ts'
+import { parseQuery } from './query/parse-query.ts'
+import { RESULTS_MAX } from './query/parse-vectors.ts'
+import type { Query } from './query/tree.ts'
+import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
+import { textsOf, Words } from './words.ts'
+
+const NOT_BUILT = ['SUMMARIZE', 'HIGHLIGHT', 'EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS', 'FORMAT']
+const RETURNED_MAX = 4096
+
+export interface Window {
+  readonly offset: number
+  readonly count: number
+}
+
+export interface SortBy {
+  readonly name: string
+  /** Null for a distance. */
+  readonly field: Field | null
+  readonly isDescending: boolean
+}
+
+export interface SearchRequest extends Window {
+  readonly query: Query
+  readonly sortBy: SortBy | null
+  /** Null: all fields. */
+  readonly returned: readonly { readonly name: string; readonly as: string }[] | null
+  readonly hasContent: boolean
+  readonly withScores: boolean
+  readonly withSortKeys: boolean
+}
+
+/** @throws SearchError */
+export function parseSearch(args: Args, definition: Definition, dialect: number): SearchRequest {
+  const words = new Words(textsOf(args, 3))
+  const options = defaultQueryOptions(dialect)
+  const shown = { hasContent: true, withScores: false, withSortKeys: false }
+  let window: Window = { offset: 0, count: 10 }
+  let returned: SearchRequest['returned'] = null
+  let sort: Omit<SortBy, 'field'> | null = null
+  while (!words.done) {
+    if (words.take('LIMIT')) window = readWindow(words)
+    else if (words.take('RETURN')) returned = readReturned(words)
+    else if (words.take('SORTBY'))
+      sort = { name: words.text(), isDescending: !words.take('ASC') && words.take('DESC') }
+    else if (words.take('NOCONTENT')) shown.hasContent = false
+    else if (words.take('WITHSCORES')) shown.withScores = true
+    else if (words.take('WITHSORTKEYS')) shown.withSortKeys = true
+    // The count is exact in any case.
+    else if (words.take('WITHCOUNT') || words.take('WITHOUTCOUNT')) continue
+    else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.SEARCH`)
+    else if (!readQueryOption(words, options)) throw words.unknown()
+  }
+  if (returned?.length === 0) shown.hasContent = false
+  const parsed = parseQuery(args.text(2), definition, options)
+  const sortBy = sort === null ? null : resolved(sort, parsed, definition)
+  const fieldsUsed = Math.max(parsed.fieldsUsed, (sortBy?.field?.number ?? -1) + 1)
+  return { ...window, ...shown, query: { ...parsed, fieldsUsed }, sortBy, returned }
+}
+
+function readWindow(words: Words): Window {
+  const [offset, count] = [words.count(), words.count()]
+  if (count > RESULTS_MAX) throw new SearchError(`LIMIT exceeds maximum of ${RESULTS_MAX}`)
+  if (offset > RESULTS_MAX) throw new SearchError(`OFFSET exceeds maximum of ${RESULTS_MAX}`)
+  return { offset, count }
+}
+
+function readReturned(outer: Words): SearchRequest['returned'] {
+  const list = outer.list()
+  if (list.length > RETURNED_MAX) throw outer.bad(`it takes at most ${RETURNED_MAX} words`)
+  const words = new Words(list)
+  const returned = new Map<string, { name: string; as: string }>()
+  while (!words.done) {
+    const name = words.text()
+    const as = words.take('AS') ? words.text() : name
+    if (!returned.has(as)) returned.set(as, { name, as })
+  }
+  return [...returned.values()]
+}
+
+function resolved(
+  { name: given, isDescending }: Omit<SortBy, 'field'>,
+  query: Query,
+  definition: Definition,
+): SortBy {
+  for (const name of [given, given.replace(/^@/, '')]) {
+    const field = fieldNamed(definition, name) ?? null
+    if (field !== null || query.distances.includes(name)) return { name, field, isDescending }
+  }
+  throw new SearchError(`Property ${quoted(given)} not loaded nor in schema`)
+}

@@ -1,0 +1,151 @@
+/**
+ * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
+ */
+import { formatDoubleG } from '../../shared/bytes/double.ts'
+import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { Best } from './best.ts'
+import { SearchError } from './error.ts'
+import type { Index } from './index/index.ts'
+import type { Source } from './index/source.ts'
+import { Match, Run } from './query/matches.ts'
+import type { SearchRequest, Window } from './request.ts'
+import type { Steps } from './steps.ts'
+import { type Entry, numberAt } from './storage/entry.ts'
+import { folded } from './text/unicode.ts'
+import type { Viewer } from './viewer.ts'
+import { numberOf } from './words.ts'
+
+/** Of the fields of all results, with what each takes on the heap. */
+const CONTENT_BYTES_MAX = 256 * 2 ** 20
+const BYTES_PER_FIELD = 64
+/** Texts are sorted by this many bytes, which are copied so that the rest is not kept. */
+const SORT_KEY_BYTES = 256
+/** In units of `Pace`: finding a key, and this many bytes of what is read from it. */
+const LOAD_WORK = 8
+const BYTES_PER_UNIT = 256
+const DISTANCE_DIGITS = 12
+
+type SortKey = number | string | null
+
+/** What decides the order. */
+interface Rank {
+  score: number
+  /** Of KNN; else 0. */
+  distance: number
+  sortKey: SortKey
+  serial: number
+}
+
+export interface Hit extends Readonly<Rank> {
+  readonly key: string
+  readonly fields: readonly (readonly [name: string, value: string])[]
+}
+
+export interface SearchResult {
+  readonly total: number
+  readonly hits: readonly Hit[]
+}
+
+/** Without SORTBY: the best score first, then the nearest, then the oldest. What lacks a sort key is last. */
+export function orderOf({ sortBy }: SearchRequest): (a: Rank, b: Rank) => number {
+  if (sortBy === null) return (a, b) => b.score - a.score || a.distance - b.distance || a.serial - b.serial
+  const sign = sortBy.isDescending ? -1 : 1
+  return (a, b) => {
+    if (a.sortKey === b.sortKey) return sign * (a.serial - b.serial)
+    if (a.sortKey === null || b.sortKey === null) return a.sortKey === null ? 1 : -1
+    return a.sortKey < b.sortKey ? -sign : sign
+  }
+}
+
+export function* searchLocally(
+  index: Index,
+  request: SearchRequest,
+  viewer: Viewer,
+  { offset, count }: Window = request,
+): Steps<SearchResult> {
+  const { query } = request
+  const run = yield* Run.begin(index, query, viewer)
+  const { plan } = run
+  if (count === 0 && query.root.is === 'all' && query.nearest === null && viewer.seesAll) {
+    return { total: index.store.documents.size, hits: [] }
+  }
+  const best = new Best<Rank & { match?: Match }>(count === 0 ? 0 : offset + count, orderOf(request))
+  const isScored = request.withScores || request.sortBy === null
+  const rank: Rank = { score: 0, distance: 0, sortKey: null, serial: 0 }
+  let total = 0
+  yield* run.each(entry => {
+    total++
+    if (count === 0) return
+    rank.score = isScored ? plan.score(entry) : 0
+    rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
+    rank.sortKey = sortKeyOf(run, request, entry)
+    rank.serial = entry.serial
+    if (best.wants(rank)) best.add({ ...rank, match: new Match(run, entry, rank.score) })
+  })
+  const hits: Hit[] = []
+  let bytes = 0
+  while (best.size > offset) {
+    const { match, ...ranked } = best.pop()
+    const source = match!.open()
+    if (source === null) total--
+    const fields = source === null || !request.hasContent ? [] : fieldsOf(request, match!, source)
+    const size = fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
+    if ((bytes += size) > CONTENT_BYTES_MAX) throw tooLarge()
+    if (source !== null) hits.push({ ...ranked, key: match!.key, fields })
+    if (plan.pace.isDue(LOAD_WORK + size / BYTES_PER_UNIT)) yield* index.pause()
+  }
+  return { total, hits: hits.reverse() }
+}
+
+function tooLarge(): SearchError {
+  return new SearchError(
+    `ERR The results would have more than ${CONTENT_BYTES_MAX} bytes: use LIMIT or RETURN`,
+  )
+}
+
+/** Numbers are in the entry. Texts are read from the key, so SORTABLE takes no memory. */
+function sortKeyOf({ index, plan }: Run, { sortBy, query }: SearchRequest, entry: Entry): SortKey {
+  if (sortBy === null) return null
+  const { field, name } = sortBy
+  if (field === null) return orNull(plan.distances[query.distances.indexOf(name)]!)
+  const { flags, number, type } = field
+  if (type === 'NUMERIC' && !flags.has('NOINDEX')) {
+    return entry.start(number) < entry.end(number) ? numberAt(entry.words, entry.start(number)) : null
+  }
+  const text = index.source.open(entry.key, index.definition) ? index.source.valueAt(field) : null
+  plan.pace.spend(LOAD_WORK + (text?.length ?? 0) / BYTES_PER_UNIT)
+  if (text === null) return null
+  if (type === 'NUMERIC') return orNull(numberOf(text))
+  const start = text.length > SORT_KEY_BYTES ? latin1(latin1Bytes(text.slice(0, SORT_KEY_BYTES))) : text
+  return flags.has('SORTABLE') && !flags.has('UNF') ? folded(start) : start
+}
+
+function orNull(n: number): number | null {
+  return Number.isNaN(n) ? null : n
+}
+
+/** As in Redis, distances and the field that is sorted by come first, unless RETURN lists others. */
+function fieldsOf(
+  { query, returned, sortBy }: SearchRequest,
+  match: Match,
+  source: Source,
+): [string, string][] {
+  const fields = new Map<string, string>()
+  const add = (name: string, as: string): void => {
+    const distance = match.distances[query.distances.indexOf(name)]
+    if (distance !== undefined && Number.isNaN(distance)) return
+    const value = distance === undefined ? source.field(name) : formatDoubleG(distance, DISTANCE_DIGITS)
+    if (value !== null) fields.set(as, value)
+  }
+  const first = sortBy === null ? query.distances : [...query.distances, sortBy.name]
+  if (returned === null) {
+    if (first.length === 0) return source.all()
+    for (const name of first) add(name, name)
+    for (const [name, value] of source.all()) if (!fields.has(name)) fields.set(name, value)
+  } else {
+    for (const name of first)
+      if (returned.some(each => each.name === name && each.as === name)) add(name, name)
+    for (const { name, as } of returned) if (!fields.has(as)) add(name, as)
+  }
+  return [...fields]
+}

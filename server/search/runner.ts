@@ -1,0 +1,118 @@
+/**
+ * Runs the steps of commands. Most end within the command. After a millisecond the client waits instead, and
+ * its steps take turns with other background work. A transaction or script cannot wait, so there only the
+ * timeout ends them.
+ */
+import { latin1 } from '../../shared/bytes/text.ts'
+import type { Client } from '../../shared/client/client.ts'
+import type { ServerContext } from '../engine/context.ts'
+import type { Engine } from '../engine/engine.ts'
+import { Wait } from '../engine/waiting/wait.ts'
+import { Captured } from '../scripting/captured.ts'
+import { SearchError } from './error.ts'
+import { type Answer, type Steps, UNTIMED } from './steps.ts'
+
+const IN_COMMAND_US = 1000
+const TIMED_OUT = 'Timeout limit was reached'
+/** A late reply passes through a string. */
+const REPLY_BYTES_MAX = 500 * 2 ** 20
+
+/** Read at every pause. */
+export interface Limit {
+  /** For the command's own work, not for the time in which others are served; 0 for none. */
+  readonly timeoutMs: number
+}
+
+class Job extends Wait {
+  spentUs = 0
+  isForgotten = false
+  readonly steps: Steps<Answer>
+  readonly limit: Limit
+
+  constructor(client: Client, steps: Steps<Answer>, limit: Limit) {
+    super(client, Number.POSITIVE_INFINITY)
+    this.steps = steps
+    this.limit = limit
+  }
+
+  timeoutReply(): string {
+    return `-${TIMED_OUT}\r\n`
+  }
+
+  forget(): void {
+    this.isForgotten = true
+  }
+}
+
+export class Runner {
+  /** Asks for slices. */
+  onWork: () => void = () => {}
+  timeouts = 0
+  private readonly engine: Engine
+  private readonly jobs: Job[] = []
+  private captured: Captured | null = null
+
+  constructor(engine: Engine) {
+    this.engine = engine
+  }
+
+  run(ctx: ServerContext, steps: Steps<Answer>, limit: Limit): void {
+    const job = new Job(ctx.client, steps, limit)
+    const outcome = this.advance(job, ctx.mayWait() ? IN_COMMAND_US : Number.POSITIVE_INFINITY)
+    if (outcome instanceof SearchError) return ctx.reply.error(outcome.message)
+    if (outcome !== null) return outcome(ctx.reply)
+    this.engine.waiting.begin(job)
+    this.jobs.push(job)
+    this.onWork()
+  }
+
+  /** Gives the next job a slice; true while any is left. */
+  slice(budgetUs: number): boolean {
+    const job = this.jobs.shift()
+    if (job !== undefined && !job.isForgotten) {
+      const outcome = this.advance(job, budgetUs)
+      if (outcome === null) this.jobs.push(job)
+      else if (outcome instanceof SearchError) this.engine.waiting.fail(job, withoutLineEnds(outcome.message))
+      else this.answer(job, outcome)
+    }
+    return this.jobs.length > 0
+  }
+
+  /** Null if the budget ends first. Without a budget everybody waits, so all steps count for the timeout. */
+  private advance(job: Job, budgetUs: number): Answer | SearchError | null {
+    const { clock } = this.engine.server.parts
+    let now = clock.monotonicUs()
+    try {
+      for (const until = now + budgetUs; now < until; ) {
+        const step = job.steps.next()
+        if (step.done) return step.value
+        const before = now
+        now = clock.monotonicUs()
+        if (step.value !== UNTIMED || budgetUs === Number.POSITIVE_INFINITY) job.spentUs += now - before
+        if (job.limit.timeoutMs === 0 || job.spentUs <= 1000 * job.limit.timeoutMs) continue
+        this.timeouts++
+        return new SearchError(TIMED_OUT)
+      }
+    } catch (error) {
+      if (error instanceof SearchError) return error
+      throw error
+    }
+    return null
+  }
+
+  private answer(job: Job, answer: Answer): void {
+    const { server, waiting } = this.engine
+    const captured = (this.captured ??= new Captured())
+    server.reply.capture(captured, captured.buffer, job.client.resp3)
+    answer(server.reply)
+    captured.end(server.reply.endCapture())
+    const { bytes, length } = captured
+    captured.end(0)
+    if (length >= 0 && length <= REPLY_BYTES_MAX) waiting.finish(job, latin1(bytes, 0, length))
+    else waiting.fail(job, `ERR The reply would have more than ${REPLY_BYTES_MAX} bytes`)
+  }
+}
+
+function withoutLineEnds(text: string): string {
+  return text.replace(/[\r\n]/g, ' ')
+}

@@ -1,0 +1,74 @@
+/** What FT.CREATE and FT.ALTER say about an index. Texts hold bytes, as Latin-1. */
+import type { Path } from '../../values/json/path.ts'
+
+export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR'] as const
+export type FieldType = (typeof FIELD_TYPES)[number]
+
+/** A field of a hash, or a path in a JSON document. */
+export interface Place {
+  readonly path: string
+  /** Null in an index of hashes. */
+  readonly jsonPath: Path | null
+}
+
+/** The options that FT.INFO lists by their names, in its order. */
+export const FIELD_FLAGS = [
+  'CASESENSITIVE',
+  'SORTABLE',
+  'UNF',
+  'NOSTEM',
+  'NOINDEX',
+  'WITHSUFFIXTRIE',
+  'INDEXEMPTY',
+  'INDEXMISSING',
+] as const
+export type FieldFlag = (typeof FIELD_FLAGS)[number]
+
+export interface Field extends Place {
+  /** Its position in the schema, which FT.ALTER does not change. */
+  readonly number: number
+  /** In queries. */
+  readonly name: string
+  readonly type: FieldType
+  readonly flags: ReadonlySet<FieldFlag>
+  /** Of TEXT. */
+  readonly weight: number
+  readonly isPhonetic: boolean
+  /** Of TAG; '' if a value is one tag. */
+  readonly separator: string
+  readonly vector: VectorField | null
+}
+
+export const ELEMENT_TYPES = ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16', 'INT8', 'UINT8'] as const
+export const METRICS = ['L2', 'IP', 'COSINE'] as const
+
+export interface VectorField {
+  readonly algorithm: 'FLAT' | 'HNSW'
+  readonly elementType: (typeof ELEMENT_TYPES)[number]
+  readonly dimensions: number
+  readonly metric: (typeof METRICS)[number]
+  /** These four only for HNSW. */
+  readonly links: number
+  readonly efConstruction: number
+  readonly efRuntime: number
+  readonly epsilon: number
+}
+
+export interface Definition {
+  readonly on: 'HASH' | 'JSON'
+  /** At least one, which may be empty. */
+  readonly prefixes: readonly string[]
+  readonly language: string
+  readonly score: number
+  readonly scoreField: Place | null
+  readonly stopWords: ReadonlySet<string>
+  readonly hasOwnStopWords: boolean
+  readonly skipsInitialScan: boolean
+  /** Options with which Redis saves memory, and which change nothing here. */
+  readonly hints: readonly string[]
+  readonly fields: readonly Field[]
+}
+
+export function fieldNamed({ fields }: Definition, name: string): Field | undefined {
+  return fields.find(field => field.name === name)
+}

@@ -1,0 +1,68 @@
+/** Reads the arguments of FT.CREATE and FT.ALTER. */
+import { notBuilt, SearchError } from '../error.ts'
+import type { Parts } from '../stored.ts'
+import { readLanguage, STOP_WORDS } from '../text/language.ts'
+import { folded } from '../text/unicode.ts'
+import { Words } from '../words.ts'
+import type { Definition, Field } from './definition.ts'
+import { placeOf, readField } from './parse-field.ts'
+
+const FIELDS_MAX = 1024
+const PREFIXES_MAX = 1024
+const HINTS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS']
+const NOT_BUILT = ['FILTER', 'LANGUAGE_FIELD', 'PAYLOAD_FIELD', 'TEMPORARY']
+
+/** @throws SearchError */
+export function parseDefinition([created = [], ...added]: Parts): Definition {
+  const first = new Words(created)
+  const options = readOptions(first)
+  const fields = new Map<string, Field>()
+  for (const words of [first, ...added.map(part => new Words(part))]) {
+    if (words.done) throw new SearchError('Fields arguments are missing')
+    while (!words.done) {
+      const field = readField(words, options.on, fields.size)
+      if (fields.has(field.name)) throw new SearchError(`Duplicate field in schema - ${field.name}`)
+      if (fields.size === FIELDS_MAX) throw new SearchError(`Schema is limited to ${FIELDS_MAX} fields`)
+      fields.set(field.name, field)
+    }
+  }
+  return { ...options, fields: [...fields.values()] }
+}
+
+/** Everything up to SCHEMA. */
+function readOptions(words: Words): Omit<Definition, 'fields'> {
+  let on: Definition['on'] = 'HASH'
+  let prefixes: string[] = []
+  let language = 'english'
+  let score = 1
+  let scorePath: string | null = null
+  let stopWords: Set<string> | null = null
+  let skipsInitialScan = false
+  const hints = new Set<string>()
+  while (!words.take('SCHEMA')) {
+    if (words.done) throw new SearchError('No schema found')
+    if (words.take('ON')) on = words.oneOf(['HASH', 'JSON'])
+    else if (words.take('PREFIX')) prefixes = words.list()
+    else if (words.take('LANGUAGE')) language = readLanguage(words)
+    else if (words.take('SCORE')) score = words.number(0, 1)
+    else if (words.take('SCORE_FIELD')) scorePath = words.text()
+    else if (words.take('STOPWORDS')) stopWords = new Set(words.list().map(folded))
+    else if (words.take('SKIPINITIALSCAN')) skipsInitialScan = true
+    else if (words.take('INDEXALL')) words.oneOf(['ENABLE', 'DISABLE'])
+    else if (HINTS.includes(words.peek())) hints.add(words.keyword())
+    else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of an index`)
+    else throw words.unknown()
+  }
+  if (prefixes.length > PREFIXES_MAX) throw new SearchError(`An index is limited to ${PREFIXES_MAX} prefixes`)
+  return {
+    on,
+    prefixes: prefixes.length === 0 ? [''] : prefixes,
+    language,
+    score,
+    scoreField: scorePath === null ? null : placeOf(scorePath, on),
+    stopWords: stopWords ?? STOP_WORDS,
+    hasOwnStopWords: stopWords !== null,
+    skipsInitialScan,
+    hints: HINTS.filter(hint => hints.has(hint)),
+  }
+}

@@ -1,0 +1,106 @@
+/** Reads one field of a schema. Its options may come in any order. */
+import { JsonError } from '../../values/json/limits.ts'
+import { parsePath } from '../../values/json/path.ts'
+import { notBuilt, quoted, SearchError } from '../error.ts'
+import { Words } from '../words.ts'
+import {
+  type Definition,
+  ELEMENT_TYPES,
+  FIELD_TYPES,
+  type Field,
+  type FieldFlag,
+  type FieldType,
+  METRICS,
+  type Place,
+  type VectorField,
+} from './definition.ts'
+
+const COMMON: FieldFlag[] = ['SORTABLE', 'UNF', 'NOINDEX', 'INDEXMISSING']
+const FLAGS: Readonly<Record<FieldType, readonly string[]>> = {
+  TEXT: [...COMMON, 'NOSTEM', 'WITHSUFFIXTRIE', 'INDEXEMPTY'],
+  TAG: [...COMMON, 'CASESENSITIVE', 'WITHSUFFIXTRIE', 'INDEXEMPTY'],
+  NUMERIC: COMMON,
+  GEO: COMMON,
+  VECTOR: ['INDEXMISSING'],
+}
+const DIMENSIONS_MAX = 32_768
+const LINKS_MAX = 512
+export const EF_MAX = 100_000
+
+/** @throws SearchError */
+export function placeOf(path: string, on: Definition['on']): Place {
+  try {
+    return { path, jsonPath: on === 'JSON' ? parsePath(path) : null }
+  } catch (error) {
+    throw error instanceof JsonError ? new SearchError(`Invalid JSONPath ${quoted(path)}`) : error
+  }
+}
+
+export function readField(words: Words, on: Definition['on'], number: number): Field {
+  const place = placeOf(words.text(), on)
+  const name = words.take('AS') ? words.text() : place.path
+  if (words.peek() === 'GEOSHAPE') throw notBuilt('The field type GEOSHAPE')
+  if (!isType(words.peek())) throw new SearchError(`Invalid field type for field ${quoted(name)}`)
+  const type = words.keyword() as FieldType
+  const vector = type === 'VECTOR' ? readVector(words) : null
+  const flags = new Set<FieldFlag>()
+  const options = { weight: 1, isPhonetic: false, separator: on === 'HASH' ? ',' : '' }
+  // The next field may be called `weight`.
+  const takes = (option: string): boolean =>
+    !isType(words.peek(1)) && words.peek(1) !== 'AS' && words.take(option)
+  for (;;) {
+    if (FLAGS[type].includes(words.peek())) flags.add(words.keyword() as FieldFlag)
+    else if (type === 'TEXT' && takes('WEIGHT')) options.weight = words.number(0, Number.MAX_SAFE_INTEGER)
+    else if (type === 'TEXT' && takes('PHONETIC')) options.isPhonetic = readMatcher(words)
+    else if (type === 'TAG' && takes('SEPARATOR')) options.separator = readSeparator(words)
+    else break
+  }
+  if (flags.has('NOINDEX') && flags.has('INDEXMISSING')) {
+    throw new SearchError(`Field ${quoted(name)} cannot have both NOINDEX and INDEXMISSING`)
+  }
+  if (type === 'NUMERIC' && flags.has('SORTABLE')) flags.add('UNF')
+  return { ...place, ...options, number, name, type, flags, vector }
+}
+
+function isType(word: string): boolean {
+  return FIELD_TYPES.includes(word as FieldType)
+}
+
+/** Redis has one algorithm under four names. */
+function readMatcher(words: Words): true {
+  words.oneOf(['DM:EN', 'DM:FR', 'DM:PT', 'DM:ES'])
+  return true
+}
+
+function readSeparator(words: Words): string {
+  const separator = words.text()
+  if (separator.length !== 1) throw words.bad('a separator is a single byte')
+  return separator
+}
+
+function readVector(outer: Words): VectorField {
+  if (outer.peek() === 'SVS-VAMANA') throw notBuilt('The vector algorithm SVS-VAMANA')
+  const algorithm = outer.oneOf(['FLAT', 'HNSW'])
+  const words = new Words(outer.list())
+  const isGraph = algorithm === 'HNSW'
+  const graph = { links: 16, efConstruction: 200, efRuntime: 10, epsilon: 0.01 }
+  let elementType: VectorField['elementType'] | undefined
+  let metric: VectorField['metric'] | undefined
+  let dimensions: number | undefined
+  while (!words.done) {
+    if (words.take('TYPE')) elementType = words.oneOf(ELEMENT_TYPES)
+    else if (words.take('DIM')) dimensions = words.count(1, DIMENSIONS_MAX)
+    else if (words.take('DISTANCE_METRIC')) metric = words.oneOf(METRICS)
+    // Memory is taken as vectors come.
+    else if (words.take('INITIAL_CAP') || words.take('BLOCK_SIZE')) words.count()
+    else if (isGraph && words.take('M')) graph.links = words.count(2, LINKS_MAX)
+    else if (isGraph && words.take('EF_CONSTRUCTION')) graph.efConstruction = words.count(1, EF_MAX)
+    else if (isGraph && words.take('EF_RUNTIME')) graph.efRuntime = words.count(1, EF_MAX)
+    else if (isGraph && words.take('EPSILON')) graph.epsilon = words.number(0)
+    else throw words.unknown()
+  }
+  if (elementType === undefined || dimensions === undefined || metric === undefined) {
+    throw new SearchError('Missing mandatory parameter: a vector field needs TYPE, DIM and DISTANCE_METRIC')
+  }
+  return { algorithm, elementType, dimensions, metric, ...graph }
+}

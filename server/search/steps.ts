@@ -1,0 +1,41 @@
+/** Work that may take long is a generator, which pauses every few tens of microseconds (`runner.ts`). */
+import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
+
+/** Ends a step that has worked on the index instead of the query: it does not count for the timeout. */
+export const UNTIMED = 'untimed'
+
+/** Other commands may run during a pause, so nothing that was read from the arena is valid after it. */
+export type Pause = undefined | typeof UNTIMED
+
+export type Steps<Result> = Generator<Pause, Result, void>
+
+/** Writes a reply from data that it owns. */
+export type Answer = (reply: ReplyWriter) => void
+
+/** Steps that end with the answer which writes their result. */
+export function* answering<Result>(
+  steps: Steps<Result>,
+  write: (reply: ReplyWriter, result: Result) => void,
+): Steps<Answer> {
+  const result = yield* steps
+  return reply => write(reply, result)
+}
+
+/** The work of a step. One unit is a look at a short document, or at a word of the dictionary. */
+const STEP_WORK = 512
+
+/** Counts work, and says when a pause is due. */
+export class Pace {
+  private work = 0
+
+  spend(work: number): void {
+    this.work += work
+  }
+
+  /** True once for each step's work. */
+  isDue(work = 1): boolean {
+    if ((this.work += work) < STEP_WORK) return false
+    this.work = 0
+    return true
+  }
+}

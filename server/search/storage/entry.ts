@@ -1,0 +1,141 @@
+/**
+ * What an index keeps of one document: enough to test any query on it, to score it, and to find its rows
+ * again when the key has changed. A flyweight over the documents' blocks, valid until the index changes.
+ *
+ *   block    length of the key | fields | serial | written | due | score (four doubles) | tokens |
+ *            where each field's section ends, inverted if it is missing | sections | key
+ *
+ *   section  TEXT: its terms in order, with GAP between two values. TAG: its terms.
+ *            NUMERIC, GEO: doubles, for GEO the score of each position. VECTOR: a hash of its bytes.
+ */
+import type { NamedBlocks } from './named-blocks.ts'
+
+const [FIELDS, TOKENS, ENDS] = [1, 10, 11]
+/** In doubles. */
+const [SERIAL, WRITTEN, DUE, SCORE] = [1, 2, 3, 4]
+export const GAP = -1
+
+/** The words of a field; null if the document lacks it. */
+export type Section = readonly number[] | null
+
+export interface Head {
+  /** The index's clock when the document entered it, and when it last changed. */
+  readonly serial: number
+  readonly written: number
+  /** When the key or one of its indexed fields expires, ms since 1970; Infinity for never. */
+  readonly due: number
+  readonly score: number
+  /** The number of words in its TEXT fields. */
+  readonly tokens: number
+}
+
+const double = new Float64Array(1)
+const halves = new Int32Array(double.buffer)
+
+export function sectionOfNumbers(numbers: readonly number[]): number[] {
+  const words: number[] = []
+  for (const n of numbers) {
+    double[0] = n
+    words.push(halves[0]!, halves[1]!)
+  }
+  return words
+}
+
+export function numberAt(words: ArrayLike<number>, at: number): number {
+  halves[0] = words[at]!
+  halves[1] = words[at + 1]!
+  return double[0]!
+}
+
+export class Entry implements Head {
+  id = 0
+  /** Has the sections, from `start` to `end` of a field. */
+  words: Int32Array = halves
+  private doubles: Float64Array = double
+  private at = 0
+  private readonly documents: NamedBlocks
+
+  constructor(documents: NamedBlocks) {
+    this.documents = documents
+  }
+
+  open(id: number): this {
+    const { blocks } = this.documents
+    this.id = id
+    this.at = blocks.read(id) >>> 2
+    this.words = blocks.words
+    this.doubles = blocks.doubles
+    return this
+  }
+
+  /** The size of a block without its key. */
+  static bytesFor(sections: readonly Section[]): number {
+    return 4 * sections.reduce((words, section) => words + 1 + (section?.length ?? 0), ENDS)
+  }
+
+  /** The open block has the size for these sections. */
+  write({ serial, written, due, score, tokens }: Head, sections: readonly Section[]): void {
+    const { words, doubles, at } = this
+    words[at + FIELDS] = sections.length
+    words[at + TOKENS] = tokens
+    doubles[(at >>> 1) + SERIAL] = serial
+    doubles[(at >>> 1) + WRITTEN] = written
+    doubles[(at >>> 1) + DUE] = due
+    doubles[(at >>> 1) + SCORE] = score
+    let end = ENDS + sections.length
+    sections.forEach((section, field) => {
+      if (section !== null) for (const word of section) words[at + end++] = word
+      words[at + ENDS + field] = section === null ? ~end : end
+    })
+  }
+
+  get key(): string {
+    return this.documents.nameOf(this.id)
+  }
+
+  get serial(): number {
+    return this.doubles[(this.at >>> 1) + SERIAL]!
+  }
+
+  get written(): number {
+    return this.doubles[(this.at >>> 1) + WRITTEN]!
+  }
+
+  get due(): number {
+    return this.doubles[(this.at >>> 1) + DUE]!
+  }
+
+  get score(): number {
+    return this.doubles[(this.at >>> 1) + SCORE]!
+  }
+
+  get tokens(): number {
+    return this.words[this.at + TOKENS]!
+  }
+
+  /** Fewer than the schema has, until the scan after an FT.ALTER comes here. */
+  private get fieldCount(): number {
+    return this.words[this.at + FIELDS]!
+  }
+
+  has(field: number): boolean {
+    return field < this.fieldCount && this.words[this.at + ENDS + field]! >= 0
+  }
+
+  start(field: number): number {
+    return field === 0 ? this.at + ENDS + this.fieldCount : this.end(field - 1)
+  }
+
+  end(field: number): number {
+    const end = this.words[this.at + ENDS + Math.min(field, this.fieldCount - 1)]!
+    return this.at + (end < 0 ? ~end : end)
+  }
+
+  /** A copy. */
+  section(field: number): Section {
+    if (!this.has(field)) return null
+    const section: number[] = []
+    for (let at = this.start(field), end = this.end(field); at < end; at++) section.push(this.words[at]!)
+    return section
+  }
+}

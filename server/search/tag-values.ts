@@ -1,0 +1,37 @@
+/** FT.TAGVALS: the tags of a field, in order. */
+import type { Index } from './index/index.ts'
+import type { Field } from './schema/definition.ts'
+import { Pace, type Steps } from './steps.ts'
+import type { Row } from './storage/rows.ts'
+import { NO_TERM, tagSpace } from './storage/terms.ts'
+import type { Viewer } from './viewer.ts'
+
+export function* tagValues(index: Index, { number }: Field, viewer: Viewer): Steps<string[]> {
+  yield* index.catchUp(number + 1)
+  const pace = new Pace()
+  const tags: string[] = []
+  for (const batch of index.store.terms.walk(tagSpace(number), '')) {
+    for (const [, tag] of batch) {
+      if (viewer.seesAll || (yield* isSeen(index, tagSpace(number), tag, viewer, pace))) tags.push(tag)
+    }
+    if (pace.isDue(batch.length)) yield* index.pause()
+  }
+  return tags
+}
+
+/** Whether the viewer sees a document with this tag. */
+function* isSeen(index: Index, space: string, tag: string, viewer: Viewer, pace: Pace): Steps<boolean> {
+  const { documents, terms } = index.store
+  if (pace.isDue()) yield* index.pause()
+  const term = terms.find(space, tag)
+  if (term === NO_TERM) return false
+  const { rows, from, to } = terms.members(term)
+  for (let next: Row | null = from; next !== null && terms.find(space, tag) === term; ) {
+    const ids: number[] = []
+    next = rows.read(next, to, ids)
+    pace.spend(ids.length)
+    if (ids.some(id => viewer.sees(documents.nameOf(id)))) return true
+    if (pace.isDue()) yield* index.pause()
+  }
+  return false
+}

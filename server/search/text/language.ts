@@ -1,0 +1,50 @@
+/** What depends on a text's language: stop words, stems and sounds. */
+import { lowerCase, wordsOf } from '../../../shared/bytes/ascii.ts'
+import { notBuilt, quoted } from '../error.ts'
+import type { Words } from '../words.ts'
+import { decoded, encoded } from './unicode.ts'
+
+/** The libraries, which take and give Unicode text. */
+export interface Languages {
+  stem(word: string, language: string): string
+  /** The first code of Double Metaphone. */
+  sound(word: string): string
+}
+
+const LANGUAGES = wordsOf(`arabic armenian basque catalan danish dutch english finnish french german hungarian
+  irish italian norwegian portuguese romanian russian spanish swedish tamil turkish`)
+
+export const STOP_WORDS: ReadonlySet<string> = new Set(
+  wordsOf(`a an and are as at be but by for if in into is it no not of on or such that the their then there
+    these they this to was will with`),
+)
+
+/** In bytes. As in Redis, shorter words have no stem or sound; longer ones belong to no language. */
+const STEMMED_MIN = 4
+const SOUNDED_MIN = 3
+const WORD_MAX = 128
+
+export function readLanguage(words: Words): string {
+  const language = lowerCase(words.text())
+  if (!LANGUAGES.includes(language)) throw notBuilt(`The language ${quoted(language)}`)
+  return language
+}
+
+/** Loads the libraries at the first word that needs them. */
+export class Linguist {
+  private readonly load: () => Languages
+
+  constructor(load: () => Languages) {
+    this.load = load
+  }
+
+  stem(word: string, language: string): string {
+    if (word.length < STEMMED_MIN || word.length > WORD_MAX) return word
+    return encoded(this.load().stem(decoded(word), language))
+  }
+
+  /** '' for none. */
+  sound(word: string): string {
+    return word.length < SOUNDED_MIN || word.length > WORD_MAX ? '' : this.load().sound(decoded(word))
+  }
+}

@@ -1,0 +1,19 @@
+/** Words are UTF-8, held as Latin-1 like all bytes. Only here do they become Unicode text, and return. */
+const NOT_ASCII = /[\u0080-\uffff]/
+
+export function decoded(bytes: string): string {
+  return NOT_ASCII.test(bytes) ? Buffer.from(bytes, 'latin1').toString('utf8') : bytes
+}
+
+export function encoded(text: string): string {
+  return NOT_ASCII.test(text) ? Buffer.from(text, 'utf8').toString('latin1') : text
+}
+
+/** In lower case. In what is not UTF-8, only the letters of ASCII change. */
+export function folded(bytes: string): string {
+  if (!NOT_ASCII.test(bytes)) return bytes.toLowerCase()
+  const text = decoded(bytes)
+  if (encoded(text) !== bytes) return bytes.replace(/[A-Z]+/g, run => run.toLowerCase())
+  // The form of a sigma depends on what follows, so a prefix would differ from the start of its word.
+  return encoded(text.toLowerCase().replaceAll('\u03c2', '\u03c3'))
+}
