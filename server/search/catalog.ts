@@ -11,6 +11,7 @@ import type { Index } from './index/index.ts'
 import type { Indexes } from './indexes.ts'
 import { parseDefinition } from './schema/parse-definition.ts'
 import { isReplayed, type Parts, partsOf, store, storedForm } from './stored.ts'
+import { type KeyTest, Viewer } from './viewer.ts'
 
 const INDEXES_MAX = 10_000
 const NAME_BYTES_MAX = 1024
@@ -65,21 +66,28 @@ export class Catalog {
     store(this.server, 'index', name, null)
   }
 
-  /** Also deletes the index's documents, all at once. `mayDelete` null allows every key. */
-  dropWithKeys(
-    ctx: ServerContext,
-    nameOrAlias: string,
-    mayDelete: ((key: Uint8Array) => boolean) | null,
-  ): void {
-    const { keyspace, settings } = this.server
-    const keys = this.keysOf(this.indexes.get(nameOrAlias, 'Unknown Index name')).map(latin1Bytes)
-    if (mayDelete !== null && !keys.every(mayDelete))
-      throw new SearchError('NOPERM No permissions to access a key')
+  /** Also deletes the keys of the index's documents, all at once. */
+  dropWithKeys(ctx: ServerContext, nameOrAlias: string, mayDelete: KeyTest | null): void {
+    const keys = this.keysToDelete(nameOrAlias, mayDelete)
+    // First, so that the documents need not leave the index one by one.
     this.drop(nameOrAlias)
+    this.deleteKeys(ctx, keys)
+  }
+
+  /** `mayDelete` null allows every key. */
+  keysToDelete(nameOrAlias: string, mayDelete: KeyTest | null): Uint8Array[] {
+    const viewer = new Viewer(this.server.keyspace, null)
+    const all = this.keysOf(this.indexes.get(nameOrAlias, 'Unknown Index name'))
+    const keys = all.filter(key => viewer.sees(key)).map(latin1Bytes)
+    if (mayDelete === null || keys.every(mayDelete)) return keys
+    throw new SearchError('NOPERM No permissions to access a key')
+  }
+
+  deleteKeys(ctx: ServerContext, keys: readonly Uint8Array[]): void {
+    const { keyspace, settings } = this.server
     const db = keyspace.databases[0]!
     for (const key of keys) {
-      const ref = db.writeKey(key, 0, key.length)
-      if (ref === 0 || db.table.isHidden(ref)) continue
+      if (db.writeKey(key, 0, key.length) === 0) continue
       db.remove()
       ctx.dirty++
       ctx.logAs(deletion(settings.lazyfreeLazyServerDel))?.bytes(key)

@@ -10,37 +10,34 @@ import type { Engine } from '../engine/engine.ts'
 import { Wait } from '../engine/waiting/wait.ts'
 import { Captured } from '../scripting/captured.ts'
 import { SearchError } from './error.ts'
-import { type Answer, type Steps, UNTIMED } from './steps.ts'
+import { type Answer, type Task, UNTIMED } from './steps.ts'
 
 const IN_COMMAND_US = 1000
 const TIMED_OUT = 'Timeout limit was reached'
 /** A late reply passes through a string. */
 const REPLY_BYTES_MAX = 500 * 2 ** 20
 
-/** Read at every pause. */
-export interface Limit {
-  /** For the command's own work, not for the time in which others are served; 0 for none. */
-  readonly timeoutMs: number
-}
-
 class Job extends Wait {
   spentUs = 0
   isForgotten = false
-  readonly steps: Steps<Answer>
-  readonly limit: Limit
+  readonly steps: Task<Answer>
+  /** For its own work, not for the time in which others are served; 0 for none. */
+  readonly timeoutMs: number
 
-  constructor(client: Client, steps: Steps<Answer>, limit: Limit) {
+  constructor(client: Client, steps: Task<Answer>, timeoutMs: number) {
     super(client, Number.POSITIVE_INFINITY)
     this.steps = steps
-    this.limit = limit
+    this.timeoutMs = timeoutMs
   }
 
   timeoutReply(): string {
     return `-${TIMED_OUT}\r\n`
   }
 
+  /** Steps that have not ended run their `finally` blocks. */
   forget(): void {
     this.isForgotten = true
+    this.steps.return(() => {})
   }
 }
 
@@ -56,14 +53,16 @@ export class Runner {
     this.engine = engine
   }
 
-  run(ctx: ServerContext, steps: Steps<Answer>, limit: Limit): void {
-    const job = new Job(ctx.client, steps, limit)
+  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number): void {
+    const job = new Job(ctx.client, steps, timeoutMs)
     const outcome = this.advance(job, ctx.mayWait() ? IN_COMMAND_US : Number.POSITIVE_INFINITY)
-    if (outcome instanceof SearchError) return ctx.reply.error(outcome.message)
-    if (outcome !== null) return outcome(ctx.reply)
-    this.engine.waiting.begin(job)
-    this.jobs.push(job)
-    this.onWork()
+    if (outcome === null) {
+      this.engine.waiting.begin(job)
+      return this.onWork()
+    }
+    job.forget()
+    if (outcome instanceof SearchError) ctx.reply.error(outcome.message)
+    else outcome(ctx.reply)
   }
 
   /** Gives the next job a slice; true while any is left. */
@@ -71,14 +70,18 @@ export class Runner {
     const job = this.jobs.shift()
     if (job !== undefined && !job.isForgotten) {
       const outcome = this.advance(job, budgetUs)
-      if (outcome === null) this.jobs.push(job)
-      else if (outcome instanceof SearchError) this.engine.waiting.fail(job, withoutLineEnds(outcome.message))
-      else this.answer(job, outcome)
+      if (outcome instanceof SearchError) this.engine.waiting.fail(job, withoutLineEnds(outcome.message))
+      else if (outcome !== null) this.answer(job, outcome)
     }
     return this.jobs.length > 0
   }
 
-  /** Null if the budget ends first. Without a budget everybody waits, so all steps count for the timeout. */
+  private queue(job: Job): void {
+    this.jobs.push(job)
+    this.onWork()
+  }
+
+  /** Null if it will go on later. Without a budget everybody waits, so all steps count for the timeout. */
   private advance(job: Job, budgetUs: number): Answer | SearchError | null {
     const { clock } = this.engine.server.parts
     let now = clock.monotonicUs()
@@ -89,7 +92,11 @@ export class Runner {
         const before = now
         now = clock.monotonicUs()
         if (step.value !== UNTIMED || budgetUs === Number.POSITIVE_INFINITY) job.spentUs += now - before
-        if (job.limit.timeoutMs === 0 || job.spentUs <= 1000 * job.limit.timeoutMs) continue
+        if (typeof step.value === 'function') {
+          step.value(() => this.queue(job))
+          return null
+        }
+        if (job.timeoutMs === 0 || job.spentUs <= 1000 * job.timeoutMs) continue
         this.timeouts++
         return new SearchError(TIMED_OUT)
       }
@@ -97,6 +104,7 @@ export class Runner {
       if (error instanceof SearchError) return error
       throw error
     }
+    this.jobs.push(job)
     return null
   }
 

@@ -10,8 +10,8 @@ import type { Server } from '../engine/server.ts'
 import type { Patterns } from '../values/json/pattern.ts'
 import type * as Code from './code.ts'
 import { SearchError } from './error.ts'
-import { type Limit, Runner } from './runner.ts'
-import type { Answer, Steps } from './steps.ts'
+import { Runner } from './runner.ts'
+import type { Answer, Task } from './steps.ts'
 import { isReplayed, store } from './stored.ts'
 import type { Languages } from './text/language.ts'
 import { allowedKeys, Viewer } from './viewer.ts'
@@ -95,10 +95,9 @@ export class Search {
   }
 
   /** Runs the steps of a command and replies, maybe after it has returned: so they must not keep `ctx`. */
-  run(ctx: ServerContext, steps: Steps<Answer>, timeoutMs: number | null = null): void {
-    const limit: Limit = { timeoutMs: timeoutMs ?? this.server.store.number('search-timeout') }
+  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null = null): void {
     this.queries++
-    this.runner.run(ctx, steps, limit)
+    this.runner.run(ctx, steps, timeoutMs ?? this.server.store.number('search-timeout'))
   }
 
   /** As in Redis, flushing database 0 drops all indexes. A writable replica's own flush only empties them. */

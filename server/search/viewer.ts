@@ -6,7 +6,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
 
-type KeyTest = (key: Uint8Array) => boolean
+export type KeyTest = (key: Uint8Array) => boolean
 
 export class Viewer {
   private readonly keyspace: Keyspace

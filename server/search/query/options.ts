@@ -45,7 +45,7 @@ export function defaultQueryOptions(dialect: number): QueryOptions {
 /** Takes the next option if it is one of these. */
 export function readQueryOption(words: Words, options: QueryOptions): boolean {
   if (words.take('PARAMS')) readParameters(words, options.parameters)
-  else if (words.take('DIALECT')) options.dialect = readDialect(words)
+  else if (words.take('DIALECT')) options.dialect = words.count(1, 4)
   else if (words.take('TIMEOUT')) options.timeoutMs = words.count()
   else if (words.take('VERBATIM')) options.isVerbatim = true
   else if (words.take('NOSTOPWORDS')) options.keepsStopWords = true
@@ -72,12 +72,6 @@ function readParameters(words: Words, parameters: Map<string, string>): void {
     if (parameters.has(list[n]!)) throw new SearchError(`Duplicate parameter ${quoted(list[n]!)}`)
     parameters.set(list[n]!, list[n + 1]!)
   }
-}
-
-function readDialect(words: Words): number {
-  const dialect = words.count(1, 4)
-  if (dialect > 2) throw notBuilt(`DIALECT ${dialect}`)
-  return dialect
 }
 
 function readScorer(words: Words): Scorer {

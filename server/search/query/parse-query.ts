@@ -11,7 +11,7 @@
  *
  * A clause that has only stop words is null: it is left out, as if it had not been written.
  */
-import { quoted, SearchError } from '../error.ts'
+import { notBuilt, quoted, SearchError } from '../error.ts'
 import { type Definition, type Field, type FieldType, fieldNamed } from '../schema/definition.ts'
 import type { Pattern } from '../text/patterns.ts'
 import { normalTag, tokensOf, wordEnd } from '../text/tokens.ts'
@@ -42,6 +42,9 @@ type Scope = readonly Field[]
 export function parseQuery(text: string, definition: Definition, options: QueryOptions): Query {
   if (text.length > QUERY_BYTES_MAX)
     throw new SearchError(`ERR A query may have at most ${QUERY_BYTES_MAX} bytes`)
+  // For hashes these are dialect 2. For JSON they ask for every value as an array of matches.
+  if (options.dialect > 2 && definition.on === 'JSON')
+    throw notBuilt(`DIALECT ${options.dialect} on an index of JSON`)
   return new Parser(text, definition, options).query()
 }
 
