@@ -49,7 +49,9 @@ export function* describeIndex(index: Index, viewer: Viewer): Steps<Description>
     num_terms: terms.words,
     num_records: records,
     inverted_sz_mb: { double: blocks.leaves.footprint / MIB },
-    vector_index_sz_mb: { double: 0 },
+    vector_index_sz_mb: {
+      double: definition.fields.some(({ vector }) => vector !== null) ? blocks.vectors.footprint / MIB : 0,
+    },
     total_inverted_index_blocks: blocks.leaves.count,
     doc_table_size_mb: { double: blocks.documents.footprint / MIB },
     text_overhead_sz_mb: { double: blocks.terms.footprint / MIB },

@@ -2,7 +2,7 @@
 import type { Index } from './index/index.ts'
 import type { Field } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
-import type { Row } from './storage/rows.ts'
+import { batchesOf } from './storage/rows.ts'
 import { NO_TERM, tagSpace } from './storage/terms.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -25,10 +25,8 @@ function* isSeen(index: Index, space: string, tag: string, viewer: Viewer, pace:
   if (pace.isDue()) yield* index.pause()
   const term = terms.find(space, tag)
   if (term === NO_TERM) return false
-  const { rows, from, to } = terms.members(term)
-  for (let next: Row | null = from; next !== null && terms.find(space, tag) === term; ) {
-    const ids: number[] = []
-    next = rows.read(next, to, ids)
+  for (const ids of batchesOf(terms.members(term))) {
+    if (terms.find(space, tag) !== term) return false
     pace.spend(ids.length)
     if (ids.some(id => viewer.sees(documents.nameOf(id)))) return true
     if (pace.isDue()) yield* index.pause()

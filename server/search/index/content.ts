@@ -1,28 +1,31 @@
 /** Takes from a key what its index needs. As in Redis, one unfit value keeps the whole document out. */
 import { trim } from '../../../shared/bytes/ascii.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
 import type { Kind } from '../../values/json/text.ts'
 import { quoted, SearchError } from '../error.ts'
 import type { Definition, Field, FieldType } from '../schema/definition.ts'
 import { numberOf } from '../words.ts'
+import { vectorOfJson } from './json-vector.ts'
 import type { Source } from './source.ts'
 
 /** Of the indexed values of one document, which is indexed at once. */
 const INDEXED_BYTES_MAX = 16 * 2 ** 20
 
 /** The JSON values that a type takes, alone or in arrays. */
-const KINDS: Readonly<Record<FieldType, readonly Kind[]>> = {
+const KINDS: Readonly<Partial<Record<FieldType, readonly Kind[]>>> = {
   TEXT: ['string'],
   TAG: ['string', 'boolean'],
   NUMERIC: ['number'],
   GEO: ['string'],
-  VECTOR: ['number'],
 }
 
 export type Value =
   | { readonly is: 'missing' }
   | { readonly is: 'texts'; readonly texts: readonly string[] }
   | { readonly is: 'numbers'; readonly numbers: readonly number[] }
+  /** Whether it has the right size, and only finite elements, is for the store to say. */
+  | { readonly is: 'vector'; readonly bytes: Uint8Array }
 
 export interface Content {
   readonly score: number
@@ -37,6 +40,7 @@ const MISSING: Value = { is: 'missing' }
 export function contentOf(source: Source, definition: Definition): Content {
   let bytes = 0
   const values = definition.fields.map(field => {
+    if (field.type === 'VECTOR') return vectorIn(source, field)
     const texts = field.flags.has('NOINDEX') ? null : textsOf(source, field)
     if (texts === null) return MISSING
     for (const text of texts) bytes += text.length + 1
@@ -67,11 +71,33 @@ function textsOf(source: Source, field: Field): string[] | null {
     for (const at of json.kind(value) === 'array' ? json.children(value) : [value]) {
       const kind = json.kind(at)
       if (kind === 'null') continue
-      if (!KINDS[field.type].includes(kind)) throw unfit(field, `a JSON ${kind}`)
+      if (!KINDS[field.type]!.includes(kind)) throw unfit(field, `a JSON ${kind}`)
       texts.push(kind === 'string' ? json.string(at) : json.source(at))
     }
   }
   return texts
+}
+
+function vectorIn(source: Source, field: Field): Value {
+  if (field.jsonPath === null) {
+    const text = source.hashField(field.path)
+    return text === null ? MISSING : { is: 'vector', bytes: latin1Bytes(text) }
+  }
+  const { json } = source
+  const [at, second] = source.select(field.jsonPath)
+  if (second !== undefined) throw unfit(field, 'a path with several matches, which is not supported')
+  if (at === undefined || json.kind(at) === 'null') return MISSING
+  if (json.end(at) - at > INDEXED_BYTES_MAX) throw tooLarge()
+  const bytes = vectorOfJson(json.source(at), field.vector!)
+  if (bytes === null) throw notVector(field)
+  return { is: 'vector', bytes }
+}
+
+export function notVector(field: Field): SearchError {
+  return unfit(
+    field,
+    `it takes ${field.vector!.dimensions} finite numbers of the type ${field.vector!.elementType}`,
+  )
 }
 
 function fieldValue(texts: string[], field: Field): Value {

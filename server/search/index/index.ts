@@ -169,6 +169,14 @@ export class Index {
     this.checkAlive()
   }
 
+  /** For steps that know nothing of `pause`. */
+  *guarded<Result>(steps: Generator<undefined, Result>): Steps<Result> {
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value
+      yield* this.pause()
+    }
+  }
+
   checkAlive(): void {
     if (this.isDropped)
       throw new SearchError('ERR The index was dropped or its data replaced while the query ran')

@@ -2,8 +2,12 @@
  * The structures of one index, and how a document enters, changes and leaves them. A change touches only the
  * rows that differ, and a removal leaves nothing behind, so there is no garbage to collect.
  */
+import { hashBytes } from '../../../shared/bytes/hash.ts'
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { Blocks } from '../../values/paged/blocks.ts'
+import { levelFor } from '../../values/vectors/graph.ts'
+import { VectorIndex } from '../../values/vectors/vector-index.ts'
 import type { Definition, Field } from '../schema/definition.ts'
 import { Entry, GAP, numberAt, type Section, sectionOfNumbers } from '../storage/entry.ts'
 import { NamedBlocks } from '../storage/named-blocks.ts'
@@ -11,10 +15,11 @@ import { NumberRows } from '../storage/number-rows.ts'
 import { NO_TERM, SOUNDS, STEMS, Terms, tagSpace, WORDS } from '../storage/terms.ts'
 import type { Linguist } from '../text/language.ts'
 import { tagsOf, tokensOf } from '../text/tokens.ts'
-import type { Content, Value } from './content.ts'
+import { type Content, notVector, type Value } from './content.ts'
 
 /** No key has these blocks, so nothing asks for their kind. */
 const NO_KIND = -1
+const clockBytes = viewedBuffer(8)
 
 export function hasPhonetics({ fields }: Definition): boolean {
   return fields.some(field => field.isPhonetic)
@@ -32,8 +37,9 @@ export class Store {
   /** The documents that expire, or have an indexed field that does, by that time. */
   readonly dues: NumberRows
   readonly linguist: Linguist
-  readonly blocks: Readonly<Record<'documents' | 'terms' | 'leaves', Blocks>>
+  readonly blocks: Readonly<Record<'documents' | 'terms' | 'leaves' | 'vectors', Blocks>>
   private readonly numbers: NumberRows[] = []
+  private readonly vectors: VectorIndex[] = []
   private readonly entry: Entry
 
   constructor(arena: Arena, definition: Definition, linguist: Linguist) {
@@ -41,7 +47,7 @@ export class Store {
     const [documents, terms, leaves] = [create(), create(), create()]
     this.definition = definition
     this.linguist = linguist
-    this.blocks = { documents, terms, leaves }
+    this.blocks = { documents, terms, leaves, vectors: create() }
     this.documents = new NamedBlocks(documents, leaves)
     this.terms = new Terms(terms, leaves)
     this.dues = new NumberRows(leaves)
@@ -58,8 +64,23 @@ export class Store {
     return (this.numbers[field] ??= new NumberRows(this.blocks.leaves))
   }
 
+  vectorsOf({ number, vector }: Field): VectorIndex {
+    const { algorithm, elementType: component, dimensions, metric, links: m, efConstruction } = vector!
+    const graph = algorithm === 'HNSW' ? { m, efConstruction } : null
+    return (this.vectors[number] ??= new VectorIndex(
+      this.blocks.vectors,
+      { component, dimensions, metric },
+      graph,
+    ))
+  }
+
+  /** @throws SearchError before anything has changed */
   put(key: string, { score, due, values }: Content): void {
     const { definition, documents, entry } = this
+    for (const field of definition.fields) {
+      const value = values[field.number]!
+      if (value.is === 'vector' && !this.vectorsOf(field).accepts(value.bytes)) throw notVector(field)
+    }
     const written = ++this.clock
     const sections = definition.fields.map(field => this.sectionOf(field, values[field.number]!))
     let tokens = 0
@@ -77,6 +98,7 @@ export class Store {
     this.tokens += tokens
     if (due !== Number.POSITIVE_INFINITY) this.dues.add(due, id)
     this.changeRows(id, old, sections)
+    this.changeVectors(id, values)
   }
 
   remove(key: string): void {
@@ -84,6 +106,7 @@ export class Store {
     if (id < 0) return
     this.clock++
     this.changeRows(id, this.retire(id), [])
+    this.changeVectors(id, [])
     this.documents.remove(id)
   }
 
@@ -97,6 +120,7 @@ export class Store {
 
   private sectionOf(field: Field, value: Value): Section {
     if (value.is === 'missing') return null
+    if (value.is === 'vector') return []
     if (value.is === 'numbers') return sectionOfNumbers(value.numbers)
     const terms: number[] = []
     value.texts.forEach((text, n) => {
@@ -141,6 +165,21 @@ export class Store {
     const left = this.termsIn(old)
     for (const term of this.termsIn(now)) if (!left.delete(term)) this.terms.join(term, id)
     for (const term of left) this.terms.leave(term, id)
+  }
+
+  private changeVectors(id: number, values: readonly Value[]): void {
+    for (const field of this.definition.fields) {
+      if (field.vector === null) continue
+      const value = values[field.number]
+      if (value?.is !== 'vector') this.vectorsOf(field).remove(id)
+      else this.vectorsOf(field).set(id, value.bytes, levelFor(this.drawBits(), field.vector.links))
+    }
+  }
+
+  /** As good as random for clients, who do not know the hash function's key. */
+  private drawBits(): number {
+    clockBytes.view.setFloat64(0, this.clock)
+    return hashBytes(clockBytes, 0, clockBytes.length)
   }
 
   private termsIn(sections: readonly Section[]): Set<number> {

@@ -3,14 +3,18 @@
  * among which all its matches are. So a query reads the candidates of its most selective clause and tests
  * them: its time grows with those, however many documents the other clauses match.
  */
+import type { Steps } from '../steps.ts'
 import type { Entry } from '../storage/entry.ts'
 import type { Range } from '../storage/rows.ts'
+
+/** Rows, numbers of documents, or steps that find such numbers if they are needed. */
+export type Part = Range | readonly number[] | (() => Steps<readonly number[]>)
 
 export interface Candidates {
   /** About how many; a document may be among them more than once. */
   readonly count: number
   /** Null: all documents. */
-  readonly parts: readonly (Range | readonly number[])[] | null
+  readonly parts: readonly Part[] | null
 }
 
 export const EVERY_DOCUMENT: Candidates = { count: Number.POSITIVE_INFINITY, parts: null }

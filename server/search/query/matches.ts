@@ -7,8 +7,9 @@ import type { Source } from '../index/source.ts'
 import { type Pause, type Steps, UNTIMED } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
-import type { Row } from '../storage/rows.ts'
+import { batchesOf } from '../storage/rows.ts'
 import type { Viewer } from '../viewer.ts'
+import { nearestOf } from './nearest.ts'
 import { Plan } from './plan.ts'
 import type { Query } from './tree.ts'
 
@@ -69,45 +70,60 @@ export class Run {
 
   /** Calls `visit` for each match, in no certain order, while the plan has its score and distances. */
   *each(visit: (entry: Entry) => void): Steps<void> {
+    const { entry, index, plan, viewer } = this
+    const { root, nearest } = plan.query
+    if (nearest === null) return yield* this.eachAdmitted(visit)
+    const admitted = {
+      areAll: root.is === 'all' && viewer.seesAll,
+      has: this.admits,
+      list: () => this.listAdmitted(),
+    }
+    for (const { id, distance } of yield* nearestOf(plan, nearest, admitted)) {
+      if (plan.pace.isDue()) yield* index.pause()
+      if (!this.admits(id)) continue
+      const isOld = entry.written <= plan.since
+      plan.distances[nearest.slot] = isOld
+        ? distance
+        : index.store.vectorsOf(nearest.field).distance(id, plan.vectorOf(nearest))
+      if (!Number.isNaN(plan.distances[nearest.slot])) visit(entry)
+    }
+  }
+
+  private *listAdmitted(): Steps<number[]> {
+    const ids: number[] = []
+    yield* this.eachAdmitted(({ id }) => ids.push(id))
+    return ids
+  }
+
+  private *eachAdmitted(visit: (entry: Entry) => void): Steps<void> {
     const { index, plan } = this
-    const { documents } = index.store
     const { parts } = plan.root.candidates
     if (parts === null) {
-      for (let id = 0, end = documents.blocks.count; id < end; id++) {
+      for (let id = 0, end = index.store.documents.blocks.count; id < end; id++) {
         if (this.admits(id)) visit(this.entry)
         if (plan.pace.isDue()) yield* index.pause()
       }
       return
     }
     const seen = new IdSet()
-    for (const ids of batchesOf(parts)) {
-      if (plan.pace.isDue(SEEK_WORK)) yield* index.pause()
-      for (const id of ids) {
-        if (seen.add(id) && this.admits(id)) visit(this.entry)
-        if (plan.pace.isDue()) yield* index.pause()
+    for (const part of parts) {
+      for (const ids of 'rows' in part
+        ? batchesOf(part)
+        : [typeof part === 'function' ? yield* part() : part]) {
+        for (const id of ids) {
+          if (seen.add(id) && this.admits(id)) visit(this.entry)
+          if (plan.pace.isDue()) yield* index.pause()
+        }
       }
+      if (plan.pace.isDue(SEEK_WORK)) yield* index.pause()
     }
   }
 
   /** Opens the entry. */
-  private admits(id: number): boolean {
+  private readonly admits = (id: number): boolean => {
     const { entry, viewer } = this
     if (!this.index.store.documents.has(id) || !this.plan.test(entry.open(id))) return false
     return viewer.seesAll || viewer.sees(entry.key)
-  }
-}
-
-function* batchesOf(parts: NonNullable<Plan['root']['candidates']['parts']>): Generator<readonly number[]> {
-  for (const part of parts) {
-    if (!('rows' in part)) {
-      yield part
-      continue
-    }
-    for (let next: Row | null = part.from; next !== null; ) {
-      const ids: number[] = []
-      next = part.rows.read(next, part.to, ids)
-      yield ids
-    }
   }
 }
 

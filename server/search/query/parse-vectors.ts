@@ -1,6 +1,6 @@
 /** Reads the clauses about vectors, and keeps the names of their distances. */
+import { vectorBytes } from '../../values/vectors/space.ts'
 import { quoted, SearchError } from '../error.ts'
-import { vectorBytes } from '../index/vector-bytes.ts'
 import { type Definition, type Field, fieldNamed } from '../schema/definition.ts'
 import { EF_MAX } from '../schema/parse-field.ts'
 import { Attributes } from './attributes.ts'
@@ -28,11 +28,11 @@ export class VectorParser {
     const vector = this.vector(field)
     scanner.expect(']')
     const attributes = new Attributes().read(scanner)
-    const isGraph = field.vector!.algorithm === 'HNSW'
-    const epsilon = (isGraph ? attributes.number('epsilon', 0) : undefined) ?? field.vector!.epsilon
+    // The search of a graph widens by itself.
+    if (field.vector!.algorithm === 'HNSW') attributes.number('epsilon', 0)
     const name = attributes.text('yield_distance_as')
     attributes.end()
-    return { is: 'within', field, vector, radius, epsilon, slot: name === undefined ? -1 : this.slotOf(name) }
+    return { is: 'within', field, vector, radius, slot: name === undefined ? -1 : this.slotOf(name) }
   }
 
   /** After `=>[KNN`. `readField` reads `@name`. */
@@ -61,7 +61,7 @@ export class VectorParser {
     const { scanner } = this
     if (scanner.skipBlanks().next !== '$') throw scanner.error()
     const vector = scanner.value()
-    const expected = vectorBytes(field.vector!)
+    const expected = vectorBytes(field.vector!.elementType, field.vector!.dimensions)
     if (vector.length === expected) return vector
     throw new SearchError(
       `The query vector has ${vector.length} bytes, but ${quoted(field.name)} takes ${expected}`,

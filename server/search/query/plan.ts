@@ -1,4 +1,5 @@
 /** Turns a query's tree into clauses over one index: words become terms, and bounds become ranges of rows. */
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { areasOf } from '../../values/geo/areas.ts'
 import { Position } from '../../values/geo/position.ts'
 import { Circle } from '../../values/geo/shape.ts'
@@ -9,14 +10,14 @@ import type { Field } from '../schema/definition.ts'
 import { Pace, type Steps } from '../steps.ts'
 import { type Entry, numberAt } from '../storage/entry.ts'
 import { type Interval, isInside } from '../storage/number-rows.ts'
-import type { Row } from '../storage/rows.ts'
+import { batchesOf } from '../storage/rows.ts'
 import { NO_TERM, SOUNDS, STEMS, tagSpace, WORDS } from '../storage/terms.ts'
 import { commonPrefix, matcherOf, type Pattern } from '../text/patterns.ts'
 import { type Candidates, type Clause, EVERY_DOCUMENT, Filter, inRanges } from './clause.ts'
 import { Occurrences, Word } from './occurrences.ts'
 import { And, Optional, Or, Weighted } from './operators.ts'
 import { Scoring } from './scoring.ts'
-import type { CircleNode, Node, Query, WordNode } from './tree.ts'
+import type { CircleNode, Node, Query, VectorQuery, WithinNode, WordNode } from './tree.ts'
 
 /** The terms that the words, tags and patterns of one query may stand for. */
 const TERMS_MAX = 200_000
@@ -24,20 +25,25 @@ const TERMS_MAX = 200_000
 const TERM_WORK = 8
 /** This many words of an entry are as much work as the rest of it. */
 const WORDS_PER_UNIT = 32
+const VECTOR_BYTES_PER_UNIT = 256
+/** Searching a graph for a range is taken to be as much work as testing this many documents. */
+const GRAPH_CANDIDATES = 4096
 
 export class Plan {
   readonly pace = new Pace()
   /** The distances that the last test has found, as `Query.distances` names them; NaN for none. */
   readonly distances: number[]
   root!: Clause
-  private readonly index: Index
+  /** The number of its clauses, and whether any is about vectors. */
+  clauses = 0
+  measuresVectors = false
+  readonly index: Index
   private readonly store: Store
-  private readonly query: Query
+  readonly query: Query
   private readonly occurrences: Occurrences
   private readonly scoring: Scoring
   /** The index's clock when the query began. */
   readonly since: number
-  private clauses = 0
   private terms = 0
   private hasWords = false
 
@@ -69,6 +75,12 @@ export class Plan {
   /** After a `test` that was true. Without words in the query, a document has its own score. */
   score(entry: Entry): number {
     return this.hasWords ? this.scoring.ofDocument(this.root.score(entry), entry) : entry.score
+  }
+
+  vectorOf({ field, vector }: VectorQuery): Uint8Array {
+    const bytes = latin1Bytes(vector)
+    if (this.store.vectorsOf(field).accepts(bytes)) return bytes
+    throw new SearchError('The query vector has elements that are not finite, or too large')
   }
 
   /** A term may end during a pause, and another get its number. */
@@ -110,7 +122,7 @@ export class Plan {
       case 'keys':
         return yield* this.keys(node.keys)
       case 'within':
-        throw new SearchError('vectors')
+        return this.within(node)
     }
   }
 
@@ -179,6 +191,28 @@ export class Plan {
     })
   }
 
+  private within(node: WithinNode): Clause {
+    const { field, slot } = node
+    const { algorithm, elementType, efRuntime: ef } = field.vector!
+    const vectors = this.store.vectorsOf(field)
+    const vector = this.vectorOf(node)
+    // A distance that was shown must be inside a radius of that text.
+    const radius = elementType === 'FLOAT64' ? node.radius : Math.fround(node.radius)
+    const { index } = this
+    function* search(): Steps<number[]> {
+      const query = { vector, count: Number.POSITIVE_INFINITY, radius, ef, filter: null }
+      return (yield* index.guarded(vectors.search(query))).map(({ id }) => id)
+    }
+    const count = algorithm === 'HNSW' ? Math.min(vectors.size, GRAPH_CANDIDATES) : vectors.size
+    this.measuresVectors = true
+    return new Filter({ count, parts: [search] }, entry => {
+      const distance = vectors.distance(entry.id, vector)
+      this.pace.spend(vector.length / VECTOR_BYTES_PER_UNIT)
+      if (distance <= radius && slot >= 0) this.distances[slot] = distance
+      return distance <= radius
+    })
+  }
+
   private *keys(keys: readonly string[]): Steps<Clause> {
     const ids: number[] = []
     const wanted = new Set<string>()
@@ -211,11 +245,7 @@ export class Plan {
   private wordsWith(space: string, text: string): number[] {
     const { terms } = this.store
     const term = terms.find(space, text)
-    const words: number[] = []
-    if (term === NO_TERM) return words
-    const { rows, from, to } = terms.members(term)
-    for (let next: Row | null = from; next !== null; ) next = rows.read(next, to, words)
-    return words
+    return term === NO_TERM ? [] : [...batchesOf(terms.members(term))].flat()
   }
 
   private *membersOf(terms: ReadonlySet<number>): Steps<Candidates> {

@@ -41,7 +41,6 @@ export interface VectorQuery {
 export interface WithinNode extends VectorQuery {
   readonly is: 'within'
   readonly radius: number
-  readonly epsilon: number
 }
 
 export type Node =

@@ -47,11 +47,10 @@ export interface VectorField {
   readonly elementType: (typeof ELEMENT_TYPES)[number]
   readonly dimensions: number
   readonly metric: (typeof METRICS)[number]
-  /** These four only for HNSW. */
+  /** These three only for HNSW. */
   readonly links: number
   readonly efConstruction: number
   readonly efRuntime: number
-  readonly epsilon: number
 }
 
 export interface Definition {

@@ -83,7 +83,7 @@ function readVector(outer: Words): VectorField {
   const algorithm = outer.oneOf(['FLAT', 'HNSW'])
   const words = new Words(outer.list())
   const isGraph = algorithm === 'HNSW'
-  const graph = { links: 16, efConstruction: 200, efRuntime: 10, epsilon: 0.01 }
+  const graph = { links: 16, efConstruction: 200, efRuntime: 10 }
   let elementType: VectorField['elementType'] | undefined
   let metric: VectorField['metric'] | undefined
   let dimensions: number | undefined
@@ -96,7 +96,8 @@ function readVector(outer: Words): VectorField {
     else if (isGraph && words.take('M')) graph.links = words.count(2, LINKS_MAX)
     else if (isGraph && words.take('EF_CONSTRUCTION')) graph.efConstruction = words.count(1, EF_MAX)
     else if (isGraph && words.take('EF_RUNTIME')) graph.efRuntime = words.count(1, EF_MAX)
-    else if (isGraph && words.take('EPSILON')) graph.epsilon = words.number(0)
+    // The search for a range widens by itself.
+    else if (isGraph && words.take('EPSILON')) words.number(0)
     else throw words.unknown()
   }
   if (elementType === undefined || dimensions === undefined || metric === undefined) {

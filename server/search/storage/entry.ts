@@ -6,7 +6,7 @@
  *            where each field's section ends, inverted if it is missing | sections | key
  *
  *   section  TEXT: its terms in order, with GAP between two values. TAG: its terms.
- *            NUMERIC, GEO: doubles, for GEO the score of each position. VECTOR: a hash of its bytes.
+ *            NUMERIC, GEO: doubles, for GEO the score of each position. VECTOR: nothing.
  */
 import type { NamedBlocks } from './named-blocks.ts'
 

@@ -14,13 +14,22 @@ const [BLOCK, COUNT, FIRST] = [0, 1, 2]
 const COUNTED_LEAVES = 32
 export const WORD_MAX = 0x7fffffff
 
-export type Row = readonly [number, number, number]
+type Row = readonly [number, number, number]
 
 /** The rows from one to another, both included. */
 export interface Range {
   readonly rows: Rows
   readonly from: Row
   readonly to: Row
+}
+
+/** The last words of a range's rows, up to a leaf at a time. The rows may change between two batches. */
+export function* batchesOf({ rows, from, to }: Range): Generator<number[]> {
+  for (let next: Row | null = from; next !== null; ) {
+    const found: number[] = []
+    next = rows.read(next, to, found)
+    yield found
+  }
 }
 
 export class Rows {
