@@ -1,5 +1,5 @@
 /** Makes the arena's tables longer as it grows. */
-type Table = Uint8Array | Int16Array | Uint16Array | Int32Array
+type Table = Uint8Array | Int16Array | Uint16Array | Int32Array | Float64Array
 
 /** `table` if it has `length` elements, else a copy with at least twice as many; the new ones are 0. */
 export function widened<T extends Table>(table: T, length: number): T {

@@ -99,6 +99,19 @@ export const vector = {
   sumsOfBytes: (value: Code): Code => simd(127)(simd(125)(value)),
   shiftWordsLeft: simd(171),
   addWords: simd(174),
+  /** Eight bytes from memory, each widened to 16 bits; or four numbers of 16 bits, each to a word. */
+  loadSignedBytes: simd(1, 0, 0),
+  loadUnsignedBytes: simd(2, 0, 0),
+  loadSignedShorts: simd(3, 0, 0),
+  subtractShorts: simd(145),
+  /** Multiplies signed numbers of 16 bits, and adds the two products of each word. */
+  dotOfShorts: simd(186),
+  addFloats: simd(228),
+  subtractFloats: simd(229),
+  multiplyFloats: simd(230),
+  addDoubles: simd(240),
+  subtractDoubles: simd(241),
+  multiplyDoubles: simd(242),
 }
 
 /** A block of code; `leave(0)` in it continues after its end. Each block or loop in between adds one. */
