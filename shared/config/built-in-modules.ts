@@ -3,7 +3,7 @@
  * because libraries look there before they use them.
  */
 
-export interface BuiltInModule {
+interface BuiltInModule {
   readonly name: string
   readonly version: number
   /** The groups of its commands. */

@@ -35,7 +35,7 @@ export function fileLength({ path, text }: Source, excused = longFiles): Violati
 
 /** The summary of a command describes its file; every other file begins with a comment that does. */
 export function openingComment({ path, text }: Source): Violation[] {
-  if (/\/commands\//.test(path) && /= command(<\w+>)?\(\{/.test(text) && /^ {2}summary:/m.test(text))
+  if (/\/commands\//.test(path) && /= (\w+C|c)ommand(<\w+>)?\(\{/.test(text) && /^ {2}summary:/m.test(text))
     return []
   return /^\/[/*]/.test(text) ? [] : [{ where: path, what: 'does not open with a comment' }]
 }

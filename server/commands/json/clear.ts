@@ -1,6 +1,8 @@
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { oneKey } from '../../../shared/command/command.ts'
+import { errors } from '../../../shared/resp/errors.ts'
 import { type Edit, outermost } from '../../values/json/documents.ts'
+import { JsonError } from '../../values/json/limits.ts'
 import { changed, edit, jsonCommand, pathAt, selectOnce, writeDocument } from './document.ts'
 
 export const jsonClear = jsonCommand({
@@ -12,6 +14,7 @@ export const jsonClear = jsonCommand({
   flags: ['write'],
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
+    if (args.argc > 3) throw new JsonError(errors.syntax)
     const path = pathAt(args, 2)
     const text = writeDocument(ctx, args)
     const edits = selectOnce(text, path.steps).flatMap(({ at }): Edit[] => {

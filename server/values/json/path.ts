@@ -42,7 +42,7 @@ const NAME = /[\w\-+/:#%$^\x80-\xff]+/y
 const INTEGER = /[-+]?\d+/y
 const LITERAL = /-?\d+(\.\d+)?([eE][-+]?\d+)?|true|false|null/y
 const COMPARISON = /==|!=|<=|>=|=~|<|>/y
-const QUOTED = /"([^"\\]|\\[\s\S])*"|'([^'\\]|\\[\s\S])*'/y
+const QUOTED = /"([^"\\]|\\.)*"|'([^'\\]|\\.)*'/sy
 const NESTING_MAX = 32
 
 /** The paths that were used last, which applications repeat. */

@@ -2,12 +2,16 @@
  * The regular expressions of filters. RE2 needs time in proportion to text and expression, so it can be
  * charged.
  */
-import type { RE2JS } from 're2js'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { JsonError, PATTERN_BYTES_MAX } from './limits.ts'
 
+interface Expression {
+  programSize(): number
+  test(subject: string): boolean
+}
+
 /** Loads the library, which is large, at the first use. */
-export type LoadRe2 = () => typeof RE2JS
+export type LoadRe2 = () => { compile(pattern: string): Expression }
 
 const KEPT = 16
 const COMPILE_WORK = 1024
@@ -16,7 +20,7 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 export class Patterns {
   private readonly load: LoadRe2
   /** Null for one that is invalid. */
-  private readonly compiled = new Map<string, RE2JS | null>()
+  private readonly compiled = new Map<string, Expression | null>()
 
   constructor(load: LoadRe2) {
     this.load = load
@@ -36,7 +40,7 @@ export class Patterns {
     return compiled.test(decoder.decode(latin1Bytes(subject)))
   }
 
-  private compile(pattern: string): RE2JS | null {
+  private compile(pattern: string): Expression | null {
     if (pattern.length > PATTERN_BYTES_MAX)
       throw new JsonError(`ERR a regular expression may have at most ${PATTERN_BYTES_MAX} bytes`)
     const re2 = this.load()
