@@ -38,8 +38,8 @@ export const ABSENT_INFO: readonly Absent[] = [
     replicas_repl_buffer_peak replica_full_sync_buffer_size replica_full_sync_buffer_peak slaveN.type`,
   ),
   because(
-    'There are no modules, and one engine for scripts; see `used_memory_vm_total`.',
-    'module engine_N engines_count engines_total_used_memory engines_total_memory_overhead',
+    'There is one engine for scripts; see `used_memory_vm_total`.',
+    'engine_N engines_count engines_total_used_memory engines_total_memory_overhead',
   ),
   because('Histograms of sizes would cost every write; the control port lists big keys.', 'dbN_distrib_*'),
   because(
