@@ -186,6 +186,8 @@ export class Indexes implements KeyChanges, Surroundings {
     const compactor = Blocks.compactor(mover)
     for (const index of this.all) {
       for (const blocks of index.store.allBlocks) {
+        if (index.isDropped) break
+        if (mover.takes(blocks.root)) blocks.open(mover.move(blocks.root, compactor.rootBytes))
         const steps = compactor.compact(blocks.root)
         for (let isDone = false; !isDone && !index.isDropped; ) {
           isDone = steps.next().done === true

@@ -5,7 +5,7 @@ import { ENTRY_BYTES_MAX, KIND_BYTES_MAX } from '../../../server/engine/metadata
 import { Args } from '../../../shared/resp/args.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
-import { World } from '../../simulation/world/world.ts'
+import { NodeGroup } from './group.ts'
 
 const BYTES = '\0\xff\r\n 3:'
 const LATER: Change[] = [
@@ -20,38 +20,7 @@ const held = (machine: Machine): string[] =>
     .map(({ kind, name, version, value }) => `${kind} ${name} ${version} ${value}`)
     .sort()
 
-class Group {
-  readonly world = new World(1)
-  readonly config: string
-  readonly a: Machine
-
-  constructor(config = '') {
-    this.config = `save ""\nenable-debug-command yes\n${config}`
-    this.a = this.world.boot('a', this.config)
-    this.world.runUntil(() => this.a.isReady)
-  }
-
-  ask(machine: Machine, ...words: string[]): string | null {
-    this.world.runUntil(() => machine.isReady)
-    const client = new VirtualClient(this.world, machine.host)
-    client.write(`*${words.length}\r\n${words.map(word => `$${word.length}\r\n${word}\r\n`).join('')}`)
-    this.world.runUntil(() => client.replies.length > 0)
-    return client.replies[0]!
-  }
-
-  replica(host: string, of = 'a'): Machine {
-    const machine = this.world.boot(host, `${this.config}\nreplicaof ${of} 6379`)
-    this.world.runUntil(() => machine.node.replication.linkUp())
-    return machine
-  }
-
-  /** Runs `work` in a turn of the primary, and lets its effects arrive. */
-  turn(work: () => void): void {
-    this.a.node.turns.begin()
-    work()
-    this.world.run(200)
-  }
-
+class Group extends NodeGroup {
   set(name: string, value: string): void {
     this.turn(() => expect(metadataOf(this.a).set('migration', name, value)).toBeNull())
   }
@@ -62,12 +31,6 @@ class Group {
       for (const change of changes) this.a.node.engine.propagation.write(0, requestOf(change))
       metadataOf(this.a).apply(changes)
     })
-  }
-
-  restart(machine: Machine): void {
-    machine.kill()
-    machine.boot()
-    this.world.runUntil(() => machine.isReady)
   }
 }
 

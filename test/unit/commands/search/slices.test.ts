@@ -1,0 +1,106 @@
+/* Queries and scans that take long: the clock advances whenever they look at it. */
+import { expect, test } from 'vitest'
+import { parsed, SearchRoom } from './search-room.ts'
+
+const DOCUMENTS = 1500
+
+class SlowRoom extends SearchRoom {
+  readonly client = this.connect()
+
+  constructor() {
+    super()
+    for (let n = 0; n < DOCUMENTS; n++) this.ask(`HSET ${n} n ${n} t old${n}`)
+  }
+
+  slow(): this {
+    this.usPerLook = 600
+    return this
+  }
+
+  /** Undefined if the client waits. */
+  begin(line: string) {
+    return parsed(this.raw(line.split(' '), this.client))
+  }
+
+  /** Gives slices until the client has its reply. */
+  finish(between: () => void = () => {}) {
+    for (between(); this.node.search.runner.slice(500); ) between()
+    this.engine.endTurn()
+    return this.heard(this.client)
+  }
+}
+
+const indexed = (): SlowRoom => new SlowRoom().load('FT.CREATE i SCHEMA n NUMERIC t TAG').slow()
+
+test('others are served during a query, and the next request of its client follows it', () => {
+  const room = indexed()
+  expect([room.begin('FT.SEARCH i -@t:{old0} LIMIT 0 0'), room.begin('PING')]).toEqual([undefined, undefined])
+  expect(room.ask('PING')).toBe('PONG')
+  expect(room.finish()).toBe(`*1\r\n:${DOCUMENTS - 1}\r\n+PONG\r\n`)
+})
+
+test('a query waits for the scan, which does not count for its timeout', () => {
+  const room = new SlowRoom().slow().load('FT.CREATE i SCHEMA n NUMERIC')
+  expect(room.info()).toMatchObject({ indexing: 1 })
+  expect(room.begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 5')).toBeUndefined()
+  expect(room.pipeline('MULTI', 'FT.SEARCH i * TIMEOUT 5', 'EXEC')).toMatch(/\[-Timeout limit was reached\]$/)
+  expect(parsed(room.finish())).toEqual([DOCUMENTS])
+})
+
+test('after FT.ALTER only the queries of new fields wait', () => {
+  const room = indexed().load('FT.ALTER i SCHEMA ADD n AS m NUMERIC')
+  expect(room.begin('FT.SEARCH i @n:[7] LIMIT 0 0')).toEqual([1])
+  expect(room.begin('FT.SEARCH i @m:[7] LIMIT 0 0')).toBeUndefined()
+  expect(parsed(room.finish())).toEqual([1])
+})
+
+test('a timeout is an error, not a part of the results', () => {
+  const room = indexed()
+  room.begin('FT.SEARCH i -@t:{x} TIMEOUT 2')
+  expect([parsed(room.finish()), room.node.search.runner.timeouts]).toEqual(['-Timeout limit was reached', 1])
+})
+
+test.each(['FT.DROPINDEX i', 'SWAPDB 0 1', 'FLUSHALL'])('%s ends a query', request => {
+  const room = indexed()
+  room.begin('FT.SEARCH i -@t:{x}')
+  room.ask(request)
+  expect(parsed(room.finish())).toMatch(/^-ERR The index was dropped or its data replaced/)
+})
+
+test('the query of a client that has left gets no more time', () => {
+  const room = indexed()
+  room.begin('FT.SEARCH i -@t:{x}')
+  room.engine.disconnected(room.client)
+  expect([room.node.search.runner.slice(500), room.finish()]).toEqual([false, ''])
+})
+
+test.each(['@t:{old*}', `@n:[0,${DOCUMENTS}]`])(
+  'while keys change, %s finds the others once, and only matches',
+  query => {
+    const room = indexed()
+    const changed = new Set<string>()
+    room.begin(`FT.SEARCH i ${query} LIMIT 0 9999 TIMEOUT 0`)
+    const [, ...results] = parsed(
+      room.finish(() => {
+        // Terms and documents end, and others get their numbers.
+        for (let n = 0; n < 5; n++) {
+          const key = String((changed.size * 211) % DOCUMENTS)
+          changed.add(key)
+          room.load(n === 0 ? `HSET ${key} n -1 t other` : `DEL ${key}`, `HSET new${key} n -1 t new${key}`)
+        }
+      }),
+    )
+    const keys = results.filter((_, n) => n % 2 === 0)
+    expect(changed.size).toBeGreaterThan(50)
+    expect(new Set(keys).size).toBe(keys.length)
+    expect(keys.filter(key => !changed.has(key))).toHaveLength(DOCUMENTS - changed.size)
+    expect(results.filter((fields, n) => n % 2 === 1 && !fields[3].startsWith('old'))).toEqual([])
+  },
+)
+
+test('a selective query does not pause, however broad its other clauses are', () => {
+  const room = indexed()
+  room.usPerLook = 2000
+  const query = '@n:[-inf,inf](-@t:{x})@t:{old7|old8}'
+  expect(room.begin(`FT.SEARCH i ${query} NOCONTENT SORTBY n`)).toEqual([2, '7', '8'])
+})

@@ -1,0 +1,137 @@
+/* Search indexes through replication, files and restarts. */
+import { expect, test } from 'vitest'
+import { Args } from '../../../shared/resp/args.ts'
+import { VirtualClient } from '../../simulation/world/client.ts'
+import type { Machine } from '../../simulation/world/machine.ts'
+import { parsed } from '../commands/search/search-room.ts'
+import { NodeGroup } from './group.ts'
+
+class Group extends NodeGroup {
+  say(machine: Machine, line: string) {
+    return parsed(`${this.ask(machine, ...line.split(' '))}\r\n`)
+  }
+
+  /** On the primary. */
+  run(...lines: string[]): this {
+    const client = new VirtualClient(this.world, 'a')
+    for (const line of lines) expect(client.ask(line), line).not.toMatch(/^-/)
+    this.world.run(20)
+    return this
+  }
+
+  found(machine: Machine, query = '*', index = 'i'): string {
+    const reply = this.say(machine, `FT.SEARCH ${index} ${query} NOCONTENT`)
+    return typeof reply === 'string' ? reply : reply.slice(1).sort().join(' ')
+  }
+
+  /** As a Redis primary would log them. */
+  logAsRedis(...lines: string[]): void {
+    this.turn(() => {
+      for (const line of lines) this.a.node.engine.propagation.write(0, Args.of(...line.split(' ')))
+    })
+  }
+}
+
+const FIRST = [
+  'HSET k1 t x n 1',
+  'FT.CREATE i SCHEMA t TAG',
+  'HSET k2 t y n 2',
+  'FT.ALTER i SCHEMA ADD n NUMERIC',
+]
+
+test('replicas have the indexes of their primary, from a full sync and from the stream', () => {
+  const group = new Group().run(...FIRST)
+  const b = group.replica('b')
+  const c = group.replica('c', 'b')
+  expect(group.found(c, '@n:[2]')).toBe('k2')
+  group.run('MULTI', 'FT.CREATE j SCHEMA n NUMERIC', 'HSET k3 n 2', 'FT.ALIASADD now j', 'DEL k2', 'EXEC')
+  expect([group.found(b, '@n:[2]', 'now'), group.found(c)]).toEqual(['k3', 'k1 k3'])
+  group.run(
+    'MULTI',
+    'FT.CREATE gone SCHEMA n TAG',
+    'FLUSHALL',
+    'FT.CREATE i SCHEMA n TAG',
+    'HSET k4 n 4',
+    'EXEC',
+  )
+  expect([group.say(c, 'FT._LIST'), group.found(c, '@n:{4}')]).toEqual([['i'], 'k4'])
+  group.say(b, 'CONFIG SET replica-read-only no')
+  expect(group.say(b, 'FT.DROPINDEX i DD')).toBe(
+    '-READONLY The indexes of a replica are those of its primary',
+  )
+  group.say(b, 'REPLICAOF NO ONE')
+  group.say(b, 'HSET k5 n 4')
+  expect(group.found(b, '@n:{4}')).toBe('k4 k5')
+})
+
+test('a replica leaves out the keys and fields that have expired before its primary deletes them', () => {
+  const group = new Group().run('DEBUG SET-ACTIVE-EXPIRE 0', ...FIRST)
+  const b = group.replica('b')
+  group.run('PEXPIRE k1 500', 'HPEXPIRE k2 500 FIELDS 1 t')
+  expect(group.found(b, '@t:{x|y}')).toBe('k1 k2')
+  group.world.run(600)
+  expect([group.found(b, '@t:{x|y}'), group.found(b, '-@t:{y}'), group.say(b, 'DBSIZE')]).toEqual([
+    '',
+    'k2',
+    2,
+  ])
+})
+
+test('active expiry frees the memory of the index without a query', () => {
+  const group = new Group().run(...FIRST, 'PEXPIRE k1 50', 'HPEXPIRE k2 50 FIELDS 1 t')
+  group.world.run(500)
+  const { documents, terms } = group.a.node.search.list()[0].store
+  expect([documents.size, terms.postings.size]).toEqual([1, 0])
+})
+
+test.each(['disabled', 'swapdb', 'flush-before-load'])(
+  'a full sync replaces documents and definitions: %s',
+  mode => {
+    const group = new Group(`repl-diskless-load ${mode}`).run(...FIRST)
+    const b = group.world.boot('b', group.config)
+    for (const line of [...FIRST, 'RENAME k1 stale', 'FT.CREATE own SCHEMA t TAG']) group.say(b, line)
+    group.say(b, 'REPLICAOF a 6379')
+    group.world.runUntil(() => b.node.replication.linkUp())
+    expect([group.say(b, 'FT._LIST'), group.found(b)]).toEqual([['i'], 'k1 k2'])
+  },
+)
+
+test.each([
+  ['appendonly no', 'SAVE'],
+  ['appendonly yes\nappendfsync always', 'PING'],
+  ['appendonly yes\nappendfsync always\naof-use-rdb-preamble no', 'BGREWRITEAOF'],
+])('they are built again after a load, in the background: %s', (config, request) => {
+  const group = new Group(config).run(...FIRST, 'FT.ALIASADD now i', request)
+  const { a, world } = group
+  world.run(500)
+  group.restart(a)
+  world.run(300)
+  expect(group.say(a, 'INFO search')).toMatch(/indexes:1\r\n.*indexing:0\r\n.*search_index_i:docs=2,/s)
+  group.run('HSET k3 n 3', config.includes('yes') ? 'DEBUG LOADAOF' : 'DEBUG RELOAD')
+  expect(group.found(a, '@n:[2,3]', 'now')).toBe('k2 k3')
+})
+
+test('a replica follows the commands of a Redis primary, and keeps a definition that it cannot build', () => {
+  const group = new Group('appendonly yes\nappendfsync always').run('HSET k1 t x n 1')
+  const b = group.replica('b')
+  const definitions = [
+    'FT._CREATEIFNX i SCHEMA t TAG',
+    '_FT._ALTERIFNX i SCHEMA ADD n NUMERIC',
+    '_FT._CREATEIFNX odd FILTER @n>1 SCHEMA t TAG',
+    'FT._ALIASADDIFNX old odd',
+    '_FT.ALIASUPDATE now i',
+    'FT._ALIASDELIFX old',
+    '_FT._DROPINDEXIFX none _FORCEKEEPDOCS',
+  ]
+  group.world.run(500)
+  group.logAsRedis(...definitions, ...definitions)
+  const unusable = '-ERR The index cannot be used: The option FILTER of an index is not supported'
+  const state = () => [
+    group.found(b, '@n:[1]', 'now'),
+    group.found(b, '*', 'odd'),
+    b.node.server.divergence.command,
+  ]
+  expect(state()).toEqual(['k1', unusable, null])
+  group.say(b, 'DEBUG LOADAOF')
+  expect(state()).toEqual(['k1', unusable, null])
+})
