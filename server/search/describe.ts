@@ -9,7 +9,7 @@ import { Pace, type Steps } from './steps.ts'
 import type { Viewer } from './viewer.ts'
 
 /** A number is an integer. `flags` follow the pairs in RESP2, and are one more entry in RESP3. */
-export type Described =
+type Described =
   | string
   | number
   | { readonly double: number }

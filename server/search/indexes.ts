@@ -13,6 +13,7 @@ import { SearchError } from './error.ts'
 import { Index, type Surroundings } from './index/index.ts'
 import { Source } from './index/source.ts'
 import { hasPhonetics } from './index/store.ts'
+import { Prefixes } from './prefixes.ts'
 import type { Definition } from './schema/definition.ts'
 import { parseDefinition } from './schema/parse-definition.ts'
 import { partsOf } from './stored.ts'
@@ -36,6 +37,7 @@ export class Indexes implements KeyChanges, Surroundings {
   private readonly server: Server
   private readonly wake: () => void
   private readonly known = new Map<string, Known>()
+  private prefixes = new Prefixes([])
   private readonly changed = new Set<string>()
 
   /** `wake` asks for slices. */
@@ -107,6 +109,7 @@ export class Indexes implements KeyChanges, Surroundings {
 
   private list(): void {
     this.all = [...this.known.values()].map(({ index }) => index).filter(index => index instanceof Index)
+    this.prefixes = new Prefixes(this.all)
     this.keyspace.databases[0]!.changes = this.all.length > 0 ? this : null
     if (this.hasWork) this.wake()
   }
@@ -124,7 +127,7 @@ export class Indexes implements KeyChanges, Surroundings {
     const key = this.coveredKey(ref)
     if (key === null) return
     this.changed.delete(key)
-    for (const index of this.all) if (index.covers(key)) index.store.remove(key)
+    for (const index of this.prefixes.covering(key)) index.store.remove(key)
   }
 
   replacing(): void {
@@ -152,11 +155,11 @@ export class Indexes implements KeyChanges, Surroundings {
       return null
     }
     const key = this.source.candidateKey(ref)
-    return key !== null && this.all.some(index => index.covers(key)) ? key : null
+    return key !== null && this.prefixes.covering(key).length > 0 ? key : null
   }
 
   private refresh(key: string): void {
-    for (const index of this.all) if (index.covers(key)) index.refresh(key)
+    for (const index of this.prefixes.covering(key)) index.refresh(key)
   }
 
   // Background work
@@ -170,16 +173,20 @@ export class Indexes implements KeyChanges, Surroundings {
   slice(budgetUs: number): boolean {
     const { clock } = this.server.parts
     const until = clock.monotonicUs() + budgetUs
-    while (this.hasWork) {
-      const [key] = this.changed
-      if (key === undefined) this.all.findLast(index => index.isBuilding)!.build()
-      else {
-        this.changed.delete(key)
-        this.refresh(key)
-      }
-      if (clock.monotonicUs() >= until) break
+    if (!this.hasWork) return false
+    for (const key of this.changed) {
+      this.changed.delete(key)
+      this.refresh(key)
+      if (clock.monotonicUs() >= until) return true
     }
-    return this.hasWork
+    // The newest first, since whoever has defined it is about to use it.
+    for (const index of this.all.toReversed()) {
+      while (index.isBuilding) {
+        index.build()
+        if (clock.monotonicUs() >= until) return true
+      }
+    }
+    return false
   }
 
   private *compact(mover: Mover): Generator<void> {

@@ -16,7 +16,7 @@ export interface Window {
   readonly count: number
 }
 
-export interface SortBy {
+interface SortBy {
   readonly name: string
   /** Null for a distance. */
   readonly field: Field | null

@@ -10,7 +10,8 @@ export const ftAlter = searchCommand({
   summary: 'Adds fields to an index.',
   complexity: 'O(K) for K keys in the database, which are scanned in the background.',
   syntax:
-    'index [SKIPINITIALSCAN] SCHEMA! ADD! (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
+    'index [SKIPINITIALSCAN] SCHEMA! ADD! ' +
+    '(field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],
   run: (ctx, args) => alterIndex(ctx, args, false),
 })

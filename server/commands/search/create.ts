@@ -1,7 +1,5 @@
-import type { Args } from '../../../shared/resp/args.ts'
 import { SearchError } from '../../search/error.ts'
 import { textsOf } from '../../search/words.ts'
-import type { NodeContext } from '../../subsystems.ts'
 import { searchCommand } from './search-command.ts'
 
 export const ftCreate = searchCommand({
@@ -11,14 +9,12 @@ export const ftCreate = searchCommand({
   complexity: 'O(K) for K keys in the database, which are scanned in the background.',
   syntax:
     'index [ON data-type] [PREFIX (count:integer prefix...)] [LANGUAGE language] [SCORE score:double] ' +
-    '[SCORE_FIELD score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
+    '["SCORE_FIELD" score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
     'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],
-  run: createIndex,
+  run({ db, reply }, args, { catalog }) {
+    if (db.index !== 0) throw new SearchError('Cannot create index on db != 0')
+    catalog.create(args.text(1), textsOf(args, 2))
+    reply.ok()
+  },
 })
-
-export function createIndex(ctx: NodeContext, args: Args): void {
-  if (ctx.db.index !== 0) throw new SearchError('Cannot create index on db != 0')
-  ctx.node.search.catalog.create(args.text(1), textsOf(args, 2))
-  ctx.reply.ok()
-}

@@ -4,7 +4,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { Search } from '../../search/search.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-export interface SearchCommand extends Omit<Command<NodeContext>, 'group' | 'since' | 'run'> {
+interface SearchCommand extends Omit<Command<NodeContext>, 'group' | 'since' | 'run'> {
   run(ctx: NodeContext, args: Args, search: Search): void
 }
 

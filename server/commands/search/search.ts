@@ -11,8 +11,8 @@ export const ftSearch = searchCommand({
     'index query [NOCONTENT] [VERBATIM] [NOSTOPWORDS] [WITHSCORES] [WITHSORTKEYS] ' +
     '[INKEYS (key-count:integer inkey...)] [INFIELDS (field-count:integer infield...)] ' +
     '[RETURN (count:integer [field...])] [SLOP slop:integer] [INORDER] [TIMEOUT timeout:integer] ' +
-    '[LANGUAGE language] [SCORER scorer] [SORTBY (sortby order=[ASC|DESC])] [LIMIT (offset:integer num:integer)] ' +
-    '[PARAMS (nargs:integer (name value)...)] [DIALECT dialect:integer]',
+    '[LANGUAGE language] [SCORER scorer] [SORTBY (sortby order=[ASC|DESC])] ' +
+    '[LIMIT (offset:integer num:integer)] [PARAMS (nargs:integer (name value)...)] [DIALECT dialect:integer]',
   flags: ['readonly'],
   run(ctx, args, search) {
     const { parseSearch, searchLocally, writeSearch } = search.code

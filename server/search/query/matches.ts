@@ -15,6 +15,7 @@ import type { Query } from './tree.ts'
 
 /** Finding the place of a range, in units of `Pace`. */
 const SEEK_WORK = 8
+const PREFETCHED = 64
 
 /** A document as it was when it matched. It may be kept over pauses. */
 export class Match {
@@ -97,21 +98,23 @@ export class Run {
 
   private *eachAdmitted(visit: (entry: Entry) => void): Steps<void> {
     const { index, plan } = this
+    const { documents } = index.store
     const { parts } = plan.root.candidates
     if (parts === null) {
-      for (let id = 0, end = index.store.documents.blocks.count; id < end; id++) {
+      for (let id = 0, end = documents.blocks.count; id < end; id++) {
         if (this.admits(id)) visit(this.entry)
         if (plan.pace.isDue()) yield* index.pause()
       }
       return
     }
-    const seen = new IdSet()
+    const seen = new IdSet(documents.blocks.count)
     for (const part of parts) {
       for (const ids of 'rows' in part
         ? batchesOf(part)
         : [typeof part === 'function' ? yield* part() : part]) {
-        for (const id of ids) {
-          if (seen.add(id) && this.admits(id)) visit(this.entry)
+        for (let n = 0; n < ids.length; n++) {
+          if (n % PREFETCHED === 0) documents.prefetch(ids, n, n + PREFETCHED)
+          if (seen.add(ids[n]!) && this.admits(ids[n]!)) visit(this.entry)
           if (plan.pace.isDue()) yield* index.pause()
         }
       }

@@ -9,7 +9,7 @@ const MEASURED_MAX = 4096
 const GRAPH_CLAUSES_MAX = 64
 
 /** The documents that a query admits. */
-export interface Admitted {
+interface Admitted {
   readonly areAll: boolean
   has(id: number): boolean
   list(): Steps<number[]>

@@ -1,8 +1,12 @@
 /** The clauses that combine others. */
+import { SearchError } from '../error.ts'
 import type { Entry } from '../storage/entry.ts'
 import { type Candidates, Clause, EVERY_DOCUMENT } from './clause.ts'
 import { areInOrder, areNear } from './proximity.ts'
 import type { AndNode } from './tree.ts'
+
+/** Finding positions that are near each other takes a time of their number times that of the parts. */
+const NEAR_MAX = 256
 
 function positionsOf(parts: readonly Clause[]): (readonly number[])[] {
   return parts.map(part => part.positions()).filter(each => each !== null)
@@ -22,6 +26,11 @@ export class And extends Clause {
 
   constructor(parts: readonly Clause[], { slop, isInOrder }: AndNode) {
     super()
+    if (parts.length > NEAR_MAX && (isInOrder || slop !== Number.POSITIVE_INFINITY)) {
+      throw new SearchError(
+        `ERR A phrase, or a group with a slop or an order, may have at most ${NEAR_MAX} parts`,
+      )
+    }
     this.parts = parts
     this.tested = parts.toSorted((a, b) => a.candidates.count - b.candidates.count || 0)
     this.candidates = this.tested[0]!.candidates

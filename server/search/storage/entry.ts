@@ -18,7 +18,7 @@ export const GAP = -1
 /** The words of a field; null if the document lacks it. */
 export type Section = readonly number[] | null
 
-export interface Head {
+interface Head {
   /** The index's clock when the document entered it, and when it last changed. */
   readonly serial: number
   readonly written: number

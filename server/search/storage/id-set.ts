@@ -1,18 +1,31 @@
-/** A set of document numbers for one query: a bitmap whose pages appear as they are needed. */
-const PAGE_SHIFT = 9
-/** Small enough for V8 to keep in its own heap. */
-const PAGE_WORDS = 2 ** PAGE_SHIFT / 32
+/** A set of document numbers for one query. It becomes a bitmap when clearing one is worth it. */
+const FEW_MAX = 2048
 
 export class IdSet {
-  private readonly pages = new Map<number, Int32Array>()
+  private readonly few = new Set<number>()
+  private bits: Int32Array | null = null
+  private readonly end: number
+
+  /** Most numbers are below `end`; only documents that came later have greater ones. */
+  constructor(end: number) {
+    this.end = end
+  }
 
   /** False if it was there. */
   add(id: number): boolean {
-    let page = this.pages.get(id >>> PAGE_SHIFT)
-    if (page === undefined) this.pages.set(id >>> PAGE_SHIFT, (page = new Int32Array(PAGE_WORDS)))
-    const at = (id >>> 5) % PAGE_WORDS
-    const before = page[at]!
-    page[at] = before | (1 << id)
-    return page[at] !== before
+    const { bits, few } = this
+    if (bits !== null && id < this.end) return mark(bits, id)
+    const { size } = few
+    if (few.add(id).size === size) return false
+    if (bits === null && size === FEW_MAX) {
+      this.bits = new Int32Array(Math.ceil(this.end / 32))
+      for (const each of few) if (each < this.end) mark(this.bits, each)
+    }
+    return true
   }
+}
+
+function mark(bits: Int32Array, id: number): boolean {
+  const before = bits[id >>> 5]!
+  return (bits[id >>> 5] = before | (1 << id)) !== before
 }

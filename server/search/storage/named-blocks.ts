@@ -5,9 +5,11 @@
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import { latin1, latin1Bytes, writeLatin1 } from '../../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
+import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import { Rows } from './rows.ts'
 
+const PREFETCHED_BYTES = 64
 const scratch = viewedBuffer(256)
 
 function hashOf(name: string): number {
@@ -18,6 +20,8 @@ function hashOf(name: string): number {
 export class NamedBlocks {
   readonly blocks: Blocks
   private readonly hashes: Rows
+  /** Keeps the compiler from leaving out the reads of `prefetch`. */
+  private warmed = 0
 
   constructor(blocks: Blocks, leaves: Blocks) {
     this.blocks = blocks
@@ -30,6 +34,21 @@ export class NamedBlocks {
 
   has(id: number): boolean {
     return id < this.blocks.count && this.blocks.ref(id) !== 0
+  }
+
+  /** Reads the start of some blocks, so that their cache misses overlap. */
+  prefetch(ids: readonly number[], from: number, to: number): void {
+    const { blocks } = this
+    const { words } = blocks.arena
+    const end = Math.min(to, ids.length)
+    for (let n = from; n < end; n++) if (this.has(ids[n]!)) this.warmed++
+    for (let n = from; n < end; n++) {
+      if (!this.has(ids[n]!)) continue
+      const ref = blocks.ref(ids[n]!)
+      const at = (ref & SEGMENT_MASK) << 1
+      const last = at + Math.min(PREFETCHED_BYTES, blocks.size(ids[n]!) - 1) / 4
+      this.warmed ^= words[ref >>> SEGMENT_SHIFT]![at]! ^ words[ref >>> SEGMENT_SHIFT]![last | 0]!
+    }
   }
 
   /** -1 if there is none. */
