@@ -68,7 +68,7 @@ export class Space {
     this.kernel = metric === 'L2' ? this.workspace.squares(component) : this.workspace.dot(component)
   }
 
-  /** Whether bytes are a vector of this space: of its size, with a finite squared length. Ends the query. */
+  /** Whether bytes are a vector of this space: of its size, and finite. Ends the query. */
   accepts(vector: Uint8Array): boolean {
     if (vector.length !== this.vectorBytes) return false
     // The kernels read the infinities and NaNs of this type as numbers.
@@ -76,7 +76,10 @@ export class Space {
       for (let i = 1; i < vector.length; i += 2)
         if ((vector[i]! & HALF_EXPONENT) === HALF_EXPONENT) return false
     this.setQuery(vector)
-    return Number.isFinite(this.squaredLength())
+    // Products that overflow may add up to NaN. Squares of differences cannot.
+    if (this.metric !== 'L2') return Number.isFinite(this.squaredLength())
+    this.kernel(QUERY_PLACE, QUERY_PLACE, this.vectorBytes)
+    return this.sum() === 0
   }
 
   /** Takes `vectorBytes` of little-endian components. Only UNIT uses `scale`. */

@@ -67,7 +67,7 @@ describe('distances', () => {
   it('are not taken of vectors that have another size or are not finite', () => {
     const { index } = create({ dimensions: 2 }, null)
     const vectors = [[1, 2], [1], [1, Number.NaN], [Infinity, 0], [1e30, 0]]
-    expect(vectors.map(list => index.accepts(floats(list)))).toEqual([true, false, false, false, false])
+    expect(vectors.map(list => index.accepts(floats(list)))).toEqual([true, false, false, false, true])
     const halves = create({ component: 'FLOAT16', dimensions: 1 }, null).index
     expect([0x7bff, 0x7c00].map(bits => halves.accepts(bytesOf(Uint16Array.of(bits))))).toEqual([true, false])
   })
