@@ -19,6 +19,7 @@ import { network } from '../server/config/directives/network.ts'
 import { observability } from '../server/config/directives/observability.ts'
 import { persistence } from '../server/config/directives/persistence.ts'
 import { replication } from '../server/config/directives/replication.ts'
+import { search } from '../server/config/directives/search.ts'
 import { security } from '../server/config/directives/security.ts'
 import { isShared } from '../server/config/shared-directives.ts'
 import { directives } from '../server/config/table.ts'
@@ -40,6 +41,7 @@ const CHAPTERS: readonly [string, readonly Directive[]][] = [
   ['Backups', backup],
   ['Security', security],
   ['Data structures', dataStructures],
+  ['Search', search],
   ['Observability', observability],
   ['Cluster', cluster],
   ['Advanced', advanced],
@@ -64,7 +66,8 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 
 const code = (text: string) => (text === '' ? '' : `\`${text}\``)
 
-// Configuration -------------------------------------------------------------------------------------------------
+// Configuration
+// -------------------------------------------------------------------------------------------------
 
 function configuration(): string {
   const chapters = CHAPTERS.map(
@@ -129,7 +132,8 @@ function directiveTable(members: readonly Directive[], shares = (_name: string) 
   return table(['directive', 'default', 'value', ''], rows)
 }
 
-// Commands ------------------------------------------------------------------------------------------------------
+// Commands
+// ------------------------------------------------------------------------------------------------------
 
 // biome-ignore lint/suspicious/noExplicitAny: the context of a command does not matter here.
 type AnyCommand = Command<any>

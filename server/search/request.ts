@@ -29,6 +29,8 @@ export interface SearchRequest extends Window {
   /** Null: all fields. */
   readonly returned: readonly { readonly name: string; readonly as: string }[] | null
   readonly hasContent: boolean
+  /** Dialects 3 and 4: a JSON field has all values at its path, as an array. */
+  readonly asArrays: boolean
   readonly withScores: boolean
   readonly withSortKeys: boolean
 }
@@ -55,10 +57,17 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     else if (!readQueryOption(words, options)) throw words.unknown()
   }
   if (returned?.length === 0) shown.hasContent = false
-  const parsed = parseQuery(args.text(2), definition, options)
+  const parsed = parseQuery(args.text(2), definition, { ...options, dialect: Math.min(options.dialect, 2) })
   const sortBy = sort === null ? null : resolved(sort, parsed, definition)
   const fieldsUsed = Math.max(parsed.fieldsUsed, (sortBy?.field?.number ?? -1) + 1)
-  return { ...window, ...shown, query: { ...parsed, fieldsUsed }, sortBy, returned }
+  return {
+    ...window,
+    ...shown,
+    query: { ...parsed, fieldsUsed },
+    sortBy,
+    returned,
+    asArrays: options.dialect > 2,
+  }
 }
 
 function readWindow(words: Words): Window {

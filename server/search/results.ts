@@ -126,22 +126,25 @@ function orNull(n: number): number | null {
 
 /** As in Redis, distances and the field that is sorted by come first, unless RETURN lists others. */
 function fieldsOf(
-  { query, returned, sortBy }: SearchRequest,
+  { query, returned, sortBy, asArrays }: SearchRequest,
   match: Match,
   source: Source,
 ): [string, string][] {
   const fields = new Map<string, string>()
+  let bytes = 0
   const add = (name: string, as: string): void => {
     const distance = match.distances[query.distances.indexOf(name)]
     if (distance !== undefined && Number.isNaN(distance)) return
-    const value = distance === undefined ? source.field(name) : formatDoubleG(distance, DISTANCE_DIGITS)
+    const value =
+      distance === undefined ? source.field(name, asArrays) : formatDoubleG(distance, DISTANCE_DIGITS)
+    if ((bytes += value?.length ?? 0) > CONTENT_BYTES_MAX) throw tooLarge()
     if (value !== null) fields.set(as, value)
   }
   const first = sortBy === null ? query.distances : [...query.distances, sortBy.name]
   if (returned === null) {
-    if (first.length === 0) return source.all()
+    if (first.length === 0) return source.all(asArrays)
     for (const name of first) add(name, name)
-    for (const [name, value] of source.all()) if (!fields.has(name)) fields.set(name, value)
+    for (const [name, value] of source.all(asArrays)) if (!fields.has(name)) fields.set(name, value)
   } else {
     for (const name of first)
       if (returned.some(each => each.name === name && each.as === name)) add(name, name)

@@ -24,6 +24,7 @@ import { demandPageRows, pageTable, withReport } from './page.ts'
 import { report } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
+import { search } from './search.ts'
 import { slicing } from './slicing.ts'
 import { stall } from './stall.ts'
 import { markdown, type Row } from './table.ts'
@@ -42,6 +43,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   saving,
   backups,
   scraping,
+  search,
   'open-load': openLoad,
   'first-minute': firstMinute,
   failover,

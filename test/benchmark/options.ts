@@ -24,6 +24,7 @@ export const parts = [
   'saving',
   'backups',
   'scraping',
+  'search',
   'open-load',
   'first-minute',
   'failover',

@@ -11,7 +11,7 @@ export const search = [
   }),
   directive({
     name: 'search-default-dialect',
-    kind: integer(1, 2),
+    kind: integer(1, 4),
     default: '1',
     about: 'the [dialect](search.md#dialects) of a query that names none',
   }),

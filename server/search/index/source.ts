@@ -7,7 +7,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { Records } from '../../keyspace/records.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { jsonType } from '../../values/json/json-type.ts'
-import { JsonError, workAllowed } from '../../values/json/limits.ts'
+import { DOCUMENT_BYTES_MAX, JsonError, tooLarge, workAllowed } from '../../values/json/limits.ts'
 import { type Path, parsePath } from '../../values/json/path.ts'
 import type { Patterns } from '../../values/json/pattern.ts'
 import { select } from '../../values/json/select.ts'
@@ -102,19 +102,23 @@ export class Source {
     return kind === 'null' ? null : kind === 'string' ? json.string(at) : json.source(at)
   }
 
-  /** `valueAt` for a name in the schema, any field of a hash, or any path that begins with `$`. */
-  field(name: string): string | null {
+  /**
+   * `valueAt` for a name in the schema, any field of a hash, or any path that begins with `$`. `asArray`: all
+   * values at a path as a JSON array.
+   */
+  field(name: string, asArray = false): string | null {
     const { definition } = this
     const field = fieldNamed(definition, name)
-    if (field !== undefined) return this.valueAt(field)
-    if (definition.on === 'HASH') return this.hashField(name)
-    const jsonPath = pathIn(name)
-    return jsonPath === null ? null : this.valueAt({ path: name, jsonPath })
+    if (definition.on === 'HASH') return this.hashField(field?.path ?? name)
+    const jsonPath = field?.jsonPath ?? pathIn(name)
+    if (jsonPath === null) return null
+    return asArray ? this.arrayAt(jsonPath) : this.valueAt({ path: name, jsonPath })
   }
 
   /** The fields of a hash; a JSON document as the one field `$`. */
-  all(): [name: string, value: string][] {
-    if (this.definition.on === 'JSON') return [['$', this.json.source(0)]]
+  all(asArray = false): [name: string, value: string][] {
+    if (this.definition.on === 'JSON')
+      return [['$', asArray ? `[${this.json.source(0)}]` : this.json.source(0)]]
     const { hashes } = this.values
     const { element, value } = hashes
     const fields: [string, string][] = []
@@ -126,6 +130,15 @@ export class Source {
       ])
     }
     return fields
+  }
+
+  private arrayAt(path: Path): string | null {
+    const { json } = this
+    const found = this.select(path)
+    let bytes = 0
+    for (const at of found)
+      if ((bytes += json.end(at) - at + 1) > DOCUMENT_BYTES_MAX + 1) throw new SearchError(tooLarge().message)
+    return found.length === 0 ? null : `[${found.map(at => json.source(at)).join(',')}]`
   }
 
   private get hasFieldExpired(): boolean {

@@ -42,9 +42,9 @@ type Scope = readonly Field[]
 export function parseQuery(text: string, definition: Definition, options: QueryOptions): Query {
   if (text.length > QUERY_BYTES_MAX)
     throw new SearchError(`ERR A query may have at most ${QUERY_BYTES_MAX} bytes`)
-  // For hashes these are dialect 2. For JSON they ask for every value as an array of matches.
+  // These are dialect 2 with JSON values as arrays. A command that gives such values passes 2.
   if (options.dialect > 2 && definition.on === 'JSON')
-    throw notBuilt(`DIALECT ${options.dialect} on an index of JSON`)
+    throw notBuilt(`DIALECT ${options.dialect} on an index of JSON in this command`)
   return new Parser(text, definition, options).query()
 }
 

@@ -31,7 +31,11 @@ export class Scoring {
     const having = Math.min(Math.max(1, holders), documents)
     const rarity = Math.floor(Math.log2(1 + (documents + 1) / having))
     switch (this.scorer) {
-      case 'BM25':
+      // What Redis had under this name ignores the length of the document itself.
+      case 'BM25': {
+        const damping = Math.fround(K1) * (0.5 + (0.5 * store.tokens) / documents)
+        return frequency => (rarity * frequency) / (frequency + damping)
+      }
       case 'BM25STD': {
         const idf = Math.log(1 + (documents - having + 0.5) / (having + 0.5))
         const mean = Math.max(1, store.tokens) / documents

@@ -77,6 +77,15 @@ test('a replica leaves out the keys and fields that have expired before its prim
   ])
 })
 
+test('a script defines an index, and finds what it has written', () => {
+  const group = new Group()
+  const b = group.replica('b')
+  const calls = ["'FT.CREATE','i','SCHEMA','t','TAG'", "'HSET','k','t','x'", "'FT.SEARCH','i','@t:{x}'"]
+  const script = `return({${calls.map(call => `redis.call(${call})`)}})[3]`
+  expect(group.say(group.a, `EVAL ${script} 0`)).toEqual([1, 'k', ['t', 'x']])
+  expect(group.run().found(b)).toBe('k')
+})
+
 test('active expiry frees the memory of the index without a query', () => {
   const group = new Group().run(...FIRST, 'PEXPIRE k1 50', 'HPEXPIRE k2 50 FIELDS 1 t')
   group.world.run(500)

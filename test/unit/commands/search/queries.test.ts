@@ -107,6 +107,7 @@ test.each([
   ['ismissing(@n)', "'ismissing' requires field 'n' to be defined with 'INDEXMISSING'"],
   ['fox=>{$colour: 1}', 'ERR The attribute `colour` at this place is not supported'],
   [`${'('.repeat(200)}a`, 'ERR A query may be 128 levels deep'],
+  [`"${'b '.repeat(300)}"`, 'ERR A phrase, or a group with a slop or an order, may have at most 256 parts'],
   ['b '.repeat(20_000), 'ERR A query may have at most 10000 clauses'],
   ['b'.repeat(2 ** 20 + 1), 'ERR A query may have at most 1048576 bytes'],
 ])('a query that is refused, %#', (query, error) => {
@@ -162,6 +163,7 @@ test('the scorers follow their formulas', () => {
     (0.5 * Math.log(2) * 2 * 2.2) / (2 + 1.2 * (0.25 + (0.75 * 6) / 4)),
     12,
   )
+  expect(score('BM25')).toBeCloseTo((0.5 * 2 * 2) / (2 + 1.2 * (0.5 + 0.5 * 4)), 6)
   expect(['TFIDF', 'TFIDF.DOCNORM', 'DISMAX', 'DOCSCORE'].map(score)).toEqual([2 / 3, 1 / 3, 2, 0.5])
 })
 
@@ -226,7 +228,7 @@ describe('vectors', () => {
     const json = new SearchRoom().load(
       `FT.CREATE i ON JSON SCHEMA $.v AS v VECTOR HNSW 6 TYPE ${type} DIM 2 DISTANCE_METRIC L2`,
       'JSON.SET a $ {"v":[3,4]}',
-      'JSON.SET b $ {"v":[1,1e300]}',
+      type === 'FLOAT64' ? 'JSON.SET b $ {"v":[1,"2"]}' : 'JSON.SET b $ {"v":[1,1e300]}',
       'JSON.SET c $ {"v":[1]}',
       'JSON.SET d $ {"v":null}',
     )
@@ -238,6 +240,17 @@ describe('vectors', () => {
       zero,
     )
     expect([reply, json.found('*')]).toEqual([[1, 'a', ['d', '25']], 'a d'])
+  })
+
+  test('finite elements may be so large that a distance overflows', () => {
+    const large = new SearchRoom().load(
+      'FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2',
+      ...['zzzzzzzz', 'aaaaaaaa', 'aaaabaaa'].map((bytes, n) => `HSET ${n} v ${bytes}`),
+    )
+    for (let n = 0; n < 40; n++) large.load([`HSET far${n} v`, floats(-1e30 * n, 1e30)])
+    const near = ['PARAMS', '2', 'q', 'aaaaaaaa']
+    expect(large.find('*=>[KNN 2 @v $q EF_RUNTIME 50]', ...near)).toBe('1 2')
+    expect(large.ask('FT.SEARCH i', '*=>[KNN 5 @v $q]', 'DIALECT', '2', ...near)[0]).toBe(5)
   })
 
   test('a graph is searched with a broad filter, and follows changes', () => {
@@ -278,7 +291,12 @@ describe('JSON', () => {
     expect(json.ask('FT.SEARCH i one')).toEqual([1, 'a', ['$', first]])
     const fields = ['tags', 'a,b', 'ok', '1', '$.o', '{"x":"y"}', 'x', 'y']
     expect(json.ask('FT.SEARCH i one RETURN 8 tags ok $.o $.o.x AS x $[ age')).toEqual([1, 'a', fields])
-    expect(json.ask('FT.SEARCH i one DIALECT 3')).toBe('-ERR DIALECT 3 on an index of JSON is not supported')
+    expect(json.ask('FT.SEARCH i one DIALECT 3')).toEqual([1, 'a', ['$', `[${first}]`]])
+    expect(json.ask('FT.SEARCH i one DIALECT 4 RETURN 2 tags age')).toEqual([
+      1,
+      'a',
+      ['tags', '["a,b",null]'],
+    ])
   })
 })
 
