@@ -9,8 +9,9 @@
  * the end: a handler that must not keep entries of a damaged file waits for `end`.
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { printable } from '../../../shared/bytes/printable.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
-import { moduleName } from '../paged/module-id.ts'
+import { moduleName, moduleVersion } from '../paged/module-id.ts'
 import {
   CHECKSUM_SINCE,
   isKnownForm,
@@ -38,8 +39,9 @@ import {
   VERSION_MIN,
   VERSION_VALKEY,
 } from '../rdb-format.ts'
+import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
-import { ArrayRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
+import { ArrayRun, KeptModuleRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
 
 /**
  * Receives the contents of a stream. Slices and arrays are valid only during the call, unless stated
@@ -100,6 +102,8 @@ export interface RdbReaderOptions {
   readonly onUnsupported?: ((found: Unsupported) => void) | undefined
   /** Takes a description of other contents that are skipped. */
   readonly onIgnored?: (what: string) => void
+  /** Takes the search indexes that Redis has saved; without it they are skipped. */
+  readonly onIndex?: (index: RedisIndex) => void
   /** Codecs by type byte, for all types except plain strings. */
   readonly codecs?: ReadonlyMap<number, RdbTypeCodec>
   /** Whether to compare the checksum at the end; true by default. */
@@ -399,8 +403,7 @@ export class RdbReader {
         for (let i = 0; i < 3; i++) cursor.length() // slot, keys in it, keys with an expiry in it
         return
       case OPCODE_MODULE_AUX:
-        this.ignore(`the auxiliary data of the module type ${moduleName(cursor.length64())}`)
-        this.run = new ModuleRun()
+        this.run = this.openModuleAux(cursor.length64())
         return
       case OPCODE_KEY_META:
         if (this.version === VERSION_VALKEY) this.readSlotImport()
@@ -422,6 +425,23 @@ export class RdbReader {
       default:
         this.unknown(opcode, at)
     }
+  }
+
+  private openModuleAux(id: bigint): RdbValueRun {
+    const { onIndex } = this.options
+    const [name, version] = [moduleName(id), moduleVersion(id)]
+    if (name !== INDEX_TYPE || onIndex === undefined) {
+      this.ignore(`the auxiliary data of the module type ${name}`)
+      return new ModuleRun()
+    }
+    return new KeptModuleRun(items => {
+      const indexes = items && readIndexes(items, version)
+      if (indexes === null) this.ignore(`its search indexes, whose form (${name} ${version}) is not known`)
+      for (const index of indexes ?? []) {
+        if (index.hasSynonyms) this.ignore(`the synonyms of the search index ${printable(index.name)}`)
+        onIndex(index)
+      }
+    })
   }
 
   /** Skips the name of an import, and its ranges of slots. */

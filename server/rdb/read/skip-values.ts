@@ -42,13 +42,47 @@ export class ModuleRun {
       const at = cursor.offset()
       const opcode = cursor.length()
       if (opcode === MODULE_OPCODE_EOF) return true
-      if (opcode === MODULE_OPCODE_SINT || opcode === MODULE_OPCODE_UINT) cursor.length()
+      if (opcode === MODULE_OPCODE_SINT || opcode === MODULE_OPCODE_UINT) this.found(cursor.length())
       else if (opcode === MODULE_OPCODE_FLOAT) cursor.skip(4)
-      else if (opcode === MODULE_OPCODE_DOUBLE) cursor.skip(8)
-      else if (opcode === MODULE_OPCODE_STRING) cursor.string(skipped)
-      else cursor.fail(`unknown module opcode ${opcode}`, at)
+      else if (opcode === MODULE_OPCODE_DOUBLE) this.found(cursor.binaryDouble())
+      else if (opcode === MODULE_OPCODE_STRING) {
+        cursor.string(skipped)
+        this.found(skipped)
+      } else cursor.fail(`unknown module opcode ${opcode}`, at)
       cursor.commit()
     }
+  }
+
+  protected found(_item: number | ByteSlice): void {}
+}
+
+/** An integer or a double, or a string as Latin-1. */
+export type ModuleItem = number | string
+
+/** The most memory that the items of a `KeptModuleRun` may take, and what one takes beyond its text. */
+const KEPT_BYTES_MAX = 64 * 2 ** 20
+const ITEM_BYTES = 16
+
+/** A `ModuleRun` that keeps the items. At its end `take` gets them, or null if they were too many. */
+export class KeptModuleRun extends ModuleRun {
+  private readonly take: (items: ModuleItem[] | null) => void
+  private readonly items: ModuleItem[] = []
+  private room = KEPT_BYTES_MAX
+
+  constructor(take: (items: ModuleItem[] | null) => void) {
+    super()
+    this.take = take
+  }
+
+  override advance(cursor: RdbCursor): boolean {
+    super.advance(cursor)
+    this.take(this.room < 0 ? null : this.items)
+    return true
+  }
+
+  protected override found(item: number | ByteSlice): void {
+    this.room -= ITEM_BYTES + (typeof item === 'number' ? 0 : item.len)
+    if (this.room >= 0) this.items.push(typeof item === 'number' ? item : item.text())
   }
 }
 
