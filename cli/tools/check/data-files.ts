@@ -5,6 +5,8 @@ import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { MAGICS } from '../../../server/persistence/aof/aof-loader.ts'
 import { AofReader } from '../../../server/persistence/aof/aof-reader.ts'
 import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
+import { storedForm } from '../../../server/search/stored.ts'
+import { textsOf } from '../../../server/search/words.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { readable } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
@@ -17,9 +19,11 @@ import { withProgress } from '../progress.ts'
 import { damageText, keyText, OpenFile, readRdb, writerOf } from '../rdb-file.ts'
 import { commandsOf } from './configuration.ts'
 import type { Findings } from './findings.ts'
+import { checkIndex } from './indexes.ts'
 
 /** A damaged file can name any number of commands. */
 const NAMES_MAX = 500
+const CREATES_INDEX = /^_?FT\.(CREATE|_CREATEIFNX)$/i
 
 export async function checkManifest(path: string, findings: Findings): Promise<void> {
   try {
@@ -56,6 +60,8 @@ async function checkRdbData(file: OpenFile, advance: (done: number) => void, fin
   findings.checked.push(`${path}: ${form}, ${count(keys, 'key')} that Holdfast can store`)
   findings.addUnsupported(path, contents.unsupported)
   for (const what of contents.ignored) findings.add('note', 'module', path, `Holdfast skips ${what}.`)
+  for (const { kind, name, value } of contents.metadata)
+    if (kind === 'index') checkIndex(name, value, path, findings)
   if (damage === null) return contents.length
   findings.add('blocker', damage.fault === 'version' ? 'version' : 'data', path, damageText(path, contents))
   return file.size
@@ -68,6 +74,8 @@ function checkCommands(file: OpenFile, from: number, advance: (done: number) => 
   let total = 0
   const end = eachCommand(file, from, advance, args => {
     total++
+    if (args.argc > 2 && CREATES_INDEX.test(args.text(0, 32)))
+      checkIndex(args.text(1), storedForm([textsOf(args, 2)]), path, findings)
     const name = whatIsLacking(commands, args)
     if (name === null || (lacking.size === NAMES_MAX && !lacking.has(name))) return
     const example = args.argc > 1 ? `, first for ${keyText(Buffer.from(args.text(1, 101), 'latin1'))}` : ''

@@ -28,6 +28,7 @@ import { keyText } from '../rdb-file.ts'
 import { surveyAll } from '../status/survey.ts'
 import { checkSettings, checkUsers, commandsOf } from './configuration.ts'
 import type { Findings } from './findings.ts'
+import { checkIndex, definitionIn } from './indexes.ts'
 
 const SCAN_COUNT = '1000'
 
@@ -100,7 +101,13 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
   }
   if (info.cluster_enabled === '1')
     findings.add('note', 'data', where, 'It is one node of a cluster: check each of the others too.')
-  checkModules(parseRows(await read('the modules', 4, ['MODULE', 'LIST'])), where, findings)
+  const modules = parseRows(await read('the modules', 4, ['MODULE', 'LIST']))
+  checkModules(modules, where, findings)
+  const hasSearch = modules.some(({ name }) => name === 'search')
+  for (const name of (hasSearch && (await read<string[]>('the indexes', 0, ['FT._LIST']))) || []) {
+    const described = await read(`the index ${name}`, 0, ['FT.INFO', name])
+    if (described !== null) checkIndex(name, definitionIn(described), where, findings)
+  }
   const words = (await read<Buffer[]>('the directives', 0, ['CONFIG', 'GET', '*'], true)) ?? []
   const texts = words.map(word => word.latin1Slice())
   checkSettings(

@@ -1,7 +1,7 @@
 /**
- * `holdfast restore`: writes the keys and functions of an RDB file to a running primary, or to those of a
- * cluster. They arrive as ordinary writes, so the replicas and the append only file get them too. The price
- * is that clients see the keys arrive one by one.
+ * `holdfast restore`: writes the keys, functions and indexes of an RDB file to a running primary, or to those
+ * of a cluster. They arrive as ordinary writes, so the replicas and the append only file get them too. The
+ * price is that clients see the keys arrive one by one.
  *
  * The file is read twice: nothing is changed before all of it has proved sound. A moment of the backups, or
  * an append only file, is first made into such a file.
@@ -20,6 +20,7 @@ import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
 import { Destination, InCluster, type Needs } from './destination.ts'
+import { indexesIn, restoreIndexes, type StoredIndex } from './indexes.ts'
 import { keyFilter } from './key-filter.ts'
 import { type Origin, type OriginFlags, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
@@ -36,6 +37,8 @@ interface Outcome {
   readonly where: string
   readonly sent: number
   readonly expired: number
+  /** Those of a cluster count for its first shard. */
+  readonly indexes: number
   /** Where its data is, in words. */
   readonly places: readonly string[]
 }
@@ -119,11 +122,14 @@ export async function restore(
   const keepsFunctions = isSelection(flags) || (flags.beforeFlush && !flags.replace && !flags.from)
   const libraries = keepsFunctions ? [] : contents.libraries
   const metadata = [...contents.metadata, ...origin.metadata]
+  const indexes = isSelection(flags) ? [] : indexesIn(metadata)
   const users = flags.withUsers ? usersIn(metadata) : []
   if (users.length > 0) await expectToTakeUsers(destinations.all[0]!)
   if (flags.from && !flags.quiet) for (const line of leftOut(metadata, flags.withUsers === true)) warn(line)
   if (flags.dryRun) {
     if (flags.withUsers && !flags.quiet) print(`Would restore ${count(users.length, 'user')}.`)
+    if (indexes.length > 0 && !flags.quiet)
+      print(`Would restore ${count(indexes.length, 'index', 'indexes')}.`)
     for (const { destination, needs } of flags.quiet ? [] : parts)
       print(await forecast(destination, needs, flags))
     return exitCodes.ok
@@ -132,7 +138,7 @@ export async function restore(
   const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
   const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
   if (overwrites(flags)) tellUndo(destinations.all[0]!, flags)
-  const outcomes = await write({ file, libraries, again }, destinations, target, flags)
+  const outcomes = await write({ file, libraries, indexes, again }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
   await restoreUsers(destinations.all[0]!, users)
   if (flags.withUsers && !flags.quiet) print(`Restored ${count(users.length, 'user')}.`)
@@ -167,13 +173,14 @@ async function forecast(
 interface Load {
   readonly file: OpenFile
   readonly libraries: readonly Uint8Array[]
+  readonly indexes: readonly StoredIndex[]
   /** What to say if it stops half way. */
   readonly again: string
 }
 
 /** The first change is that of the functions, all or none on each primary. */
 async function write(
-  { file, libraries, again }: Load,
+  { file, libraries, indexes, again }: Load,
   { all, isFollowed }: Destinations,
   target: Target,
   flags: RestoreFlags,
@@ -183,7 +190,7 @@ async function write(
     warn(again)
     process.kill(process.pid, 'SIGINT')
   })
-  let result = await attempt(transfer(file, all, flags))
+  let result = await attempt(transfer(file, indexes, all, flags))
   for (let tries = 1; result instanceof Mistake; tries++) {
     const follows = isFollowed && tries < MAX_TRIES && (await all[0]!.isGone())
     const next = follows ? await nextPrimary(target) : null
@@ -193,7 +200,7 @@ async function write(
     // The new primary may lack any part of what the old one had accepted.
     warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
     const functions = next.loadFunctions(libraries, flags.replace === true)
-    result = await attempt(functions.then(() => transfer(file, all, flags)))
+    result = await attempt(functions.then(() => transfer(file, indexes, all, flags)))
   }
   return result
 }
@@ -258,10 +265,12 @@ async function inspect(
 
 async function transfer(
   file: OpenFile,
+  indexes: readonly StoredIndex[],
   destinations: readonly Destination[],
   { replace, match, onlyDb, quiet = false }: RestoreFlags,
 ): Promise<Outcome[]> {
   if (replace) for (const destination of destinations) await destination.empty()
+  const created = await restoreIndexes(destinations[0]!.wire, indexes)
   const parts = destinations.map(destination => ({
     destination,
     requests: new Requests(destination.wire, destination),
@@ -293,7 +302,13 @@ async function transfer(
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
   const outcomes: Outcome[] = []
   for (const { destination, keys } of parts) {
-    outcomes.push({ where: destination.wire.where, ...keys, places: await destination.secure() })
+    const places = await destination.secure()
+    outcomes.push({
+      where: destination.wire.where,
+      ...keys,
+      indexes: outcomes.length === 0 ? created : 0,
+      places,
+    })
   }
   return outcomes
 }
@@ -301,7 +316,8 @@ async function transfer(
 function summary(libraries: readonly Uint8Array[], done: Outcome): string {
   const functions =
     libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
+  const indexes = done.indexes > 0 ? ` and ${count(done.indexes, 'index', 'indexes')}` : ''
   const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''
   const places = done.places.length > 0 ? `; the data is ${done.places.join(' and ')}` : ''
-  return `Restored ${count(done.sent, 'key')}${expired}${functions} to ${done.where}${places}.`
+  return `Restored ${count(done.sent, 'key')}${expired}${functions}${indexes} to ${done.where}${places}.`
 }

@@ -1,0 +1,22 @@
+/* What `holdfast check` makes of the FT.INFO of a running Redis. */
+import { expect, test } from 'vitest'
+import { Findings } from '../../../cli/tools/check/findings.ts'
+import { checkIndex, definitionIn } from '../../../cli/tools/check/indexes.ts'
+
+const VECTOR = 'VECTOR data_type FLOAT32 dim 4 distance_metric L2 algorithm'
+
+test.each([
+  ['default_score 1', 'TEXT WEIGHT 1 SORTABLE', null],
+  ['default_language german', `${VECTOR} HNSW`, null],
+  ['default_score 1', 'VECTOR', null],
+  ['filter @age>3', 'TAG SEPARATOR ,', 'The option FILTER of an index is not supported.'],
+  ['default_score 1', `${VECTOR} SVS-VAMANA`, 'The vector algorithm SVS-VAMANA is not supported.'],
+])('%s, %s', (option, field, why) => {
+  const definition = ['key_type', 'HASH', 'prefixes', ['a:'], ...option.split(' ')]
+  const attributes = [`identifier type attribute b type ${field}`.split(' ')]
+  const findings = new Findings()
+  checkIndex('i', definitionIn(['index_definition', definition, 'attributes', attributes]), 'there', findings)
+  expect(findings.all.map(({ message }) => message)).toEqual(
+    why ? [`Holdfast cannot build the index i: ${why}`] : [],
+  )
+})
