@@ -12,6 +12,7 @@ import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
 import type { Scripting } from './scripting/scripting.ts'
+import type { ClusterSearch } from './search/cluster/attachment.ts'
 import type { Search } from './search/search.ts'
 import type { Drift } from './sharing/drift.ts'
 import type { Sharing } from './sharing/sharing.ts'
@@ -26,6 +27,8 @@ export interface Subsystems {
   readonly scripting: Scripting
   readonly patterns: Patterns
   readonly search: Search
+  /** Null outside a cluster. */
+  readonly clusterSearch: ClusterSearch | null
   /** Null without `shared-config`. */
   readonly sharing: Sharing | null
   readonly drift: Drift

@@ -18,6 +18,7 @@ import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
 import { Replication } from '../replication/replication.ts'
 import { Scripting } from '../scripting/scripting.ts'
+import { ClusterSearch } from '../search/cluster/attachment.ts'
 import { Search } from '../search/search.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Patterns } from '../values/json/pattern.ts'
@@ -117,6 +118,8 @@ export function createNode(
   const ClusterMode = clusterCode?.ClusterMode
   const clusterMode = routing && ClusterMode ? new ClusterMode(clusterParts, routing.router, ports) : null
   const cluster = clusterMode?.cluster ?? null
+  const clusterSearch = cluster && new ClusterSearch(quorum.parts, cluster, search)
+  if (clusterSearch !== null) cron.listeners.push(() => clusterSearch.cron())
   const backups = ports.backupStore
     ? new Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
@@ -139,6 +142,7 @@ export function createNode(
     scripting,
     patterns,
     search,
+    clusterSearch,
     ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,

@@ -1,5 +1,9 @@
 /** What commands use of the query engine. `server/io/search-modules.ts` loads it when it is first needed. */
+
+export { Aggregations } from './aggregate/aggregations.ts'
+export { parseAggregate } from './aggregate/request.ts'
 export { Catalog } from './catalog.ts'
+export { Shards } from './cluster/shards.ts'
 export { describeIndex, writeDescription } from './describe.ts'
 export type { Index } from './index/index.ts'
 export { Indexes } from './indexes.ts'

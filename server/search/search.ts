@@ -34,6 +34,7 @@ export class Search {
   private readonly patterns: Patterns
   private readonly wake: () => void
   private loaded: Code.Indexes | null = null
+  private running: Code.Aggregations | null = null
 
   constructor(engine: Engine, port: SearchPort, patterns: Patterns, addWork: AddWork) {
     const { server } = engine
@@ -66,6 +67,10 @@ export class Search {
     return new this.code.Catalog(this.server, this.indexes)
   }
 
+  get aggregations(): Code.Aggregations {
+    return (this.running ??= new this.code.Aggregations(this.server))
+  }
+
   /** The usable indexes. Loads no code. */
   list(): Code.Index[] {
     return this.loaded?.all ?? []
@@ -78,6 +83,7 @@ export class Search {
   /** Called at each tick. */
   cron(): void {
     if (this.loaded?.hasWork) this.wake()
+    this.running?.cron()
   }
 
   viewer(ctx: ServerContext, args: Args): Viewer {

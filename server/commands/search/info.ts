@@ -11,6 +11,11 @@ export const ftInfo = searchCommand({
   run(ctx, args, search) {
     const { describeIndex, writeDescription } = search.code
     const index = search.indexes.get(args.text(1), 'Unknown index name')
-    search.run(ctx, answering(describeIndex(index, search.viewer(ctx, args)), writeDescription))
+    const steps = describeIndex(index, search.viewer(ctx, args))
+    const cursors = search.aggregations.statistics(index)
+    search.run(
+      ctx,
+      answering(steps, (reply, all) => writeDescription(reply, all.set('cursor_stats', cursors))),
+    )
   },
 })

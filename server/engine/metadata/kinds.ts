@@ -20,6 +20,7 @@ export type Kind =
   | 'script'
   | 'index'
   | 'index-alias'
+  | 'index-stamp'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
@@ -37,4 +38,6 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** These two: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },
+  /** server/search/cluster/register.ts. They would overrule the indexes of the node's next cluster. */
+  'index-stamp': { version: 1, isOfShard: true },
 }

@@ -1,0 +1,25 @@
+/** In a cluster, a command that changes or reads an index concerns all shards (server/search/cluster). */
+import type { Command } from '../../../shared/command/command.ts'
+import { changesDefinitions } from '../../search/cluster/local-search.ts'
+import { isReplayed } from '../../search/stored.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const QUERIES = ['FT.AGGREGATE', 'FT.INFO', 'FT.SEARCH', 'FT.TAGVALS']
+
+export function inCluster(command: Command<NodeContext>): Command<NodeContext> {
+  const { name, run } = command
+  const isQuery = QUERIES.includes(name)
+  if (run === undefined || !(isQuery || changesDefinitions(command))) return command
+  return {
+    ...command,
+    run(ctx, args) {
+      const { clusterSearch, search } = ctx.node
+      if (clusterSearch === null || isReplayed(ctx.server)) return run(ctx, args)
+      const { shards } = clusterSearch
+      const plain = (): void => run(ctx, args)
+      search.attempt(ctx, () =>
+        isQuery ? shards.query(ctx, name, args, plain) : shards.changes.run(ctx, name, args, plain),
+      )
+    },
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * Runs the aggregations of a server, and keeps those with a cursor between their replies. A cursor is a
+ * paused pipeline: it holds what SORTBY and GROUPBY have gathered, and otherwise reads the index as it goes.
+ */
+import type { Server } from '../../engine/server.ts'
+import { SearchError } from '../error.ts'
+import type { Index } from '../index/index.ts'
+import type { Answer, Steps, Task } from '../steps.ts'
+import type { Viewer } from '../viewer.ts'
+import { Budget, type HeldMemory } from './budget.ts'
+import { writeRows } from './reply.ts'
+import type { Aggregation } from './request.ts'
+import { documentRows, nearestFirst, pull } from './rows.ts'
+import { type Flow, type Run, through } from './stages.ts'
+
+const CURSORS_MAX = 1024
+/** What a cursor counts for beyond its rows: its query, and the documents that it has seen. */
+const CURSOR_BYTES = 64 * 1024
+
+/** Makes the rows of the reply. */
+export type Begin = (run: Run) => Task<Flow>
+
+interface Cursor {
+  readonly id: number
+  readonly index: Index
+  readonly request: Aggregation
+  readonly owner: string
+  readonly run: Run
+  readonly flow: Flow
+  /** COUNT stays for later reads. */
+  count: number
+  /** Monotonic ms; infinite while it is being read. */
+  expiresAt: number
+}
+
+export class Aggregations {
+  private readonly server: Server
+  private readonly held: HeldMemory = { bytes: 0 }
+  private readonly cursors = new Map<number, Cursor>()
+
+  constructor(server: Server) {
+    this.server = server
+  }
+
+  /** Its budget must be disposed of. */
+  newRun(): Run {
+    return { budget: new Budget(this.held), random: this.server.random, total: null, isUntimed: false }
+  }
+
+  /** On the documents of this node. */
+  locally(index: Index, request: Aggregation, viewer: Viewer, user: string): Task<Answer> {
+    // biome-ignore lint/correctness/useYield: nothing is read before the first row is asked for.
+    return this.answer(index, request, user, function* (run) {
+      return through(
+        request.stages,
+        nearestFirst(request, documentRows(index, request, viewer, run), run),
+        run,
+      )
+    })
+  }
+
+  *answer(index: Index, request: Aggregation, user: string, begin: Begin): Task<Answer> {
+    using cleanup = new DisposableStack()
+    const run = this.newRun()
+    cleanup.use(run.budget)
+    const flow = yield* begin(run)
+    if (request.cursor === null) {
+      const { rows } = yield* pull(flow, run)
+      return reply => writeRows(reply, request, rows, run.total ?? rows.length)
+    }
+    if (this.cursors.size >= CURSORS_MAX)
+      throw new SearchError(`ERR There may be at most ${CURSORS_MAX} cursors`)
+    run.budget.take(CURSOR_BYTES)
+    const { count } = request.cursor
+    const cursor = {
+      id: this.newId(),
+      index,
+      request,
+      owner: this.ownerOf(user),
+      run,
+      flow,
+      count,
+      expiresAt: 0,
+    }
+    this.cursors.set(cursor.id, cursor)
+    cleanup.move()
+    return yield* this.next(cursor)
+  }
+
+  /** FT.CURSOR READ; a `count` of 0 keeps the last one. */
+  read(
+    index: Index,
+    id: number,
+    user: string,
+    count: number,
+  ): { steps: Steps<Answer>; timeoutMs: number | null } {
+    const cursor = this.find(index, id, user)
+    if (cursor === undefined) throw new SearchError(`Cursor not found, id: ${id}`)
+    cursor.count = count || cursor.count
+    return { steps: this.next(cursor), timeoutMs: cursor.request.query.options.timeoutMs }
+  }
+
+  /** FT.CURSOR DEL. */
+  delete(index: Index, id: number, user: string): void {
+    const cursor = this.find(index, id, user)
+    if (cursor === undefined) throw new SearchError('Cursor does not exist')
+    this.close(cursor)
+  }
+
+  /** For FT.INFO. */
+  statistics(index: Index): Map<string, number> {
+    const all = [...this.cursors.values()]
+    return new Map([
+      ['global_idle', all.filter(({ expiresAt }) => expiresAt !== Infinity).length],
+      ['global_total', all.length],
+      ['index_capacity', CURSORS_MAX],
+      ['index_total', all.filter(cursor => cursor.index === index).length],
+    ])
+  }
+
+  cron(): void {
+    const now = this.now()
+    for (const cursor of this.cursors.values())
+      if (cursor.expiresAt <= now || (cursor.index.isDropped && cursor.expiresAt !== Infinity))
+        this.close(cursor)
+  }
+
+  /** After an error or a lost client some rows are gone, so the cursor is closed too. */
+  private *next(cursor: Cursor): Steps<Answer> {
+    const { flow, run, request, count } = cursor
+    let hasMore = false
+    cursor.expiresAt = Infinity
+    try {
+      const { rows, bytes } = yield* pull(flow, run, count)
+      run.budget.take(-bytes)
+      hasMore = rows.length === count
+      return reply => {
+        reply.array(2)
+        writeRows(reply, request, rows, rows.length)
+        reply.integer(hasMore ? cursor.id : 0)
+      }
+    } finally {
+      if (hasMore) cursor.expiresAt = this.now() + request.cursor!.idleMs
+      else this.close(cursor)
+    }
+  }
+
+  private find(index: Index, id: number, user: string): Cursor | undefined {
+    const cursor = this.cursors.get(id)
+    const isIdle = cursor !== undefined && cursor.expiresAt !== Infinity && cursor.expiresAt > this.now()
+    return isIdle && cursor.index === index && cursor.owner === this.ownerOf(user) ? cursor : undefined
+  }
+
+  /** A cursor has rows that one user could read when it began: new key patterns end it. */
+  private ownerOf(user: string): string {
+    const selectors = this.server.host.users.get(user)?.selectors ?? []
+    return JSON.stringify([user, ...selectors.map(selector => selector.describeKeys())])
+  }
+
+  private close({ id, run }: Cursor): void {
+    this.cursors.delete(id)
+    run.budget[Symbol.dispose]()
+  }
+
+  /** Random, so that a client which comes back to another server does not find a stranger's cursor. */
+  private newId(): number {
+    const id = 1 + this.server.random.below(2 ** 31 - 1)
+    return this.cursors.has(id) ? this.newId() : id
+  }
+
+  private now(): number {
+    return this.server.keyspace.state.steadyNow
+  }
+}

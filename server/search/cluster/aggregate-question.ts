@@ -1,0 +1,83 @@
+/**
+ * FT.AGGREGATE across shards. A shard runs the first APPLY and FILTER steps, and as much of the next step as
+ * it can: it sends only its best rows for SORTBY or LIMIT, and the states of its groups for GROUPBY. The
+ * answering node completes that step and runs the rest. For KNN all steps wait until the nearest of all
+ * shards are known.
+ */
+import { parseAggregate } from '../aggregate/request.ts'
+import { documentRows, nearestFirst, pull } from '../aggregate/rows.ts'
+import { type Flow, type Run, type Stage, through } from '../aggregate/stages.ts'
+import { bytesOf } from '../aggregate/value.ts'
+import type { Item } from './protocol.ts'
+import type { Found, ReadQuestion } from './question.ts'
+
+/** Takes them out of the list and out of the budget. */
+function* rowsOf(items: Item[], run: Run): Flow {
+  items.reverse()
+  for (let item = items.pop(); item !== undefined; item = items.pop()) {
+    run.budget.take(-bytesOf(item[1]))
+    yield item[1]
+  }
+}
+
+function* chained(first: Flow, second: Flow): Flow {
+  yield* first
+  yield* second
+}
+
+export const aggregateQuestion: ReadQuestion = (search, index, args, dialect) => {
+  const request = parseAggregate(args, index.definition, dialect)
+  const { stages, query, width } = request
+  const boundary = stages.findIndex(({ does }) => does === 'group' || does === 'arrange')
+  const early = query.nearest !== null ? [] : boundary < 0 ? stages : stages.slice(0, boundary)
+  const split = query.nearest === null ? stages[early.length] : undefined
+
+  const merged = ({ total, items }: Found, run: Run): Flow => {
+    const rest = stages.slice(early.length + Number(split !== undefined))
+    if (split?.does === 'group') {
+      const { states = [], rows = [] } = Object.groupBy(items, ([key]) => (key === null ? 'states' : 'rows'))
+      const all = chained(
+        rowsOf(states, run),
+        through([{ ...split, part: 'states' }], rowsOf(rows, run), run),
+      )
+      return through([{ ...split, part: 'merges' }, ...rest], all, run)
+    }
+    const rows = nearestFirst(request, rowsOf(items, run), run)
+    if (split?.does !== 'arrange') return through(rest, rows, run)
+    if (split.keys.length === 0 && split.count > 0) return through([split, ...rest], rows, run)
+    // The shards have counted the rows that they have not sent.
+    run.total = total
+    return through(rest, through([split], rows, { ...run }), run)
+  }
+
+  return {
+    timeoutMs: query.options.timeoutMs,
+
+    *find(viewer, run, count) {
+      let total = 0
+      const counting: Stage = {
+        does: 'filter',
+        expression(row) {
+          if (split?.does === 'arrange') count?.(row[width] as string)
+          return ++total
+        },
+      }
+      const isGrouped = split?.does === 'group' && count === null
+      const own = [...early, counting]
+      if (isGrouped) own.push({ ...split, part: 'states' })
+      if (split?.does === 'arrange')
+        own.push({ ...split, offset: 0, count: split.count && split.offset + split.count })
+      const inputs = [...request.inputs, { column: width, read: ({ key }: { key: string }) => key }]
+      const { rows } = yield* pull(
+        through(own, documentRows(index, { ...request, inputs }, viewer, run), run),
+        run,
+      )
+      return { total, items: rows.map((row): Item => [isGrouped ? null : (row.pop() as string), row]) }
+    },
+
+    answer: (gather, { user }) =>
+      search.aggregations.answer(index, request, user, function* (run) {
+        return merged(yield* gather(run), run)
+      }),
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * What a node of a cluster needs for search before it has an index. The rest (`shards.ts`) is loaded with the
+ * first definition, or the first request about one.
+ */
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Parts } from '../../quorum/parts.ts'
+import type { Search } from '../search.ts'
+import { isReplayed } from '../stored.ts'
+import { changesDefinitions } from './local-search.ts'
+import type { Verb } from './protocol.ts'
+import type { Shards } from './shards.ts'
+
+/** What each request of another node is to the gates. */
+const VERBS: Readonly<Record<Verb, number>> = {
+  ASK: flagBit.readonly,
+  MORE: 0,
+  VERSIONS: 0,
+  MERGE: flagBit.write,
+  PURGE: flagBit.write,
+  CHANGE: flagBit.write,
+  OFFSET: 0,
+}
+
+/** The verb of a REPLCONF, if it is one of ours. */
+export function verbOf(args: Args): Verb | undefined {
+  return args.argc === 3
+    ? (Object.keys(VERBS) as Verb[]).find(verb => args.is(1, `SEARCH-${verb}`))
+    : undefined
+}
+
+export class ClusterSearch {
+  private readonly node: Parts
+  private readonly cluster: Cluster
+  private readonly search: Search
+  /** See `Register`. */
+  private readonly unstamped = new Map<string, number>()
+  private hasEntries = false
+  private loaded: Shards | null = null
+
+  constructor(node: Parts, cluster: Cluster, search: Search) {
+    this.node = node
+    this.cluster = cluster
+    this.search = search
+    const { server, replication } = node
+    for (const kind of ['index', 'index-alias', 'index-stamp'] as const) {
+      server.metadata.listen(kind, (names, isWhole) => {
+        this.hasEntries = true
+        if (isWhole || isReplayed(server) || replication.isReplica()) this.unstamped.clear()
+        else if (kind !== 'index-stamp')
+          for (const name of names) this.unstamped.set(`${kind} ${name}`, server.parts.clock.wallMs())
+      })
+    }
+    const { gates } = replication.wiring
+    const usual = gates.ownDemands
+    gates.ownDemands = (entry, args) => this.demandsOf(entry, args) ?? usual(entry, args)
+  }
+
+  get shards(): Shards {
+    return (this.loaded ??= new this.search.code.Shards(this.node, this.cluster, this.search, this.unstamped))
+  }
+
+  cron(): void {
+    if (this.hasEntries || this.loaded !== null) this.shards.cron()
+  }
+
+  private demandsOf({ name, definition, flags }: CommandEntry, args: Args): number | undefined {
+    const verb = name === 'replconf' ? verbOf(args) : undefined
+    if (verb !== undefined) return (flags & ~(flagBit.loading | flagBit.allow_busy)) | VERBS[verb]
+    // A replica passes it on.
+    const isPassedOn = changesDefinitions(definition) && this.node.replication.isReplica()
+    return isPassedOn ? flags & ~(flagBit.write | flagBit.denyoom) : undefined
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * The commands that change definitions, in a cluster. A primary runs the plain command, and holds its reply
+ * until the other shards have the change. A replica passes the command to its primary, and waits until the
+ * stream has brought it back.
+ */
+import { upperCase } from '../../../shared/bytes/ascii.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import type { Parts } from '../../quorum/parts.ts'
+import { Captured } from '../../scripting/captured.ts'
+import { NO_ANSWER } from '../../sharing/peers.ts'
+import { type Done, replyAfter } from '../../sharing/submissions.ts'
+import { SearchError } from '../error.ts'
+import { textsOf } from '../words.ts'
+import type { SlotMap } from './coverage.ts'
+import { keyRulesOf, keyTestOf } from './key-rules.ts'
+import { isRefusal, type Links, reasonOf } from './links.ts'
+import type { LocalSearch } from './local-search.ts'
+import type { Change, Purge } from './protocol.ts'
+import type { Register } from './register.ts'
+import type { Spreading } from './spreading.ts'
+
+/** The longest that a reply waits for a replica's own stream, and how often that is looked at. */
+const STREAM_MS = 1000
+const LOOK_MS = 2
+const NEW_PRIMARY = 'TRYAGAIN The primary has changed meanwhile'
+
+interface Surroundings {
+  readonly node: Parts
+  readonly search: LocalSearch
+  readonly map: SlotMap
+  readonly links: Links
+  readonly register: Register
+  readonly spreading: Spreading
+}
+
+/** FT.DROPINDEX with DD, and FT.DROP without KEEPDOCS. Clients send an empty argument for none. */
+function deletesDocuments([name, , ...rest]: readonly string[]): boolean {
+  const options = rest.filter(word => word !== '').map(upperCase)
+  if (name!.includes('DROPINDEX')) return options.length > 0 && options.every(option => option === 'DD')
+  return name!.includes('DROP') && options.length === 0
+}
+
+export class Changes {
+  private readonly around: Surroundings
+  private captured: Captured | null = null
+
+  constructor(around: Surroundings) {
+    this.around = around
+  }
+
+  /** `name` is the command's standard name; `plain` runs it on this node and replies OK or an error. */
+  run(ctx: ServerContext, name: string, args: Args, plain: () => void): void {
+    const { node, register, spreading } = this.around
+    const words = [name, ...textsOf(args, 1)]
+    if (!ctx.mayWait()) {
+      if (deletesDocuments(words) && !this.around.map.isAlone)
+        throw new SearchError('ERR In a cluster, documents cannot be dropped in a transaction or script')
+      return node.replication.isReplica() ? plain() : spreading.spread(register.record(plain))
+    }
+    if (deletesDocuments(words)) return this.dropWithDocuments(ctx, args)
+    if (node.replication.isReplica()) return replyAfter(ctx, done => this.forward(words, done))
+    let error: string | null = null
+    const changes = register.record(() => {
+      error = this.errorOf(ctx, plain)
+    })
+    replyAfter(ctx, done => this.spread(changes, failure => done(error ?? failure)))
+  }
+
+  /** PURGE: deletes the documents of this shard. A key that is on its way would survive at the other end. */
+  purge(ctx: ServerContext, { index, keys }: Purge): void {
+    const { map, search } = this.around
+    const { catalog } = search
+    const doomed = catalog.keysToDelete(index, keyTestOf(ctx.server, keys, 'write'))
+    if (map.isMoving) throw new SearchError('TRYAGAIN Documents cannot be dropped while slots move')
+    catalog.deleteKeys(ctx, doomed)
+  }
+
+  /** The index goes last, so that after a failure the same command deletes what is left. */
+  private dropWithDocuments(ctx: ServerContext, args: Args): void {
+    const { links, map, search } = this.around
+    const { myself } = map.topology
+    const purge = {
+      index: search.indexes.get(args.text(1), 'Unknown Index name').name,
+      keys: keyRulesOf(ctx, args),
+    }
+    const left = new Set(map.owners().keys())
+    if (left.delete(myself)) this.purge(ctx, purge)
+    replyAfter(ctx, done => {
+      let failure: string | null = null
+      const end = (): void => (failure === null ? this.drop(purge.index, done) : done(failure))
+      if (left.size === 0) end()
+      for (const node of [...left]) {
+        links.ask(node, 'PURGE', purge, answer => {
+          if ('error' in answer) failure ??= this.notPurged(node, answer.error)
+          if (left.delete(node) && left.size === 0) end()
+        })
+      }
+    })
+  }
+
+  private notPurged(node: ClusterNode, error: string): string {
+    const code = error.startsWith('NOPERM') ? 'NOPERM' : 'TRYAGAIN'
+    const shard = this.around.links.nameOf(node)
+    return `${code} The index stays: the shard at ${shard} has kept its documents: ${reasonOf(error)}`
+  }
+
+  private drop(index: string, done: Done): void {
+    const { node, register, search } = this.around
+    if (node.replication.isReplica()) return this.forward(['FT.DROPINDEX', index], done)
+    if (!register.mayLog)
+      return done('TRYAGAIN The documents are deleted, but writes are paused: the index stays')
+    const { catalog } = search
+    this.spread(
+      register.record(() => catalog.has(index) && catalog.drop(index)),
+      done,
+    )
+  }
+
+  private spread(changes: readonly Change[], done: Done): void {
+    const { state } = this.around.node.server.keyspace
+    const followed = state.primariesFollowed
+    // The commit offset of another primary says nothing about this change.
+    this.around.spreading.spread(changes, () =>
+      done(state.primariesFollowed === followed ? null : NEW_PRIMARY),
+    )
+  }
+
+  private errorOf({ reply }: ServerContext, plain: () => void): string | null {
+    const captured = (this.captured ??= new Captured())
+    reply.capture(captured, captured.buffer, false)
+    try {
+      plain()
+    } finally {
+      captured.end(reply.endCapture())
+    }
+    const line = latin1(captured.bytes, 0, captured.length - 2)
+    return line.startsWith('-') ? line.slice(1) : null
+  }
+
+  private forward(words: readonly string[], done: Done): void {
+    const { links, map, node } = this.around
+    const { primary } = map.topology.myself
+    if (primary === null) return done(NEW_PRIMARY)
+    const fail = (error: string): void => {
+      const why = `Indexes are changed by the primary ${links.nameOf(primary)}: ${reasonOf(error)}`
+      done(error.startsWith(NO_ANSWER) ? `MASTERDOWN ${why}` : isRefusal(error) ? `ERR ${why}` : error)
+    }
+    links.ask(primary, 'CHANGE', words, changed => {
+      if ('error' in changed) return fail(changed.error)
+      links.ask<number>(primary, 'OFFSET', true, offset =>
+        'error' in offset ? done(null) : this.awaitStream(offset.value, node.now() + STREAM_MS, done),
+      )
+    })
+  }
+
+  private awaitStream(offset: number, deadline: number, done: Done): void {
+    const { server, now, after } = this.around.node
+    if (server.replicationLog.end >= offset || now() >= deadline) done(null)
+    else after(LOOK_MS, () => this.awaitStream(offset, deadline, done))
+  }
+}

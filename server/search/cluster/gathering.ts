@@ -1,0 +1,228 @@
+/**
+ * The answering node's side of a query: asks in rounds until each slot has been claimed (coverage.ts).
+ *
+ * MIGRATE moves a key by copying it and then deleting it. If the target were asked first, a key that moves
+ * between the two answers would be in neither. So a slot's target is asked in the round after its source, and
+ * a key that both have is counted once.
+ */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import { formatRanges } from '../../cluster/slot-ranges.ts'
+import type { Parts as NodeParts } from '../../quorum/parts.ts'
+import type { Run } from '../aggregate/stages.ts'
+import { bytesOf } from '../aggregate/value.ts'
+import { SearchError } from '../error.ts'
+import { Pace, type Steps, type Task } from '../steps.ts'
+import { type SlotMap, slotsIn } from './coverage.ts'
+import { isDown, isRefusal, type Links, reasonOf } from './links.ts'
+import type { Parts } from './parts.ts'
+import type { Ask, Item, Page, Part } from './protocol.ts'
+import type { Found, Question } from './question.ts'
+
+/** For how long slots are asked for again; it covers a slot's commit and a fast failover. */
+const PATIENCE_MS = 2000
+const PAUSE_MS = 20
+/** The errors of a node that may soon answer, or be replaced. */
+const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
+
+export interface Surroundings {
+  readonly node: NodeParts
+  readonly cluster: Cluster
+  readonly map: SlotMap
+  readonly links: Links
+  readonly parts: Parts
+}
+
+type Query = Omit<Ask, 'fresh' | 'begun' | 'isFirst'>
+
+/** A slot that has not been claimed yet. */
+interface Open {
+  readonly isBegun: boolean
+  /** Null: its owner is asked. */
+  readonly target: ClusterNode | null
+}
+
+interface Errand {
+  readonly node: ClusterNode
+  readonly ask: Ask
+  /** Null until it has ended. */
+  outcome: Part | string | null
+}
+
+export class Gathering {
+  private readonly around: Surroundings
+  private readonly query: Query
+  private readonly question: Question
+  private readonly run: Run
+  private readonly open = new Map<number, Open>()
+  private readonly found: Part[] = []
+  /** Why the last slot has stayed open. */
+  private trouble = ''
+  private wake: (() => void) | null = null
+  private isOver = false
+
+  constructor(around: Surroundings, query: Query, question: Question, run: Run) {
+    this.around = around
+    this.query = query
+    this.question = question
+    this.run = run
+  }
+
+  *gather(): Task<Found> {
+    const { node } = this.around
+    try {
+      yield* this.round(this.firstErrands())
+      if (this.open.size === 0) return this.joined()
+      const deadline = node.now() + PATIENCE_MS
+      while (this.open.size > 0) {
+        if (this.open.values().every(({ target }) => target === null)) {
+          if (node.now() >= deadline) throw new SearchError(`TRYAGAIN ${this.trouble}`)
+          yield wake => node.after(PAUSE_MS, wake)
+        }
+        yield* this.round(this.laterErrands())
+      }
+      return yield* this.withoutRepeats()
+    } finally {
+      this.isOver = true
+    }
+  }
+
+  private firstErrands(): Errand[] {
+    const { map } = this.around
+    const owners = [...map.owners()]
+    if (owners.reduce((sum, [{ slotCount }]) => sum + slotCount, 0) < SLOT_COUNT) {
+      for (let slot = 0; slot < SLOT_COUNT; slot++)
+        if (map.topology.owner(slot) === null) this.open.set(slot, { isBegun: false, target: null })
+    }
+    return owners.map(([node, fresh]) => ({
+      node,
+      ask: { ...this.query, fresh, begun: '', isFirst: true },
+      outcome: null,
+    }))
+  }
+
+  private laterErrands(): Errand[] {
+    const { topology } = this.around.map
+    const slots = [...this.open.keys()].sort((a, b) => a - b)
+    const errands: Errand[] = []
+    for (const [node, all] of Map.groupBy(
+      slots,
+      slot => this.open.get(slot)!.target ?? topology.owner(slot),
+    )) {
+      const ranges = (isBegun: boolean): string =>
+        formatRanges(all.filter(slot => this.open.get(slot)!.isBegun === isBegun))
+      const ask = { ...this.query, fresh: ranges(false), begun: ranges(true), isFirst: false }
+      if (node === null) throw new SearchError(`CLUSTERDOWN Hash slot ${all[0]} is not served`)
+      errands.push({ node, ask, outcome: null })
+    }
+    return errands
+  }
+
+  private *round(errands: readonly Errand[]): Task<void> {
+    const own = errands.find(({ node }) => node === this.around.map.topology.myself)
+    for (const errand of errands) if (errand !== own) this.send(errand)
+    try {
+      if (own !== undefined) own.outcome = yield* this.around.parts.find(own.ask, this.question, this.run)
+    } catch (error) {
+      if (!(error instanceof SearchError)) throw error
+      own!.outcome = error.message
+    }
+    for (const errand of errands) {
+      while (errand.outcome === null) {
+        yield wake => {
+          this.wake = wake
+        }
+      }
+      this.take(errand)
+    }
+  }
+
+  private send(errand: Errand): void {
+    const { links, node } = this.around
+    if (isDown(errand.node)) {
+      errand.outcome = 'NOANSWER it is down'
+      return
+    }
+    const pages: Page[] = []
+    const timeoutMs = this.question.timeoutMs ?? node.server.store.number('search-timeout')
+    const answered = (answer: { value: Page } | { error: string }): boolean => {
+      if (this.isOver) return false
+      errand.outcome = 'error' in answer ? answer.error : this.keep(pages, answer.value)
+      if (errand.outcome === null) return true
+      const { wake } = this
+      this.wake = null
+      wake?.()
+      return false
+    }
+    links.ask(errand.node, 'ASK', errand.ask, answered, timeoutMs || Infinity)
+  }
+
+  /** Returns the part when it is whole, or an error. */
+  private keep(pages: Page[], page: Page): Errand['outcome'] {
+    try {
+      this.run.budget.take(page.items.reduce((sum, [, row]) => sum + bytesOf(row), bytesOf(page.keys)))
+    } catch (error) {
+      if (error instanceof SearchError) return error.message
+      throw error
+    }
+    pages.push(page)
+    if (page.hasMore) return null
+    return { ...page, keys: pages.flatMap(({ keys }) => keys), items: pages.flatMap(({ items }) => items) }
+  }
+
+  private take({ node, ask, outcome }: Errand): void {
+    const { cluster, links } = this.around
+    const part = typeof outcome === 'string' ? null : outcome!
+    if (part !== null) this.found.push(part)
+    if (part?.claims === null) return
+    const why =
+      part === null ? reasonOf(outcome as string).replace(/^TRYAGAIN /, '') : 'its slots are changing hands'
+    const trouble = `The shard at ${links.nameOf(node)} cannot answer: ${why}`
+    if (typeof outcome === 'string' && !PASSING.test(outcome))
+      throw new SearchError(isRefusal(outcome) ? `ERR ${trouble}` : outcome)
+    const claimed = new Uint8Array(SLOT_COUNT)
+    for (const slot of slotsIn(part?.claims.settled ?? '')) claimed[slot] = 1
+    for (const slot of slotsIn(part?.claims.arriving ?? ''))
+      if (this.open.get(slot)?.target) claimed[slot] = 1
+    const leaving = new Map(part?.claims.leaving)
+    for (const slot of slotsIn(ask.fresh).concat(slotsIn(ask.begun))) {
+      if (claimed[slot] === 1) this.open.delete(slot)
+      else {
+        const { isBegun = false, target = null } = this.open.get(slot) ?? {}
+        // A target that is itself a source ends the chain: two nodes may each name the other.
+        const next = leaving.has(slot) && target === null ? cluster.node(leaving.get(slot)!) : null
+        this.open.set(slot, { isBegun: isBegun || leaving.has(slot), target: next })
+        if (next === null || this.trouble === '') this.trouble = trouble
+      }
+    }
+  }
+
+  private joined(): Found {
+    const { found } = this
+    return {
+      total: found.reduce((sum, { total, keys }) => sum + total + keys.length, 0),
+      items: found.flatMap(({ items }) => items),
+    }
+  }
+
+  /** Of a document that two parts have, the later one is the newer. */
+  private *withoutRepeats(): Steps<Found> {
+    const pace = new Pace()
+    const counted = new Set<string>()
+    const items = new Map<string | Item, Item>()
+    let total = 0
+    for (const part of this.found) {
+      total += part.total
+      for (const key of part.keys) {
+        counted.add(key)
+        if (pace.isDue()) yield
+      }
+      for (const item of part.items) {
+        items.set(item[0] ?? item, item)
+        if (pace.isDue()) yield
+      }
+    }
+    return { total: total + counted.size, items: [...items.values()] }
+  }
+}

@@ -1,0 +1,22 @@
+/** What the cluster uses of a node's own query engine (`server/search/search.ts`). */
+import type { Command } from '../../../shared/command/command.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import type { Aggregations } from '../aggregate/aggregations.ts'
+import type { Catalog } from '../catalog.ts'
+import type { Indexes } from '../indexes.ts'
+import type { Answer, Task } from '../steps.ts'
+import type { Viewer } from '../viewer.ts'
+
+export interface LocalSearch {
+  readonly indexes: Indexes
+  readonly catalog: Catalog
+  readonly aggregations: Aggregations
+  readonly defaultDialect: number
+  viewer(ctx: ServerContext, args: Args): Viewer
+  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void
+}
+
+export function changesDefinitions({ group, flags }: Pick<Command<never>, 'group' | 'flags'>): boolean {
+  return group === 'search' && flags.includes('write')
+}

@@ -1,0 +1,140 @@
+/**
+ * What the nodes of a cluster ask each other about search: `REPLCONF SEARCH-<verb> <JSON>`, answered with
+ * JSON or an error. A node of another release must understand it, so what changes its meaning gets a new
+ * verb.
+ */
+import { count, flag, oneOf, orNull, record, type Shape, word } from '../../quorum/shapes.ts'
+import { listOf, pairsOf, text } from '../../sharing/entry.ts'
+import type { Row } from '../aggregate/value.ts'
+
+export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'CHANGE' | 'OFFSET'
+
+/** The key patterns of each of the caller's selectors, as ACL rules; null for all keys. */
+export type KeyRules = readonly string[] | null
+
+/** ASK: one shard's part of a query. Slots are ranges, as in `server/cluster/slot-ranges.ts`, or ''. */
+export interface Ask {
+  /** The client's request, with the index's name in place of an alias. */
+  readonly words: readonly string[]
+  readonly dialect: number
+  /** A digest of the index's FT.CREATE. */
+  readonly origin: string
+  readonly keys: KeyRules
+  /** Slots of which no document has been counted yet, and those of which another node has listed some. */
+  readonly fresh: string
+  readonly begun: string
+  /** No document can have come from another node, so rows may be reduced to groups. */
+  readonly isFirst: boolean
+}
+
+/** The slots for which a part is complete. */
+export interface Claims {
+  /** The node has owned them from its start to its end, and no key has moved. */
+  readonly settled: string
+  /** Keys may have come meanwhile, but none has left. */
+  readonly arriving: string
+  /** Keys may have left for that node. */
+  readonly leaving: readonly (readonly [slot: number, node: string])[]
+}
+
+/** A result with the key of its document; null if it stands for many. */
+export type Item = readonly [key: string | null, row: Row]
+
+export interface Part {
+  /** Null: all slots that were asked for are settled. */
+  readonly claims: Claims | null
+  /** The number of matches, except those in `keys`. */
+  readonly total: number
+  /** The matches that another node may have too. */
+  readonly keys: string[]
+  readonly items: Item[]
+}
+
+/** The answer to ASK and MORE. Each has some of the part's keys and items. */
+export interface Page extends Part {
+  readonly hasMore: boolean
+}
+
+export const DEFINITION_KINDS = ['index', 'index-alias'] as const
+
+/** The last change of an index or an alias. */
+export interface Change {
+  readonly kind: (typeof DEFINITION_KINDS)[number]
+  readonly name: string
+  /** As in the metadata; null if it was dropped. */
+  readonly value: string | null
+  /** As in `server/sharing/entry.ts`; zeros for a definition that was made outside the cluster. */
+  readonly stamp: string
+}
+
+export interface Purge {
+  readonly index: string
+  readonly keys: KeyRules
+}
+
+const keyRules = orNull(listOf(text))
+const stamp: Shape = value => typeof value === 'string' && /^[0-7][0-9a-f]{23}$/.test(value)
+const changes = listOf(record({ kind: oneOf(DEFINITION_KINDS), name: text, value: orNull(text), stamp }))
+const words: Shape = value => listOf(text)(value) && (value as string[]).length >= 2
+const pair =
+  (first: Shape, second: Shape): Shape =>
+  value =>
+    Array.isArray(value) && first(value[0]) && second(value[1])
+
+const page = record({
+  claims: orNull(record({ settled: text, arriving: text, leaving: listOf(pair(count, word)) })),
+  total: count,
+  keys: listOf(text),
+  items: listOf(pair(orNull(text), Array.isArray)),
+  hasMore: flag,
+})
+
+export const SHAPES: Readonly<Record<Verb, { readonly request: Shape; readonly answer: Shape }>> = {
+  ASK: {
+    request: record({
+      words,
+      dialect: count,
+      origin: word,
+      keys: keyRules,
+      fresh: text,
+      begun: text,
+      isFirst: flag,
+    }),
+    answer: page,
+  },
+  MORE: { request: flag, answer: page },
+  /** A digest of all definitions; true if it is ours, else the version of each. */
+  VERSIONS: { request: word, answer: value => value === true || pairsOf(text)(value) },
+  /** The answer has the later changes that overrule some of them. */
+  MERGE: { request: changes, answer: changes },
+  PURGE: { request: record({ index: text, keys: keyRules }), answer: flag },
+  /** A replica passes on a command, and then asks for the offset of the log. */
+  CHANGE: { request: words, answer: flag },
+  OFFSET: { request: flag, answer: count },
+}
+
+/** JSON has neither infinities nor NaN nor undefined. They become `{"#": text}`. */
+const ODD = '#'
+
+export function encode(body: unknown): string {
+  return JSON.stringify(body, (_, value) =>
+    value === undefined || (typeof value === 'number' && !Number.isFinite(value))
+      ? { [ODD]: String(value) }
+      : value,
+  )
+}
+
+function revived(_: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || !(ODD in value)) return value
+  return value[ODD] === 'undefined' ? undefined : Number(value[ODD])
+}
+
+/** Undefined unless the text is JSON of that shape. */
+export function decode<Body>(json: string, shape: Shape): Body | undefined {
+  try {
+    const body: unknown = JSON.parse(json, json.includes(`{"${ODD}":`) ? revived : undefined)
+    return shape(body) ? (body as Body) : undefined
+  } catch {
+    return undefined
+  }
+}

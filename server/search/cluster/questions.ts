@@ -1,0 +1,176 @@
+/** FT.SEARCH, FT.INFO and FT.TAGVALS across shards, and the table of all such commands. */
+import type { Args } from '../../../shared/resp/args.ts'
+import { bytesOf, type Row } from '../aggregate/value.ts'
+import { Best } from '../best.ts'
+import { describeIndex, writeDescription } from '../describe.ts'
+import { SearchError } from '../error.ts'
+import type { Index } from '../index/index.ts'
+import { isPause, matchesOf } from '../query/matches.ts'
+import { writeSearch } from '../reply.ts'
+import { parseSearch } from '../request.ts'
+import { type Hit, orderOf, searchLocally } from '../results.ts'
+import { fieldNamed } from '../schema/definition.ts'
+import { Pace, type Steps, type Task } from '../steps.ts'
+import { tagValues } from '../tag-values.ts'
+import { aggregateQuestion } from './aggregate-question.ts'
+import type { LocalSearch } from './local-search.ts'
+import type { Item } from './protocol.ts'
+import type { Found, Gather, Question, ReadQuestion } from './question.ts'
+
+/** Of a step of a heap, in units of `Pace`. */
+const HEAP_WORK = 4
+
+function* gathered(search: LocalSearch, gather: Gather): Task<Found> {
+  const run = search.aggregations.newRun()
+  using _ = run.budget
+  return yield* gather(run)
+}
+
+/** The first `count` in the order. */
+function* firstOf<Each>(
+  all: Iterable<Each>,
+  count: number,
+  order: (a: Each, b: Each) => number,
+): Steps<Each[]> {
+  const pace = new Pace()
+  const best = new Best(count, order)
+  for (const each of all) {
+    if (best.wants(each)) best.add(each)
+    if (pace.isDue(HEAP_WORK)) yield
+  }
+  const lastFirst: Each[] = []
+  while (best.size > 0) {
+    lastFirst.push(best.pop())
+    if (pace.isDue(HEAP_WORK)) yield
+  }
+  return lastFirst.reverse()
+}
+
+function byText(a: string, b: string): number {
+  return a < b ? -1 : Number(a > b)
+}
+
+function rowOf({ score, distance, sortKey, serial, fields }: Hit): Row {
+  return [score, distance, sortKey, serial, fields]
+}
+
+function hitOf([key, [score, distance, sortKey, serial, fields]]: Item): Hit {
+  return { key, score, distance, sortKey, serial, fields } as Hit
+}
+
+const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
+  const request = parseSearch(args, index.definition, dialect)
+  const { query, offset } = request
+  const end = request.count === 0 ? 0 : offset + request.count
+  const order = orderOf(request)
+  return {
+    timeoutMs: query.options.timeoutMs,
+
+    *find(viewer, { budget }, count) {
+      const window = { offset: 0, count: query.nearest?.count ?? end }
+      const { total, hits } = yield* searchLocally(index, request, viewer, window)
+      const items = hits.map((hit): Item => [hit.key, rowOf(hit)])
+      for (const [, row] of items) budget.take(bytesOf(row))
+      if (count === null || query.nearest !== null) return { total, items }
+      for (const match of matchesOf(index, query, viewer, false)) {
+        if (isPause(match)) yield match
+        else count(match.key)
+      }
+      return { total, items }
+    },
+
+    *answer(gather) {
+      const found = yield* gathered(search, gather)
+      let hits = found.items.map(hitOf)
+      if (query.nearest !== null)
+        hits = yield* firstOf(
+          hits,
+          query.nearest.count,
+          (a, b) => a.distance - b.distance || byText(a.key, b.key),
+        )
+      const total = query.nearest === null ? found.total : hits.length
+      const first = yield* firstOf(hits, end, (a, b) => order(a, b) || byText(a.key, b.key))
+      return reply => writeSearch(reply, request, { total, hits: first.slice(offset) })
+    },
+  }
+}
+
+/** The number of documents and the progress are those of the cluster; all else is the answering node's. */
+const infoQuestion: ReadQuestion = (search, index) => ({
+  timeoutMs: null,
+
+  *find(viewer, _, count) {
+    yield* index.catchUp(index.isRebuilding ? 0 : -1)
+    const { documents } = index.store
+    const items: Item[] = [[null, [index.progress]]]
+    if (viewer.seesAll) return { total: documents.size, items }
+    const pace = new Pace()
+    let total = 0
+    for (let id = 0; id < documents.blocks.count; id++) {
+      const key = documents.has(id) ? documents.nameOf(id) : null
+      if (key !== null && viewer.sees(key)) {
+        total++
+        count?.(key)
+      }
+      if (pace.isDue()) yield* index.pause()
+    }
+    return { total, items }
+  },
+
+  *answer(gather, { viewer }) {
+    const { total, items } = yield* gathered(search, gather)
+    const progress = Math.min(...items.map(([, [each]]) => each as number))
+    index.checkAlive()
+    const description = (yield* describeIndex(index, viewer))
+      .set('num_docs', total)
+      .set('indexing', Number(progress < 1))
+      .set('percent_indexed', { double: progress })
+      .set('cursor_stats', search.aggregations.statistics(index))
+    return reply => writeDescription(reply, description)
+  },
+})
+
+const tagsQuestion: ReadQuestion = (search, index, args) => {
+  const field = fieldNamed(index.definition, args.text(2))
+  if (field?.type !== 'TAG') throw new SearchError(field === undefined ? 'No such field' : 'Not a tag field')
+  return {
+    timeoutMs: null,
+
+    *find(viewer, { budget }) {
+      const tags = yield* tagValues(index, field, viewer)
+      budget.take(2 * bytesOf(tags))
+      return { total: 0, items: tags.map((tag): Item => [null, [tag]]) }
+    },
+
+    *answer(gather) {
+      const { items } = yield* gathered(search, gather)
+      const all = items.values().map(([, [tag]]) => tag as string)
+      const tags = (yield* firstOf(all, Infinity, byText)).filter((tag, i, sorted) => tag !== sorted[i - 1])
+      return reply => {
+        reply.set(tags.length)
+        for (const tag of tags) reply.bulkText(tag)
+      }
+    },
+  }
+}
+
+/** With the arguments that it needs at least, and its error for a missing index, if not the usual one. */
+const QUESTIONS = new Map<string, { read: ReadQuestion; argc: number; missing?: string }>([
+  ['FT.SEARCH', { read: searchQuestion, argc: 3 }],
+  ['FT.AGGREGATE', { read: aggregateQuestion, argc: 3 }],
+  ['FT.INFO', { read: infoQuestion, argc: 2, missing: 'Unknown index name' }],
+  ['FT.TAGVALS', { read: tagsQuestion, argc: 3, missing: 'Unknown Index name' }],
+])
+
+/** `args` begin with the command's standard name. @throws SearchError */
+export function readQuestion(
+  search: LocalSearch,
+  args: Args,
+  dialect: number,
+): { index: Index; question: Question } {
+  const row = QUESTIONS.get(args.text(0))
+  if (row === undefined || args.argc < row.argc)
+    throw new SearchError('ERR This is no query that shards answer')
+  const index = search.indexes.get(args.text(1), row.missing)
+  return { index, question: row.read(search, index, args, dialect) }
+}

@@ -1,0 +1,219 @@
+/* Search across the shards of a cluster: every node answers as one server with all documents would. */
+import { expect, test } from 'vitest'
+import { floats, objectOf, parsed, SearchRoom } from '../../unit/commands/search/search-room.ts'
+import { VirtualClient } from '../world/client.ts'
+import type { Machine } from '../world/machine.ts'
+import { clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
+
+const CREATE =
+  'FT.CREATE i PREFIX 1 d SCHEMA g TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2'
+const NEAR = `PARAMS 2 q ${floats(81.25)} DIALECT 2`
+const QUERIES = [
+  'FT.SEARCH i @g:{a|b} SORTBY n DESC LIMIT 3 7',
+  'FT.SEARCH i * LIMIT 0 0',
+  `FT.SEARCH i @g:{a}=>[KNN\t4\t@v\t$q] SORTBY n RETURN 1 __v_score ${NEAR}`,
+  'FT.AGGREGATE i * FILTER @n>4 SORTBY 1 @n LOAD 1 __key LIMIT 1 100',
+  'FT.AGGREGATE i * GROUPBY 1 @g REDUCE COUNT 0 REDUCE AVG 1 n REDUCE QUANTILE 2 n 0.5 SORTBY 1 @g',
+  'FT.AGGREGATE i * LOAD 1 none APPLY 1/(@n-3) AS x SORTBY 2 @x DESC MAX 2',
+  `FT.AGGREGATE i *=>[KNN\t3\t@v\t$q] GROUPBY 0 REDUCE SUM 1 n ${NEAR}`,
+  'FT.TAGVALS i g',
+]
+/** A third of the documents are in one slot, which the tests move. */
+const KEYS = Array.from({ length: 36 }, (_, n) => (n % 3 === 0 ? `d{moving}${n}` : `d${n}`))
+const SLOT = slotOf('moving')
+/** Requests are split at blanks, and these vectors have no such byte. */
+const writeOf = (key: string, n: number) => `HSET ${key} g ${'abcd'[n % 4]} n ${n} v ${floats(n + 64.375)}`
+const single = new SearchRoom().load(CREATE, ...KEYS.map(writeOf))
+const EXPECTED = QUERIES.map(query => single.ask(query))
+
+class Searched extends Shards {
+  constructor(seed: number, servers: number, ...directives: string[]) {
+    super(seed, { shards: 3, servers, nodeTimeoutMs: 1000, directives: ['appendonly yes', ...directives] })
+    this.form()
+  }
+
+  say(server: Machine, ...lines: string[]) {
+    const client = new VirtualClient(this.world, server.host)
+    const replies = lines.map(line => parsed(`${client.ask(line)}\r\n`))
+    client.close()
+    return lines.length === 1 ? replies[0] : replies
+  }
+
+  fill(): this {
+    this.demand(this.servers.at(-1)!, CREATE)
+    for (const [n, key] of KEYS.entries()) this.ask(this.owner(key)!, writeOf(key, n))
+    return this
+  }
+
+  expectAnswers(server: Machine): void {
+    const [info, ...replies] = this.say(server, 'FT.INFO i', ...QUERIES)
+    expect([objectOf(info).num_docs, ...replies]).toEqual([KEYS.length, ...EXPECTED])
+  }
+
+  lists(): string[] {
+    return this.servers
+      .filter(({ isReady }) => isReady)
+      .map(server => this.say(server, 'FT._LIST').sort().join())
+  }
+
+  restart(server: Machine): void {
+    server.boot()
+    this.until(() => server.isReady)
+  }
+
+  /** Clients at all primaries repeat the queries until `isDone`. Returns the number of replies. */
+  queryUntil(isDone: () => boolean): number {
+    const clients = this.servers.slice(0, 3).map(({ host }) => new VirtualClient(this.world, host))
+    let asked = 0
+    for (; !isDone(); asked += clients.length) {
+      const at = clients.map((_, i) => (asked + i) % QUERIES.length)
+      for (const [i, client] of clients.entries()) client.send(QUERIES[at[i]!]!)
+      this.world.runUntil(() => clients.every(({ replies }) => replies.length > 0))
+      expect(clients.map(({ replies }) => parsed(`${replies.shift()}\r\n`))).toEqual(at.map(i => EXPECTED[i]))
+    }
+    return asked
+  }
+
+  /** Its queries take so long that other events happen in the middle of them. */
+  slowDown({ node }: Machine): void {
+    const { runner } = node.search
+    const run = runner.run.bind(runner)
+    function* delayed(steps) {
+      for (let step = steps.next(); ; step = steps.next()) {
+        if (step.done) return step.value
+        yield typeof step.value === 'function' ? step.value : wake => node.turns.after(1, wake)
+      }
+    }
+    runner.run = (ctx, steps, timeoutMs) => run(ctx, delayed(steps), timeoutMs)
+    const index = node.search.indexes.get('i')
+    const catchUp = index.catchUp.bind(index)
+    index.catchUp = function* (fields) {
+      for (let n = 0; n < 3; n++) yield
+      yield* catchUp(fields)
+      for (let n = 0; n < 3; n++) yield
+    }
+  }
+}
+
+test('definitions and results survive a failover and a slot move, with quorum writes', () => {
+  const shards = new Searched(1, 9, 'quorum-writes receipt')
+  const { servers, world } = shards
+  world.run(2000)
+  shards.fill()
+  shards.demand(servers[4]!, 'FT.ALIASADD current i')
+  expect(shards.say(servers[4]!, 'FT.SEARCH current * LIMIT 0 0')).toEqual([KEYS.length])
+  const old = shards.owner('moving')!
+  const other = servers.find(server => shards.primaryOf(server) === server && server !== old)!
+  old.kill()
+  shards.expectAnswers(other)
+  const move = `CLUSTER MIGRATESLOTS SLOTSRANGE ${SLOT} ${SLOT} NODE ${idOf(other)}`
+  shards.demand(shards.owner('moving')!, move)
+  shards.until(() => shards.owner('moving') === other)
+  shards.restart(old)
+  shards.settle()
+  for (const server of [old, other]) shards.expectAnswers(server)
+  expect(shards.say(old, 'FT.SEARCH current * LIMIT 0 0')).toEqual([KEYS.length])
+})
+
+const SEEDS = Array.from({ length: Number(process.env.SEARCH_SEEDS ?? 1) }, (_, at) => at + 1)
+
+test.each(SEEDS)('no document is missing or twice while its slot moves, in both ways (%i)', seed => {
+  const shards = new Searched(seed, 3).fill()
+  const source = shards.owner('moving')!
+  const target = shards.servers.find(server => server !== source)!
+  for (const server of shards.servers) shards.slowDown(server)
+  const moved = KEYS.filter(key => slotOf(key) === SLOT)
+  shards.command(
+    [target, `CLUSTER SETSLOT ${SLOT} IMPORTING ${idOf(source)}`],
+    [source, `CLUSTER SETSLOT ${SLOT} MIGRATING ${idOf(target)}`],
+    ...moved.map((key): [Machine, string] => [source, `MIGRATE ${target.host} ${PORT} ${key} 0 1000`]),
+    [target, `CLUSTER SETSLOT ${SLOT} NODE ${idOf(target)}`],
+    [source, `CLUSTER SETSLOT ${SLOT} NODE ${idOf(target)}`],
+  )
+  const isAt = (owner: Machine) => () =>
+    shards.servers.every(server => clusterOf(server).topology.owner(SLOT)?.id === idOf(owner))
+  expect(shards.queryUntil(isAt(target))).toBeGreaterThan(0)
+  shards.command([target, `CLUSTER MIGRATESLOTS SLOTSRANGE ${SLOT} ${SLOT} NODE ${idOf(source)}`])
+  expect(shards.queryUntil(isAt(source))).toBeGreaterThan(0)
+  shards.expectAnswers(target)
+})
+
+test('all primaries have a change when its reply comes; a returning or new one catches up', () => {
+  const shards = new Searched(2, 3, 'cluster-require-full-coverage no').fill()
+  const [a, b, c] = shards.servers as [Machine, Machine, Machine]
+  shards.demand(a, 'FT.CREATE gone SCHEMA t TAG')
+  expect([shards.lists(), shards.say(b, CREATE)]).toEqual([Array(3).fill('gone,i'), '-Index already exists'])
+  shards.world.run(1100)
+  c.kill()
+  expect(shards.say(b, 'FT.DROPINDEX gone', 'FT.ALTER i SCHEMA ADD n AS m NUMERIC')).toEqual(['OK', 'OK'])
+  expect(shards.say(a, 'FT.SEARCH i *')).toMatch(
+    `-TRYAGAIN The shard at ${c.host}:${PORT} cannot answer: it is down`,
+  )
+  const added = shards.addServer()
+  shards.restart(c)
+  shards.restart(added)
+  shards.demand(added, `CLUSTER MEET ${a.host} ${PORT}`)
+  shards.until(() => shards.lists().every(list => list === 'i'), 5000)
+  shards.settle()
+  expect(shards.say(added, 'FT.SEARCH i @m:[0\t9] LIMIT 0 0')).toEqual([10])
+
+  // On a node without slots a flush drops nothing elsewhere.
+  shards.demand(added, 'FLUSHALL')
+  shards.world.run(1500)
+  expect(shards.lists()).toEqual(Array(4).fill('i'))
+  // Tests begin like this. The drop that a clock ahead has stamped must not undo the new index.
+  c.skewMs += 60_000
+  for (const server of [a, b, c]) shards.demand(server, 'FLUSHALL')
+  shards.demand(a, CREATE)
+  shards.world.run(1500)
+  expect(shards.lists()).toEqual(Array(4).fill('i'))
+})
+
+test('key patterns, pages, cursors, transactions, and dropping documents', () => {
+  const shards = new Searched(3, 4).fill()
+  const [a, b, , replica] = shards.servers as Machine[]
+  const few = 'ACL SETUSER few on nopass +@all ~d1* %R~d2*'
+  for (const server of [a!, replica!]) shards.demand(server, few)
+  const [, ...seen] = shards.say(replica!, 'AUTH few x', 'FT.SEARCH i * LIMIT 0 0', 'FT.INFO i')
+  const allowed = KEYS.filter(key => /^d[12]/.test(key)).length
+  expect([seen[0], objectOf(seen[1]).num_docs]).toEqual([[allowed], allowed])
+
+  const large = 'x'.repeat(20_000)
+  const [first, id] = shards.say(a!, `FT.AGGREGATE i * APPLY $x AS x WITHCURSOR COUNT 30 PARAMS 2 x ${large}`)
+  const [rest] = shards.say(a!, `FT.CURSOR READ i ${id}`)
+  expect([...first.slice(1), ...rest.slice(1)]).toEqual(KEYS.map(() => ['x', large]))
+  expect(shards.say(a!, 'FT.AGGREGATE i * APPLY @g+1')).toBe('-Could not convert value to a number')
+  expect(shards.say(a!, 'MULTI', 'FT.SEARCH i *', 'FT.ALIASADD j i', 'EXEC').at(-1)).toEqual([
+    '-ERR FT.SEARCH asks all shards, so it cannot run in a transaction or script',
+    'OK',
+  ])
+
+  expect(shards.say(a!, 'AUTH few x', 'FT.DROPINDEX i DD')[1]).toMatch(/^-NOPERM/)
+  shards.demand(b!, 'FT.DROPINDEX j DD')
+  shards.world.run(50)
+  expect([shards.lists(), shards.servers.map(server => shards.say(server, 'DBSIZE'))]).toEqual([
+    ['', '', '', ''],
+    [0, 0, 0, 0],
+  ])
+})
+
+test('a shard that refuses our login is named, and only nodes may ask for parts', () => {
+  const shards = new Searched(4, 3)
+  const [a, b] = shards.servers as [Machine, Machine]
+  shards.say(b, 'ACL SETUSER app on nopass +replconf', 'CONFIG SET requirepass hush')
+  shards.demand(a, CREATE)
+  expect(shards.say(a, 'FT.SEARCH i *')).toMatch(
+    `-ERR The shard at ${b.host}:${PORT} cannot answer: it refuses masteruser`,
+  )
+  expect(shards.say(b, 'AUTH app x', 'REPLCONF SEARCH-VERSIONS "0"')[1]).toMatch(
+    /^-NOPERM REPLCONF SEARCH-VERSIONS is only/,
+  )
+  expect(shards.say(a, 'REPLCONF SEARCH-ASK {}', 'REPLCONF SEARCH-CHANGE ["FLUSHALL","SYNC"]')).toEqual([
+    '-ERR REPLCONF SEARCH-ASK: not a request of a node',
+    '-ERR This is no change of an index',
+  ])
+  shards.world.run(200)
+  shards.demand(a, 'CONFIG SET masterauth hush')
+  expect(shards.say(a, 'FT.SEARCH i *')).toEqual([0])
+  expect(a.log.join()).toContain(`the primary ${b.host}:${PORT} takes no indexes`)
+})
