@@ -8,7 +8,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { createClient } from 'redis'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { getUser, saveUser, type User } from '../../../examples/cache-aside.ts'
 import { follow, post, read } from '../../../examples/feed.ts'
 import { around, report, top } from '../../../examples/leaderboard.ts'
@@ -16,12 +17,19 @@ import { acquire, FencedStore, release } from '../../../examples/lock.ts'
 import { createQueue, enqueue, work } from '../../../examples/queue.ts'
 import { takePlace } from '../../../examples/rate-limit.ts'
 import { ReadThrough } from '../../../examples/read-through.ts'
+import { ask, createCache } from '../../../examples/semantic-cache.ts'
 import { endAll, open, use } from '../../../examples/session.ts'
 import { cached } from '../../../examples/stampede.ts'
 import { flush, writeBehind } from '../../../examples/write-behind.ts'
 import { addOnce } from '../../../examples/write-once.ts'
 import { readThroughCache, writeThrough } from '../../../examples/write-through.ts'
-import { type Appliance, masterName, sentinelAddresses, startAppliance } from '../../support/appliance.ts'
+import {
+  type Appliance,
+  agreedPrimary,
+  masterName,
+  sentinelAddresses,
+  startAppliance,
+} from '../../support/appliance.ts'
 import { node } from '../../support/programs.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -236,4 +244,24 @@ test('feeds: the newest first, of those one follows', async () => {
   ])
   await redis.del(`post:${id}`)
   expect(await read(redis, 'me', 10)).toHaveLength(1)
+})
+
+test('semantic cache: a near question of the same user does not reach the model', async () => {
+  const client = await createClient({ socket: { port: (await agreedPrimary(appliance)).port } }).connect()
+  onTestFinished(() => client.destroy())
+  let calls = 0
+  const model = {
+    embed: async (text: string) =>
+      ['rain', 'tea'].map(topic => (text.includes(topic) ? 1 : text.length / 100)),
+    answer: async () => `answer ${++calls}`,
+  }
+  await createCache(client, 2)
+  await createCache(client, 2)
+  const answers = [
+    await ask(client, model, 'ada@home', 'will it rain?'),
+    await ask(client, model, 'ada@home', 'any rain tomorrow?'),
+    await ask(client, model, 'bob', 'will it rain?'),
+    await ask(client, model, 'ada@home', 'more tea?'),
+  ]
+  expect(answers).toEqual(['answer 1', 'answer 1', 'answer 2', 'answer 3'])
 })
