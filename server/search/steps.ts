@@ -10,7 +10,7 @@ export type Pause = undefined | typeof UNTIMED
 export type Steps<Result> = Generator<Pause, Result, void>
 
 /** Ends a step after which a command waits for something else, which calls `wake` once, and not at once. */
-export type Sleep = (wake: () => void) => void
+type Sleep = (wake: () => void) => void
 
 /** Steps that may also sleep, if their client may wait. */
 export type Task<Result> = Generator<Pause | Sleep, Result, void>
