@@ -3,15 +3,15 @@
  * Each level has a sample of the nodes below it. A search descends from the entry, the first node of the top
  * level.
  *
- * The next change depends only on the points, their levels and the order of their links. So a graph that is
- * saved and loaded goes on as the original does.
+ * The next change depends only on the points, their levels and their links. So a graph that is saved and
+ * loaded goes on as the original does.
  *
  *   head  the entry | the table of the links
  */
 import type { Blocks } from '../paged/blocks.ts'
-import { Beam, type Breadth } from './beam.ts'
+import { type Accepts, Beam } from './beam.ts'
 import { Column } from './column.ts'
-import type { Neighbor } from './heap.ts'
+import type { Heap } from './heap.ts'
 import { Links } from './links.ts'
 import type { Points } from './points.ts'
 import { Wiring } from './wiring.ts'
@@ -19,7 +19,13 @@ import { Wiring } from './wiring.ts'
 export const LEVEL_MAX = 16
 const ENTRY = 0
 const LINKS = 1
-const GREEDY: Breadth = { ef: 1, accepts: null, effort: Number.POSITIVE_INFINITY }
+/**
+ * An insert stops searching when its nearest nodes have stayed the same for this share of `ef` steps. So easy
+ * data takes fewer distances, and hard data as many as it needs.
+ */
+const PATIENCE = 1 / 8
+/** An effort that no search reaches. */
+const UNBOUNDED = 2 ** 30
 
 /**
  * The level for a node with 32 random or well hashed bits: one in `m` nodes of a level is also on the next.
@@ -30,7 +36,8 @@ export function levelFor(bits: number, m: number): number {
   return level
 }
 
-const beam = new Beam()
+/** For the searches that do not pause. */
+const own = new Beam()
 
 export class Graph {
   readonly links: Links
@@ -62,27 +69,26 @@ export class Graph {
     return this.links.levelOf(this.entry)
   }
 
-  /** Whether the last search stopped for its effort. */
-  get gaveUp(): boolean {
-    return beam.gaveUp
+  /** Begins a search for the `ef` nodes nearest to the query. The graph is not empty. */
+  begin(beam: Beam, ef: number): void {
+    beam.begin(this.links, 0, this.descend(0), ef)
   }
 
-  /** Up to `count` nodes near the query, the nearest first. The graph is not empty. */
-  search(count: number, breadth: Breadth): Neighbor[] {
-    return beam.search(this.points, this.links, 0, this.descend(0), count, breadth)
+  /** See `Beam.advance`. */
+  advance(beam: Beam, accepts: Accepts | null, effort: number): boolean {
+    return beam.advance(this.points, this.links, accepts, effort)
   }
 
   /** Stores the query as a new node, links it to some of the `ef` nearest, and returns it. */
   insert(level: number, ef: number): number {
-    const { points, links } = this
+    const { points } = this
     if (points.length === 0) return this.append(level)
     const first = Math.min(level, this.topLevel)
     let start = this.descend(first)
     const node = this.append(level)
-    const breadth: Breadth = { ef, accepts: null, effort: Number.POSITIVE_INFINITY }
     for (let on = first; on >= 0; on--) {
       points.aim(node)
-      const candidates = beam.search(points, links, on, start, ef, breadth)
+      const candidates = this.nearest(on, start, ef, Math.ceil(ef * PATIENCE)).drain()
       this.wiring.attach(node, on, candidates)
       start = candidates[0]!.id
     }
@@ -120,9 +126,14 @@ export class Graph {
   /** The node at which a search for the query begins on a level. */
   private descend(to: number): number {
     let node = this.entry
-    for (let level = this.topLevel; level > to; level--)
-      node = beam.search(this.points, this.links, level, node, 1, GREEDY)[0]!.id
+    for (let level = this.topLevel; level > to; level--) node = this.nearest(level, node, 1, 0).pop()
     return node
+  }
+
+  private nearest(level: number, start: number, ef: number, patience: number): Heap {
+    own.begin(this.links, level, start, ef, patience)
+    this.advance(own, null, UNBOUNDED)
+    return own.found
   }
 
   /** No node is above `bound`. */

@@ -34,10 +34,12 @@ export class Heap {
     ids[at] = id
   }
 
-  /** Keeps the `most` > 0 least keys of all that are offered. */
-  offer(id: number, key: number, most: number): void {
+  /** Keeps the `most` > 0 least keys of all that are offered; false if this is none of them. */
+  offer(id: number, key: number, most: number): boolean {
     if (this.size < most) this.push(id, key)
     else if (key < this.topKey) this.replaceTop(id, key)
+    else return false
+    return true
   }
 
   pop(): number {

@@ -1,5 +1,6 @@
 /**
- * The links of a graph's nodes: a list for each level that a node is on, the shortest link first. A list has
+ * The links of a graph's nodes: a list for each level that a node is on, the shortest link first, and of
+ * equal ones that to the lower node: the order does not depend on when links were made. A list has
  * room for `m` links, or twice as many on level 0.
  *
  *   row of a node  its top level | the block with its upper lists | the list of level 0
@@ -8,6 +9,7 @@
 import type { Blocks } from '../paged/blocks.ts'
 import { Column } from './column.ts'
 import type { Neighbor } from './heap.ts'
+import type { Marks } from './marks.ts'
 
 const LEVEL = 0
 const UPPER = 1
@@ -27,6 +29,11 @@ export class Links {
   /** The memory around the list that was read last. */
   get words(): Int32Array {
     return this.blocks.words
+  }
+
+  /** The number of nodes. */
+  get length(): number {
+    return this.rows.length
   }
 
   capacity(level: number): number {
@@ -60,9 +67,14 @@ export class Links {
     return -1
   }
 
-  distanceAt(node: number, level: number, position: number): number {
+  /** Whether a node has a link of at most this length to one of the others. */
+  reaches(node: number, level: number, others: Marks, distance: number): boolean {
     const at = this.read(node, level)
-    return this.blocks.view.getFloat32(4 * (at + 1 + this.capacity(level) + position), true)
+    const { words, view } = this.blocks
+    const capacity = this.capacity(level)
+    for (let i = at + 1; i <= at + words[at]!; i++)
+      if (others.has(words[i]!)) return view.getFloat32(4 * (i + capacity), true) <= distance
+    return false
   }
 
   /** A copy of a list. */
@@ -91,22 +103,33 @@ export class Links {
     this.rows.remove(node)
     if (node === last) return
     for (let level = this.levelOf(node); level >= 0; level--) {
-      for (const { id } of this.neighbors(node, level)) {
-        const position = this.find(id, level, last)
-        const at = this.edit(id, level)
-        this.words[at + 1 + position] = node
+      for (const { id, distance } of this.neighbors(node, level)) {
+        this.delete(id, level, last)
+        this.add(id, level, node, distance)
       }
     }
   }
 
-  /** Adds one direction of a link to a list with room, after those of the same length. */
-  add(node: number, level: number, other: number, distance: number): void {
+  /** Links two nodes that have room. */
+  join(node: number, level: number, other: number, distance: number): void {
+    this.add(node, level, other, distance)
+    this.add(other, level, node, distance)
+  }
+
+  cut(node: number, level: number, other: number): void {
+    this.delete(node, level, other)
+    this.delete(other, level, node)
+  }
+
+  private add(node: number, level: number, other: number, distance: number): void {
     const at = this.edit(node, level)
     const { words, view } = this.blocks
     const capacity = this.capacity(level)
     const rounded = Math.fround(distance)
     let to = at + ++words[at]!
-    for (; to > at + 1 && view.getFloat32(4 * (to - 1 + capacity), true) > rounded; to--) {
+    for (; to > at + 1; to--) {
+      const before = view.getFloat32(4 * (to - 1 + capacity), true)
+      if (before < rounded || (before === rounded && words[to - 1]! < other)) break
       words[to] = words[to - 1]!
       words[to + capacity] = words[to - 1 + capacity]!
     }
@@ -114,8 +137,7 @@ export class Links {
     view.setFloat32(4 * (to + capacity), rounded, true)
   }
 
-  /** Removes one direction of a link. */
-  delete(node: number, level: number, other: number): void {
+  private delete(node: number, level: number, other: number): void {
     const position = this.find(node, level, other)
     const at = this.edit(node, level)
     const { words } = this

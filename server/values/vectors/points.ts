@@ -9,7 +9,7 @@ const PREFETCH_BYTES = 256
 
 export class Points extends Column {
   readonly space: Space
-  /** Keeps the compiler from leaving out the reads of `prefetch`. */
+  /** Keeps the compiler from leaving out the reads of `measure`. */
   private prefetched = 0
 
   constructor(blocks: Blocks, table: number, space: Space) {
@@ -43,15 +43,26 @@ export class Points extends Column {
     return this.space.distance(this.blocks.bytes, at)
   }
 
-  /** Reads the start of some nodes, so that their cache misses overlap instead of following each other. */
-  prefetch(nodes: Int32Array, count: number): void {
-    const size = Math.min(this.space.pointBytes, PREFETCH_BYTES)
-    let sum = 0
+  /** See `Space.compare`. */
+  compare(node: number): number {
+    const at = this.read(node)
+    return this.space.compare(this.blocks.bytes, at)
+  }
+
+  /**
+   * The distances of `count` nodes. It first reads the start of each, so that their cache misses overlap
+   * instead of following each other.
+   */
+  measure(nodes: Int32Array, count: number, distances: Float64Array): void {
+    const { blocks, space } = this
+    const size = Math.min(space.pointBytes, PREFETCH_BYTES)
+    let touched = 0
     for (let i = 0; i < count; i++) {
       const start = this.read(nodes[i]!)
-      const { words } = this.blocks
-      for (let at = start; at < start + size; at += CACHE_LINE) sum ^= words[at >> 2]! & 0xff
+      const { bytes } = blocks
+      for (let at = start; at < start + size; at += CACHE_LINE) touched ^= bytes[at]!
     }
-    this.prefetched ^= sum
+    this.prefetched ^= touched
+    for (let i = 0; i < count; i++) distances[i] = this.distance(nodes[i]!)
   }
 }

@@ -103,12 +103,17 @@ export class Space {
     copyBytes(this.workspace.bytes, QUERY_PLACE - SCALE_BYTES, to, at, this.pointBytes)
   }
 
+  /** The sum of the kernel for the query and a stored point: of squares for L2, else of products. */
+  compare(from: Viewed, at: number): number {
+    copyBytes(from, at, this.workspace.bytes, OTHER_PLACE - SCALE_BYTES, this.pointBytes)
+    this.kernel(QUERY_PLACE, OTHER_PLACE, this.vectorBytes)
+    return this.sum()
+  }
+
   /** From the query to a stored point. It is the same in both directions, to the last bit. */
   distance(from: Viewed, at: number): number {
-    const { bytes, doubles } = this.workspace
-    copyBytes(from, at, bytes, OTHER_PLACE - SCALE_BYTES, this.pointBytes)
-    this.kernel(QUERY_PLACE, OTHER_PLACE, this.vectorBytes)
-    const sum = this.sum()
+    const { doubles } = this.workspace
+    const sum = this.compare(from, at)
     if (this.metric === 'L2') return this.rounded(sum)
     if (this.metric === 'IP') return this.rounded(1 - sum)
     const scale = doubles[QUERY_SCALE]! * doubles[OTHER_SCALE]!

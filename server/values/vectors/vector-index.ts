@@ -3,18 +3,19 @@
  * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
  */
 import type { Blocks } from '../paged/blocks.ts'
+import { Beam } from './beam.ts'
 import { Column } from './column.ts'
 import { Graph } from './graph.ts'
 import { Heap, type Neighbor } from './heap.ts'
 import { Points } from './points.ts'
 import { type Shape, Space } from './space.ts'
 
-export interface GraphOptions {
+interface GraphOptions {
   readonly m: number
   readonly efConstruction: number
 }
 
-export interface VectorQuery {
+interface VectorQuery {
   /** Bytes that the index `accepts`. They must not change during the search. */
   readonly vector: Uint8Array
   /** The most results, and their greatest distance; either may be infinite. */
@@ -33,6 +34,8 @@ const SLICE_BYTES = 256 * 1024
 const ID_BYTES = 256
 /** The first number of candidates for a range. */
 const RANGE_EF = 32
+
+const beam = new Beam()
 
 export class VectorIndex {
   private readonly space: Space
@@ -149,9 +152,9 @@ export class VectorIndex {
     this.space.setQuery(vector)
     const first = Math.max(1, least, Number.isFinite(radius) ? Math.min(count, RANGE_EF) : count)
     for (let ef = first; ef < Math.min(EFFORT, this.size); ef *= 4) {
-      const found = graph.search(ef, { ef, accepts, effort: EFFORT })
-      if (graph.gaveUp || found.length < ef) return null
-      const within = found.filter(({ distance }) => distance <= radius)
+      graph.begin(beam, ef)
+      if (!graph.advance(beam, accepts, EFFORT) || beam.found.size < ef) return null
+      const within = beam.found.drain().filter(({ distance }) => distance <= radius)
       // A range is taken as complete when half of the candidates lie outside it.
       if (within.length >= count || 2 * within.length <= ef)
         return within.slice(0, count).map(({ id, distance }) => ({ id: ids.get(id), distance }))

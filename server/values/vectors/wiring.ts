@@ -8,10 +8,10 @@ import { Marks } from './marks.ts'
 import type { Points } from './points.ts'
 
 /** How many of a removed node's neighbors each of them is compared with. */
-const REPAIR_CHOICES = 32
+const REPAIR_CHOICES = 12
 const NONE = -1
 
-const nearer = new Marks()
+const marks = new Marks()
 
 export class Wiring {
   private readonly points: Points
@@ -43,16 +43,20 @@ export class Wiring {
   detach(node: number, level: number): void {
     const { links } = this
     const orphans = links.neighbors(node, level).map(({ id }) => id)
-    for (const orphan of orphans) this.cut(node, level, orphan)
-    // Each stays linked to one before it, so paths that led through the node still exist.
+    for (const orphan of orphans) links.cut(node, level, orphan)
+    // Each gets linked to one before it, so that the paths through the node have a replacement.
     for (let i = 1; i < orphans.length; i++) {
-      const before = orphans.slice(Math.max(0, i - REPAIR_CHOICES), i)
-      if (before.every(other => links.find(orphans[i]!, level, other) < 0))
-        this.connectNearest(orphans[i]!, level, before)
+      const orphan = orphans[i]!
+      const linked = this.neighborsOf(orphan, level)
+      if (orphans.some((other, k) => k < i && linked.has(other))) continue
+      this.connectNearest(orphan, level, orphans.slice(Math.max(0, i - REPAIR_CHOICES), i))
     }
-    const choices = orphans.slice(0, REPAIR_CHOICES)
-    for (const orphan of orphans)
-      if (links.degree(orphan, level) < links.m) this.connectNearest(orphan, level, choices)
+    for (const orphan of orphans) {
+      if (links.degree(orphan, level) >= links.m) continue
+      const linked = this.neighborsOf(orphan, level)
+      const others = orphans.filter(other => other !== orphan && !linked.has(other))
+      this.connectNearest(orphan, level, others.slice(0, REPAIR_CHOICES))
+    }
   }
 
   /** Links two nodes that are not linked, unless one is full of links that are worth more. */
@@ -62,9 +66,9 @@ export class Wiring {
     if (links.isFull(other, level)) {
       const spare = this.spareLink(other, level, distance)
       if (spare === NONE) return false
-      this.cut(other, level, spare)
+      links.cut(other, level, spare)
     }
-    this.join(node, level, other, distance)
+    links.join(node, level, other, distance)
     return true
   }
 
@@ -76,11 +80,21 @@ export class Wiring {
     return false
   }
 
+  /** Valid until the next call. */
+  private neighborsOf(node: number, level: number): Marks {
+    const { links } = this
+    marks.clear(links.length)
+    const at = links.read(node, level)
+    const { words } = links
+    for (let i = at + 1; i <= at + words[at]!; i++) marks.add(words[i]!)
+    return marks
+  }
+
+  /** None of the others is linked to the node. */
   private connectNearest(node: number, level: number, others: readonly number[]): void {
     const { points, links } = this
     points.aim(node)
     const candidates = others
-      .filter(id => id !== node && links.find(node, level, id) < 0)
       .map(id => ({ id, distance: points.distance(id) }))
       .sort((a, b) => a.distance - b.distance)
     if (candidates.some(candidate => this.connect(node, level, candidate))) return
@@ -89,42 +103,42 @@ export class Wiring {
 
   /**
    * The neighbor that a full node can give up for a link of this length. Best is the longest side of a
-   * triangle: the other two replace it, and the order of the lists shows it without computing a distance.
+   * triangle: the other two replace it, and the lists show it without computing a distance. In any case its
+   * ends stay connected.
    */
   private spareLink(node: number, level: number, distance: number): number {
     const { links } = this
     const neighbors = links.neighbors(node, level)
-    nearer.clear(this.points.length)
-    for (const { id } of neighbors) nearer.add(id)
+    const nearer = this.neighborsOf(node, level)
     for (let i = neighbors.length - 1; i > 0; i--) {
-      const { id } = neighbors[i]!
+      const { id, distance: length } = neighbors[i]!
       nearer.delete(id)
-      const at = links.read(id, level)
-      const { words } = links
-      for (let link = at + 1; words[link] !== node; link++) if (nearer.has(words[link]!)) return id
+      if (links.reaches(id, level, nearer, length)) return id
     }
-    const longest = neighbors.findLast(
-      other => other.distance > distance && 2 * links.degree(other.id, level) > links.m + 1,
+    const longer = neighbors.findLast(
+      other => other.distance > distance && this.hasDetour(node, level, other.id),
     )
-    return longest?.id ?? NONE
+    return longer?.id ?? NONE
+  }
+
+  /** Whether two linked nodes are also connected by two or three other links. */
+  private hasDetour(node: number, level: number, other: number): boolean {
+    const { links } = this
+    const near = this.neighborsOf(node, level)
+    near.delete(other)
+    return links
+      .neighbors(other, level)
+      .some(
+        ({ id }) => id !== node && (near.has(id) || links.reaches(id, level, near, Number.POSITIVE_INFINITY)),
+      )
   }
 
   /** Puts a node without links into the longest link of a full one. */
   private splice(node: number, level: number, { id: full, distance }: Neighbor): void {
     const far = this.links.neighbors(full, level).at(-1)!.id
-    this.cut(full, level, far)
-    this.join(node, level, full, distance)
+    this.links.cut(full, level, far)
+    this.links.join(node, level, full, distance)
     this.points.aim(node)
-    this.join(node, level, far, this.points.distance(far))
-  }
-
-  private join(node: number, level: number, other: number, distance: number): void {
-    this.links.add(node, level, other, distance)
-    this.links.add(other, level, node, distance)
-  }
-
-  private cut(node: number, level: number, other: number): void {
-    this.links.delete(node, level, other)
-    this.links.delete(other, level, node)
+    this.links.join(node, level, far, this.points.distance(far))
   }
 }
