@@ -19,6 +19,7 @@ import { sortedSetCommands } from './sorted-set/index.ts'
 import { streamCommands } from './stream/index.ts'
 import { stringCommands } from './string/index.ts'
 import { transactionCommands } from './transactions/index.ts'
+import { vectorSetCommands } from './vector-set/index.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: shared commands ask less of their context.
 export const allCommands: Command<any>[] = [
@@ -43,4 +44,5 @@ export const allCommands: Command<any>[] = [
   ...sortedSetCommands,
   ...jsonCommands,
   ...searchCommands,
+  ...vectorSetCommands,
 ]

@@ -10,7 +10,6 @@ import { errors } from '../../shared/resp/errors.ts'
 /** The write commands of each type. */
 const WRITES: Readonly<Record<string, string>> = {
   array: 'ardel ardelrange arinsert armset arring arseek arset',
-  vectorset: 'vadd vrem vsetattr',
 }
 const TYPES: ReadonlyMap<string, string> = new Map(
   Object.entries(WRITES).flatMap(([type, names]) => names.split(' ').map(name => [name, type] as const)),

@@ -11,6 +11,7 @@ import { Blocks } from './paged/blocks.ts'
 import { Sets } from './set/set.ts'
 import { SortedSets } from './sorted-set/sorted-set.ts'
 import { Streams } from './stream/stream.ts'
+import { VectorSets } from './vector-set/vector-set.ts'
 
 export class Values {
   readonly lists: Lists
@@ -20,6 +21,7 @@ export class Values {
   readonly streams: Streams
   readonly blocks: Blocks
   readonly documents: Documents
+  readonly vectorSets: VectorSets
 
   constructor(arena: Arena, limits: Limits) {
     this.lists = new Lists(arena, limits)
@@ -29,5 +31,6 @@ export class Values {
     this.streams = new Streams(arena, limits)
     this.blocks = new Blocks(arena)
     this.documents = new Documents(this.blocks)
+    this.vectorSets = new VectorSets(this.blocks)
   }
 }

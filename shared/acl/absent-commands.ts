@@ -7,7 +7,6 @@
 export const ABSENT_COMMANDS: ReadonlySet<string> = new Set(
   `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext
 arop arring arscan arseek arset
-vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
 clusterscan trimslots cluster|migration`.split(/[ \n]/),
 )
 

@@ -19,6 +19,8 @@ export type CommandGroup =
   | 'stream'
   | 'json'
   | 'search'
+  /** Redis's group for vector sets. */
+  | 'module'
   | 'bitmap'
   | 'hyperloglog'
   | 'geo'

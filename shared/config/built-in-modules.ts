@@ -17,4 +17,5 @@ const REDIS_8_8 = 80800
 export const BUILT_IN_MODULES: readonly BuiltInModule[] = [
   { name: 'ReJSON', version: REDIS_8_8, groups: ['json'], files: ['rejson.so', 'libjson.so'] },
   { name: 'search', version: REDIS_8_8, groups: ['search'], files: ['redisearch.so', 'libsearch.so'] },
+  { name: 'vectorset', version: 1, groups: ['module'], files: [] },
 ]

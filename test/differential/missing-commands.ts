@@ -8,8 +8,6 @@ export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
     'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext ' +
     'arop arring arscan arseek arset'
   ).split(' '),
-  'there are no vector sets':
-    'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim'.split(' '),
   'not built for cluster mode': [
     'cluster|migration',
     'cluster|setslot TIMEOUT',

@@ -46,6 +46,6 @@ export const dataStructures = [
     name: 'vset-force-single-threaded-execution',
     kind: bool(),
     default: 'no',
-    ignored: 'there are no vector sets',
+    ignored: 'vector sets use no threads',
   }),
 ]

@@ -91,7 +91,7 @@ export interface RdbTypeCodec {
 export interface Unsupported {
   /** The beginning of its name, safe to print. */
   readonly key: string
-  /** `array`, the name of a module's type such as `vectorset`, or `metadata` and the name of its class. */
+  /** `array`, the name of a module's type, or `metadata` and the name of its class. */
   readonly type: string
   /** Only a module's metadata is unsupported: the key itself is loaded. */
   readonly isMetadata: boolean

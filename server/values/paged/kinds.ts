@@ -1,6 +1,7 @@
 /** The number in the root of a paged value that tells its type. It is stored in no file. */
 export const kind = {
   json: 0,
+  vectorSet: 1,
 } as const
 
 export type Kind = (typeof kind)[keyof typeof kind]

@@ -2,12 +2,14 @@
 import { jsonType } from '../json/json-type.ts'
 import { LARGE, type ValueOwner } from '../value-owner.ts'
 import type { Values } from '../values.ts'
+import { vectorSetType } from '../vector-set/vector-set-type.ts'
 import type { Blocks } from './blocks.ts'
 import { type Kind, kind } from './kinds.ts'
 import type { ItemWriter, PagedType } from './paged-type.ts'
 
 const ROWS: { readonly [k in Kind]: PagedType } = {
   [kind.json]: jsonType,
+  [kind.vectorSet]: vectorSetType,
 }
 
 export const pagedTypes: readonly PagedType[] = Object.values(ROWS)

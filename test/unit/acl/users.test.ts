@@ -54,8 +54,8 @@ test.each([
   ],
   [['db=1 alldbs'], 'off sanitize-payload resetchannels -@all'],
   [
-    ['+@array -VADD +json.get +@search'],
-    'off sanitize-payload resetchannels -@all +@array -vadd +json.get +@search',
+    ['+@array -TRIMSLOTS +json.get +@search'],
+    'off sanitize-payload resetchannels -@all +@array -trimslots +json.get +@search',
   ],
   [['(+get ~a) ~b)'], 'off sanitize-payload ~b) resetchannels -@all (~a resetchannels -@all +get)'],
   [['>p', '<p'], 'off sanitize-payload resetchannels -@all'],

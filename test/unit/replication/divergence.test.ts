@@ -1,4 +1,6 @@
-/* A replica that cannot apply its primary's stream: what it stops doing, what it says, and how it recovers. */
+/*
+ * A replica that cannot apply its primary's stream: what it stops doing, what it says, and how it recovers.
+ */
 import { expect, test } from 'vitest'
 import { Network, type SimNode } from './network.ts'
 
@@ -33,7 +35,7 @@ test.each([
   ['the wrong type', 'lpush', ['LPUSH text secret']],
   ['a missing group', 'xclaim', ['XCLAIM secret secret secret 0 1-1']],
   ['a missing database', 'select', ['SELECT 99', 'SET n secret']],
-  ['an unknown command in a transaction', 'vadd', ['MULTI', 'INCR n', 'VADD secret', 'EXEC']],
+  ['an unknown command in a transaction', 'my.add', ['MULTI', 'INCR n', 'MY.ADD secret', 'EXEC']],
   ['a failure in a transaction', 'lpush', ['MULTI', 'INCR n', 'LPUSH text secret', 'INCR n', 'EXEC']],
   ['a name that is no word', 'a??role?master?', ['a\r\nrole:master" secret']],
 ])('%s', (_, command, lines) => {
