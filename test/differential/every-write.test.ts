@@ -41,6 +41,9 @@ async function contents(client: RawClient, fieldTimes: boolean): Promise<unknown
             pending.map(([id, consumer, , deliveries]) => [id, consumer, deliveries]),
           )
         }
+      } else if (type === 'vectorset') {
+        for (const name of (await ask('VRANGE', key, '-', '+')) as string[])
+          found.push(name, await ask('VEMB', key, name, 'RAW'), await ask('VGETATTR', key, name))
       } else if (type === 'zset') {
         // The makers print scores differently, also for their digests.
         const items = (await ask('ZRANGE', key, 0, -1, 'WITHSCORES')) as string[]

@@ -1,7 +1,7 @@
 /*
- * Every write command of Redis 7.0, Redis 8.8 and Valkey 9.1, with the options that change what is propagated.
- * A server refuses the requests that it lacks. Each line builds on those before it; `<DUMP,k>` stands for the
- * reply to that request before the line runs.
+ * Every write command of Redis 7.0, Redis 8.8 and Valkey 9.1, with the options that change what is
+ * propagated. A server refuses the requests that it lacks. Each line builds on those before it; `<DUMP,k>`
+ * stands for the reply to that request before the line runs.
  */
 const LIBRARY = `"#!lua name=lib\\nredis.register_function('put', function(k) return redis.call('INCR', k[1]) end)"`
 const LATE = 4102444800
@@ -44,6 +44,7 @@ XREADGROUP GROUP g c COUNT 2 CLAIM 0 STREAMS s >; XNACK s g FAIL IDS 1 4-0; XNAC
 XCFGSET s IDMP-DURATION 900 IDMP-MAXSIZE 9; XADD s IDMP p m * f v; XADD s IDMP p m * f v; XADD s IDMPAUTO p * f w; XIDMPRECORD s q m 4-0
 XDELEX s DELREF IDS 1 2-0; XACKDEL s g ACKED IDS 1 4-0; XADD s DELREF MAXLEN 5 * f v; XTRIM s MINID 6 ACKED
 XTRIM s MINID ~ 7; XTRIM s MAXLEN 1
+FLUSHDB; VADD v VALUES 2 1 2 a SETATTR x; VADD v FP32 abc?abd? b CAS EF 9; VADD r REDUCE 2 VALUES 4 1 2 3 4 a BIN M 4; VSETATTR v b y; VREM v a
 FUNCTION FLUSH; FUNCTION LOAD REPLACE ${LIBRARY}; FCALL put 1 n; EVAL "redis.call('SPOP', 'none') redis.pcall('LPUSH', 'n', 1) redis.call('SETEX', 'k', 900, 1) redis.call('INCR', 'n') error('late')" 0
 FUNCTION DELETE lib; FUNCTION RESTORE <FUNCTION,DUMP> REPLACE; PUBLISH channel news; SPUBLISH channel news; SCRIPT FLUSH
 `
