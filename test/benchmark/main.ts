@@ -30,6 +30,7 @@ import { stall } from './stall.ts'
 import { markdown, type Row } from './table.ts'
 import { throughput } from './throughput.ts'
 import { valueSizes } from './value-sizes.ts'
+import { vectorSets } from './vector-sets.ts'
 
 const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   cluster,
@@ -37,6 +38,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   'value-sizes': valueSizes,
   compaction,
   collections,
+  'vector-sets': vectorSets,
   gc,
   stall,
   slicing,

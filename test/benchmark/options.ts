@@ -18,6 +18,7 @@ export const parts = [
   'value-sizes',
   'compaction',
   'collections',
+  'vector-sets',
   'gc',
   'stall',
   'slicing',
