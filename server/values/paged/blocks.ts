@@ -4,7 +4,7 @@
  * serve all such types (docs/internals/paged-values.md).
  *
  *   root       kind | numbers in use or free | directory | its capacity | first free number | footprint
- *   directory  for each number: reference | size; for a free one: 0 | the next free number
+ *   directory  for each number: reference | size and BLANK; for a free one: 0 | the next free number
  *
  * A snapshot copies only the directory (`block-walk.ts`). `edit` then leaves a block to the snapshot, and
  * goes on with a copy. So a change costs a block, and blocks should be of a few KiB to about 64 KiB.
@@ -26,6 +26,8 @@ const ROOT_BYTES = 4 * ROOT_WORDS
 const ENTRY_BYTES = 8
 const FIRST_CAPACITY = 2
 const NONE = -1
+/** The sign of a size. */
+const BLANK = 1 << 31
 
 /**
  * A flyweight: `open` it on a root, in every command and after another object has added or resized blocks of
@@ -116,7 +118,12 @@ export class Blocks {
   }
 
   size(n: number): number {
-    return this.entries[this.entriesAt + 2 * n + 1]!
+    return this.sizeWord(n) & ~BLANK
+  }
+
+  /** Whether the block is from `addBlank` and was never edited. It stands for zeros, and must not be read. */
+  isBlank(n: number): boolean {
+    return this.sizeWord(n) < 0
   }
 
   /** Finds a block that will not be changed. */
@@ -128,7 +135,8 @@ export class Blocks {
 
   /** Finds a block in order to change it. It may move: what `read` returned for it is no longer valid. */
   edit(n: number): number {
-    if (this.isKept(n)) this.relocate(n, this.size(n))
+    if (this.isBlank(n)) this.clear(n)
+    else if (this.isKept(n)) this.relocate(n, this.size(n))
     return this.read(n)
   }
 
@@ -147,8 +155,17 @@ export class Blocks {
     return n
   }
 
+  /** `add` that takes no time for the zeros: the memory counts as used, but only `edit` touches it. */
+  addBlank(size: number): number {
+    const n = this.takeNumber()
+    this.place(n, size)
+    this.entries[this.entriesAt + 2 * n + 1] = size | BLANK
+    return n
+  }
+
   /** `edit`, with a new size > 0. The contents are kept, and new bytes are zeros. */
   resize(n: number, size: number): number {
+    if (this.isBlank(n)) this.clear(n)
     const { arena } = this
     const [ref, old] = [this.ref(n), this.size(n)]
     if (this.isKept(n)) this.relocate(n, size)
@@ -176,8 +193,10 @@ export class Blocks {
     for (let n = 0; n < other.count; n++) {
       this.takeNumber()
       const [ref, size] = [other.ref(n), other.size(n)]
-      if (ref === 0) this.entries.set([0, size], this.entriesAt + 2 * n)
+      if (ref === 0) this.entries[this.entriesAt + 2 * n] = 0
+      else if (other.isBlank(n)) this.place(n, size)
       else this.copyBlock(ref, this.place(n, size), size)
+      this.entries[this.entriesAt + 2 * n + 1] = other.sizeWord(n)
     }
     this.head[this.headAt + FIRST_FREE] = other.head[other.headAt + FIRST_FREE]!
   }
@@ -222,6 +241,18 @@ export class Blocks {
     return { rootBytes: ROOT_BYTES, compact }
   }
 
+  private sizeWord(n: number): number {
+    return this.entries[this.entriesAt + 2 * n + 1]!
+  }
+
+  /** Gives a blank block its zeros. A walk does not read a block that was blank, so it need not keep it. */
+  private clear(n: number): void {
+    const size = this.size(n)
+    this.entries[this.entriesAt + 2 * n + 1] = size
+    const at = this.read(n)
+    this.bytes.fill(0, at, at + size)
+  }
+
   /** Whether a walk takes the block over, so that it must neither change nor be freed. */
   private isKept(n: number): boolean {
     const { walks } = this.arena
@@ -259,7 +290,7 @@ export class Blocks {
     const { arena, head, headAt, count } = this
     const free = head[headAt + FIRST_FREE]!
     if (free !== NONE) {
-      head[headAt + FIRST_FREE] = this.size(free)
+      head[headAt + FIRST_FREE] = this.sizeWord(free)
       return free
     }
     if (count === head[headAt + CAPACITY]) {
