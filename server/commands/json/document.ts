@@ -1,5 +1,4 @@
 /** What the JSON commands share: their arguments, the document of a key, and its changes. */
-import { clientState } from '../../../shared/client/client.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -21,6 +20,7 @@ import type { JsonValue } from '../../values/json/parse.ts'
 import { type Path, parsePath } from '../../values/json/path.ts'
 import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
+import { hasLimits } from '../has-limits.ts'
 
 export const NO_KEY = "ERR could not perform this operation on a key that doesn't exist"
 
@@ -41,11 +41,6 @@ export function jsonCommand({ run, ...rest }: Definition): Command<NodeContext> 
       }
     },
   })
-}
-
-/** What a primary has accepted is not refused by its replica, or by the load of its file. */
-function hasLimits({ client, server }: NodeContext): boolean {
-  return !client.has(clientState.master) && !server.keyspace.state.loading
 }
 
 /** The legacy path of the root if there is no such argument. */
