@@ -46,6 +46,8 @@ cluster-slot-migration-sync-buffer-drain-timeout cluster-slot-migration-write-pa
 slot-migration-max-failover-repl-bytes array-slice-size array-sparse-kmax array-sparse-kmin
 vset-force-single-threaded-execution hash-seed lazyexpire-nested-arbitrary-keys key-memory-histograms
 aof-load-corrupt-tail-max-size stream-idmp-duration stream-idmp-maxsize
+bf-error-rate bf-initial-size bf-expansion-factor cf-initial-size cf-bucket-size cf-max-iterations
+cf-expansion-factor cf-max-expansions
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up

@@ -2,8 +2,11 @@
 import type { Command } from '../../shared/command/command.ts'
 import { serverOnlyCommands, sharedCommands } from '../../shared/commands/list.ts'
 import { bitmapCommands } from './bitmap/index.ts'
+import { bloomCommands } from './bloom/index.ts'
 import { clusterCommands } from './cluster/index.ts'
 import { connectionCommands } from './connection/index.ts'
+import { countMinCommands } from './count-min/index.ts'
+import { cuckooCommands } from './cuckoo/index.ts'
 import { geoCommands } from './geo/index.ts'
 import { hashCommands } from './hash/index.ts'
 import { hyperloglogCommands } from './hyperloglog/index.ts'
@@ -18,6 +21,8 @@ import { setCommands } from './set/index.ts'
 import { sortedSetCommands } from './sorted-set/index.ts'
 import { streamCommands } from './stream/index.ts'
 import { stringCommands } from './string/index.ts'
+import { tDigestCommands } from './t-digest/index.ts'
+import { topKCommands } from './top-k/index.ts'
 import { transactionCommands } from './transactions/index.ts'
 import { vectorSetCommands } from './vector-set/index.ts'
 
@@ -45,4 +50,9 @@ export const allCommands: Command<any>[] = [
   ...jsonCommands,
   ...searchCommands,
   ...vectorSetCommands,
+  ...bloomCommands,
+  ...cuckooCommands,
+  ...countMinCommands,
+  ...topKCommands,
+  ...tDigestCommands,
 ]

@@ -4,3 +4,5 @@
 export const BRIEF_BYTES = 4096
 /** Removing fewer elements is brief. */
 export const BRIEF_COUNT = 16
+/** Visiting fewer counters of a sketch is brief. */
+export const BRIEF_CELLS = 256

@@ -87,6 +87,15 @@ export class Settings {
   streamNodeMaxEntries = 0
   streamIdmpDuration = 0
   streamIdmpMaxsize = 0
+  // New filters
+  bfErrorRate = 0
+  bfInitialSize = 0
+  bfExpansionFactor = 0
+  cfInitialSize = 0
+  cfBucketSize = 0
+  cfMaxIterations = 0
+  cfExpansionFactor = 0
+  cfMaxExpansions = 0
   // Watching
   slowlogLogSlowerThanMicros = 0
   slowlogMaxLen = 0
@@ -108,6 +117,7 @@ export class Settings {
       this.#replication(store)
       this.#persistence(store)
       this.#collections(store)
+      this.#filters(store)
       this.#watching(store)
     }
     refresh()
@@ -185,6 +195,17 @@ export class Settings {
     this.streamNodeMaxEntries = store.number('stream-node-max-entries')
     this.streamIdmpDuration = store.number('stream-idmp-duration')
     this.streamIdmpMaxsize = store.number('stream-idmp-maxsize')
+  }
+
+  #filters(store: ConfigStore): void {
+    this.bfErrorRate = store.number('bf-error-rate')
+    this.bfInitialSize = store.number('bf-initial-size')
+    this.bfExpansionFactor = store.number('bf-expansion-factor')
+    this.cfInitialSize = store.number('cf-initial-size')
+    this.cfBucketSize = store.number('cf-bucket-size')
+    this.cfMaxIterations = store.number('cf-max-iterations')
+    this.cfExpansionFactor = store.number('cf-expansion-factor')
+    this.cfMaxExpansions = store.number('cf-max-expansions')
   }
 
   #watching(store: ConfigStore): void {

@@ -10,7 +10,7 @@ arop arring arscan arseek arset
 clusterscan trimslots cluster|migration`.split(/[ \n]/),
 )
 
-const MODULE_CATEGORIES = ['@bloom', '@cms', '@cuckoo', '@tdigest', '@timeseries', '@topk']
+const MODULE_CATEGORIES = ['@timeseries']
 const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\.[a-z_|]+$/
 
 /** `name` is in lower case, with the `@` of a category. */

@@ -1,6 +1,7 @@
 /**
- * MurmurHash64A by Austin Appleby, over bytes in place, little-endian on any machine: the hash of
- * HyperLogLog. Its 64 bits are computed as two 32-bit halves, because bigints take ten times as long.
+ * MurmurHash64A and MurmurHash2 by Austin Appleby, over bytes in place, little-endian on any machine: the
+ * hashes of HyperLogLog, filters and sketches. 64 bits are computed as two 32-bit halves, because bigints
+ * take ten times as long.
  */
 
 const MULTIPLIER_HIGH = 0xc6a4a793
@@ -32,9 +33,9 @@ export class Murmur {
     this.low = 0
   }
 
-  /** Hashes `bytes[off, off + len)` with a 32-bit seed. */
-  hash(bytes: Uint8Array, off: number, len: number, seed: number): void {
-    let high = upperProduct(0, len)
+  /** Hashes `bytes[off, off + len)` with the two halves of a seed. */
+  hash(bytes: Uint8Array, off: number, len: number, seed: number, seedHigh = 0): void {
+    let high = upperProduct(0, len) ^ seedHigh
     let low = Math.imul(len, MULTIPLIER_LOW) ^ seed
     let at = off
     for (const end = off + (len & ~7); at < end; at += 8) {
@@ -61,6 +62,23 @@ export class Murmur {
     this.high = high
     this.low = low ^ (high >>> 15)
   }
+}
+
+/** MurmurHash2 of `bytes[off, off + len)`, as int32. */
+export function murmur32(bytes: Uint8Array, off: number, len: number, seed: number): number {
+  let hash = seed ^ len
+  let at = off
+  for (const end = off + (len & ~3); at < end; at += 4) {
+    const block = Math.imul(word(bytes, at), MULTIPLIER_LOW)
+    hash = Math.imul(hash, MULTIPLIER_LOW) ^ Math.imul(block ^ (block >>> 24), MULTIPLIER_LOW)
+  }
+  const rest = len & 3
+  if (rest > 0) {
+    for (let i = 0; i < rest; i++) hash ^= bytes[at + i]! << (8 * i)
+    hash = Math.imul(hash, MULTIPLIER_LOW)
+  }
+  hash = Math.imul(hash ^ (hash >>> 13), MULTIPLIER_LOW)
+  return hash ^ (hash >>> 15)
 }
 
 function word(bytes: Uint8Array, at: number): number {

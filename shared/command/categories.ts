@@ -29,6 +29,11 @@ export const CATEGORIES = [
   '@scripting',
   '@json',
   '@search',
+  '@bloom',
+  '@cuckoo',
+  '@cms',
+  '@topk',
+  '@tdigest',
 ] as const
 
 type Category = (typeof CATEGORIES)[number]
@@ -43,6 +48,11 @@ const OF_GROUP: Record<CommandGroup, Category | null> = {
   stream: '@stream',
   json: '@json',
   search: '@search',
+  bf: '@bloom',
+  cf: '@cuckoo',
+  cms: '@cms',
+  topk: '@topk',
+  tdigest: '@tdigest',
   bitmap: '@bitmap',
   hyperloglog: '@hyperloglog',
   geo: '@geo',

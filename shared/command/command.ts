@@ -21,6 +21,11 @@ export type CommandGroup =
   | 'search'
   /** Redis's group for vector sets. */
   | 'module'
+  | 'bf'
+  | 'cf'
+  | 'cms'
+  | 'topk'
+  | 'tdigest'
   | 'bitmap'
   | 'hyperloglog'
   | 'geo'

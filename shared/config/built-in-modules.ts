@@ -18,4 +18,10 @@ export const BUILT_IN_MODULES: readonly BuiltInModule[] = [
   { name: 'ReJSON', version: REDIS_8_8, groups: ['json'], files: ['rejson.so', 'libjson.so'] },
   { name: 'search', version: REDIS_8_8, groups: ['search'], files: ['redisearch.so', 'libsearch.so'] },
   { name: 'vectorset', version: 1, groups: ['module'], files: [] },
+  {
+    name: 'bf',
+    version: REDIS_8_8,
+    groups: ['bf', 'cf', 'cms', 'topk', 'tdigest'],
+    files: ['redisbloom.so'],
+  },
 ]

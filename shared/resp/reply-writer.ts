@@ -52,6 +52,8 @@ const OK = constant('+OK\r\n')
 const NULL_BULK = constant('$-1\r\n')
 const NULL_ARRAY = constant('*-1\r\n')
 const NULL3 = constant('_\r\n')
+const TRUE = constant('#t\r\n')
+const FALSE = constant('#f\r\n')
 const EMPTY_BULK = constant('$0\r\n\r\n')
 
 /** Buffer for a double whose length must be written before it. */
@@ -323,7 +325,7 @@ export class ReplyWriter {
   }
 
   boolean(value: boolean): void {
-    if (this.resp3) this.ascii(value ? '#t\r\n' : '#f\r\n')
+    if (this.resp3) this.raw(value ? TRUE : FALSE)
     else this.integer(value ? 1 : 0)
   }
 

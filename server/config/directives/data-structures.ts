@@ -2,6 +2,7 @@
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
 import { bool, INT_MIN, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
+import { filters } from './filters.ts'
 import { streams } from './streams.ts'
 
 const NO_ARRAYS = 'there are no arrays'
@@ -39,6 +40,7 @@ export const dataStructures = [
   bytes('stream-node-max-bytes', '4096'),
   entries('stream-node-max-entries', '100'),
   ...streams,
+  ...filters,
   directive({ name: 'array-slice-size', kind: integer(256, 65536), default: '4096', ignored: NO_ARRAYS }),
   directive({ name: 'array-sparse-kmax', kind: integer(0, 256), default: '10', ignored: NO_ARRAYS }),
   directive({ name: 'array-sparse-kmin', kind: integer(0, 256), default: '5', ignored: NO_ARRAYS }),

@@ -2,6 +2,11 @@
 export const kind = {
   json: 0,
   vectorSet: 1,
+  bloom: 2,
+  cuckoo: 3,
+  countMin: 4,
+  topK: 5,
+  tDigest: 6,
 } as const
 
 export type Kind = (typeof kind)[keyof typeof kind]

@@ -1,5 +1,10 @@
 /** All paged types, one row each. */
+import { bloomType } from '../bloom/bloom-type.ts'
+import { countMinType } from '../count-min/count-min-type.ts'
+import { cuckooType } from '../cuckoo/cuckoo-type.ts'
 import { jsonType } from '../json/json-type.ts'
+import { tDigestType } from '../t-digest/t-digest-type.ts'
+import { topKType } from '../top-k/top-k-type.ts'
 import { LARGE, type ValueOwner } from '../value-owner.ts'
 import type { Values } from '../values.ts'
 import { vectorSetType } from '../vector-set/vector-set-type.ts'
@@ -10,6 +15,11 @@ import type { ItemWriter, PagedType } from './paged-type.ts'
 const ROWS: { readonly [k in Kind]: PagedType } = {
   [kind.json]: jsonType,
   [kind.vectorSet]: vectorSetType,
+  [kind.bloom]: bloomType,
+  [kind.cuckoo]: cuckooType,
+  [kind.countMin]: countMinType,
+  [kind.topK]: topKType,
+  [kind.tDigest]: tDigestType,
 }
 
 export const pagedTypes: readonly PagedType[] = Object.values(ROWS)

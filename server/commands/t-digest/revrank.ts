@@ -1,0 +1,14 @@
+import { oneKey } from '../../../shared/command/command.ts'
+import { tDigestCommand } from './digest.ts'
+import { replyRanks } from './ranks.ts'
+
+export const tdigestRevrank = tDigestCommand({
+  name: 'TDIGEST.REVRANK',
+  arity: -3,
+  summary: 'Estimates how many observations of a t-digest lie above given numbers.',
+  complexity: 'O(N*C) for N arguments and a compression of C.',
+  syntax: 'key value:double...',
+  flags: ['readonly', 'fast'],
+  keys: oneKey('RO', 'access'),
+  run: (ctx, args) => replyRanks(ctx, args, true),
+})
