@@ -9,6 +9,7 @@ import { digits, pour, pourStream, send, type Type } from './pour.ts'
 import { any, type Details, encode, level, random, rows, type Workload } from './row.ts'
 import { prepareScripts, scripts } from './scripts.ts'
 import { jsonRows } from './types/json.ts'
+import { sketchRows } from './types/sketches.ts'
 
 const standard = rows('standard', [16, 1])
 const traffic = rows('traffic', [16])
@@ -205,6 +206,7 @@ export const workloads: Workload[] = [
 
   // These need other servers, so they come last.
   jsonRows,
+  sketchRows,
   traffic('TLS SET', set, tls, [16, 1]),
   traffic('TLS GET', get, tls, [16, 1]),
   threads('io-threads SET', set, threaded),
