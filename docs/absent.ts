@@ -81,7 +81,6 @@ export const ABSENT_SENTINEL_INFO: readonly Absent[] = [
 
 /** `@category`, or `@category:command` for a command that we have and that is not in that category here. */
 export const ABSENT_CATEGORIES: readonly Absent[] = [
-  because('There are no arrays. Rules may name the category and its commands.', '@array'),
   because(
     'As in Redis 7.2: users with `-@blocking` keep these commands.',
     '@blocking:wait @blocking:waitaof',

@@ -16,6 +16,7 @@ import type { ClusterSearch } from './search/cluster/attachment.ts'
 import type { Search } from './search/search.ts'
 import type { Drift } from './sharing/drift.ts'
 import type { Sharing } from './sharing/sharing.ts'
+import type { Expressions } from './values/array/expressions.ts'
 import type { Patterns } from './values/json/pattern.ts'
 
 export interface Subsystems {
@@ -29,6 +30,8 @@ export interface Subsystems {
   readonly search: Search
   /** Null outside a cluster. */
   readonly clusterSearch: ClusterSearch | null
+  /** The regular expressions of ARGREP. */
+  readonly expressions: Expressions
   /** Null without `shared-config`. */
   readonly sharing: Sharing | null
   readonly drift: Drift

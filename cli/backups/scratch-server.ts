@@ -17,6 +17,7 @@ export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
   fieldExpiry: true,
   idempotency: true,
   nack: true,
+  arrays: true,
 })
 
 /** No key expires in it: the log has the deletions. */

@@ -17,7 +17,7 @@ export class KeysByType {
     if (found.keys++ < NAMED_MAX) found.names.push(db === 0 ? key : `${key} in database ${db}`)
   }
 
-  /** For each type: `2 keys of type array ("a", "b")`. */
+  /** For each type: `2 keys of type graphdata ("a", "b")`. */
   describe(): string[] {
     return [...this.byType].map(([type, { keys, names }]) => {
       const more = keys > names.length ? ', ...' : ''

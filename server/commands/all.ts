@@ -1,6 +1,7 @@
 /** Every command of the server: the shared ones and each family's own. */
 import type { Command } from '../../shared/command/command.ts'
 import { serverOnlyCommands, sharedCommands } from '../../shared/commands/list.ts'
+import { arrayCommands } from './array/index.ts'
 import { bitmapCommands } from './bitmap/index.ts'
 import { bloomCommands } from './bloom/index.ts'
 import { clusterCommands } from './cluster/index.ts'
@@ -47,6 +48,7 @@ export const allCommands: Command<any>[] = [
   ...hashCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...arrayCommands,
   ...jsonCommands,
   ...searchCommands,
   ...vectorSetCommands,

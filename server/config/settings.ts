@@ -96,6 +96,8 @@ export class Settings {
   cfMaxIterations = 0
   cfExpansionFactor = 0
   cfMaxExpansions = 0
+  arraySparseKmax = 0
+  arraySparseKmin = 0
   // Watching
   slowlogLogSlowerThanMicros = 0
   slowlogMaxLen = 0
@@ -189,6 +191,8 @@ export class Settings {
     this.setMaxListpackEntries = store.number('set-max-listpack-entries')
     this.setMaxListpackValue = store.number('set-max-listpack-value')
     this.zsetMaxListpackEntries = store.number('zset-max-listpack-entries')
+    this.arraySparseKmax = store.number('array-sparse-kmax')
+    this.arraySparseKmin = store.number('array-sparse-kmin')
     this.zsetMaxListpackValue = store.number('zset-max-listpack-value')
     this.hllSparseMaxBytes = store.number('hll-sparse-max-bytes')
     this.streamNodeMaxBytes = store.number('stream-node-max-bytes')

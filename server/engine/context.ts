@@ -153,8 +153,13 @@ export class ServerContext<Parts extends object = object> implements CommandCont
    * number of elements in the collection, where it differs from `count`.
    */
   mayReplyInPieces(count: number, of = count): boolean {
-    if (count <= 1 || this.root === 0 || this.inTransaction || this.reply.muted) return false
+    if (count <= 1 || !this.mayPause()) return false
     return this.engine.largeReplies.worthwhile(count, (this.footprint() * count) / of)
+  }
+
+  /** Whether a reply from the last looked-up collection could be sent in pieces, whatever its size. */
+  mayPause(): boolean {
+    return this.root !== 0 && !this.inTransaction && !this.reply.muted
   }
 
   /** See `mayReplyInPieces`. */

@@ -16,7 +16,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Settings } from '../config/settings.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
-import { lackedTypeOf, targetOfSkipped } from './skipped-commands.ts'
+import { isOfModule, targetOfSkipped } from './skipped-commands.ts'
 import type { Stats } from './stats.ts'
 
 /** The server, as far as this file needs it. */
@@ -75,7 +75,7 @@ export class Divergence {
   /** Whether a command that we do not know is left out, and counted. */
   skipsUnknown(args: Args): boolean {
     const { stats, store } = this.server
-    const skips = store.bool('skip-unsupported-keys') && lackedTypeOf(args) !== null
+    const skips = store.bool('skip-unsupported-keys') && isOfModule(args)
     if (skips) stats.skippedCommands++
     return skips
   }

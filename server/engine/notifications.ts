@@ -4,7 +4,7 @@ import type { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { EventClass, KeyEvents, KeyNotices } from '../keyspace/key-events.ts'
 
 /** Event classes by bit number. */
-const CLASSES = 'g$lshzxetnmdoc'
+const CLASSES = 'g$lshzxetnmdoca'
 
 export class Notifications implements KeyNotices {
   private readonly pubsub: PubSub
@@ -32,7 +32,7 @@ export class Notifications implements KeyNotices {
     this.toKeys = letters.includes('K')
     this.toEvents = letters.includes('E')
     this.toFields = letters.replace(/[^STIV]/g, '')
-    const wanted = letters.includes('A') ? `${letters}g$lshzxetd` : letters
+    const wanted = letters.includes('A') ? `${letters}g$lshzxetda` : letters
     let bits = 0
     for (let i = 0; i < CLASSES.length; i++) if (wanted.includes(CLASSES[i]!)) bits |= 1 << i
     this.classes = this.toKeys || this.toEvents || this.toFields !== '' ? bits : 0

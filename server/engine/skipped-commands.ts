@@ -2,24 +2,15 @@
  * Under `skip-unsupported-keys`, keys of types that we lack are left out of the data. A primary's stream and
  * an append only file go on with commands about them, which are left out too.
  */
-import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 
-/** The write commands of each type. */
-const WRITES: Readonly<Record<string, string>> = {
-  array: 'ardel ardelrange arinsert armset arring arseek arset',
-}
-const TYPES: ReadonlyMap<string, string> = new Map(
-  Object.entries(WRITES).flatMap(([type, names]) => names.split(' ').map(name => [name, type] as const)),
-)
 const NAME_MAX = 64
 
-/** The lacked type that an unknown command belongs to, or null. Those of modules have a dot: JSON.SET. */
-export function lackedTypeOf(args: Args): string | null {
-  const name = lowerCase(args.text(0, NAME_MAX))
-  return TYPES.get(name) ?? (name.includes('.') ? 'of a module' : null)
+/** Whether an unknown command belongs to a type that we lack. The commands of modules have a dot. */
+export function isOfModule(args: Args): boolean {
+  return args.text(0, NAME_MAX).includes('.')
 }
 
 /**

@@ -1,8 +1,8 @@
-/** Loads the library for regular expressions when a JSON path first has one. */
+/** Loads the library for regular expressions when a request first has one. */
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import '../../shared/io/typescript-modules.ts'
-import type { LoadRe2 } from '../values/json/pattern.ts'
+import type { LoadRe2 } from '../values/load-re2.ts'
 import type * as Re2 from './re2.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */

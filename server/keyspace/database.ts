@@ -17,6 +17,7 @@ import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import type { KeyChanges } from './key-changes.ts'
 import type { Presence } from './key-events.ts'
+import { enterIndexes, leaveIndexes } from './key-indexes.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
 import { createTable } from './table/slot-table.ts'
@@ -34,6 +35,8 @@ export class Database implements ValueOwner {
   expires: ExpiryIndex
   /** Index of the hashes whose fields may expire. */
   timedHashes: FieldExpiryIndex
+  /** Number of keys that hold an array, which decides the version of a snapshot. */
+  arrays: number
   /** Mean remaining time to live of the expiring keys, in ms, as sampled by the expire cycle. */
   avgTtl: number
   /**
@@ -60,6 +63,7 @@ export class Database implements ValueOwner {
     this.table = createTable(records.arena, state.bySlot)
     this.expires = new ExpiryIndex(records)
     this.timedHashes = new FieldExpiryIndex(records)
+    this.arrays = 0
     this.avgTtl = 0
     this.replicaKeysWithExpire = null
     this.keyBuf = Buffer.alloc(0)
@@ -255,6 +259,7 @@ export class Database implements ValueOwner {
     const ref = this.records.create(meta, this.keyBuf, this.keyOff, this.keyLen, len, expireAt)
     this.table.insert(this.hash, ref)
     this.changes?.changing(ref)
+    if (typeNumber === type.array) this.arrays++
     if (expireAt >= 0) {
       this.expires.add(ref)
       this.table.countExpiring(1)
@@ -404,7 +409,8 @@ export class Database implements ValueOwner {
   take(): number {
     const ref = this.ref
     this.lost()
-    this.leave(ref)
+    this.changes?.removing(ref)
+    leaveIndexes(this, ref, this.records.word0(ref))
     this.table.beforeChange()
     this.table.removeFound(this.hash)
     this.ref = 0
@@ -464,18 +470,8 @@ export class Database implements ValueOwner {
     this.table.insert(this.hash, ref)
     this.changes?.changing(ref)
     const meta = this.records.word0(ref)
-    if ((meta & EXPIRES) !== 0) this.expires.add(ref)
-    if ((meta & EXPIRES) !== 0) this.table.countExpiring(1)
-    if (isTimedHash(meta)) this.timedHashes.add(ref)
+    enterIndexes(this, ref, meta)
     if ((meta & EXPIRES) !== 0 || isTimedHash(meta)) this.noteDate()
-  }
-
-  private leave(ref: number): void {
-    this.changes?.removing(ref)
-    const meta = this.records.word0(ref)
-    if ((meta & EXPIRES) !== 0) this.expires.remove(ref)
-    if ((meta & EXPIRES) !== 0) this.table.countExpiring(-1)
-    if (isTimedHash(meta)) this.timedHashes.remove(ref)
   }
 
   /** Puts the loaded record in the place of `old` in the table and in the expiry index. */
@@ -487,6 +483,7 @@ export class Database implements ValueOwner {
       if (isTimedHash(this.records.meta)) this.timedHashes.replace(old, ref)
       else this.timedHashes.remove(old)
     }
+    if (typeOf(was) === type.array && typeOf(this.records.meta) !== type.array) this.arrays--
     const had = (was & EXPIRES) !== 0
     if (expires && (!had || this.records.expiry(old) !== this.records.expireAt)) this.noteDate()
     if (had && expires) this.expires.replace(old, ref)

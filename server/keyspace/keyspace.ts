@@ -202,6 +202,7 @@ export class Keyspace {
     db.table = createTable(this.arena, this.state.bySlot)
     db.expires = new ExpiryIndex(this.records)
     db.timedHashes = new FieldExpiryIndex(this.records)
+    db.arrays = 0
     db.avgTtl = 0
     for (let i = 0; i < FLUSH_AT_ONCE && this.reclaim(); i++);
     this.onPending()
@@ -280,6 +281,7 @@ export class Keyspace {
     ;[a.table, b.table] = [b.table, a.table]
     ;[a.expires, b.expires] = [b.expires, a.expires]
     ;[a.timedHashes, b.timedHashes] = [b.timedHashes, a.timedHashes]
+    ;[a.arrays, b.arrays] = [b.arrays, a.arrays]
     ;[a.avgTtl, b.avgTtl] = [b.avgTtl, a.avgTtl]
     ;[a.replicaKeysWithExpire, b.replicaKeysWithExpire] = [b.replicaKeysWithExpire, a.replicaKeysWithExpire]
     events.replaced(a.index)
@@ -288,13 +290,14 @@ export class Keyspace {
 
   /** Moves the contents of another database, which clients cannot see, into this one. */
   replace(db: Database, other: Database): void {
-    const { table, expires, timedHashes } = other
+    const { table, expires, timedHashes, arrays } = other
     const { events } = this.state
     events.replacing(db.index, key => other.presence(latin1Bytes(key)))
     this.flush(db)
     db.table = table
     db.expires = expires
     db.timedHashes = timedHashes
+    db.arrays = arrays
     events.replaced(db.index)
   }
 }

@@ -21,6 +21,7 @@ import { Scripting } from '../scripting/scripting.ts'
 import { ClusterSearch } from '../search/cluster/attachment.ts'
 import { Search } from '../search/search.ts'
 import type { Subsystems } from '../subsystems.ts'
+import { Expressions } from '../values/array/expressions.ts'
 import { Patterns } from '../values/json/pattern.ts'
 import type { NodeConfig } from './config.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
@@ -143,6 +144,7 @@ export function createNode(
     patterns,
     search,
     clusterSearch,
+    expressions: new Expressions(ports.loadRe2),
     ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,

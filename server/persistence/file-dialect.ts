@@ -15,7 +15,8 @@ import {
 /** The features that any key uses, without a walk over the keys. */
 export function featuresInUse(keyspace: Keyspace): Features {
   const { ledgers, released } = keyspace.values.streams.registry
-  return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0 }
+  const arrays = keyspace.databases.some(db => db.arrays > 0)
+  return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0, arrays }
 }
 
 /** The auxiliary field by which our files remember that `auto` stands for Valkey. */
@@ -55,11 +56,11 @@ export function fileDialect(server: Server): Dialect {
 /** Logs what the reader of a file that begins now will miss. */
 export function warnOfLacking(server: Server): void {
   const target = fileTarget(server)
-  for (const feature of lacking(target, featuresInUse(server.keyspace))) {
-    const result =
-      feature.name === 'fieldExpiry'
-        ? 'The file is written for Redis 7.4, so that nothing is lost'
-        : 'Only Holdfast will load that part of the file'
+  const used = featuresInUse(server.keyspace)
+  for (const feature of lacking(target, used)) {
+    const result = feature.isEssential
+      ? `The file is written for Redis ${used.arrays ? '8.8' : '7.4'}, so that nothing is lost`
+      : 'Only Holdfast will load that part of the file'
     server.logger.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
   }
 }

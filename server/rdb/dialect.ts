@@ -38,9 +38,10 @@ export interface Features {
   readonly idempotency: boolean
   /** Pending entries that XNACK has released. */
   readonly nack: boolean
+  readonly arrays: boolean
 }
 
-export const NO_FEATURES: Features = { fieldExpiry: false, idempotency: false, nack: false }
+export const NO_FEATURES: Features = { fieldExpiry: false, idempotency: false, nack: false, arrays: false }
 
 /** The versions to write for a reader. */
 export interface Target {
@@ -72,12 +73,20 @@ interface Feature {
   readonly since: number
   /** For the log. */
   readonly words: string
+  /** No older version has a place for it, so a reader without it cannot load the data at all. */
+  readonly isEssential: boolean
 }
 
 const FEATURES: readonly Feature[] = [
-  { name: 'fieldExpiry', since: VERSION_FIELD_EXPIRY, words: 'hash fields that expire' },
-  { name: 'idempotency', since: VERSION_IDEMPOTENCY, words: 'idempotent streams (XADD IDMP, XCFGSET)' },
-  { name: 'nack', since: VERSION_NACK, words: 'pending entries released by XNACK' },
+  { name: 'fieldExpiry', since: VERSION_FIELD_EXPIRY, words: 'hash fields that expire', isEssential: true },
+  {
+    name: 'idempotency',
+    since: VERSION_IDEMPOTENCY,
+    words: 'idempotent streams (XADD IDMP, XCFGSET)',
+    isEssential: false,
+  },
+  { name: 'nack', since: VERSION_NACK, words: 'pending entries released by XNACK', isEssential: false },
+  { name: 'arrays', since: VERSION_NACK, words: 'arrays', isEssential: true },
 ]
 
 function holds({ newest }: Target, { name, since }: Feature): boolean {
@@ -91,8 +100,8 @@ export function lacking(target: Target, used: Features): Feature[] {
 
 /**
  * The dialect in which to write data for a target. State of streams that the target lacks goes into auxiliary
- * fields, which it ignores. Fields that expire have no such form: a target without them cannot read the
- * result.
+ * fields, which it ignores. Fields that expire and arrays have no such form: a target without them cannot
+ * read the result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
   const dialect = dialectOf(versionFor(target, used))
@@ -100,9 +109,10 @@ export function dialectFor(target: Target, used: Features): Dialect {
 }
 
 function versionFor(target: Target, used: Features): number {
-  if (target.newest === VERSION_VALKEY) return used.fieldExpiry ? VERSION_VALKEY : target.oldest
+  if (target.newest === VERSION_VALKEY && !used.arrays)
+    return used.fieldExpiry ? VERSION_VALKEY : target.oldest
   const needed = FEATURES.filter(
-    feature => used[feature.name] && (feature.name === 'fieldExpiry' || holds(target, feature)),
+    feature => used[feature.name] && (feature.isEssential || holds(target, feature)),
   )
   return Math.max(target.oldest, ...needed.map(feature => feature.since))
 }

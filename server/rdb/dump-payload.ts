@@ -7,6 +7,7 @@ import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Blocks } from '../values/paged/blocks.ts'
+import { typeOfBlocks } from '../values/paged/paged-types.ts'
 import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
@@ -17,7 +18,6 @@ import { RdbError } from './rdb-error.ts'
 import {
   isKnownForm,
   OPCODE_KEY_META,
-  TYPE_ARRAY,
   TYPE_MODULE_2,
   VERSION_MAX,
   VERSION_VALKEY,
@@ -92,7 +92,7 @@ export function dumpValue(
  * record.
  */
 export function* dumpBlocks(meta: number, blocks: Blocks, sink: RdbSink): Generator<void> {
-  const dialect = dialectOf(VERSION_WRITTEN)
+  const dialect = dialectOf(typeOfBlocks(blocks).native?.rdbVersion ?? VERSION_WRITTEN)
   const writer = new RdbWriter(sink, { compression: false, dialect })
   writer.byte(rdbType(meta, dialect))
   yield* writeBlocks(writer, blocks)
@@ -152,7 +152,6 @@ export function unsupportedType(bytes: Uint8Array, off: number, len: number): st
   try {
     const [size] = dumpMetadata(bytes, off, len)
     const type = dumpType(bytes, off + size, len - size)
-    if (type === TYPE_ARRAY) return 'array'
     if (type !== TYPE_MODULE_2) return null
     const id = readDumpPayload(bytes, off + size, len - size, cursor => cursor.length64())
     return typeOfModule(id) === undefined ? moduleName(id) : null

@@ -8,6 +8,7 @@ import { type Features, NO_FEATURES } from './dialect.ts'
 /** Of the record that `owner` has loaded. */
 export function featuresOfValue({ hashes, streams }: Values, owner: ValueOwner): Features {
   const { meta } = owner.records
+  if (typeOf(meta) === type.array) return { ...NO_FEATURES, arrays: true }
   if (typeOf(meta) === type.stream) {
     streams.open(owner)
     return { ...NO_FEATURES, idempotency: streams.ledger !== 0, nack: streams.hasReleased() }

@@ -26,7 +26,7 @@ export function targetOf(server: Server, peer: ReplicaPeer): Target {
 export function syncRefusal(server: Server, peer: ReplicaPeer): string | null {
   if (peer.rdbOnly || peer.noData) return null
   const target = targetOf(server, peer)
-  const feature = lacking(target, featuresInUse(server.keyspace)).find(({ name }) => name === 'fieldExpiry')
+  const feature = lacking(target, featuresInUse(server.keyspace)).find(({ isEssential }) => isEssential)
   return feature === undefined ? null : `${target.name} cannot load ${feature.words}`
 }
 

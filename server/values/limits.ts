@@ -17,6 +17,9 @@ export interface Limits {
   /** What a new stream remembers of idempotent producers: for how many seconds, and how many IDs of each. */
   readonly streamIdmpDuration: number
   readonly streamIdmpMaxsize: number
+  /** A slice of an array becomes dense above the first number of elements, and sparse again at the second. */
+  readonly arraySparseKmax: number
+  readonly arraySparseKmin: number
 }
 
 /** The largest values of these two, in the directives too. */
@@ -38,4 +41,6 @@ export const defaultLimits: Limits = {
   streamNodeMaxEntries: 100,
   streamIdmpDuration: 100,
   streamIdmpMaxsize: 100,
+  arraySparseKmax: 10,
+  arraySparseKmin: 5,
 }

@@ -2,9 +2,11 @@
  * All types of values, one row each. If a type is missing here, the code does not compile; and code that
  * depends on the type of a value has no default branch.
  */
+
+import { arrayType } from './array/array-type.ts'
 import { hashType } from './hash/hash-type.ts'
 import { listType } from './list/list-type.ts'
-import { moduleType } from './paged/module-type.ts'
+import { moduleType, nativeType } from './paged/module-type.ts'
 import { openPaged, pagedTypes } from './paged/paged-types.ts'
 import { setType } from './set/set-type.ts'
 import { sortedType } from './sorted-set/sorted-type.ts'
@@ -23,6 +25,7 @@ const ROWS: { readonly [n in TypeNumber]: ValueType } = {
   [type.hash]: hashType,
   [type.module]: moduleType,
   [type.stream]: streamType,
+  [type.array]: nativeType(arrayType),
 }
 
 const valueTypes: readonly ValueType[] = Object.values(ROWS)
@@ -35,7 +38,7 @@ export function valueType(meta: number): ValueType {
 /** Everything that TYPE can answer for a key. */
 export const typeNames: readonly string[] = [
   ...valueTypes.filter(row => row !== moduleType),
-  ...pagedTypes,
+  ...pagedTypes.filter(({ number }) => number === type.module),
 ].map(({ name }) => name)
 
 /** TYPE's answer for the record that `owner` has loaded. */

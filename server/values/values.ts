@@ -3,6 +3,7 @@
  * If only the record knows the type of a value, use `types.ts`.
  */
 import type { Arena } from '../memory/arena.ts'
+import { Arrays } from './array/array.ts'
 import { Hashes } from './hash/hash.ts'
 import { Documents } from './json/documents.ts'
 import type { Limits } from './limits.ts'
@@ -22,6 +23,7 @@ export class Values {
   readonly blocks: Blocks
   readonly documents: Documents
   readonly vectorSets: VectorSets
+  readonly arrays: Arrays
 
   constructor(arena: Arena, limits: Limits) {
     this.lists = new Lists(arena, limits)
@@ -32,5 +34,6 @@ export class Values {
     this.blocks = new Blocks(arena)
     this.documents = new Documents(this.blocks)
     this.vectorSets = new VectorSets(this.blocks)
+    this.arrays = new Arrays(this.blocks, limits)
   }
 }

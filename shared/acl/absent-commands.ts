@@ -4,21 +4,12 @@
  * other unknown name is refused, since a mistyped `-flushall` must not pass.
  */
 
-export const ABSENT_COMMANDS: ReadonlySet<string> = new Set(
-  `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext
-arop arring arscan arseek arset
-clusterscan trimslots cluster|migration`.split(/[ \n]/),
-)
+export const ABSENT_COMMANDS: ReadonlySet<string> = new Set(['clusterscan', 'trimslots', 'cluster|migration'])
 
 const MODULE_CATEGORIES = ['@timeseries']
 const MODULE_COMMAND = /^(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\.[a-z_|]+$/
 
 /** `name` is in lower case, with the `@` of a category. */
 export function isAbsent(name: string): boolean {
-  return (
-    name === '@array' ||
-    ABSENT_COMMANDS.has(name) ||
-    MODULE_CATEGORIES.includes(name) ||
-    MODULE_COMMAND.test(name)
-  )
+  return ABSENT_COMMANDS.has(name) || MODULE_CATEGORIES.includes(name) || MODULE_COMMAND.test(name)
 }

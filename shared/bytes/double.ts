@@ -121,8 +121,12 @@ export function formatDoubleG(n: number, precision: number): string {
   if (n === Infinity) return 'inf'
   if (n === -Infinity) return '-inf'
   if (n === 0) return Object.is(n, -0) ? '-0' : '0'
-  const sign = n < 0 ? '-' : ''
-  const [digitText, exponent] = significantDigits(Math.abs(n), precision)
+  return layOutG(n < 0 ? '-' : '', ...significantDigits(Math.abs(n), precision))
+}
+
+/** The text of C's `%g` for as many significant digits as its precision, and their decimal exponent. */
+export function layOutG(sign: string, digitText: string, exponent: number): string {
+  const precision = digitText.length
   const trimmed = digitText.replace(/0+$/, '')
   if (exponent < -4 || exponent >= precision) {
     const fraction = trimmed.length > 1 ? `.${trimmed.slice(1)}` : ''

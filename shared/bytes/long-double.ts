@@ -1,13 +1,14 @@
 /**
- * The arithmetic of INCRBYFLOAT and HINCRBYFLOAT, and of the timeouts of blocking commands. Redis uses C's
- * long double, which on x86 is the x87 format: 64 bits of mantissa, 15 of exponent. All digits of the results
- * are visible to clients (0.1 + 0.2 is 0.3 there, not 0.30000000000000004), so the format is emulated
+ * The arithmetic of INCRBYFLOAT, HINCRBYFLOAT and AROP, and of the timeouts of blocking commands. Redis uses
+ * C's long double, which on x86 is the x87 format: 64 bits of mantissa, 15 of exponent. All digits of the
+ * results are visible to clients (0.1 + 0.2 is 0.3 there, not 0.30000000000000004), so the format is emulated
  * exactly, with BigInt: a value is `mantissa * 2^exponent` with at most 64 bits of mantissa, and each
  * operation rounds once, ties to even.
  *
  * There is no negative zero: Redis prints it as 0, and no sum shows a difference.
  */
 
+import { layOutG } from './double.ts'
 import { parseSafeInteger } from './integer.ts'
 import { bitLength, EXPONENT_LIMIT, parseNumeral, roundShift } from './numeral.ts'
 import { latin1 } from './text.ts'
@@ -21,6 +22,8 @@ const OVERFLOW_BITS = 16384
 const TEXT_LIMIT = 5 * 1024
 /** Number of decimals in the human-readable form. */
 const FRACTION_DIGITS = 17
+/** Number of significant digits in the other form. */
+const SIGNIFICANT_DIGITS = 17
 /** The longest text that `parsePlain` takes; two doubles hold its digits exactly, half each. */
 const PLAIN_LENGTH = 30
 const POWERS_OF_TEN = Array.from({ length: PLAIN_LENGTH }, (_, n) => 10n ** BigInt(n))
@@ -171,4 +174,26 @@ export function formatLongDouble(value: LongDouble): string {
   while (end > point && text.charCodeAt(end - 1) === DIGIT_ZERO) end--
   const whole = sign + text.slice(0, point)
   return end === point ? whole : `${whole}.${text.slice(point, end)}`
+}
+
+/** Formats a number like C's `%.17Lg`. */
+export function formatLongDouble17g({ mantissa, exponent }: LongDouble): string {
+  const sign = mantissa < 0n ? '-' : ''
+  if (exponent === Infinity) return `${sign}inf`
+  if (mantissa === 0n) return '0'
+  const magnitude = mantissa < 0n ? -mantissa : mantissa
+  const exact = String(exponent >= 0 ? magnitude << BigInt(exponent) : magnitude * 5n ** BigInt(-exponent))
+  const kept = BigInt(exact.slice(0, SIGNIFICANT_DIGITS).padEnd(SIGNIFICANT_DIGITS, '0'))
+  const rest = exact.slice(SIGNIFICANT_DIGITS)
+  const roundsUp = /^50*$/.test(rest) ? kept % 2n === 1n : rest > '5'
+  const rounded = String(roundsUp ? kept + 1n : kept)
+  const power = exact.length - 1 + Math.min(exponent, 0) + rounded.length - SIGNIFICANT_DIGITS
+  return layOutG(sign, rounded.slice(0, SIGNIFICANT_DIGITS), power)
+}
+
+/** The exact value of a finite double. */
+export function longDoubleOf(n: number): LongDouble {
+  let exponent = 0
+  for (; !Number.isInteger(n); exponent -= 16) n *= 2 ** 16
+  return new LongDouble(BigInt(n), exponent)
 }

@@ -17,6 +17,7 @@ export type CommandGroup =
   | 'set'
   | 'sorted-set'
   | 'stream'
+  | 'array'
   | 'json'
   | 'search'
   /** Redis's group for vector sets. */

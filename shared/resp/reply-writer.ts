@@ -233,6 +233,12 @@ export class ReplyWriter {
     this.ascii(`:${n}\r\n`)
   }
 
+  /** An integer beyond 64 bits with a sign; in RESP2 a bulk string. */
+  bigNumber(n: bigint): void {
+    if (this.resp3) this.ascii(`(${n}\r\n`)
+    else this.bulkText(String(n))
+  }
+
   /** A bulk string of `bytes[off, off + len)`. */
   bulk(bytes: Uint8Array, off: number, len: number): void {
     if (len < SHORT_BULK && this.pos + len + AROUND <= this.buf.length) {

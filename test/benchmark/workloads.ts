@@ -8,6 +8,7 @@ import { geoadd } from './positions.ts'
 import { digits, pour, pourStream, send, type Type } from './pour.ts'
 import { any, type Details, encode, level, random, rows, type Workload } from './row.ts'
 import { prepareScripts, scripts } from './scripts.ts'
+import { arrayRows } from './types/arrays.ts'
 import { jsonRows } from './types/json.ts'
 import { sketchRows } from './types/sketches.ts'
 
@@ -205,6 +206,7 @@ export const workloads: Workload[] = [
   ),
 
   // These need other servers, so they come last.
+  arrayRows,
   jsonRows,
   sketchRows,
   traffic('TLS SET', set, tls, [16, 1]),

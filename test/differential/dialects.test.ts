@@ -1,5 +1,5 @@
 /* Data goes from Redis 8.8 and Valkey 9.1 to Holdfast and back: by replication, files and payloads. */
-import { copyFileSync, readdirSync, readFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import {
@@ -9,6 +9,14 @@ import {
   saved,
   shutDown,
 } from '../integration/persistence/saving-fixture.ts'
+import {
+  encodeLines,
+  madeUpEntry,
+  madeUpPayload,
+  rdbOf,
+  scriptedPrimary,
+  stringEntry,
+} from '../support/made-up-module.ts'
 import { hasOracles, oracles } from '../support/oracles.ts'
 import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
 import { BEFORE_WRITES, held, send, writes } from './peer-data.ts'
@@ -39,7 +47,7 @@ async function fill(server: ServerProcess, like = server.maker) {
   await send(server, ...BEFORE_WRITES, ...writes(like, 0), ...writes(like, 1))
 }
 
-async function follow(primary: ServerProcess, ...replicas: ServerProcess[]) {
+async function follow(primary: { port: number }, ...replicas: ServerProcess[]) {
   await Promise.all(replicas.map(replica => send(replica, `REPLICAOF 127.0.0.1 ${primary.port}`)))
   for (const replica of replicas)
     await expect.poll(() => info(replica, 'master_link_status'), patient).toBe('up')
@@ -296,86 +304,76 @@ describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
   })
 
   describe('keys of types that we lack', () => {
-    const lacked = [
-      'ARSET array 5 short 12 1.5 a-string-of-some-length',
-      'ARINSERT queue a',
-      'VADD vectors VALUES 2 1 2 e',
-    ]
+    const EXPIRES = '\xfc\0\0\0\0\0\x04\0\0'
+    const lacked = rdbOf(madeUpEntry('first'), EXPIRES + madeUpEntry('second'), stringEntry('kept', '1'))
+    const refusal = /the key 'first' has the unsupported type made-type.*\n.*set skip-unsupported-keys to yes/
     const skipping = ['--skip-unsupported-keys', 'yes']
-    const copies = (directory: string) => readdirSync(directory).filter(name => name.includes('.skipped-'))
+    const copies = (directory: string) =>
+      readdirSync(directory)
+        .filter(name => name.includes('.skipped-'))
+        .map(name => readFileSync(join(directory, name)))
+
+    /** A directory with an append only file in two parts. */
+    function appendOnly(base: Buffer, commands: Buffer): string {
+      const directory = newDirectory()
+      const parts = join(directory, 'appendonlydir')
+      mkdirSync(parts)
+      const manifest = 'file base.rdb seq 1 type b\nfile commands.aof seq 1 type i\n'
+      writeFileSync(join(parts, 'appendonly.aof.manifest'), manifest)
+      writeFileSync(join(parts, 'base.rdb'), base)
+      writeFileSync(join(parts, 'commands.aof'), commands)
+      return directory
+    }
 
     test('stop a start with their name and type; if skipped, a copy of the file is kept', async () => {
-      const peer = peers['redis-8.8']!
-      await reset(peer)
-      await send(peer, 'SET kept 1', lacked[0]!, 'SAVE')
       const directory = newDirectory()
-      copyFileSync(join(peer.directory, 'dump.rdb'), join(directory, 'dump.rdb'))
-      await expect(startHoldfast({ directory })).rejects.toThrow(
-        /the key 'array' has the unsupported type array.*\n.*set skip-unsupported-keys to yes/,
-      )
-      await send(peer, ...lacked, 'PEXPIRE array 900000', 'SAVE')
-      copyFileSync(join(peer.directory, 'dump.rdb'), join(directory, 'dump.rdb'))
+      writeFileSync(join(directory, 'dump.rdb'), lacked)
+      await expect(startHoldfast({ directory })).rejects.toThrow(refusal)
       const server = await startHoldfast({ directory, args: skipping })
       expect(await send(server, 'SAVE', 'KEYS *')).toEqual(['kept'])
       expect(await send(server, 'PTTL kept')).toBe(-1)
-      expect(await info(server, 'rdb_last_load_keys_skipped')).toBe('3')
-      expect(server.output).toContain("Skipping the key 'vectors' of type vectorset in database 0")
-      const kept = copies(directory).map(name => readFileSync(join(directory, name)))
-      expect(kept).toEqual([readFileSync(join(peer.directory, 'dump.rdb'))])
+      expect(await info(server, 'rdb_last_load_keys_skipped')).toBe('2')
+      expect(server.output).toContain("Skipping the key 'second' of type made-type in database 0")
+      expect(copies(directory)).toEqual([lacked])
     })
 
     test('a command for one stops the load of an append only file in the same way', async () => {
-      const [directory, args] = [newDirectory(), ['--appendonly', 'yes']]
-      const peer = await startServer('redis-8.8', { directory, args })
-      await send(peer, lacked[0]!)
-      await shutDown(peer)
-      await expect(startHoldfast({ directory, args })).rejects.toThrow(
-        /the key 'array' has the unsupported type array.*\n.*set skip-unsupported-keys to yes/,
+      const directory = appendOnly(rdbOf(), encodeLines('MY.DO first x'))
+      await expect(startHoldfast({ directory, args: ['--appendonly', 'yes'] })).rejects.toThrow(
+        /the key 'first' has the unsupported type of a module.*\n.*set skip-unsupported-keys to yes/,
       )
     })
 
-    test('an append only file is kept as one file that Redis loads', async () => {
-      const [directory, other] = [newDirectory(), newDirectory()]
-      const args = ['--appendonly', 'yes']
-      const peer = await startServer('redis-8.8', { directory, args })
-      await send(peer, ...lacked)
-      await rewritten(peer)
-      await send(peer, 'ARSET later 0 x', 'RENAME queue renamed', 'VREM vectors e', 'SET kept 1')
-      await shutDown(peer)
-      const server = await startHoldfast({ directory, args: [...args, ...skipping] })
+    test('an append only file is kept as one file, the form from before Redis 7', async () => {
+      const commands = encodeLines('MY.DO later x', 'RENAME first renamed', 'DEL kept', 'SET last 1')
+      const directory = appendOnly(lacked, commands)
+      const server = await startHoldfast({ directory, args: ['--appendonly', 'yes', ...skipping] })
       await rewritten(server)
-      expect(await send(server, 'KEYS *')).toEqual(['kept'])
-      copyFileSync(join(directory, copies(directory)[0]!), join(other, 'appendonly.aof'))
-      expect(await send(await startServer('redis-8.8', { directory: other, args }), 'DBSIZE')).toBe(4)
+      expect(await send(server, 'KEYS *')).toEqual(['last'])
+      expect(copies(directory)).toEqual([Buffer.concat([lacked, commands])])
     })
 
     test('a full sync is refused and the old data stays, until they may be skipped', async () => {
-      const peer = peers['redis-8.8']!
-      await reset(ours, peer)
-      await send(peer, 'SET theirs 1', lacked[2]!)
-      await send(ours, 'SET mine 1', `REPLICAOF 127.0.0.1 ${peer.port}`)
-      await expect
-        .poll(() => ours.output, patient)
-        .toContain("the key 'vectors' has the unsupported type vectorset")
+      const primary = await scriptedPrimary(lacked)
+      await reset(ours)
+      await send(ours, 'SET mine 1', `REPLICAOF 127.0.0.1 ${primary.port}`)
+      await expect.poll(() => ours.output, patient).toContain("'first' has the unsupported type made-type")
       expect(await send(ours, 'KEYS *')).toEqual(['mine'])
       await expect.poll(() => ours.output, patient).toContain('set skip-unsupported-keys to yes')
       expect(ours.output).not.toContain('Internal error')
       await send(ours, 'CONFIG SET skip-unsupported-keys yes', 'REPLICAOF NO ONE')
-      await follow(peer, ours)
-      await send(peer, ...lacked, 'RENAME array renamed', 'DEL theirs', 'SET later 1')
+      await follow(primary, ours)
+      primary.stream('MY.DO first x', 'RENAME first renamed', 'DEL kept', 'SET later 1')
       await expect.poll(() => send(ours, 'KEYS *'), patient).toEqual(['later'])
       expect(await info(ours, 'replica_divergences')).toBe('0')
-      expect(await info(ours, 'rdb_last_load_keys_skipped')).toBe('1')
+      expect(await info(ours, 'rdb_last_load_keys_skipped')).toBe('2')
     })
 
     test('RESTORE names the type', async () => {
-      const peer = peers['redis-8.8']!
-      await reset(ours, peer)
-      await send(peer, ...lacked)
-      for (const [key, type] of Object.entries({ array: 'array', vectors: 'vectorset' })) {
-        const restore = send(ours, ['RESTORE', key, 0, bytes(await send(peer, ['DUMP', key]))])
-        await expect(restore).rejects.toThrow(`ERR Bad data format: the type ${type} is not supported`)
-      }
+      await reset(ours)
+      await expect(send(ours, ['RESTORE', 'k', 0, madeUpPayload()])).rejects.toThrow(
+        'ERR Bad data format: the type made-type is not supported',
+      )
     })
   })
 })

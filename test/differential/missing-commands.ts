@@ -4,10 +4,6 @@
  * servers, and docs/compatibility.md against the list.
  */
 export const MISSING_COMMANDS: Readonly<Record<string, readonly string[]>> = {
-  'there are no arrays': (
-    'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext ' +
-    'arop arring arscan arseek arset'
-  ).split(' '),
   'not built for cluster mode': [
     'cluster|migration',
     'cluster|setslot TIMEOUT',

@@ -182,6 +182,7 @@ export class Destination {
     const isValkey = this.before.valkey_version !== undefined
     const later = lacking(TARGETS['redis-7.2'], features).map(({ words }) => words)
     if (later.length === 0) return refusal
+    if (features.arrays) return `${refusal}, because it has no arrays; restore into Holdfast or Redis 8.8`
     const remedy = features.fieldExpiry
       ? 'restore into Holdfast, Redis 7.4 or Valkey 9, or a later one'
       : 'restore into Holdfast or Redis 8.8, or, to keep the entries without that state, restore into ' +

@@ -16,6 +16,7 @@ import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
 import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
 import { logRestored } from '../../replication/log-restored.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
 import { isPastAlready } from '../past-already.ts'
 
@@ -71,7 +72,9 @@ export const restore = command<NodeContext>({
     ctx.changed(args, 1, 'g', 'restore')
     setClock(ctx, options)
     if (was !== null) ctx.overwrites(db, args, 1, was, is)
-    const isPortable = dumpVersion(args.buf, args.off[3]!, args.len[3]!) <= VERSION_WRITTEN
+    // An array has no older form.
+    const isPortable =
+      is === type.array || dumpVersion(args.buf, args.off[3]!, args.len[3]!) <= VERSION_WRITTEN
     if (!isPortable) logRestored(ctx, args, expires ? at : -1)
     else if (expires && !options.absolute) logAbsolute(ctx, args, at)
     reply.ok()

@@ -3,6 +3,7 @@
  * highest ID. The numbers are parsed like C's strtoull, which accepts spaces and signs.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { parseUnsigned } from '../../../shared/bytes/unsigned.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { StreamId } from '../../values/stream/stream-id.ts'
@@ -11,12 +12,9 @@ export const INVALID_ID = 'ERR Invalid stream ID specified as stream command arg
 /** A longer text cannot be an ID. */
 const TEXT_MAX = 127
 const UINT64_MAX = 2n ** 64n - 1n
-const INT64_MAX = 2n ** 63n - 1n
 /** Numbers of up to this many digits are safe integers. */
 const SAFE_DIGITS = 15
 const DASH = 0x2d
-const NUMBER = /^[ \t\n\v\f\r]*([+-]?)(\d+)$/
-const CANONICAL = /^(0|-?[1-9]\d*)$/
 
 /** The value of a missing sequence number. */
 export type Missing = 'lowest' | 'highest'
@@ -99,7 +97,7 @@ function parseId(
     return 'whole'
   }
   const dash = text.indexOf('-')
-  const ms = unsigned(dash < 0 ? text : text.slice(0, dash))
+  const ms = parseUnsigned(dash < 0 ? text : text.slice(0, dash))
   if (ms === null) return 'invalid'
   if (dash < 0) {
     id.setBigInts(ms, missing === 'lowest' ? 0n : UINT64_MAX)
@@ -107,7 +105,7 @@ function parseId(
   }
   const rest = text.slice(dash + 1)
   const open = mayBeOpen && rest === '*'
-  const seq = open ? 0n : unsigned(rest)
+  const seq = open ? 0n : parseUnsigned(rest)
   if (seq === null) return 'invalid'
   id.setBigInts(ms, seq)
   return open ? 'open' : 'whole'
@@ -139,17 +137,4 @@ function plainId(buf: Uint8Array, off: number, len: number, id: StreamId, missin
   if (p === from || p - from > SAFE_DIGITS) return false
   id.setNumbers(ms, seq)
   return true
-}
-
-/** Parses an unsigned 64-bit number as C's library does; null when it is invalid. */
-function unsigned(text: string): bigint | null {
-  if (CANONICAL.test(text)) {
-    const n = BigInt(text)
-    if (n >= -INT64_MAX - 1n && n <= INT64_MAX) return n < 0n ? null : n
-  }
-  const found = NUMBER.exec(text)
-  if (found === null) return null
-  const n = BigInt(found[2]!)
-  if (n > UINT64_MAX) return null
-  return found[1] === '-' ? BigInt.asUintN(64, -n) : n
 }

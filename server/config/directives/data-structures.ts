@@ -5,8 +5,6 @@ import { bool, INT_MIN, integer, LONG_MAX, memory } from '../../../shared/config
 import { filters } from './filters.ts'
 import { streams } from './streams.ts'
 
-const NO_ARRAYS = 'there are no arrays'
-
 function entries(name: string, initial: string, alias?: string): Directive {
   const kind = integer(0, LONG_MAX)
   return directive(
@@ -41,9 +39,14 @@ export const dataStructures = [
   entries('stream-node-max-entries', '100'),
   ...streams,
   ...filters,
-  directive({ name: 'array-slice-size', kind: integer(256, 65536), default: '4096', ignored: NO_ARRAYS }),
-  directive({ name: 'array-sparse-kmax', kind: integer(0, 256), default: '10', ignored: NO_ARRAYS }),
-  directive({ name: 'array-sparse-kmin', kind: integer(0, 256), default: '5', ignored: NO_ARRAYS }),
+  directive({
+    name: 'array-slice-size',
+    kind: integer(256, 65536),
+    default: '4096',
+    ignored: 'a slice of an array always has 4,096 positions',
+  }),
+  directive({ name: 'array-sparse-kmax', kind: integer(0, 256), default: '10' }),
+  directive({ name: 'array-sparse-kmin', kind: integer(0, 256), default: '5' }),
   directive({
     name: 'vset-force-single-threaded-execution',
     kind: bool(),

@@ -15,7 +15,7 @@ import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { type Change, isMetadata, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
-import { lackedTypeOf } from '../../engine/skipped-commands.ts'
+import { isOfModule } from '../../engine/skipped-commands.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
@@ -294,10 +294,9 @@ export class AofLoader implements EntryTaker {
     if (entry === null || entry.run === null) {
       const name = args.text(0, 128)
       const lastWords = (file: string) => `Unknown command '${name}' reading the append only file ${file}`
-      const type = entry === null ? lackedTypeOf(args) : null
-      if (type === null) this.refuse(`unknown command '${name}'`, lastWords)
+      if (entry !== null || !isOfModule(args)) this.refuse(`unknown command '${name}'`, lastWords)
       const key = args.argc > 1 ? `the key '${args.text(1, 128)}'` : 'a key'
-      const what = `${key} has the unsupported type ${type}: unknown command '${name}'`
+      const what = `${key} has the unsupported type of a module: unknown command '${name}'`
       throw Object.assign(new AofError(what, this.reader.at, lastWords), { isUnsupported: true })
     }
     const { arity } = entry

@@ -119,6 +119,7 @@ class CommandImage implements Image {
       case type.hash:
         return this.hash(owner, head)
       case type.module:
+      case type.array:
         return this.restore(owner, head)
       case type.stream:
         return this.stream(owner, head)

@@ -27,5 +27,7 @@ export function moduleId({ kind, name, versions }: PagedType): bigint {
 /** The type that reads values with this ID, if there is one. */
 export function typeOfModule(id: bigint): PagedType | undefined {
   const [letters, version] = [id >> 10n, moduleVersion(id)]
-  return pagedTypes.find(type => type.versions.includes(version) && moduleId(type) >> 10n === letters)
+  return pagedTypes.find(
+    type => type.native === undefined && type.versions.includes(version) && moduleId(type) >> 10n === letters,
+  )
 }

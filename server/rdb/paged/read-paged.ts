@@ -1,5 +1,7 @@
-/** Reads the value of a module's type with the `load` of its descriptor. */
+/** Reads a paged value with the `load` of its descriptor. */
 import type { ItemReader, PagedType, Source } from '../../values/paged/paged-type.ts'
+import { pagedTypes } from '../../values/paged/paged-types.ts'
+import type { Slice } from '../../values/slice.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import {
@@ -8,18 +10,20 @@ import {
   MODULE_OPCODE_SINT,
   MODULE_OPCODE_STRING,
   MODULE_OPCODE_UINT,
+  TYPE_MODULE_2,
 } from '../rdb-format.ts'
 import type { ValueBuilder } from '../read/build-value.ts'
 import { ByteSlice, type RdbCursor, SHORT } from '../read/rdb-cursor.ts'
 import type { RdbEntry, RdbTypeCodec, RdbValueRun } from '../read/rdb-reader.ts'
 import { moduleName, moduleVersion, typeOfModule } from './module-id.ts'
 
-class ModuleSource implements Source, ItemReader {
+class PagedSource implements Source, ItemReader {
   readonly version: number
   readonly owner: ValueOwner
   readonly values: Values
   private readonly cursor: RdbCursor
   private readonly type: PagedType
+  private readonly reused = new ByteSlice()
 
   constructor(cursor: RdbCursor, { bench, values }: ValueBuilder, type: PagedType, version: number) {
     this.cursor = cursor
@@ -61,6 +65,10 @@ class ModuleSource implements Source, ItemReader {
     return this.cursor.length64()
   }
 
+  signed(): bigint {
+    return this.type.native === undefined ? BigInt.asIntN(64, this.integer64()) : this.cursor.bigInt64LE()
+  }
+
   double(): number {
     this.expect(MODULE_OPCODE_DOUBLE, 'a double')
     return this.cursor.binaryDouble()
@@ -73,29 +81,48 @@ class ModuleSource implements Source, ItemReader {
     return slice.bytes.subarray(slice.off, slice.off + slice.len)
   }
 
+  stringInto(slice: Slice): void {
+    const { reused } = this
+    this.expect(MODULE_OPCODE_STRING, 'a string')
+    this.cursor.string(reused)
+    slice.set(reused.bytes, reused.off, reused.len)
+  }
+
   private expectInteger(): void {
+    if (this.type.native !== undefined) return
     const opcode = this.cursor.length()
     if (opcode !== MODULE_OPCODE_UINT && opcode !== MODULE_OPCODE_SINT) this.fail('expected an integer')
   }
 
   private expect(opcode: number, what: string): void {
-    if (this.cursor.length() !== opcode) this.fail(`expected ${what}`)
+    if (this.type.native === undefined && this.cursor.length() !== opcode) this.fail(`expected ${what}`)
   }
 }
 
-export function moduleCodec(builder: ValueBuilder, onValue: (entry: RdbEntry) => void): RdbTypeCodec {
-  function begin(cursor: RdbCursor, { key, expireAtMs }: RdbEntry): Iterator<void> {
-    const id = cursor.length64()
-    const type = typeOfModule(id) ?? cursor.fail(`the unsupported type ${moduleName(id)}`)
+/** Reads what precedes the items of a value. */
+type ReadHead = (cursor: RdbCursor) => readonly [type: PagedType, version: number]
+
+const readModuleId: ReadHead = cursor => {
+  const id = cursor.length64()
+  return [typeOfModule(id) ?? cursor.fail(`the unsupported type ${moduleName(id)}`), moduleVersion(id)]
+}
+
+/** The codecs of all paged types, by type byte. */
+export function pagedCodecs(
+  builder: ValueBuilder,
+  onValue: (entry: RdbEntry) => void,
+): Map<number, RdbTypeCodec> {
+  function begin(cursor: RdbCursor, { key, expireAtMs }: RdbEntry, readHead: ReadHead): Iterator<void> {
+    const [type, version] = readHead(cursor)
     cursor.commit()
     builder.begin(type.number, key, 0, key.length, expireAtMs, 0)
-    return new ModuleSource(cursor, builder, type, moduleVersion(id)).whole()
+    return new PagedSource(cursor, builder, type, version).whole()
   }
-  function open(entry: RdbEntry): RdbValueRun {
+  function open(entry: RdbEntry, readHead: ReadHead): RdbValueRun {
     let loading: Iterator<void> | undefined
     return {
       advance(cursor) {
-        loading ??= begin(cursor, entry)
+        loading ??= begin(cursor, entry, readHead)
         if (loading.next().done !== true) throw SHORT
         builder.finish()
         onValue(entry)
@@ -103,5 +130,13 @@ export function moduleCodec(builder: ValueBuilder, onValue: (entry: RdbEntry) =>
       },
     }
   }
-  return { takesModule: id => typeOfModule(id) !== undefined, open }
+  const codecs = new Map<number, RdbTypeCodec>().set(TYPE_MODULE_2, {
+    takesModule: id => typeOfModule(id) !== undefined,
+    open: entry => open(entry, readModuleId),
+  })
+  for (const type of pagedTypes) {
+    if (type.native === undefined) continue
+    codecs.set(type.native.rdbType, { open: entry => open(entry, () => [type, type.versions[0]]) })
+  }
+  return codecs
 }

@@ -247,9 +247,17 @@ export class RdbCursor {
 
   /** Reads a double stored as 8 bytes, little-endian. */
   binaryDouble(): number {
+    return this.eightBytes().getFloat64(0, true)
+  }
+
+  bigInt64LE(): bigint {
+    return this.eightBytes().getBigInt64(0, true)
+  }
+
+  private eightBytes(): DataView {
     this.require(8)
     for (let i = 0; i < 8; i++) this.float.setUint8(i, this.buf[this.pos++]!)
-    return this.float.getFloat64(0, true)
+    return this.float
   }
 
   /**

@@ -30,7 +30,6 @@ import {
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
-  TYPE_ARRAY,
   TYPE_MODULE,
   TYPE_MODULE_2,
   TYPE_STRING,
@@ -41,7 +40,7 @@ import {
 } from '../rdb-format.ts'
 import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
-import { ArrayRun, KeptModuleRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
+import { KeptModuleRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
 
 /**
  * Receives the contents of a stream. Slices and arrays are valid only during the call, unless stated
@@ -326,9 +325,6 @@ export class RdbReader {
         )
       this.unsupported(name, false, at, words)
       this.run = new ModuleRun()
-    } else if (type === TYPE_ARRAY && isKnownForm(type, this.version)) {
-      this.unsupported('array', false, at)
-      this.run = new ArrayRun()
     } else {
       const what = `values of type ${typeName(type)} (${type}) are not supported, key '${this.shownKey()}',`
       cursor.fail(what, at)

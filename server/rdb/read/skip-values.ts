@@ -1,5 +1,5 @@
 /**
- * Reads past what this server cannot store: the arrays of Redis 8.8, and what other modules wrote (values,
+ * Reads past what this server cannot store: what other modules wrote (values,
  * auxiliary data, metadata of keys). Each is read element by element, so memory use does not depend on its
  * size.
  */
@@ -14,12 +14,6 @@ import {
   MODULE_OPCODE_UINT,
 } from '../rdb-format.ts'
 import { ByteSlice, type RdbCursor } from './rdb-cursor.ts'
-
-/** The tags of an array's elements. */
-const ARRAY_STRING = 0
-const ARRAY_INTEGER = 1
-const ARRAY_DOUBLE = 2
-const ARRAY_SHORT_STRING = 3
 
 /** Redis has room for this many classes of metadata. */
 const META_CLASSES_MAX = 7
@@ -83,31 +77,6 @@ export class KeptModuleRun extends ModuleRun {
   protected override found(item: number | ByteSlice): void {
     this.room -= ITEM_BYTES + (typeof item === 'number' ? 0 : item.len)
     if (this.room >= 0) this.items.push(typeof item === 'number' ? item : item.text())
-  }
-}
-
-/** An array: its count, whether it has a position for ARINSERT, that position, then index, tag and value. */
-export class ArrayRun {
-  /** Number of elements still to come; -1 before the count. */
-  private left = -1
-
-  advance(cursor: RdbCursor): boolean {
-    if (this.left < 0) {
-      const count = cursor.length()
-      if (cursor.length() !== 0) cursor.length()
-      this.left = count
-      cursor.commit()
-    }
-    for (; this.left > 0; this.left--) {
-      cursor.length()
-      const at = cursor.offset()
-      const tag = cursor.length()
-      if (tag === ARRAY_STRING || tag === ARRAY_SHORT_STRING) cursor.string(skipped)
-      else if (tag === ARRAY_INTEGER || tag === ARRAY_DOUBLE) cursor.skip(8)
-      else cursor.fail(`unknown tag ${tag} in an array`, at, `Unknown array element type_tag ${tag}`)
-      cursor.commit()
-    }
-    return true
   }
 }
 

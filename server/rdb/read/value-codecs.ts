@@ -3,7 +3,7 @@
  * 12.
  */
 import { type TypeNumber, type } from '../../values/type-numbers.ts'
-import { moduleCodec } from '../paged/read-paged.ts'
+import { pagedCodecs } from '../paged/read-paged.ts'
 import {
   TYPE_HASH,
   TYPE_HASH_2,
@@ -16,7 +16,6 @@ import {
   TYPE_LIST_QUICKLIST,
   TYPE_LIST_QUICKLIST_2,
   TYPE_LIST_ZIPLIST,
-  TYPE_MODULE_2,
   TYPE_SET,
   TYPE_SET_INTSET,
   TYPE_SET_LISTPACK,
@@ -80,8 +79,9 @@ const FORMS: { readonly [n in TypeNumber]: readonly (readonly [typeByte: number,
     [TYPE_HASH_METADATA, timedHash],
     [TYPE_HASH_LISTPACK_EX, timedListpackHash],
   ],
-  // Read by `moduleCodec`.
+  // Read by `pagedCodecs`.
   [type.module]: [],
+  [type.array]: [],
   [type.stream]: [
     [TYPE_STREAM_LISTPACKS, StreamRun],
     [TYPE_STREAM_LISTPACKS_2, StreamRun],
@@ -111,9 +111,7 @@ export function valueCodecs(
     const Run = form.packed === undefined ? ElementsRun : PackedRun
     return { open: entry => new Run(form, reading, entry, onValue) }
   }
-  return new Map<number, RdbTypeCodec>(
-    Object.values(FORMS)
-      .flat()
-      .map(([typeByte, form]) => [typeByte, codecOf(form)]),
-  ).set(TYPE_MODULE_2, moduleCodec(builder, onValue))
+  const codecs = pagedCodecs(builder, onValue)
+  for (const [typeByte, form] of Object.values(FORMS).flat()) codecs.set(typeByte, codecOf(form))
+  return codecs
 }

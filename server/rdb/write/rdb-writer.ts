@@ -251,6 +251,12 @@ export class RdbWriter {
     this.pos += 8
   }
 
+  bigInt64LE(n: bigint): void {
+    this.room(8)
+    this.float.setBigInt64(this.pos, n, true)
+    this.pos += 8
+  }
+
   /** Writes a double as 8 bytes, little-endian. */
   binaryDouble(n: number): void {
     this.room(8)

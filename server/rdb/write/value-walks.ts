@@ -70,6 +70,7 @@ const WALKS: { readonly [n in TypeNumber]: WalkClass | null } = {
   [type.zset]: SortedSetWalk,
   [type.hash]: HashWalk,
   [type.module]: PagedWalk,
+  [type.array]: PagedWalk,
   [type.stream]: StreamWalk,
 }
 

@@ -27,6 +27,7 @@ const WRITERS: { readonly [n in TypeNumber]: PartWriter | null } = {
   },
   // Written by `PagedWalk`.
   [type.module]: null,
+  [type.array]: null,
   // Only nodes; groups are written by `GroupWalk`.
   [type.stream]: ({ streams }, image, ref) => {
     streams.node.load(ref)

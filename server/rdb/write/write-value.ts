@@ -16,6 +16,7 @@ import type { Dialect } from '../dialect.ts'
 import { writePaged } from '../paged/write-paged.ts'
 import {
   NODE_PACKED,
+  TYPE_ARRAY,
   TYPE_HASH,
   TYPE_HASH_2,
   TYPE_HASH_LISTPACK,
@@ -61,6 +62,8 @@ export function rdbType(meta: number, dialect: Dialect): number {
       return large ? TYPE_HASH : TYPE_HASH_LISTPACK
     case type.module:
       return TYPE_MODULE_2
+    case type.array:
+      return TYPE_ARRAY
     case type.stream:
       return dialect.streamType
     case type.string:
@@ -106,6 +109,7 @@ export class ValueWriter {
       case type.hash:
         return large || variant ? this.writeHash(owner) : this.writePacked(owner)
       case type.module:
+      case type.array:
         return writePaged(this.writer, this.values, owner)
       case type.stream:
         return this.writeStream(owner)

@@ -3,15 +3,8 @@
  * charged.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { Expression, LoadRe2 } from '../load-re2.ts'
 import { JsonError, PATTERN_BYTES_MAX } from './limits.ts'
-
-interface Expression {
-  programSize(): number
-  test(subject: string): boolean
-}
-
-/** Loads the library, which is large, at the first use. */
-export type LoadRe2 = () => { compile(pattern: string): Expression }
 
 const KEPT = 16
 const COMPILE_WORK = 1024

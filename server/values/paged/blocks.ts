@@ -73,8 +73,13 @@ export class Blocks {
 
   /** Makes a new root the value of the owner's record, which is not LARGE, and opens it. */
   createValue(owner: ValueOwner, kind: number): this {
+    return this.create(kind).giveTo(owner)
+  }
+
+  /** Makes the root from `create` the value of the owner's record, which is not LARGE. */
+  giveTo(owner: ValueOwner): this {
     owner.resizeValue(4)
-    writeRoot(owner.records.valueBytes, owner.records.valueAt, this.create(kind).root)
+    writeRoot(owner.records.valueBytes, owner.records.valueAt, this.root)
     owner.setEncoding(LARGE)
     return this
   }
@@ -165,18 +170,25 @@ export class Blocks {
 
   /** `edit`, with a new size > 0. The contents are kept, and new bytes are zeros. */
   resize(n: number, size: number): number {
+    const old = this.size(n)
+    const at = this.refit(n, size)
+    if (size > old) this.bytes.fill(0, at + old, at + size)
+    return at
+  }
+
+  /** `resize`, which leaves new bytes undefined. */
+  refit(n: number, size: number): number {
     if (this.isBlank(n)) this.clear(n)
     const { arena } = this
-    const [ref, old] = [this.ref(n), this.size(n)]
+    const ref = this.ref(n)
+    const old = this.size(n)
     if (this.isKept(n)) this.relocate(n, size)
     else if (arena.goodSize(size) === arena.goodSize(old)) this.entries[this.entriesAt + 2 * n + 1] = size
     else {
       this.relocate(n, size)
       arena.free(ref, old)
     }
-    const at = this.read(n)
-    if (size > old) this.bytes.fill(0, at + old, at + size)
-    return at
+    return this.read(n)
   }
 
   remove(n: number): void {

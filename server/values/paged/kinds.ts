@@ -7,6 +7,7 @@ export const kind = {
   countMin: 4,
   topK: 5,
   tDigest: 6,
+  array: 7,
 } as const
 
 export type Kind = (typeof kind)[keyof typeof kind]

@@ -1,10 +1,14 @@
-/** The row in `types.ts` for all types that Redis has in modules. */
+/**
+ * The rows in `types.ts` for paged values: one for all types that Redis has in modules, one for each other.
+ */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type } from '../type-numbers.ts'
 import { mix } from '../value-digest.ts'
+import type { ValueOwner } from '../value-owner.ts'
 import type { Collection, ValueType } from '../value-type.ts'
+import type { Values } from '../values.ts'
 import { Blocks } from './blocks.ts'
-import type { ItemWriter } from './paged-type.ts'
+import type { ItemWriter, PagedType } from './paged-type.ts'
 import { openPaged, savePaged } from './paged-types.ts'
 
 const pagedCollection: Collection = {
@@ -28,11 +32,21 @@ export const moduleType: ValueType = {
   number: type.module,
   name: 'module',
   encoding: () => 'raw',
-  digest(digest, values, owner) {
-    mix(digest, latin1Bytes(openPaged(values, owner).name))
-    savePaged(values, owner, digestOfItems(digest))
-  },
+  digest: digestPaged,
   collection: pagedCollection,
+}
+
+export function nativeType({ number, name, native }: PagedType): ValueType {
+  return { number, name, encoding: () => native!.encoding, digest: digestPaged, collection: pagedCollection }
+}
+
+function digestPaged(digest: Uint8Array, values: Values, owner: ValueOwner): void {
+  const paged = openPaged(values, owner)
+  if (paged.digest !== undefined) paged.digest(digest, values.blocks)
+  else {
+    mix(digest, latin1Bytes(paged.name))
+    savePaged(values, owner, digestOfItems(digest))
+  }
 }
 
 function digestOfItems(digest: Uint8Array): ItemWriter {
@@ -41,8 +55,9 @@ function digestOfItems(digest: Uint8Array): ItemWriter {
   let filled = 0
   return {
     integer: number,
+    signed: number,
     double: number,
-    string: bytes => mix(digest, bytes),
+    string: (bytes, off = 0, len = bytes.length - off) => mix(digest, bytes, off, off + len),
     beginString(length) {
       pieces = Buffer.alloc(length)
       filled = 0

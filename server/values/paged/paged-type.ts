@@ -2,6 +2,7 @@
  * The descriptor of a type whose values are `Blocks`. Its `save` and `load` are all that RDB, DUMP,
  * snapshots, append only files, slot migration and DEBUG DIGEST need of it.
  */
+import type { Slice } from '../slice.ts'
 import type { TypeNumber } from '../type-numbers.ts'
 import type { ValueOwner } from '../value-owner.ts'
 import type { Values } from '../values.ts'
@@ -15,6 +16,8 @@ export interface PagedType {
   readonly name: string
   /** The versions of the stored form that `load` reads. `save` writes the first. */
   readonly versions: readonly [number, ...number[]]
+  /** Only for a type that Redis has outside its modules. */
+  readonly native?: NativeForm
   /**
    * Writes the same items for equal values, and changes nothing. It yields after each block or so. Commands
    * run then, so it must not keep a flyweight that they use; `blocks` stays as it is.
@@ -22,14 +25,27 @@ export interface PagedType {
   save(blocks: Blocks, out: ItemWriter): Iterable<void>
   /** Builds a value in `source.owner`. It trusts nothing, and allocates only for what has arrived. */
   load(source: Source): Iterable<void>
+  /** Adds the value to a digest of DEBUG DIGEST. Without this, the items of `save` are added. */
+  digest?(digest: Uint8Array, blocks: Blocks): void
+}
+
+/** How Redis stores and shows a type of its own. Its items have no ID before them, no opcodes and no end. */
+interface NativeForm {
+  /** The type byte in RDB, and the oldest version of RDB that has it. */
+  readonly rdbType: number
+  readonly rdbVersion: number
+  /** For OBJECT ENCODING. */
+  readonly encoding: string
 }
 
 /** Takes the items of a stored value. Those of a module's type get their opcodes. */
 export interface ItemWriter {
   /** Unsigned, of up to 64 bits. */
   integer(n: number | bigint): void
+  /** Of up to 64 bits. */
+  signed(n: number | bigint): void
   double(n: number): void
-  string(bytes: Uint8Array): void
+  string(bytes: Uint8Array, off?: number, len?: number): void
   /** Begins a string of `length` bytes, which follow as `raw` pieces. */
   beginString(length: number): void
   raw(bytes: Uint8Array): void
@@ -39,9 +55,12 @@ export interface ItemReader {
   /** Above 2^53 its low bits are lost. */
   integer(): number
   integer64(): bigint
+  signed(): bigint
   double(): number
   /** Valid until the next `take`. */
   string(): Uint8Array
+  /** `string` without an allocation, valid only until the next item. */
+  stringInto(slice: Slice): void
 }
 
 /** A stored value that is arriving. */

@@ -1,4 +1,6 @@
 /** All paged types, one row each. */
+
+import { arrayType } from '../array/array-type.ts'
 import { bloomType } from '../bloom/bloom-type.ts'
 import { countMinType } from '../count-min/count-min-type.ts'
 import { cuckooType } from '../cuckoo/cuckoo-type.ts'
@@ -20,6 +22,7 @@ const ROWS: { readonly [k in Kind]: PagedType } = {
   [kind.countMin]: countMinType,
   [kind.topK]: topKType,
   [kind.tDigest]: tDigestType,
+  [kind.array]: arrayType,
 }
 
 export const pagedTypes: readonly PagedType[] = Object.values(ROWS)

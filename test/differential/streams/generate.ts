@@ -4,7 +4,7 @@
  */
 
 import { largeWords } from './collection-words.ts'
-import { produce, type Syntax } from './grammar.ts'
+import { produce, type Syntax, type Vocabulary } from './grammar.ts'
 import { Random } from './random.ts'
 import { vocabulary } from './vocabulary.ts'
 
@@ -21,6 +21,8 @@ export interface StreamOptions {
   spoiled?: number
   /** Whether collections grow to thousands of members. */
   large?: boolean
+  /** Words beside the usual ones. */
+  words?: Vocabulary
 }
 
 export function makeStream({
@@ -29,9 +31,10 @@ export function makeStream({
   syntaxes,
   spoiled = 0.06,
   large = false,
+  words: more = {},
 }: StreamOptions): Request[] {
   const random = new Random(seed)
-  const words = { ...vocabulary(Date.now()), ...(large ? largeWords : {}) }
+  const words = { ...vocabulary(Date.now()), ...(large ? largeWords : {}), ...more }
   // Fewer than a listpack may have: 7.2 looks at how many members arrive at once, 7.0 at how many there are.
   const most = large ? 120 : 4
   const total = syntaxes.reduce((sum, syntax) => sum + syntax.weight, 0)

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { disguised, encodeLines, madeUpEntry, rdbOf, stringEntry } from '../../support/made-up-module.ts'
 import { hasOracles } from '../../support/oracles.ts'
 import { startServer } from '../../support/servers.ts'
 import { ask, at, directory, holdfast, launch, mistake, startDeployment } from './tool.ts'
@@ -27,51 +28,50 @@ const like = (...patterns: RegExp[]) => patterns.map(pattern => expect.stringMat
 test.skipIf(!hasOracles)(
   'Redis 8.8: clean until it uses what Holdfast lacks; live, RDB and AOF',
   async () => {
-    const redis = await startServer('redis-8.8', { args: ['--appendonly', 'yes'] })
-    await ask(redis, 'SET plain 1', 'XADD s * f v')
+    const redis = await startServer('redis-8.8')
+    await ask(redis, 'SET plain 1', 'XADD s * f v', 'ARSET array 0 a')
     expect(await check(at(redis))).toMatchObject({ code: 0, serious: [] })
     await ask(
       redis,
-      'ARSET first 0 a',
-      'VADD vectors VALUES 2 1 2 e',
-      'ACL SETUSER app on >secret +vadd +get',
+      'RPUSH first a',
+      'ACL SETUSER app on >secret +get',
       'SELECT 3',
-      ['ARSET', 'second\x1b[2J', 0, 'a'],
+      ['RPUSH', 'second\x1b[2J', 'a'],
       'CONFIG SET locale-collate C.UTF-8',
-      'SAVE',
     )
+    const address = `127.0.0.1:${await disguised(redis.port)}`
+    const [dump, log] = [join(directory, 'lacked.rdb'), join(directory, 'lacked.aof')]
+    const keys = [stringEntry('plain', '1'), madeUpEntry('first'), '\xfe\x03', madeUpEntry('second\x1b[2J')]
+    writeFileSync(dump, rdbOf(...keys))
+    writeFileSync(log, Buffer.concat([rdbOf(...keys), encodeLines('MY.DO first a', 'MY.DO first b')]))
     const [digest, changes] = [await ask(redis, 'DEBUG DIGEST'), await ask(redis, 'CONFIG GET *')]
-    const types = like(
-      /blocker type .* 2 keys of type array \("first", "second\S*\[2J" in database 3\)/,
-      /blocker type .* 1 key of type vectorset \("vectors"\)/,
-    )
-    const commands = like(/blocker command .* ARSET, \w+ 2 times/, /blocker command .* VADD, \w+ 1 time/)
+    const types = like(/blocker type .* 2 keys of type made-type \("first", "second\S*\[2J" in database 3\)/)
+    const commands = like(/blocker command .* MY\.DO, \w+ 2 times/)
     const [live, rdb, aof, text, counted] = await Promise.all([
-      check(`redis://${at(redis)}`),
-      check(join(redis.directory, 'dump.rdb')),
-      check(redis.directory),
-      holdfast('check', at(redis)),
-      holdfast('check-rdb', join(redis.directory, 'dump.rdb')),
+      check(`redis://${address}`),
+      check(dump),
+      check(log),
+      holdfast('check', address),
+      holdfast('check-rdb', dump),
     ])
     expect(live.lines).toEqual(
       expect.arrayContaining([...types, ...commands, ...like(/note .* locale-collate has no/)]),
     )
     expect(rdb.serious).toEqual(expect.arrayContaining(types))
-    expect(aof.serious).toHaveLength(4)
     expect(aof.serious).toEqual(expect.arrayContaining([...types, ...commands]))
     expect([live.code, rdb.code, aof.code]).toEqual([2, 2, 2])
     expect(text.out).toContain(String.raw`"second\x1b[2J"`)
-    expect(counted.out).toMatch(/cannot load 2 keys of type array.* is valid/s)
+    expect(counted.out).toMatch(/cannot load 2 keys of type made-type.* is valid/s)
     expect([await ask(redis, 'DEBUG DIGEST'), await ask(redis, 'CONFIG GET *')]).toEqual([digest, changes])
 
-    const repair = await launch(['check-aof', '--fix', redis.directory], { input: 'y\n' }).ended
+    const repair = await launch(['check-aof', '--fix', log], { input: 'y\n' }).ended
     expect(repair).toMatchObject({ code: 1, out: expect.stringContaining('nothing is cut off') })
 
     const ours = await startServer('holdfast')
-    const restore = ['restore', join(redis.directory, 'dump.rdb'), at(ours), '-q']
+    const restore = ['restore', dump, at(ours), '-q']
     expect(await mistake(...restore)).toContain('--skip-unsupported')
     expect((await holdfast(...restore, '--skip-unsupported')).err).toContain('Leaving out')
-    expect(await ask(ours, 'DBSIZE')).toBe(2)
+    expect(await ask(ours, 'DBSIZE')).toBe(1)
   },
 )
 

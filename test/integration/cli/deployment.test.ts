@@ -189,7 +189,8 @@ test.skipIf(!hasOracles)("Redis's sentinels: a plain failover, with a warning; l
   const ours = await startServer('holdfast', { args: ['--replicaof', '127.0.0.1', `${servers[1].port}`] })
   await expect.poll(() => ask(sentinels[0], 'INFO')).toContain('slaves=2')
   await expect.poll(() => ask(ours, 'INFO')).toContain('master_link_status:up')
-  await ask(servers[1], 'ARSET array 0 a')
+  // No full sync can repair it.
+  await ask(servers[1], 'ACL SETUSER default -psync -sync', 'DEBUG REPLICATE MY.DO key')
   await expect.poll(async () => (await status(target)).found).toContain(`replica-diverged ${at(ours)}`)
 })
 

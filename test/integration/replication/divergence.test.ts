@@ -1,11 +1,18 @@
 /*
- * A replica that cannot apply what its primary sent, among real processes: behind Redis 8.8 with a type that
+ * A replica that cannot apply what its primary sent, among real processes: behind one with a type that
  * we lack, before the sentinels of every maker, after restarts, and with the directives that concern it.
  */
 import { appendFileSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
+import {
+  madeUpEntry,
+  madeUpPayload,
+  rdbOf,
+  scriptedPrimary,
+  stringEntry,
+} from '../../support/made-up-module.ts'
 import { hasOracles } from '../../support/oracles.ts'
 import { type Arg, encodeRequest } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
@@ -48,22 +55,25 @@ async function replicaOf(primary: ServerProcess, ...args: string[]): Promise<Ser
   return replica
 }
 
-test.skipIf(!hasOracles)('behind Redis 8.8, an array stops it until the array is gone', async () => {
-  const [primary, port] = await Promise.all([startServer('redis-8.8', { args: AT_ONCE }), freePort()])
-  const replica = await replicaOf(primary, '--control-port', String(port))
+test('a key of a module that we lack stops it until the key is gone', async () => {
+  const [primary, port] = await Promise.all([scriptedPrimary(rdbOf()), freePort()])
+  const args = ['--replicaof', `127.0.0.1 ${primary.port}`, '--control-port', String(port)]
+  const replica = await startHoldfast({ args })
+  await reports(replica, 'master_link_status', 'up')
   const get = (path: string) => fetch(`http://127.0.0.1:${port}/${path}`)
   expect((await get('readyz')).status).toBe(200)
-  expect(await ask(primary, 'ARSET array 0 private', 'WAIT 1 300')).toBe(0)
-  await reports(replica, 'master_diverged_command', 'arset')
+  primary.rdb = rdbOf(madeUpEntry('key'))
+  primary.stream('MY.DO key private')
+  await reports(replica, 'master_diverged_command', 'my.do')
   const ready = await get('readyz')
-  expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining("command 'arset'")])
+  expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining("command 'my.do'")])
   expect((await get('servingz')).status).toBe(503)
-  expect(await (await get('metrics')).text()).toContain('holdfast_replica_diverged{command="arset"} 1')
+  expect(await (await get('metrics')).text()).toContain('holdfast_replica_diverged{command="my.do"} 1')
   await reports(replica, 'master_sync_refused', '1')
   expect(await info(replica, 'master_diverged')).toBe('1')
   expect(replica.output).not.toContain('private')
 
-  await ask(primary, 'DEL array', 'SET later 1')
+  primary.rdb = rdbOf(stringEntry('later', '1'))
   await ask(replica, `REPLICAOF 127.0.0.1 ${primary.port}`)
   await reports(replica, 'slave_priority', '100')
   expect(await ask(replica, 'GET later')).toBe('1')
@@ -74,31 +84,11 @@ test.skipIf(!hasOracles)('under skip-unsupported-keys, commands about such keys 
   const primary = await startServer('redis-8.8', { args: AT_ONCE })
   const replica = await replicaOf(primary, '--skip-unsupported-keys', 'yes', '--appendonly', 'yes')
   await reports(replica, 'aof_rewrite_in_progress', '0')
-  const arrays = [
-    'ARSET a 0 v',
-    'ARMSET a 1 v 2 v',
-    'ARINSERT a v',
-    'ARSEEK a 9',
-    'ARRING r 2 v',
-    'ARDEL a 0',
-    'ARDELRANGE a 1 1',
-  ]
-  const vectors = ['VADD v VALUES 2 1 1 e', 'VADD v VALUES 2 1 2 f', 'VSETATTR v e {}', 'VREM v f']
-  await ask(
-    primary,
-    'SET old 1',
-    'SET older 1',
-    ...arrays,
-    'MULTI',
-    'INCR n',
-    ...vectors,
-    'RENAME r old',
-    'INCR n',
-    'EXEC',
-  )
-  const dump = Buffer.from(String(await ask(primary, 'DUMP a')), 'latin1')
-  expect(await ask(primary, ['RESTORE', 'older', 0, dump, 'REPLACE'], 'WAIT 1 5000')).toBe(1)
-  const skipped = String(arrays.length + vectors.length + 2)
+  const lines = ['MY.DO a 1', 'MULTI', 'INCR n', 'MY.DO r 2', 'RENAME r old', 'INCR n', 'EXEC']
+  await ask(primary, 'SET old 1', 'SET older 1', ...lines.map(line => `DEBUG REPLICATE ${line}`))
+  const restore = ['DEBUG', 'REPLICATE', 'RESTORE', 'older', 0, madeUpPayload(), 'REPLACE']
+  expect(await ask(primary, restore, 'SET last 1', 'WAIT 1 5000')).toBe(1)
+  const skipped = '4'
   const state = async () => [
     await ask(replica, 'MGET n old older'),
     await info(replica, 'skipped_commands'),
@@ -127,7 +117,8 @@ test.skipIf(!hasOracles)('no sentinel promotes it when its primary dies', async 
   const said = (sentinel: ServerProcess, text: string) =>
     until(`${sentinel.maker} says ${text}`, () => sentinel.output.includes(text), Boolean)
   await Promise.all(sentinels.map(sentinel => said(sentinel, '+slave')))
-  await ask(primary, 'ARSET array 0 v')
+  // No full sync can repair it.
+  await ask(primary, 'ACL SETUSER default -psync -sync', 'DEBUG REPLICATE MY.DO key')
   await reports(replica, 'master_diverged', '1')
   // Any earlier, a busy machine could have caused a failover while the replica was still sound.
   for (const each of sentinels) await ask(each, `SENTINEL SET ${each.maker} down-after-milliseconds 300`)

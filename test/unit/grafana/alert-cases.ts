@@ -167,11 +167,11 @@ const replication: Record<string, AlertCase> = {
     summary: 'The replica a:1 of JOB has no link to its primary',
   },
   HoldfastReplicaDiverged: {
-    series: { 'holdfast_replica_diverged{@,command="arset"}': flat(1) },
-    quiet: { 'holdfast_replica_diverged{@,command="arset"}': flat(0) },
+    series: { 'holdfast_replica_diverged{@,command="my.do"}': flat(1) },
+    quiet: { 'holdfast_replica_diverged{@,command="my.do"}': flat(0) },
     at: '1m',
-    labels: { command: 'arset' },
-    summary: 'The replica a:1 of JOB could not apply arset',
+    labels: { command: 'my.do' },
+    summary: 'The replica a:1 of JOB could not apply my.do',
   },
   HoldfastConfigDiffers: {
     series: { 'holdfast_config_differs{@,kind="user",name="shop"}': flat(1) },

@@ -1,17 +1,13 @@
-/* What the reader passes over: arrays, and the values, metadata and auxiliary data of modules. */
+/* What the reader passes over: the values, metadata and auxiliary data of modules. */
 import { describe, expect, test } from 'vitest'
 import { dumpPayload } from '../../../server/rdb/dump-payload.ts'
+import { madeUpEntry } from '../../support/made-up-module.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { read } from './recorder.ts'
 
 const file = (body: string, header = 'REDIS0014') =>
   Buffer.from(`${header}${body}\xff${'\0'.repeat(8)}`, 'latin1')
 
-// As Redis 8.8 writes them.
-const ARRAY =
-  '\x04\x00\x05\x03\x05hello\x06\x01\x0c\0\0\0\0\0\0\0\x07\x02\0\0\0\0\0\0\xf8?\x08\x00\x08too long'
-const INSERTED = '\x02\x01\x01\x00\x03\x01x\x01\x03\x01y'
-const MODULE = '\x81\xbd\xe7-\xa2\xbb\x1e\xb4\x00\x02\x02\x02\x01\x05\x01e\x02\x81?d\xf9.@\x0f\x1b\xbd\x00'
 /** One class, named KMT1, with a number and a string. */
 const meta = (optional: boolean) => `\xf3\x01${optional ? '\x01' : '\x00'}\xf5\xc4\x28\x02\x05\x05\x02xy\x00`
 const EXPIRES = '\xfc\x01\0\0\0\0\0\0\0'
@@ -30,10 +26,10 @@ describe.each([1, 3, 1000])('in pieces of %i bytes', size => {
   const plain = skipping(file(KEY), size).keys
 
   test('each unsupported key is reported once, and its expiry does not pass to the next', () => {
-    const body = `\x1c\x01a${ARRAY}${meta(false)}\x1c\x01b${INSERTED}${EXPIRES}\x07\x02c\n${MODULE}${KEY}`
+    const body = madeUpEntry('a') + meta(false) + madeUpEntry('b') + EXPIRES + madeUpEntry('c\n') + KEY
     expect(plain).toHaveLength(1)
     expect(skipping(file(body), size)).toEqual({
-      told: ['a: array', 'b: array', 'c\\x0a: vectorset'],
+      told: ['a: made-type', 'b: made-type', 'c\\x0a: made-type'],
       keys: plain,
     })
   })
@@ -51,15 +47,13 @@ describe.each([1, 3, 1000])('in pieces of %i bytes', size => {
 })
 
 test.each([
-  ["the key 'a' has the unsupported type array at byte offset 9", `\x1c\x01a${ARRAY}`],
-  ["the key 'v' has the unsupported type vectorset at byte offset 9", `\x07\x01v${MODULE}`],
+  ["the key 'v' has the unsupported type made-type at byte offset 9", madeUpEntry('v')],
   ["the key 'k' has the unsupported module metadata KMT1", meta(false) + KEY],
 ])('unless keys may be skipped: %s', (message, body) => {
   expect(() => read(file(body))).toThrow(message)
 })
 
 test.each([
-  ['unknown tag 4 in an array', '\x1c\x01a\x01\x00\x00\x04'],
   ['8 classes of metadata for one key', '\xf3\x08'],
   ['in a pre-release form', '\x06\x01a\x01'],
 ])('what cannot be skipped is an error: %s', (message, body) => {

@@ -27,7 +27,7 @@ function info(node: SimNode, field: string): string | undefined {
 const streamed = (...lines: string[]) => lines.map(line => `DEBUG REPLICATE ${line}`)
 
 test.each([
-  ['an unknown command', 'arset', ['ARSET secret 0 secret']],
+  ['an unknown command', 'my.do', ['MY.DO secret 0 secret']],
   ['an unknown subcommand', 'xgroup', ['XGROUP SECRET s g']],
   ['an unknown option', 'set', ['SET k v SECRET']],
   ['an option that the error repeats', 'expire', ['EXPIRE n 10 secret']],
@@ -69,7 +69,7 @@ test.each([
 test('full syncs become rare while the cause lasts, and REPLICAOF asks for one at once', () => {
   const { network, primary, replica } = chain()
   for (let second = 0; second < 100; second++) {
-    primary.ask(...streamed('ARSET k 0 v'))
+    primary.ask(...streamed('MY.DO k 0 v'))
     network.run(1000)
   }
   // After 1, 2, 4, 8, 16 and 32 seconds, besides the first.
@@ -83,7 +83,7 @@ test('FAILOVER does not hand over to it, not even with FORCE', () => {
   const { network, primary, replica } = chain()
   const port = /port=(\d+)/.exec(info(primary, 'slave0')!)![1]
   const [, ip] = /ip=([^,]*)/.exec(info(primary, 'slave0')!)!
-  expect(primary.ask(...streamed('ARSET k 0 v'), `FAILOVER TO ${ip} ${port} TIMEOUT 100 FORCE`)).toMatch(
+  expect(primary.ask(...streamed('MY.DO k 0 v'), `FAILOVER TO ${ip} ${port} TIMEOUT 100 FORCE`)).toMatch(
     /OK\r\n\+OK/,
   )
   network.run(600)

@@ -7,7 +7,7 @@ import type { DebugSubcommand } from './subcommand.ts'
 
 // biome-ignore lint/suspicious/noApproximativeNumericConstant: Redis's own test value.
 const TEST_DOUBLE = 3.141
-const BIG = '1234567999999999999999999999999999999'
+const BIG = 1234567999999999999999999999999999999n
 const UNKNOWN =
   'ERR Wrong protocol type name. Please use one of the following: ' +
   'string|integer|double|bignum|null|array|set|map|attrib|push|verbatim|true|false'
@@ -31,8 +31,7 @@ function run({ reply }: ServerContext, args: Args): void {
       reply.boolean(i === 1)
     }
   } else if (type === 'bignum') {
-    if (reply.resp3) reply.raw(latin1Bytes(`(${BIG}\r\n`))
-    else reply.bulkText(BIG)
+    reply.bigNumber(BIG)
   } else if (type === 'attrib') {
     if (reply.resp3) reply.raw(latin1Bytes('|1\r\n$14\r\nkey-popularity\r\n*2\r\n$7\r\nkey:123\r\n:90\r\n'))
     reply.bulkText('Some real reply following the attribute')

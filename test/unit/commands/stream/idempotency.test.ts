@@ -126,7 +126,12 @@ test('other settings leave many producers to slices; a removed stream takes its 
   keyspace.reclaim()
   room.pass(100_000)
   keyspace.values.streams.producers.forgetDue(room.now, 1000)
-  expect(featuresInUse(keyspace)).toEqual({ fieldExpiry: false, idempotency: true, nack: true })
+  expect(featuresInUse(keyspace)).toEqual({
+    fieldExpiry: false,
+    idempotency: true,
+    nack: true,
+    arrays: false,
+  })
   expect(leaked(keyspace)).toBe(0)
   expect(featuresInUse(keyspace)).toEqual(NO_FEATURES)
 })
