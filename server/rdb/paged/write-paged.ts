@@ -3,7 +3,7 @@
  * has only its items.
  */
 import type { Blocks } from '../../values/paged/blocks.ts'
-import type { ItemWriter, PagedType } from '../../values/paged/paged-type.ts'
+import { type ItemWriter, NO_KEY, type PagedType } from '../../values/paged/paged-type.ts'
 import { openPaged, savePaged, typeOfBlocks } from '../../values/paged/paged-types.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
@@ -72,19 +72,19 @@ class Items implements ItemWriter {
 }
 
 /** Writes the whole value of the record that `owner` has loaded. */
-export function writePaged(writer: RdbWriter, values: Values, owner: ValueOwner): false {
+export function writePaged(writer: RdbWriter, values: Values, owner: ValueOwner, key: Uint8Array): false {
   const items = new Items(writer, openPaged(values, owner))
-  savePaged(values, owner, items)
+  savePaged(values, owner, items, key)
   items.end()
   return false
 }
 
 /** Writes a value whose blocks stay as they are, and yields after each piece. */
-export function* writeBlocks(writer: RdbWriter, blocks: Blocks): Generator<void> {
+export function* writeBlocks(writer: RdbWriter, blocks: Blocks, key = NO_KEY): Generator<void> {
   const type = typeOfBlocks(blocks)
   const items = new Items(writer, type)
   let until = writer.bytesWritten + PIECE_BYTES
-  for (const _ of type.save(blocks, items)) {
+  for (const _ of type.save(blocks, items, key)) {
     if (writer.bytesWritten < until) continue
     yield
     until = writer.bytesWritten + PIECE_BYTES

@@ -4,6 +4,7 @@ import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
+import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { writeBlocks } from '../paged/write-paged.ts'
@@ -15,6 +16,10 @@ import { rdbType, ValueWriter } from './write-value.ts'
 /** The image form that uses `writer`. */
 export function rdbForm(writer: RdbWriter): ImageForm {
   return values => new RdbImage(writer, values)
+}
+
+function keyOf({ bytes, keyAt, keyLength }: EntryHead): Uint8Array {
+  return bytes.subarray(keyAt, keyAt + keyLength)
 }
 
 class RdbImage implements Image {
@@ -63,6 +68,7 @@ class RdbImage implements Image {
     if (idleSeconds >= 0) writer.idle(idleSeconds)
     if (freq >= 0) writer.freq(freq)
     writer.key(rdbType(head.meta, writer.dialect), head.bytes, head.keyAt, head.keyLength)
+    if (typeOf(head.meta) === type.module) this.value.key = keyOf(head)
   }
 
   write(owner: ValueOwner): void {
@@ -91,8 +97,8 @@ class RdbImage implements Image {
     this.earliest = earliest
   }
 
-  paged(_head: EntryHead, blocks: Blocks): Iterator<void> {
-    return writeBlocks(this.writer, blocks)
+  paged(head: EntryHead, blocks: Blocks): Iterator<void> {
+    return writeBlocks(this.writer, blocks, keyOf(head))
   }
 
   member(member: Slice): void {

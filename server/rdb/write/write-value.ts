@@ -9,6 +9,7 @@
  * 7.0.
  */
 
+import { NO_KEY } from '../../values/paged/paged-type.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
 import { LARGE, VARIANT, type ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
@@ -75,6 +76,8 @@ export function rdbType(meta: number, dialect: Dialect): number {
 export class ValueWriter {
   readonly elements: ElementWriter
   readonly streams: StreamWriter
+  /** The key of the next paged value; see `PagedType.save`. */
+  key: Uint8Array = NO_KEY
   private readonly values: Values
   private readonly writer: RdbWriter
   /** How many bytes of the current string have been written. */
@@ -110,7 +113,7 @@ export class ValueWriter {
         return large || variant ? this.writeHash(owner) : this.writePacked(owner)
       case type.module:
       case type.array:
-        return writePaged(this.writer, this.values, owner)
+        return writePaged(this.writer, this.values, owner, this.key)
       case type.stream:
         return this.writeStream(owner)
       case type.string:

@@ -9,6 +9,8 @@ import type { Values } from '../values.ts'
 import type { Blocks } from './blocks.ts'
 import type { Kind } from './kinds.ts'
 
+export const NO_KEY: Uint8Array = new Uint8Array(0)
+
 export interface PagedType {
   readonly number: TypeNumber
   readonly kind: Kind
@@ -20,9 +22,10 @@ export interface PagedType {
   readonly native?: NativeForm
   /**
    * Writes the same items for equal values, and changes nothing. It yields after each block or so. Commands
-   * run then, so it must not keep a flyweight that they use; `blocks` stays as it is.
+   * run then, so it must not keep a flyweight that they use; `blocks` stays as it is. `key` is the value's
+   * key in RDB. It is empty in a payload and a digest, which do not depend on it.
    */
-  save(blocks: Blocks, out: ItemWriter): Iterable<void>
+  save(blocks: Blocks, out: ItemWriter, key: Uint8Array): Iterable<void>
   /** Builds a value in `source.owner`. It trusts nothing, and allocates only for what has arrived. */
   load(source: Source): Iterable<void>
   /** Adds the value to a digest of DEBUG DIGEST. Without this, the items of `save` are added. */

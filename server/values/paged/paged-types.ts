@@ -12,7 +12,7 @@ import type { Values } from '../values.ts'
 import { vectorSetType } from '../vector-set/vector-set-type.ts'
 import type { Blocks } from './blocks.ts'
 import { type Kind, kind } from './kinds.ts'
-import type { ItemWriter, PagedType } from './paged-type.ts'
+import { type ItemWriter, NO_KEY, type PagedType } from './paged-type.ts'
 
 const ROWS: { readonly [k in Kind]: PagedType } = {
   [kind.json]: jsonType,
@@ -40,8 +40,8 @@ export function openPaged({ blocks }: Values, owner: ValueOwner): PagedType {
 }
 
 /** Writes all items of the value that `openPaged` has opened. */
-export function savePaged({ blocks }: Values, { records }: ValueOwner, out: ItemWriter): void {
+export function savePaged({ blocks }: Values, { records }: ValueOwner, out: ItemWriter, key = NO_KEY): void {
   const { meta, valueBytes, valueAt, valueLength } = records
   if ((meta & LARGE) === 0) out.string(valueBytes.subarray(valueAt, valueAt + valueLength))
-  else for (const _ of typeOfBlocks(blocks).save(blocks, out));
+  else for (const _ of typeOfBlocks(blocks).save(blocks, out, key));
 }
