@@ -39,12 +39,10 @@ export class Database implements ValueOwner {
   arrays: number
   /** Mean remaining time to live of the expiring keys, in ms, as sampled by the expire cycle. */
   avgTtl: number
-  /**
-   * On a writable replica: the keys (latin1) that its own clients made expire, or whose fields they did; null
-   * elsewhere.
-   */
+  /** On a writable replica, else null: the keys (latin1) that its clients made expire, or their fields. */
   replicaKeysWithExpire: Set<string> | null
-  changes: KeyChanges | null = null
+  /** Set by `listen`. */
+  readonly changes: KeyChanges | null = null
   private readonly state: KeyspaceState
   /** The key looked up last: its place in the request, its hash, and its record (0 when there is none). */
   private keyBuf: Uint8Array
@@ -75,10 +73,7 @@ export class Database implements ValueOwner {
     this.hotHash = 0
   }
 
-  /**
-   * Looks up argument i for reading: returns the live record, loaded, or 0. Counts a hit or a miss and
-   * updates the access clock.
-   */
+  /** Looks up argument i for reading, as a hit or a miss and a use: returns the live record, loaded, or 0. */
   read(args: Args, i: number): number {
     const ref = this.locate(args.buf, args.off[i]!, args.len[i]!)
     if (ref === 0) {
@@ -185,10 +180,7 @@ export class Database implements ValueOwner {
     return sameBytes(bytes, keyAt, buf, off, len)
   }
 
-  /**
-   * The found record has expired: hides it, and deletes it where this server may. False when it must stay
-   * visible.
-   */
+  /** The found record has expired: hides it, and deletes it if this server may. False if it stays visible. */
   private expired(): boolean {
     if (this.state.seesExpired) return false
     if (this.state.deletesExpired) this.removeExpired()
@@ -245,7 +237,10 @@ export class Database implements ValueOwner {
         if (expireAt >= 0) this.date(expireAt)
         if ((meta & UNSHARED) !== 0) records.setWord0(this.ref, (records.meta = meta & ~UNSHARED))
       } else {
-        if ((meta & TYPE_BITS) !== type.string << TYPE_SHIFT) this.lost()
+        if (typeOf(meta) !== type.string) {
+          this.lost()
+          this.changes?.removing(this.ref)
+        }
         const clock = this.state.clockAfter(meta & CLOCK_MASK)
         this.recreate((type.string << TYPE_SHIFT) | clock, len, expireAt)
       }
@@ -291,10 +286,7 @@ export class Database implements ValueOwner {
     events.created(this.index, typeOf(this.records.meta), this.keyBuf, this.keyOff, this.keyLen)
   }
 
-  /**
-   * The value looked up last has grown in place. Commands call this after adding to a value whose growth may
-   * wake waiting clients (XADD, RPUSH).
-   */
+  /** The value looked up last has grown in place, which may wake waiting clients (XADD, RPUSH). */
   grew(): void {
     const { events } = this.state
     if (!events.growthWanted) return
