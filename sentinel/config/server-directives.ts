@@ -48,6 +48,7 @@ vset-force-single-threaded-execution hash-seed lazyexpire-nested-arbitrary-keys 
 aof-load-corrupt-tail-max-size stream-idmp-duration stream-idmp-maxsize
 bf-error-rate bf-initial-size bf-expansion-factor cf-initial-size cf-bucket-size cf-max-iterations
 cf-expansion-factor cf-max-expansions
+ts-retention-policy ts-chunk-size-bytes ts-duplicate-policy ts-ignore-max-time-diff ts-ignore-max-val-diff
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up

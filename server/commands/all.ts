@@ -23,6 +23,7 @@ import { sortedSetCommands } from './sorted-set/index.ts'
 import { streamCommands } from './stream/index.ts'
 import { stringCommands } from './string/index.ts'
 import { tDigestCommands } from './t-digest/index.ts'
+import { timeSeriesCommands } from './time-series/index.ts'
 import { topKCommands } from './top-k/index.ts'
 import { transactionCommands } from './transactions/index.ts'
 import { vectorSetCommands } from './vector-set/index.ts'
@@ -57,4 +58,5 @@ export const allCommands: Command<any>[] = [
   ...countMinCommands,
   ...topKCommands,
   ...tDigestCommands,
+  ...timeSeriesCommands,
 ]

@@ -336,9 +336,8 @@ export class Server implements ReplySink {
    */
   usedMemory(): number {
     const { keyspace, metadata, replicationLog } = this
-    return (
-      STARTUP_MEMORY + keyspace.arena.used + metadata.bytes + replicationLog.memory() + this.scriptMemory()
-    )
+    const data = keyspace.arena.used + keyspace.state.labelBytes + metadata.bytes
+    return STARTUP_MEMORY + data + replicationLog.memory() + this.scriptMemory()
   }
 
   /** used_memory: `usedMemory` plus the memory of connections. */

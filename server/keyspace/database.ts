@@ -19,6 +19,7 @@ import type { KeyChanges } from './key-changes.ts'
 import type { Presence } from './key-events.ts'
 import { enterIndexes, leaveIndexes } from './key-indexes.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
+import { indexEntered, type LabelIndex } from './label-index.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
 import { createTable } from './table/slot-table.ts'
 import type { Table } from './table/table.ts'
@@ -43,7 +44,8 @@ export class Database implements ValueOwner {
   replicaKeysWithExpire: Set<string> | null
   /** Set by `listen`. */
   readonly changes: KeyChanges | null = null
-  private readonly state: KeyspaceState
+  labels: LabelIndex | null = null
+  readonly state: KeyspaceState
   /** The key looked up last: its place in the request, its hash, and its record (0 when there is none). */
   private keyBuf: Uint8Array
   private keyOff: number
@@ -457,12 +459,13 @@ export class Database implements ValueOwner {
     if (destroyOld) this.records.destroy(old)
   }
 
-  /** Enters a record in the table, and in the indexes it belongs to. */
+  /** Enters the loaded record in the table, and in the indexes it belongs to. */
   private enter(ref: number): void {
     this.table.insert(this.hash, ref)
     this.changes?.changing(ref)
     const meta = this.records.word0(ref)
     enterIndexes(this, ref, meta)
+    if (typeOf(meta) === type.module) indexEntered(this)
     if ((meta & EXPIRES) !== 0 || isTimedHash(meta)) this.noteDate()
   }
 

@@ -79,6 +79,8 @@ export class KeyspaceState {
    */
   replying: number
   onChanging: (root: number) => void
+  /** The estimated size of the indexes of labels. */
+  labelBytes = 0
   private readonly random: Random
 
   constructor(random: Random, bySlot = false) {

@@ -16,6 +16,7 @@ import { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
+import { exchangeLabels } from './label-index.ts'
 import { Records } from './records.ts'
 import { createTable, type SlotTable } from './table/slot-table.ts'
 import type { Table } from './table/table.ts'
@@ -192,6 +193,7 @@ export class Keyspace {
   /** `empty` for a database that clients cannot see, or will not see empty. */
   flush(db: Database): number {
     db.changes?.replacing()
+    exchangeLabels(db, null)?.drop()
     db.replicaKeysWithExpire?.clear()
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
@@ -284,6 +286,7 @@ export class Keyspace {
     ;[a.arrays, b.arrays] = [b.arrays, a.arrays]
     ;[a.avgTtl, b.avgTtl] = [b.avgTtl, a.avgTtl]
     ;[a.replicaKeysWithExpire, b.replicaKeysWithExpire] = [b.replicaKeysWithExpire, a.replicaKeysWithExpire]
+    if (a !== b) exchangeLabels(a, exchangeLabels(b, exchangeLabels(a, null)))
     events.replaced(a.index)
     events.replaced(b.index)
   }
@@ -298,6 +301,7 @@ export class Keyspace {
     db.expires = expires
     db.timedHashes = timedHashes
     db.arrays = arrays
+    exchangeLabels(db, exchangeLabels(other, null))
     events.replaced(db.index)
   }
 }

@@ -12,6 +12,7 @@ import { Blocks } from './paged/blocks.ts'
 import { Sets } from './set/set.ts'
 import { SortedSets } from './sorted-set/sorted-set.ts'
 import { Streams } from './stream/stream.ts'
+import { Series } from './time-series/series.ts'
 import { VectorSets } from './vector-set/vector-set.ts'
 
 export class Values {
@@ -24,6 +25,7 @@ export class Values {
   readonly documents: Documents
   readonly vectorSets: VectorSets
   readonly arrays: Arrays
+  readonly series: Series
 
   constructor(arena: Arena, limits: Limits) {
     this.lists = new Lists(arena, limits)
@@ -35,5 +37,6 @@ export class Values {
     this.documents = new Documents(this.blocks)
     this.vectorSets = new VectorSets(this.blocks)
     this.arrays = new Arrays(this.blocks, limits)
+    this.series = new Series(this.blocks)
   }
 }

@@ -35,6 +35,7 @@ export const CATEGORIES = [
   '@cms',
   '@topk',
   '@tdigest',
+  '@timeseries',
 ] as const
 
 type Category = (typeof CATEGORIES)[number]
@@ -55,6 +56,7 @@ const OF_GROUP: Record<CommandGroup, Category | null> = {
   cms: '@cms',
   topk: '@topk',
   tdigest: '@tdigest',
+  timeseries: '@timeseries',
   bitmap: '@bitmap',
   hyperloglog: '@hyperloglog',
   geo: '@geo',

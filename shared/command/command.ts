@@ -27,6 +27,7 @@ export type CommandGroup =
   | 'cms'
   | 'topk'
   | 'tdigest'
+  | 'timeseries'
   | 'bitmap'
   | 'hyperloglog'
   | 'geo'

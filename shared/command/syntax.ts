@@ -53,7 +53,7 @@ export type Argument = {
 
 const VALUE_TYPES = new Set<string>(['key', 'string', 'integer', 'double', 'pattern', 'unix-time'])
 const NAME = /[a-z0-9][a-z0-9_-]*/y
-const TOKEN = /[A-Z][A-Z0-9-]*(?![a-z])/y
+const TOKEN = /[A-Z][A-Z0-9_-]*(?![a-z])/y
 const QUOTED = /"([^"]*)"/y
 const DISPLAY = /'([^']*)'/y
 const TYPE = /:([a-z-]+)/y

@@ -24,4 +24,5 @@ export const BUILT_IN_MODULES: readonly BuiltInModule[] = [
     groups: ['bf', 'cf', 'cms', 'topk', 'tdigest'],
     files: ['redisbloom.so'],
   },
+  { name: 'timeseries', version: REDIS_8_8, groups: ['timeseries'], files: ['redistimeseries.so'] },
 ]

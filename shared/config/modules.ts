@@ -19,6 +19,10 @@ const BUNDLED_FILES = [
 
 const BUNDLED_DIRECTIVE = /^((bf|cf|search|ts)-|(bf|json|search)\.)/
 
+const REASONS: Readonly<Record<string, string>> = {
+  'ts-compaction-policy': 'a new time series gets no rules by itself; create them with TS.CREATERULE',
+}
+
 const fileOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 export function isBuiltIn(path: string): boolean {
@@ -55,5 +59,5 @@ export function idleModuleLines(
       : `there are no modules, so the commands and types of ${fileOf(path!)} are missing`,
   }))
   const directives = [...lines.keys()].filter(isBundledDirective)
-  return [...modules, ...directives.map(name => ({ name, reason: 'there are no modules' }))]
+  return [...modules, ...directives.map(name => ({ name, reason: REASONS[name] ?? 'there are no modules' }))]
 }

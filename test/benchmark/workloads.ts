@@ -11,6 +11,7 @@ import { prepareScripts, scripts } from './scripts.ts'
 import { arrayRows } from './types/arrays.ts'
 import { jsonRows } from './types/json.ts'
 import { sketchRows } from './types/sketches.ts'
+import { timeSeriesRows } from './types/time-series.ts'
 
 const standard = rows('standard', [16, 1])
 const traffic = rows('traffic', [16])
@@ -209,6 +210,7 @@ export const workloads: Workload[] = [
   arrayRows,
   jsonRows,
   sketchRows,
+  timeSeriesRows,
   traffic('TLS SET', set, tls, [16, 1]),
   traffic('TLS GET', get, tls, [16, 1]),
   threads('io-threads SET', set, threaded),

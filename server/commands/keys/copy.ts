@@ -6,6 +6,7 @@ import { copyCollection } from '../../keyspace/copy-value.ts'
 import type { Database } from '../../keyspace/database.ts'
 import { UNSHARED } from '../../values/string/string-forms.ts'
 import { TYPE_BITS } from '../../values/type-numbers.ts'
+import { unlinkCopy } from '../time-series/links.ts'
 import { databaseArgument } from './database-argument.ts'
 import { encodingOf } from './encoding.ts'
 
@@ -56,6 +57,7 @@ export const copy = command<ServerContext>({
       copyCollection(keyspace, db, buf, off[2]!, len[2]!)
       target.write(args, 2)
       target.adoptDetached(keyspace.detached)
+      unlinkCopy(ctx, target)
     }
     ctx.dirty++
     ctx.alsoChanged(target, args, 2, 'g', 'copy_to')

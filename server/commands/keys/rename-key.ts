@@ -2,6 +2,8 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { type } from '../../values/type-numbers.ts'
+import { followRename } from '../time-series/links.ts'
 
 export function renameKey(ctx: ServerContext, args: Args, onlyIfAbsent: boolean): void {
   const { db, reply } = ctx
@@ -23,6 +25,7 @@ export function renameKey(ctx: ServerContext, args: Args, onlyIfAbsent: boolean)
   const is = db.records.type(record)
   db.write(args, 2)
   db.put(record)
+  if (is === type.module) followRename(ctx, args.text(1), args.text(2))
   ctx.changed(args, 1, 'g', 'rename_from')
   ctx.alsoChanged(db, args, 2, 'g', 'rename_to')
   if (was !== null) ctx.overwrites(db, args, 2, was, is)

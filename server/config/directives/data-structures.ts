@@ -4,6 +4,7 @@ import { type Directive, directive } from '../../../shared/config/directive.ts'
 import { bool, INT_MIN, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
 import { filters } from './filters.ts'
 import { streams } from './streams.ts'
+import { timeSeries } from './time-series.ts'
 
 function entries(name: string, initial: string, alias?: string): Directive {
   const kind = integer(0, LONG_MAX)
@@ -38,6 +39,7 @@ export const dataStructures = [
   bytes('stream-node-max-bytes', '4096'),
   entries('stream-node-max-entries', '100'),
   ...streams,
+  ...timeSeries,
   ...filters,
   directive({
     name: 'array-slice-size',

@@ -8,6 +8,7 @@ export const kind = {
   topK: 5,
   tDigest: 6,
   array: 7,
+  timeSeries: 8,
 } as const
 
 export type Kind = (typeof kind)[keyof typeof kind]

@@ -6,6 +6,7 @@ import { countMinType } from '../count-min/count-min-type.ts'
 import { cuckooType } from '../cuckoo/cuckoo-type.ts'
 import { jsonType } from '../json/json-type.ts'
 import { tDigestType } from '../t-digest/t-digest-type.ts'
+import { seriesType } from '../time-series/series-type.ts'
 import { topKType } from '../top-k/top-k-type.ts'
 import { LARGE, type ValueOwner } from '../value-owner.ts'
 import type { Values } from '../values.ts'
@@ -23,6 +24,7 @@ const ROWS: { readonly [k in Kind]: PagedType } = {
   [kind.topK]: topKType,
   [kind.tDigest]: tDigestType,
   [kind.array]: arrayType,
+  [kind.timeSeries]: seriesType,
 }
 
 export const pagedTypes: readonly PagedType[] = Object.values(ROWS)

@@ -1,0 +1,16 @@
+import { oneKey } from '../../../shared/command/command.ts'
+import { COUNT_COMPLEXITY, COUNT_SYNTAX, countBy } from './count-by.ts'
+import { seriesCommand } from './series-command.ts'
+
+export const tsDecrby = seriesCommand({
+  name: 'TS.DECRBY',
+  arity: -3,
+  summary: 'Stores the last value minus an amount as the latest sample. A missing series is created.',
+  complexity: COUNT_COMPLEXITY,
+  syntax: COUNT_SYNTAX,
+  flags: ['write', 'denyoom'],
+  keys: oneKey('RW', 'access', 'update'),
+  run(ctx, args) {
+    countBy(ctx, args, -1)
+  },
+})

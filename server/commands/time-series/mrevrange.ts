@@ -1,0 +1,14 @@
+import { RANGES_COMPLEXITY, RANGES_SYNTAX, replyRanges } from './reply-ranges.ts'
+import { seriesCommand } from './series-command.ts'
+
+export const tsMrevrange = seriesCommand({
+  name: 'TS.MREVRANGE',
+  arity: -4,
+  summary: 'TS.REVRANGE for each series with certain labels. GROUPBY merges those that agree in one label.',
+  complexity: RANGES_COMPLEXITY,
+  syntax: RANGES_SYNTAX,
+  flags: ['readonly'],
+  run(ctx, args) {
+    replyRanges(ctx, args, true)
+  },
+})

@@ -1,0 +1,135 @@
+/** TS.MRANGE and TS.MREVRANGE. */
+import type { Args } from '../../../shared/resp/args.ts'
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import type { Aggregate } from '../../values/time-series/aggregator.ts'
+import { refusal } from '../../values/time-series/limits.ts'
+import { type Query, widthOf } from '../../values/time-series/query.ts'
+import { readRange } from '../../values/time-series/range.ts'
+import { reduce } from '../../values/time-series/reduce.ts'
+import { Rows } from '../../values/time-series/rows.ts'
+import type { Series } from '../../values/time-series/series.ts'
+import { readMatchers, readShown, SHOWN_SYNTAX, type Shown, shownLabels } from './label-options.ts'
+import { latestOf } from './links.ts'
+import { MATCHING_COMPLEXITY, Matching } from './matching.ts'
+import { aggregateNamed, QUERY_SYNTAX, readQuery } from './query-options.ts'
+import { replySections, result, type Section, writeLabels } from './replies.ts'
+import { find, wrongArity } from './series-command.ts'
+
+const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
+
+export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} FILTER matcher... ${GROUPING_SYNTAX}`
+
+export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`
+
+interface Grouping {
+  readonly label: string
+  readonly reducer: Aggregate
+}
+
+interface Request {
+  readonly query: Query
+  readonly shown: Shown
+  readonly matching: Matching
+  /** Adds the rows of the series with this index in `matching`, and returns it. */
+  collect(index: number, query: Query, rows: Rows): Series
+}
+
+/** The rows of one group's series. */
+const members = new Rows()
+
+export function replyRanges(ctx: NodeContext, args: Args, isReversed: boolean): void {
+  const query = readQuery(args, 1, isReversed)
+  const filter = find(args, 'FILTER', 3)
+  if (filter < 0) throw refusal('missing FILTER argument')
+  const shown = readShown(args, 3)
+  const groupBy = find(args, 'GROUPBY', 3)
+  if (groupBy >= 0 && groupBy < filter) throw refusal('GROUPBY should always come after filter')
+  const end = groupBy < 0 ? args.argc : groupBy
+  if (end === filter + 1) throw refusal('missing labels for filter argument')
+  const matchers = readMatchers(args, filter + 1, end)
+  const grouping = groupBy < 0 ? null : readGrouping(args, groupBy, query)
+  const isLatest = find(args, 'LATEST', 3) >= 0
+  const matching = new Matching(ctx, args, matchers, 'refuse')
+  const collect: Request['collect'] = (index, asked, rows) => {
+    const series = matching.read(index)
+    readRange(series, asked, isLatest ? latestOf(ctx, matching.keys[index]!, series) : null, rows)
+    return series
+  }
+  const request = { query, shown, matching, collect }
+  result.clear()
+  const { reply } = ctx
+  const sections = grouping === null ? eachSeries(request) : eachGroup(request, grouping, reply.resp3)
+  if (reply.resp3) reply.map(sections.length)
+  else reply.array(sections.length)
+  replySections(ctx, sections, widthOf(query))
+}
+
+function readGrouping(args: Args, at: number, query: Query): Grouping {
+  if (args.argc !== at + 4 || !args.is(at + 2, 'REDUCE')) throw wrongArity(args)
+  const reducer = aggregateNamed(args.keyword(at + 3))
+  if (reducer === undefined || reducer === 'first' || reducer === 'last' || reducer === 'twa')
+    throw refusal('Invalid reducer type')
+  if (widthOf(query) > 2) throw refusal('GROUPBY is not allowed when multiple aggregators are specified')
+  return { label: args.text(at + 1), reducer }
+}
+
+function eachSeries({ query, shown, matching, collect }: Request): Section[] {
+  const lists = { aggregators: query.aggregation?.aggregates ?? [] }
+  return matching.keys.map((key, index) => {
+    const labels = shownLabels(shown, collect(index, query, result))
+    return section(key, labels, lists)
+  })
+}
+
+function eachGroup(
+  { query, shown, matching, collect }: Request,
+  { label, reducer }: Grouping,
+  resp3: boolean,
+): Section[] {
+  const groups = Map.groupBy(matching.keys.keys(), index => labelValue(matching.read(index).labels, label))
+  const whole = { ...query, isReversed: false, count: Number.POSITIVE_INFINITY }
+  const values = [...groups.keys()].filter(value => value !== null).sort()
+  return values.map(value => {
+    const indexes = groups.get(value)!
+    const bounds = [0]
+    members.clear()
+    for (const index of indexes) {
+      collect(index, whole, members)
+      bounds.push(members.length)
+    }
+    reduce(members.numbers, bounds, reducer, query, result)
+    members.clear()
+    const sources = indexes.map(index => matching.keys[index]!)
+    const origin = resp3 && shown === 'all' ? [] : ['__reducer__', reducer, '__source__', sources.join(',')]
+    const labels = shownLabels(shown, { labels: [label, value, ...origin] })
+    return section(`${label}=${value}`, labels, { reducers: [reducer], sources })
+  })
+}
+
+function labelValue(labels: readonly string[], name: string): string | null {
+  for (let i = 0; i < labels.length; i += 2) if (labels[i] === name) return labels[i + 1]!
+  return null
+}
+
+/** For the rows that `result` has got last. Only RESP3 has the `lists`. */
+function section(
+  name: string,
+  labels: readonly (string | null)[],
+  lists: Record<string, readonly string[]>,
+): Section {
+  function writeHead(reply: ReplyWriter): void {
+    if (!reply.resp3) reply.array(3)
+    reply.bulkText(name)
+    const named = reply.resp3 ? Object.entries(lists) : []
+    if (reply.resp3) reply.array(2 + named.length)
+    writeLabels(reply, labels)
+    for (const [title, texts] of named) {
+      reply.map(1)
+      reply.bulkText(title)
+      reply.array(texts.length)
+      for (const text of texts) reply.bulkText(text)
+    }
+  }
+  return { end: result.length, writeHead }
+}

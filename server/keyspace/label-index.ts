@@ -1,0 +1,191 @@
+/**
+ * Finds the time series of a database by their labels. The index belongs to the database's contents: it is
+ * made with the first series that has labels, also during a load, is exchanged by SWAPDB, and dropped by a
+ * flush. It is on the JavaScript heap, and an estimate of its size counts as used memory.
+ *
+ * A database reports the module values that enter it (`indexEntered`), and `KeyChanges` those that leave.
+ * Only the commands of time series change labels, and they call `indexLabels`.
+ */
+import { latin1 } from '../../shared/bytes/text.ts'
+import { Blocks } from '../values/paged/blocks.ts'
+import { kind } from '../values/paged/kinds.ts'
+import { field, Head } from '../values/time-series/head.ts'
+import { type } from '../values/type-numbers.ts'
+import { type KeyChanges, listen } from './key-changes.ts'
+import type { KeyspaceState } from './keyspace-state.ts'
+import { Records } from './records.ts'
+
+/** A series passes if it has the label with one of the values; if it is negated, unless it has. */
+export interface Matcher {
+  readonly name: string
+  /** Null: any value. */
+  readonly values: readonly string[] | null
+  readonly isNegated: boolean
+}
+
+interface Indexed {
+  readonly records: Records
+  readonly state: KeyspaceState
+  changes: KeyChanges | null
+  labels: LabelIndex | null
+}
+
+/** The keys that have a label, in all and by its value. */
+interface Label {
+  readonly keys: Set<string>
+  readonly byValue: Map<string, Set<string>>
+}
+
+/** Heap bytes, without those of texts: of a series, an entry in a set of keys, and a set or a map. */
+const KEY_BYTES = 24
+const ENTRY_BYTES = 32
+const TABLE_BYTES = 208
+
+export class LabelIndex implements KeyChanges {
+  private bytes = 0
+  private readonly labels = new Map<string, Label>()
+  private readonly state: KeyspaceState
+  private readonly records: Records
+  private readonly blocks: Blocks
+
+  constructor({ records, state }: Indexed) {
+    this.state = state
+    this.records = new Records(records.arena)
+    this.blocks = new Blocks(records.arena)
+  }
+
+  /** The keys that pass all matchers, sorted. One of these must name values, and not be negated. */
+  find(matchers: readonly Matcher[]): string[] {
+    const sets = matchers.map(matcher => this.setsOf(matcher))
+    const sizes = sets.map((some, i) => (matchers[i]!.isNegated ? Number.POSITIVE_INFINITY : sizeOf(some)))
+    const least = sizes.reduce((best, size, i) => (size < sizes[best]! ? i : best), 0)
+    const found: string[] = []
+    for (const set of sets[least]!) {
+      for (const key of set) {
+        let i = 0
+        while (i < sets.length && (i === least || isInAny(sets[i]!, key) !== matchers[i]!.isNegated)) i++
+        if (i === sets.length) found.push(key)
+      }
+    }
+    found.sort()
+    // A series may have a label twice.
+    return sets[least]!.length === 1 ? found : found.filter((key, i) => key !== found[i - 1])
+  }
+
+  /** `labels` are names and values in turn. */
+  add(key: string, labels: readonly string[]): void {
+    this.count(KEY_BYTES + key.length)
+    for (let i = 0; i < labels.length; i += 2) {
+      const [name, value] = [labels[i]!, labels[i + 1]!]
+      if (!this.labels.has(name)) {
+        this.labels.set(name, { keys: new Set(), byValue: new Map() })
+        this.count(2 * TABLE_BYTES + name.length)
+      }
+      const { keys, byValue } = this.labels.get(name)!
+      if (!byValue.has(value)) {
+        byValue.set(value, new Set())
+        this.count(TABLE_BYTES + value.length)
+      }
+      keys.add(key)
+      byValue.get(value)!.add(key)
+    }
+    this.count(ENTRY_BYTES * labels.length)
+  }
+
+  /** Undoes an `add`. */
+  remove(key: string, labels: readonly string[]): void {
+    this.count(-KEY_BYTES - key.length - ENTRY_BYTES * labels.length)
+    for (let i = 0; i < labels.length; i += 2) {
+      const [name, value] = [labels[i]!, labels[i + 1]!]
+      const label = this.labels.get(name)
+      const keys = label?.byValue.get(value)
+      if (label === undefined || keys === undefined) continue
+      label.keys.delete(key)
+      keys.delete(key)
+      if (keys.size === 0 && label.byValue.delete(value)) this.count(-TABLE_BYTES - value.length)
+      if (label.byValue.size === 0 && this.labels.delete(name)) this.count(-2 * TABLE_BYTES - name.length)
+    }
+  }
+
+  /** Its memory no longer counts. */
+  drop(): void {
+    this.count(-this.bytes)
+  }
+
+  removing(ref: number): void {
+    const { records } = this
+    const labels = labelsOf(records, this.blocks, ref)
+    if (labels === null) return
+    records.load(ref)
+    this.remove(loadedKey(records), labels)
+  }
+
+  changing(): void {}
+  replacing(): void {}
+  settle(): void {}
+
+  private setsOf({ name, values }: Matcher): Set<string>[] {
+    const label = this.labels.get(name)
+    if (label === undefined) return []
+    if (values === null) return [label.keys]
+    const distinct = values.length === 1 ? values : [...new Set(values)]
+    return distinct.map(value => label.byValue.get(value)).filter(keys => keys !== undefined)
+  }
+
+  private count(bytes: number): void {
+    this.bytes += bytes
+    this.state.labelBytes += bytes
+  }
+}
+
+/** Gives a database another index, or none, and returns the one that it had. */
+export function exchangeLabels(db: Indexed, index: LabelIndex | null): LabelIndex | null {
+  const old = db.labels
+  if (old !== null) listen(db, old, false)
+  if (index !== null) listen(db, index, true)
+  db.labels = index
+  return old
+}
+
+/** A series has got other labels. */
+export function indexLabels(
+  db: Indexed,
+  key: string,
+  old: readonly string[],
+  labels: readonly string[],
+): void {
+  if (old.length > 0) db.labels!.remove(key, old)
+  if (labels.length === 0) return
+  if (db.labels === null) exchangeLabels(db, new LabelIndex(db))
+  db.labels!.add(key, labels)
+}
+
+/** The loaded record, which has a module's type, has entered the database. */
+export function indexEntered(db: Indexed): void {
+  const { records } = db
+  const labels = records.isLarge(records.ref)
+    ? labelsOf(records, new Blocks(records.arena), records.ref)
+    : null
+  if (labels !== null) indexLabels(db, loadedKey(records), [], labels)
+}
+
+/** Null unless the record is a series with labels. */
+function labelsOf(records: Records, blocks: Blocks, ref: number): string[] | null {
+  if (records.type(ref) !== type.module || !records.isLarge(ref)) return null
+  if (blocks.open(records.root(ref)).kind !== kind.timeSeries) return null
+  const labels = new Head(blocks).open().texts(field.labels)
+  return labels.length > 0 ? labels : null
+}
+
+function loadedKey({ bytes, keyAt, keyLength }: Records): string {
+  return latin1(bytes, keyAt, keyLength)
+}
+
+function isInAny(sets: readonly Set<string>[], key: string): boolean {
+  for (const set of sets) if (set.has(key)) return true
+  return false
+}
+
+function sizeOf(sets: readonly Set<string>[]): number {
+  return sets.reduce((sum, set) => sum + set.size, 0)
+}
