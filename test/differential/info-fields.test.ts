@@ -136,6 +136,16 @@ const EVENTS: (() => Promise<void>)[] = [
     await ours.send('CLIENT', 'UNPAUSE')
     await until('paused_timeout_milliseconds', '0')
   },
+  async function search() {
+    await Promise.all(Array.from({ length: 5000 }, (_, n) => ours.send('HSET', `doc:${n}`, 'n', n)))
+    await ours.send('HSET', 'doc:bad', 'n', 'text')
+    // A transaction cannot wait for the index, so its query times out. The next one waits.
+    const create = 'FT.CREATE i PREFIX 1 doc: SCHEMA n NUMERIC'
+    for (const request of ['MULTI', create, 'FT.SEARCH i * TIMEOUT 1', 'EXEC', 'FT.SEARCH i *'])
+      await ours.send(...request.split(' '))
+    await look()
+    await ours.send('FT.DROPINDEX', 'i', 'DD')
+  },
   async function slowCommand() {
     await ours.send('DEBUG', 'SLEEP', 0.02)
   },
