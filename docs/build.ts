@@ -86,8 +86,8 @@ With [\`shared-config\`](shared-config.md), a change of a directive that is mark
 each server's own.
 
 Holdfast runs no modules. \`loadmodule\` of a module that comes with Redis 8 or with Valkey's bundle (JSON, search, time
-series, Bloom filters) is logged and skipped, and so are that module's directives; its commands are unknown, and its
-keys stop a load. Any other \`loadmodule\` stops the start.
+series, Bloom filters) is logged and skipped, since their commands are built in. So are those of its directives that are
+not listed below. Any other \`loadmodule\` stops the start.
 
 ## Server
 
@@ -141,7 +141,7 @@ type AnyCommand = Command<any>
 function commands(): string {
   const all = allCommands as readonly AnyCommand[]
   const chapters = [...new Set(all.map(({ group }) => group))]
-    .sort()
+    .sort((a, b) => title(a).localeCompare(title(b), 'en'))
     .map(group => `### ${title(group)}\n\n${commandTable(all.filter(each => each.group === group))}`)
   return `# Commands
 
@@ -183,7 +183,19 @@ function absentTable(what: string, list: readonly Absent[]): string {
   )
 }
 
-const title = (group: string) => group.charAt(0).toUpperCase() + group.slice(1).replaceAll('-', ' ')
+const TITLES: Readonly<Record<string, string>> = {
+  bf: 'Bloom filter',
+  cf: 'Cuckoo filter',
+  cms: 'Count-min sketch',
+  json: 'JSON',
+  module: 'Vector set',
+  tdigest: 'T-digest',
+  timeseries: 'Time series',
+  topk: 'Top-K',
+}
+
+const title = (group: string) =>
+  TITLES[group] ?? group.charAt(0).toUpperCase() + group.slice(1).replaceAll('-', ' ')
 
 function commandTable(members: readonly AnyCommand[]): string {
   const rows = members

@@ -3,7 +3,7 @@
  * database 0, whatever changes these, and are never stored or sent.
  */
 import type { Server } from '../engine/server.ts'
-import type { KeyChanges } from '../keyspace/key-changes.ts'
+import { type KeyChanges, listen } from '../keyspace/key-changes.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
 import type { Mover } from '../memory/mover.ts'
 import type { Patterns } from '../values/json/pattern.ts'
@@ -110,7 +110,7 @@ export class Indexes implements KeyChanges, Surroundings {
   private list(): void {
     this.all = [...this.known.values()].map(({ index }) => index).filter(index => index instanceof Index)
     this.prefixes = new Prefixes(this.all)
-    this.keyspace.databases[0]!.changes = this.all.length > 0 ? this : null
+    listen(this.keyspace.databases[0]!, this, this.all.length > 0)
     if (this.hasWork) this.wake()
   }
 

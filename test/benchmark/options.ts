@@ -69,7 +69,7 @@ For the comparison (part throughput):
   --modules DIR     has the modules that the peers need for the group types, which you have built
   --keys N          1000000 (200000 if quick)
   --scale FACTOR    multiplies the requests of a round: 1 (0.4 if quick)
-  --write           puts the tables into docs/performance.md
+  --write           puts the table into docs/performance.md
 Groups and their rows:
 ${[...groups].map(([group, rows]) => `  ${group}: ${rows.map(idOf).join(' ')}`).join('\n')}`
 
