@@ -59,5 +59,8 @@ export function idleModuleLines(
       : `there are no modules, so the commands and types of ${fileOf(path!)} are missing`,
   }))
   const directives = [...lines.keys()].filter(isBundledDirective)
-  return [...modules, ...directives.map(name => ({ name, reason: REASONS[name] ?? 'there are no modules' }))]
+  return [
+    ...modules,
+    ...directives.map(name => ({ name, reason: REASONS[name] ?? 'what is built in has no such setting' })),
+  ]
 }

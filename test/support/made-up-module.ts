@@ -41,17 +41,14 @@ async function serve(talk: (socket: Socket) => void): Promise<number> {
 /** A primary that answers each PSYNC with its current `rdb`, and then sends what `stream` is given. */
 export async function scriptedPrimary(rdb: Buffer) {
   let link: Socket
-  let syncs = 0
   const primary = { rdb, port: 0, stream: (...lines: string[]) => link.write(encodeLines(...lines)) }
   primary.port = await serve(socket => {
     socket.on('data', chunk => {
-      for (const [name] of chunk.toString('latin1').matchAll(/PING|REPLCONF(?!\s+\$3\s+ACK)|PSYNC/g)) {
+      for (const [name] of chunk.toString('latin1').matchAll(/PING|INFO|REPLCONF(?!\s+\$3\s+ACK)|PSYNC/g)) {
         if (name !== 'PSYNC') socket.write(name === 'PING' ? '+PONG\r\n' : '+OK\r\n')
         else {
           link = socket
-          // A replica refuses to go back in the same history.
-          const offset = 1_000_000 * ++syncs
-          socket.write(`+FULLRESYNC ${'a'.repeat(40)} ${offset}\r\n$${primary.rdb.length}\r\n`)
+          socket.write(`+FULLRESYNC ${'a'.repeat(40)} 0\r\n$${primary.rdb.length}\r\n`)
           socket.write(primary.rdb)
         }
       }
