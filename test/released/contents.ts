@@ -10,6 +10,9 @@ function brief(value) {
 
 const pick = (fields, ...names) => Object.fromEntries(names.map(name => [name, fields[name]]))
 
+/** Those of `changesOfValues`, and some more. */
+const ITEMS = Array.from({ length: 30 }, (_, n) => `item${n}`)
+
 const VALUES = {
   string: (ask, key) => ask('GET', key),
   list: (ask, key) => ask('LRANGE', key, 0, -1),
@@ -33,9 +36,23 @@ const VALUES = {
     const counters = pick(about, 'last-generated-id', 'max-deleted-entry-id', 'entries-added')
     return [await ask('XRANGE', key, '-', '+'), Object.values(counters), groups]
   },
+  'ReJSON-RL': (ask, key) => ask('JSON.GET', key),
+  'MBbloom--': async (ask, key) => [await ask('BF.CARD', key), await ask('BF.MEXISTS', key, ...ITEMS)],
+  MBbloomCF: (ask, key) => ask('CF.MEXISTS', key, ...ITEMS),
+  'CMSk-TYPE': (ask, key) => ask('CMS.QUERY', key, ...ITEMS),
+  'TopK-TYPE': (ask, key) => ask('TOPK.LIST', key, 'WITHCOUNT'),
+  'TDIS-TYPE': (ask, key) => ask('TDIGEST.BYRANK', key, 0, 5, 19),
+  'TSDB-TYPE': (ask, key) => ask('TS.RANGE', key, '-', '+'),
+  array: (ask, key) => ask('ARSCAN', key, 0, 2 ** 40),
+  vectorset: async (ask, key) => {
+    const found = []
+    for (const name of await ask('VRANGE', key, '-', '+'))
+      found.push([name, (await ask('VEMB', key, name)).map(n => Number(n).toFixed(2))])
+    return found
+  },
 }
 
-/** Every key with its type, expiry and value, and the libraries of functions. */
+/** Every key with its type, expiry and value, the libraries of functions, and the search indexes. */
 export async function dataOf(ask) {
   const found = {}
   for (const db of (await ask('INFO keyspace')).match(/(?<=^db)\d+/gm) ?? []) {
@@ -50,6 +67,8 @@ export async function dataOf(ask) {
   for (const library of (await ask('FUNCTION LIST WITHCODE').catch(() => [])).map(fieldsOf)) {
     found[`library ${library.library_name}`] = library.library_code
   }
+  for (const index of await ask('FT._LIST').catch(() => []))
+    found[`index ${index}`] = brief(await ask('FT.SEARCH', index, '*', 'NOCONTENT', 'LIMIT', 0, 0))
   return found
 }
 

@@ -1,16 +1,16 @@
 /*
  * Has a release write its files into files/<name>, with contents.json: what that release says they hold.
  *
- *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [quorum | import [first port]]
+ *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [data | quorum | import [first port]]
  *
- * With `quorum` it writes only the files of a member of a sync set, with `import` only those of a node that
- * imports slots.
- * The files are as the release wrote them, except that `.` replaces the path of their directory, and
- * `earlier` the ID of the boot. It needs the ports 17001 to 17004; files.test.ts replaces them by free
- * ones.
+ * With `data` it writes only RDB and append only files, with `quorum` only the files of a member of a sync
+ * set, with `import` only those of a node that imports slots. The files are as the release wrote them, except
+ * that `.` replaces the path of their directory, and `earlier` the ID of the boot. It needs the ports 17001
+ * to 17004; files.test.ts replaces them by free ones.
  */
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { changesOfValues, NEW_VALUES } from '../support/all-types.ts'
 import { fakeReboot } from '../support/reboot.ts'
 import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { recordMigration } from './record-migration.ts'
@@ -20,6 +20,7 @@ const [root, name] = [resolve(process.argv[2]), process.argv[3]]
 const top = join(import.meta.dirname, 'files', name)
 /** The first release has only the basic types; no users, state file or pods. */
 const complete = existsSync(join(root, 'helm'))
+const hasNewTypes = existsSync(join(root, 'server/values/paged'))
 /** 2100-01-01 */
 const FAR = 4_102_444_800_000
 const contents = { data: {}, configs: {}, sentinels: {} }
@@ -73,6 +74,9 @@ async function fill(ask) {
     await ask(line)
   }
   await ask('FUNCTION', 'LOAD', "#!lua name=lib\nredis.register_function('one', function() return 1 end)")
+  if (!hasNewTypes) return
+  for (const line of [...NEW_VALUES, ...Array.from({ length: 19 }, (_, n) => changesOfValues(n)).flat()])
+    await ask(line)
 }
 
 /** Commands for the incremental part of an append only file. */
@@ -80,6 +84,7 @@ async function change(ask) {
   const lines = ['MULTI', 'INCRBYFLOAT number 0.5', 'LPOP list', 'EXEC', 'DEL empty', `PEXPIREAT set ${FAR}`]
   lines.push(`HPEXPIREAT hash ${FAR} FIELDS 1 b`, 'SPOP set:numbers', 'MOVE text 9')
   if (complete) lines.push('XADD stream * f 5', 'XACK stream g 2-1', 'XCLAIM stream g worker 0 1-1')
+  if (hasNewTypes) lines.push(...changesOfValues(19))
   for (const line of lines) await ask(line)
   if (complete) await ask('EVAL', "redis.call('SET', 'scripted', 1)", 0)
 }
@@ -193,11 +198,14 @@ function writeNote() {
   )
 }
 
-async function writeOthers() {
+async function writeAllData() {
   const appends = ['appendonly yes', 'appendfsync always']
   await writeData('rdb', [])
   await writeData('aof', appends)
   await writeData('aof-commands', [...appends, 'aof-use-rdb-preamble no', 'aof-timestamp-enabled yes'])
+}
+
+async function writeOthers() {
   await writeConfig('config', [])
   if (complete) {
     mkdirSync(join(top, 'acl-file'))
@@ -210,9 +218,10 @@ async function writeOthers() {
 
 rmSync(top, { recursive: true, force: true })
 const [only, firstPort = 17001] = process.argv.slice(4)
+if (only === undefined || only === 'data') await writeAllData()
 if (only === undefined) await writeOthers()
-if (only !== 'import' && existsSync(join(root, 'server/quorum'))) await writeMember()
-if (only !== 'quorum' && existsSync(join(root, 'server/cluster'))) {
+if ((only ?? 'quorum') === 'quorum' && existsSync(join(root, 'server/quorum'))) await writeMember()
+if ((only ?? 'import') === 'import' && existsSync(join(root, 'server/cluster'))) {
   contents.imports = await recordMigration(root, top, Number(firstPort))
 }
 for (const path of globSync(join(top, '*/*.{conf,state}'))) {

@@ -3,8 +3,8 @@
 export const NEW_VALUES = [
   'FT.CREATE index ON JSON PREFIX 1 {b}json SCHEMA $.tag AS tag TAG',
   'JSON.SET {b}json $ {"tag":"x","n":1.0}',
-  `JSON.SET {b}json-long $ {"list":[${'"element",'.repeat(9000)}0]}`,
-  'BF.RESERVE {b}bloom 0.01 100000',
+  `JSON.SET {b}json-long $ {"list":[${'"element",'.repeat(7000)}0]}`,
+  'BF.RESERVE {b}bloom 0.01 20000',
   'CF.ADD {b}cuckoo first',
   'CMS.INITBYDIM {b}counts 100 3',
   'TOPK.RESERVE {b}top 2 4 2 0.9',

@@ -136,6 +136,8 @@ function round(peer: Peer, n: number): string[] {
   ]
   if (peer !== 'redis') all.push(`HSETEX sessions PXAT ${FAR + n} FIELDS 1 s${n} ${n}`)
   if (peer === 'redis-8.8' && n % 2 === 0) all.push(`XNACK events workers FATAL IDS 1 ${n}-1`)
+  if (peer === 'redis-8.8')
+    all.push(`ARSET array ${7 * n} e${n}`, `VADD vectors VALUES 2 ${n} 1 v${n} NOQUANT`)
   return all
 }
 
