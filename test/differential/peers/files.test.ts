@@ -155,10 +155,10 @@ describe.skipIf(!hasOracles)("Redis 8.8's stock files", () => {
 })
 
 test("the modules of the peers' packages are skipped and named; their lines survive a rewrite", async () => {
-  const lines = ['search-timeout 900', 'bf.bloom-capacity 5', 'loadmodule /usr/lib/redis/modules/rejson.so']
+  const lines = ['search-threads 4', 'bf.bloom-capacity 5', 'loadmodule /usr/lib/redis/modules/rejson.so']
   const server = await startHoldfast({ config: `${lines.join('\n')}\n` })
   expect(server.output).toContain('the commands and types of rejson.so are built in')
-  expect(server.output).toContain('The directive search-timeout is accepted and has no effect')
+  expect(server.output).toContain('The directive search-threads is accepted and has no effect')
   expect(await ask(server, 'CONFIG REWRITE')).toBe('OK')
   expect(read(server.configPath).split('\n').slice(0, 3)).toEqual(lines)
   expect(() => createServerConfig().store.load(linesOf('ts-port 6380'))).toThrow(/'ts-port'.*none is loaded/)
