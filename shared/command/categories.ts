@@ -73,8 +73,6 @@ const OF_GROUP: Record<CommandGroup, Category | null> = {
 
 // biome-ignore lint/suspicious/noExplicitAny: the context type does not matter here.
 export function categories(command: Command<any>): string[] {
-  // Redis 8.8 has the commands on vector sets in no category, and its users' rules must mean the same here.
-  if (command.group === 'module') return []
   const { flags } = command
   const has = new Set(command.categories)
   const ofGroup = OF_GROUP[command.group]

@@ -192,3 +192,10 @@ describe('a payload', () => {
     expect(restore(newRoom(), elements)).toMatch(/^-ERR Bad data format/)
   })
 })
+
+test('a user who may not write cannot change a vector set', () => {
+  const room = new ServerRoom({}, vectorSetCommands)
+  room.say('ACL SETUSER reader on nopass ~* +@all -@write')
+  expect(room.say('ACL DRYRUN reader VCARD v')).toBe('+OK')
+  expect(room.say('ACL DRYRUN reader VREM v a')).toMatch(/no permissions to run/)
+})
