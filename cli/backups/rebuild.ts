@@ -71,7 +71,17 @@ async function load<H extends Helpers>(
   return [replay, helpers]
 }
 
-async function rebuildCluster({ askedMs, points: all }: Moment, options: Options): Promise<Rebuilt> {
+/**
+ * The first shard that is flushed drops the indexes of all, so those that are flushed later lack them at
+ * their points. Of two definitions with one name, that of `earlier` stays.
+ */
+function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): Entry[] {
+  const keyOf = ({ kind, name }: Entry): string => `${kind} ${name}`
+  const definitions = earlier.filter(({ kind }) => kind === 'index' || kind === 'index-alias')
+  return [...new Map([...metadata, ...definitions].map(entry => [keyOf(entry), entry])).values()]
+}
+
+async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: Options): Promise<Rebuilt> {
   const horizonMs =
     Math.min(...all.filter(({ isCurrent }) => isCurrent).map(({ timeMs }) => timeMs)) - SKEW_MS
   const merge = new SlotMerge(horizonMs, matcherOf(options))
@@ -88,6 +98,7 @@ async function rebuildCluster({ askedMs, points: all }: Moment, options: Options
     const [{ server }, { witness: part }] = await load(point, horizonMs, options, partOf)
     if (metadata === undefined) writeFunctions(server, writer)
     metadata ??= server.metadata.all()
+    if (flush !== null && point.isCurrent) metadata = withIndexesOf(server.metadata.all(), metadata)
     keys += part.write(writer, point.timeMs)
     if (!point.isCurrent && merge.missing.length === missing) continue
     points.push(point)

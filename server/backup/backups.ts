@@ -325,8 +325,11 @@ export class Backups {
   }
 
   private noteFlush(db: number, keys: number): void {
-    const { loading, replicationLog } = this.server
-    if (keys === 0 || loading || this.parts.replication.isReplica()) return
+    const { loading, metadata, replicationLog } = this.server
+    // Even without keys, a shard with slots drops the indexes of the whole cluster.
+    const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
+    const dropsIndexes = hasSlots && db <= 0 && metadata.entries('index').length > 0
+    if ((keys === 0 && !dropsIndexes) || loading || this.parts.replication.isReplica()) return
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
     const flush: Flush = { kind: 'flush', timeMs, offset: replicationLog.committed, db, keys }
     this.parts.engine.propagation.write(

@@ -1,6 +1,7 @@
 /* Restores of a cluster while its slots move, with clocks that differ. */
 import { expect, test } from 'vitest'
 import { LATEST } from '../../../cli/backups/times.ts'
+import { indexesIn } from '../../../cli/tools/restore/indexes.ts'
 import { stringAt } from '../checkers/data.ts'
 import { idOf } from '../cluster/shards.ts'
 import { KEY, Scene, SLOT } from '../cluster-quorum/scene.ts'
@@ -65,6 +66,27 @@ test('the flushes of all shards are undone together, and a later one of one shar
   scene.world.run(1500)
   const result = await restored(scene.world, LATEST, { beforeFlush: true })
   expect([stringAt(result, KEY), stringAt(result, 'a')]).toEqual(['later', 'later'])
+})
+
+test.each(['keys', 'no keys'])('indexes come back, though a shard with %s dropped them first', async what => {
+  const scene = archiving()
+  const { world, a, b } = scene
+  if (what === 'no keys') scene.ask(a[0], `DEL ${KEY}`)
+  scene.ask(a[0], 'FT.CREATE i SCHEMA t TAG')
+  world.run(1500)
+  scene.ask(a[0], 'FT.ALIASADD alias i')
+  for (const [primary] of [a, b]) {
+    world.run(1500)
+    scene.demand(primary, 'FLUSHALL')
+  }
+  world.run(1500)
+  const indexesAt = async (beforeFlush: boolean) =>
+    indexesIn((await restored(world, LATEST, { beforeFlush })).metadata).flatMap(({ requests }) => requests)
+  expect((await indexesAt(true)).map(words => words.join(' '))).toEqual([
+    'FT.CREATE i SCHEMA t TAG',
+    'FT.ALIASADD alias i',
+  ])
+  expect(await indexesAt(false)).toEqual([])
 })
 
 test('a shard whose history has ended, or is gone, is named', async () => {
