@@ -230,7 +230,7 @@ export class JsonParser {
     if (input[start] === MINUS) this.at++
     const isSmall = input[this.at] === ZERO
     const whole = this.digits()
-    if (isSmall && whole > 1) this.fail('invalid number')
+    if (isSmall && whole > 1) this.failInNumber('invalid number')
     const fraction = this.takes(POINT) ? this.digits() : 0
     const hasExponent = this.takes(0x65) || this.takes(0x45)
     if (hasExponent) {
@@ -249,7 +249,7 @@ export class JsonParser {
     }
     const text = latin1(input, start, at - start)
     const isInteger = !hasExponent && fraction === 0 && !isSmall && whole <= 20 && fitsInteger(BigInt(text))
-    if (!Number.isFinite(Number(text))) this.fail('number out of range')
+    if (!Number.isFinite(Number(text))) this.failInNumber('number out of range')
     this.write(isInteger ? text : formatDouble(Number(text)))
   }
 
@@ -278,6 +278,12 @@ export class JsonParser {
       this.out = wider
     }
     this.length = writeLatin1(this.out, this.length, text)
+  }
+
+  /** A number that has been read is at fault, even if the input ends with it. */
+  private failInNumber(what: string): never {
+    if (this.at === this.end) this.at--
+    this.fail(what)
   }
 
   private fail(what: string): never {

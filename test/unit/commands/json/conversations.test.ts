@@ -133,6 +133,10 @@ it('JSON.SET adds to objects only, and keeps the expiry', () => {
     -ERR array index out of range
     > JSON.SET d $ {"a":
     -ERR EOF while parsing a value at line 1 column 5
+    > JSON.SET d $ 1e999
+    -ERR number out of range at line 1 column 5
+    > JSON.SET d $ 01
+    -ERR invalid number at line 1 column 2
     > JSON.SET d $ true
     +OK
     log: JSON.SET d $ true
