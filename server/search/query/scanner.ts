@@ -8,6 +8,7 @@ import type { QueryOptions } from './options.ts'
 const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\$)+/y
 const BLANKS = /[\0- ]+/y
 const BETWEEN_NUMBERS = /[\0- ,]+/y
+const VECTOR_CLAUSE = /\[[\0- ]*(?:KNN|VECTOR_RANGE)\b/i
 const NUMBER = /(?:inf(?:inity)?|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
 
 export class Scanner {
@@ -108,7 +109,8 @@ export class Scanner {
 
   error(at: number = this.at, what = 'Syntax error'): SearchError {
     const near = this.text.slice(at, Math.min(at + 32, Math.max(at + 1, wordEnd(this.text, at))))
-    return new SearchError(`${what} at offset ${at} near ${near || 'the end'}`)
+    const hint = this.isFirstDialect && VECTOR_CLAUSE.test(this.text) ? '; vectors need DIALECT 2' : ''
+    return new SearchError(`${what} at offset ${at} near ${near || 'the end'}${hint}`)
   }
 
   private closingQuote(): number {

@@ -96,6 +96,13 @@ test.each([
   expect([room.found(query, 'DIALECT', '1'), room.found(query)]).toEqual([first, second])
 })
 
+test.each(['*=>[KNN 2 @v $q]', '(fox)=>[knn 2 @v $q]', '@v:[VECTOR_RANGE 1 $q]'])(
+  '%s in dialect 1 names the dialect that it needs',
+  query => {
+    expect(room.found(query, 'DIALECT', '1')).toMatch(/^-Syntax error at .*; vectors need DIALECT 2$/)
+  },
+)
+
 test.each([
   ['(fox', 'Syntax error at offset 4 near the end'],
   ['fox |', 'Syntax error at offset 5 near the end'],
