@@ -1,4 +1,5 @@
 import { oneKey } from '../../../shared/command/command.ts'
+import { wrongArity } from '../../../shared/resp/errors.ts'
 import { isSame } from '../../values/json/compare.ts'
 import { JsonError } from '../../values/json/limits.ts'
 import { JsonText } from '../../values/json/text.ts'
@@ -14,7 +15,7 @@ export const jsonArrindex = jsonCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    if (args.argc > 6) throw new JsonError("ERR wrong number of arguments for 'json.arrindex' command")
+    if (args.argc > 6) throw new JsonError(wrongArity('json.arrindex'))
     const [path, wanted] = [pathAt(args, 2), JsonText.of(valueAt(ctx, args, 3).bytes)]
     const [start, stop] = [4, 5].map(i => (i < args.argc ? integerAt(args, i) : 0)) as [number, number]
     const text = readDocument(ctx, args)

@@ -1,4 +1,5 @@
 import { oneKey } from '../../../shared/command/command.ts'
+import { wrongArity } from '../../../shared/resp/errors.ts'
 import { removals } from '../../values/json/documents.ts'
 import { JsonError } from '../../values/json/limits.ts'
 import { JsonText } from '../../values/json/text.ts'
@@ -20,7 +21,7 @@ export const jsonArrpop = jsonCommand({
     const format = hasFormat ? formatAt(args, 3, 'STRING') : 'STRINGS'
     if (hasFormat && !reply.resp3) throw new JsonError(NEEDS_RESP3)
     const i = hasFormat ? 4 : 2
-    if (args.argc > i + 2) throw new JsonError("ERR wrong number of arguments for 'json.arrpop' command")
+    if (args.argc > i + 2) throw new JsonError(wrongArity('json.arrpop'))
     const path = pathAt(args, i)
     if (path.isLegacy && format !== 'STRINGS')
       throw new JsonError('ERR FORMAT EXPAND needs a path that begins with $')

@@ -1,5 +1,5 @@
 /** What the JSON commands share: their arguments, the document of a key, and its changes. */
-import { type Command, command } from '../../../shared/command/command.ts'
+
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -20,28 +20,12 @@ import type { JsonValue } from '../../values/json/parse.ts'
 import { type Path, parsePath } from '../../values/json/path.ts'
 import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
+import { type Family, family } from '../family.ts'
 import { hasLimits } from '../has-limits.ts'
 
 export const NO_KEY = "ERR could not perform this operation on a key that doesn't exist"
 
-type Definition = Omit<Command<NodeContext>, 'group' | 'since'> & Required<Pick<Command<NodeContext>, 'run'>>
-
-/** A command that throws a JsonError in place of an error reply. */
-export function jsonCommand({ run, ...rest }: Definition): Command<NodeContext> {
-  return command<NodeContext>({
-    ...rest,
-    group: 'json',
-    since: '8.0.0',
-    run(ctx, args) {
-      try {
-        run(ctx, args)
-      } catch (error) {
-        if (!(error instanceof JsonError)) throw error
-        ctx.reply.error(error.message)
-      }
-    },
-  })
-}
+export const jsonCommand: Family<NodeContext> = family('json', JsonError)
 
 /** The legacy path of the root if there is no such argument. */
 export function pathAt(args: Args, i: number): Path {

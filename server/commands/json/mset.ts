@@ -1,5 +1,6 @@
 import { manyKeys } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { growthOf } from '../../values/json/documents.ts'
 import { JsonError } from '../../values/json/limits.ts'
@@ -17,7 +18,7 @@ export const jsonMset = jsonCommand({
   flags: ['write', 'denyoom'],
   keys: manyKeys(1, 3, 'RW', 'update'),
   run(ctx, args) {
-    if (args.argc % 3 !== 1) throw new JsonError("ERR wrong number of arguments for 'json.mset' command")
+    if (args.argc % 3 !== 1) throw new JsonError(wrongArity('json.mset'))
     const writes = Array.from({ length: (args.argc - 1) / 3 }, (_, n): Write => {
       const i = 1 + 3 * n
       const [path, value] = [pathAt(args, i + 1), valueAt(ctx, args, i + 2)]

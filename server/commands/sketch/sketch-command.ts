@@ -2,38 +2,23 @@
  * The form of a command on a filter or sketch, and its ways to a value. As in Redis, these commands have no
  * keyspace events of their own.
  */
-import { type Command, type CommandGroup, command } from '../../../shared/command/command.ts'
+import type { CommandGroup } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import type { PagedType } from '../../values/paged/paged-type.ts'
+import { type Family, family } from '../family.ts'
 import { hasLimits } from '../has-limits.ts'
 
 /** Thrown before anything has changed or was replied. The message is the error reply. */
 export class Refusal extends Error {}
 
-type Definition = Omit<Command<ServerContext>, 'group' | 'since'> &
-  Required<Pick<Command<ServerContext>, 'run'>>
-
 /** Defines a command that may throw a Refusal. */
-export type SketchCommand = (definition: Definition) => Command<ServerContext>
+export type SketchCommand = Family<ServerContext>
 
 export function commandsOf(group: CommandGroup): SketchCommand {
-  return ({ run, ...rest }) =>
-    command<ServerContext>({
-      ...rest,
-      group,
-      since: '8.0.0',
-      run(ctx, args) {
-        try {
-          run(ctx, args)
-        } catch (error) {
-          if (!(error instanceof Refusal)) throw error
-          ctx.reply.error(error.message)
-        }
-      },
-    })
+  return family(group, Refusal)
 }
 
 /** Opens the value of the key that has just been looked up with the result `ref`; `missing` is an error. */

@@ -2,32 +2,15 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { parseDouble } from '../../../shared/bytes/double.ts'
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
-import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { wrongArity as arityError, errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { refusal, SeriesError, TIME_MAX } from '../../values/time-series/limits.ts'
 import type { Series } from '../../values/time-series/series.ts'
 import { seriesType } from '../../values/time-series/series-type.ts'
+import { type Family, family } from '../family.ts'
 
-type Definition = Omit<Command<NodeContext>, 'group' | 'since'> & Required<Pick<Command<NodeContext>, 'run'>>
-
-/** A command that throws a SeriesError in place of an error reply. */
-export function seriesCommand({ run, ...rest }: Definition): Command<NodeContext> {
-  return command<NodeContext>({
-    ...rest,
-    group: 'timeseries',
-    since: '8.0.0',
-    run(ctx, args) {
-      try {
-        run(ctx, args)
-      } catch (error) {
-        if (!(error instanceof SeriesError)) throw error
-        ctx.reply.error(error.message)
-      }
-    },
-  })
-}
+export const seriesCommand: Family<NodeContext> = family('timeseries', SeriesError)
 
 export function wrongArity(args: Args): SeriesError {
   return new SeriesError(arityError(lowerCase(args.text(0))))
