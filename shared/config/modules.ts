@@ -7,15 +7,7 @@
 import { BUILT_IN_MODULES } from './built-in-modules.ts'
 import type { Args } from './directive.ts'
 
-const BUNDLED_FILES = [
-  'redisbloom.so',
-  'redisearch.so',
-  'redistimeseries.so',
-  'rejson.so',
-  'libjson.so',
-  'libsearch.so',
-  'libvalkey_bloom.so',
-]
+const BUNDLED_FILES = [...BUILT_IN_MODULES.flatMap(({ files }) => files), 'libvalkey_bloom.so']
 
 const BUNDLED_DIRECTIVE = /^((bf|cf|search|ts)-|(bf|json|search)\.)/
 
