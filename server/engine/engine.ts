@@ -171,8 +171,11 @@ export class Engine<Parts extends object = object> {
   }
 
   private send(): void {
+    const { batch, clients } = this.server
     this.reply.spill()
-    this.server.clients.drain(this.closing.checkOutput)
+    batch.open()
+    clients.drain(this.closing.checkOutput)
+    batch.close()
   }
 
   private process(client: Client): void {

@@ -9,6 +9,7 @@ import { Clients } from '../../shared/client/clients.ts'
 import type { CommandHost } from '../../shared/command/context.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
@@ -86,6 +87,7 @@ export class Server implements ReplySink {
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter
+  readonly batch: SendBatch = new SendBatch()
   readonly clients: Clients
   readonly buffers: ClientBuffers
   readonly pubsub: PubSub
@@ -176,7 +178,7 @@ export class Server implements ReplySink {
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.metadata = new Metadata()
     this.replicationLog = new CommandLog()
-    this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log)
+    this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log, this.batch)
     this.reply = new ReplyWriter(this)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
@@ -249,6 +251,7 @@ export class Server implements ReplySink {
       this.replicationLog.backlog && this.replicationLog.committed !== this.passedOn
         ? this.sendAhead(buf)
         : true
+    this.batch.open()
     for (let i = 0; i < this.pieceCount; i++) {
       const piece = this.pieces[i]!
       if (piece.client !== null) free = this.send(piece.client, buf, piece.start, piece.end) && free
@@ -257,6 +260,7 @@ export class Server implements ReplySink {
     this.pieceCount = 0
     if (end > start && this.clients.current !== null)
       free = this.send(this.clients.current, buf, start, end) && free
+    this.batch.close()
     return free ? buf : replyBuffer()
   }
 

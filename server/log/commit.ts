@@ -8,6 +8,7 @@
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
+import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Keeper } from '../../shared/ports/transport.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { ChangedKeys } from './changed-keys.ts'
@@ -82,9 +83,11 @@ export class Commit {
   /** By their offsets, and those of one connection in their order. */
   private readonly pieces: Piece[] = []
   private readonly log: CommandLog
+  private readonly batch: SendBatch
 
-  constructor(log: CommandLog) {
+  constructor(log: CommandLog, batch: SendBatch) {
     this.log = log
+    this.batch = batch
   }
 
   /** Whether quorum writes are on. */
@@ -202,11 +205,13 @@ export class Commit {
 
   private pass(count: number, now: number): void {
     this.waits += count
+    this.batch.open()
     for (const { waiter, keeper, logged, since } of this.pieces.splice(0, count)) {
       this.waitedMs += now - since
       waiter.uncommitted--
       waiter.committed(keeper, logged)
     }
+    this.batch.close()
   }
 
   /** For how much longer the members may be silent, because they have much to work on; ms. */

@@ -17,6 +17,7 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { MEMBER_NAME } from '../../shared/client/peers.ts'
+import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Keeper, ReplyBarrier } from '../../shared/ports/transport.ts'
 import type { CommandLog } from './command-log.ts'
@@ -97,21 +98,23 @@ export class Confirmation {
   private readonly log: CommandLog
   private readonly settings: { readonly appendfsync: string }
   private readonly logger: Log
+  private readonly batch: SendBatch
   private readonly held: HeldReply[]
 
-  constructor(log: CommandLog, settings: { readonly appendfsync: string }, logger: Log) {
+  constructor(log: CommandLog, settings: { readonly appendfsync: string }, logger: Log, batch: SendBatch) {
     this.file = NO_FILE
     this.failing = false
     this.synced = -1
     this.replicas = new Set()
     this.waiters = new Set()
-    this.commit = new Commit(log)
+    this.commit = new Commit(log, batch)
     this.quorumSyncs = false
     this.onProgress = null
     this.failingSince = Number.POSITIVE_INFINITY
     this.log = log
     this.settings = settings
     this.logger = logger
+    this.batch = batch
     this.held = []
   }
 
@@ -122,7 +125,7 @@ export class Confirmation {
     const { file, held, confirmed, synced } = this
     let count = 0
     while (count < held.length && held[count]!.offset <= confirmed) count++
-    if (count > 0) for (const { keeper } of held.splice(0, count)) keeper.release()
+    if (count > 0) this.release(count)
     if (!file.suspect) this.synced = file.progress?.durable ?? -1
     const written = file.progress?.written ?? -1
     assert(
@@ -131,6 +134,12 @@ export class Confirmation {
     )
     this.onProgress?.()
     return this.synced !== synced || (!file.enabled && this.waiters.size > 0)
+  }
+
+  private release(count: number): void {
+    this.batch.open()
+    for (const { keeper } of this.held.splice(0, count)) keeper.release()
+    this.batch.close()
   }
 
   /** REPLCONF ACK. A replica cannot have bytes that were never sent, whatever it claims. */

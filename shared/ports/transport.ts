@@ -24,7 +24,7 @@ export interface Transport {
   end(linger?: boolean): void
   /** Closes the connection at once; unsent bytes are lost. */
   destroy(): void
-  /** Stops (true) or resumes (false) the arrival of bytes. */
+  /** Stops (true) or resumes (false) reading. What has been read already may still arrive. */
   pause(paused: boolean): void
 }
 

@@ -21,7 +21,7 @@ export class Connection extends HoldingConnection implements Accepted {
   readonly fd: number
   /** Whether bytes may be written to the descriptor: there is one, and the connection is not encrypted. */
   readonly isPlain: boolean
-  private events: ConnectionEvents | null
+  protected events: ConnectionEvents | null
   /** Gets what arrives; null before `open` and after `end`, when nothing would ever consume it. */
   private reader: ConnectionEvents | null
 
@@ -31,10 +31,18 @@ export class Connection extends HoldingConnection implements Accepted {
     this.reader = null
     this.fd = descriptorOf(accepted)
     this.isPlain = this.fd >= 0 && !('encrypted' in accepted)
-    this.socket = readInto(accepted, READ_BUFFER, (bytes, n) => this.reader?.data(bytes, n))
+    this.socket = readInto(accepted, READ_BUFFER, (bytes, n) => this.received(bytes, n))
     this.socket.on('error', () => this.socket.destroy())
-    this.socket.on('end', () => setImmediate(() => this.leave()))
+    this.socket.on('end', () => this.peerEnded())
     this.socket.on('close', () => this.gone())
+  }
+
+  protected received(bytes: Uint8Array, n: number): void {
+    this.reader?.data(bytes, n)
+  }
+
+  protected peerEnded(): void {
+    setImmediate(() => this.leave())
   }
 
   private gone(): void {
@@ -85,7 +93,7 @@ export class Connection extends HoldingConnection implements Accepted {
     this.events = events
     this.reader = events
     this.socket.setNoDelay(true)
-    this.socket.resume()
+    this.pause(false)
   }
 
   protected get writable(): boolean {

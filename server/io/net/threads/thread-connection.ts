@@ -142,7 +142,6 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
     this.pause(false)
   }
 
-  /** What the thread has read already still arrives. */
   pause(paused: boolean): void {
     this.order(Order.read, paused ? 0 : 1)
   }
