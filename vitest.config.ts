@@ -51,7 +51,7 @@ export const long = [
   'test/integration/package/install-from-git.test.ts',
 ]
 
-/** The tests of sockets, which run a second time with I/O threads. */
+/** The tests of sockets, which run again with I/O threads, and without io_uring. */
 const ofSockets = [
   'test/integration/security/{connections,socket-limits}.test.ts',
   'test/integration/server/{large-replies,live-changes,server-clients}.test.ts',
@@ -132,6 +132,12 @@ export default defineConfig({
         globalSetup: programs,
         include: ofSockets,
         env: { IO_THREADS: '3' },
+      }),
+      project('epoll', {
+        timeout: 2 * minute,
+        globalSetup: programs,
+        include: ofSockets,
+        env: { IO_URING: 'no' },
       }),
       // Only inside the cluster of `make kube-test`.
       ...(process.env.KUBE_CLUSTER ? [project('kube', { timeout: 15 * minute })] : []),

@@ -111,6 +111,8 @@ export class Server implements ReplySink {
   broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
   /** The threads that serve connections. Set by the network. */
   ioThreads: () => readonly ThreadFigures[] = () => []
+  /** How the network learns of new requests. Set by it. */
+  multiplexing: () => 'epoll' | 'io_uring' = () => 'epoll'
   /** Called before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Set by backups. */
   beforeFlush: (db: number, keys: number) => void = () => {}
   /** Set by scripting. */

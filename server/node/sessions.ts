@@ -84,6 +84,11 @@ export class Sessions {
     server.stats.prefetchEntries += count
   }
 
+  /** For a network that has the bytes of a whole round at hand: `deliver` passes them on, in one turn. */
+  inOneTurn(deliver: () => void): void {
+    this.turns.during(deliver)
+  }
+
   /** For a network that collects what is sent: `flush` is called after the replies of each turn. */
   afterReplies(flush: () => void): void {
     this.turns.onSent = flush

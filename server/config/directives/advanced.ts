@@ -205,6 +205,14 @@ export const holdfast = [
     about: 'whether a replica that could not apply a command accepts REPLICAOF NO ONE',
   }),
   directive({
+    name: 'io-uring',
+    kind: oneOf(['auto', 'yes', 'no']),
+    default: 'auto',
+    about:
+      'whether new TCP connections without TLS use io_uring where Linux allows it; `auto`: not under a ' +
+      'seccomp filter',
+  }),
+  directive({
     name: 'warm-up',
     kind: bool(),
     default: 'yes',

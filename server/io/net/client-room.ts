@@ -6,6 +6,8 @@ import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
 const LINK = 1
+/** Those of io_uring. */
+const RINGS = 2
 /** Worker threads that stay. */
 const WORKERS = 1
 const TOO_MANY = 'The operating system is not able to handle the specified number of clients'
@@ -44,5 +46,5 @@ function planned(store: ConfigStore): number {
   const log = store.bool('appendonly') ? 1 : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
   const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
-  return listening + unix + control + log + threads + backups + LINK
+  return listening + unix + control + log + threads + backups + LINK + RINGS
 }

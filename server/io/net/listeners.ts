@@ -1,4 +1,7 @@
-/** The server's listening sockets, with what `primary-port`, `io-threads` and a shutdown need of them. */
+/**
+ * The server's listening sockets, with what `primary-port`, `io-threads`, `io-uring` and a shutdown need of
+ * them.
+ */
 
 import { ListeningSockets } from '../../../shared/io/net/listening-sockets.ts'
 import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
@@ -9,6 +12,7 @@ import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { PrimaryPort } from './primary-port.ts'
 import type { IoThreads } from './threads/io-threads.ts'
+import { IoUring } from './uring/io-uring.ts'
 
 export class SystemListeners implements Listeners {
   /** Null until `io-threads` first asks for some. */
@@ -29,11 +33,13 @@ export class SystemListeners implements Listeners {
     this.primaryPort = primaryPort
     const handshakes = new Handshakes(store, logger, tls, policy.limit)
     this.parts = { server: replication.server, sessions, handshakes, tls }
+    const uring = new IoUring(replication.server, sessions)
     this.sockets = new ListeningSockets({
       store,
       log: logger,
       handshakes,
-      divert: (socket, unixPath, secure) => this.threads?.take(socket, unixPath, secure) ?? false,
+      divert: (socket, unixPath, secure) =>
+        this.threads?.take(socket, unixPath, secure) || (!secure && unixPath === null && uring.take(socket)),
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
       bus,
       onListening: (server, port) => {

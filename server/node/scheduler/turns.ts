@@ -57,6 +57,14 @@ export class Turns {
     if (n >= BULK_READ) this.limitBulk(client)
   }
 
+  /** Runs `work` in the open turn, or else in one that ends with it. */
+  during(work: () => void): void {
+    if (this.open) return work()
+    this.start()
+    work()
+    this.end()
+  }
+
   private receiveFirst(client: Client, chunk: Uint8Array, n: number): void {
     const { engine } = this
     this.start()

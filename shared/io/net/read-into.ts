@@ -7,7 +7,7 @@
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net'
 import { handleOf, takeHandle } from './socket-handle.ts'
 
-const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
+export const USE_ONREAD: boolean = process.env.HOLDFAST_ONREAD !== '0'
 
 /** Gets `bytes[0, n)`, which are valid only during the call. */
 type Reader = (bytes: Uint8Array, n: number) => void

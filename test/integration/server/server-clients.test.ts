@@ -9,7 +9,7 @@ import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { afterEach, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
-import { ioThreads } from '../../support/programs.ts'
+import { ioThreads, ioUring } from '../../support/programs.ts'
 import { Line, ServerProcess } from './server-process.ts'
 
 const port = await freePorts(2)
@@ -18,7 +18,7 @@ const lines: Line[] = []
 
 function launch(...more: string[]): Promise<ServerProcess> {
   const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
-  const server = new ServerProcess([...own, ...ioThreads, ...more])
+  const server = new ServerProcess([...own, ...ioThreads, ...ioUring, ...more])
   started.push(server)
   return server.ready()
 }

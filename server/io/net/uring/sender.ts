@@ -1,0 +1,87 @@
+/**
+ * Sends short replies to many sockets with one system call. No send waits in the kernel: when `submit`
+ * returns, each has been accepted, or its rest is back with its connection.
+ */
+import { copyBytes } from '../../../../shared/bytes/copy.ts'
+import { withView } from '../../../../shared/bytes/view.ts'
+import { Ring } from './ring.ts'
+import type { SystemCalls } from './system-calls.ts'
+
+const ENTRIES = 64
+const OUTPUT_BYTES = 64 * 1024
+/** Copying a longer reply costs more than a system call of its own. */
+export const SEND_MAX: number = 8 * 1024
+
+const OP_SEND = 26
+/** MSG_DONTWAIT and MSG_NOSIGNAL. */
+const AT_ONCE = 0x4040
+
+export interface Origin {
+  readonly fd: number
+  /** Whether it has a send that is not submitted. A second one could overtake the rest of the first. */
+  isQueued: boolean
+  /** The system has not accepted these bytes, which are valid only during the call. */
+  refused(bytes: Uint8Array): void
+  /** Follows `refused`, when the sender can be used again. */
+  stalled(): void
+}
+
+export class Sender {
+  private readonly ring: Ring
+  private readonly output: Buffer
+  private readonly address: number
+  /** By entry: who sends, where its bytes begin in `output`, and how many were accepted. */
+  private readonly origins: (Origin | null)[] = new Array(ENTRIES).fill(null)
+  private readonly starts = new Int32Array(ENTRIES + 1)
+  private readonly accepted = new Int32Array(ENTRIES)
+
+  /** @throws the system's refusal */
+  constructor(system: SystemCalls) {
+    this.ring = new Ring(system, ENTRIES, ENTRIES)
+    const output = system.map(OUTPUT_BYTES)
+    this.output = withView(Buffer.from(output.buffer))
+    this.address = Number(output.address)
+  }
+
+  /** Whether `add` can take so many bytes before the next `submit`. */
+  hasRoom(bytes: number): boolean {
+    const { queued } = this.ring
+    return queued < ENTRIES && this.starts[queued]! + bytes <= OUTPUT_BYTES
+  }
+
+  /** Queues a copy of `buf[start, end)`. The descriptor must stay open until `submit`. */
+  add(origin: Origin, buf: Uint8Array, start: number, end: number): void {
+    const entry = this.ring.queued
+    const at = this.starts[entry]!
+    copyBytes(buf, start, this.output, at, end - start)
+    this.ring.add(OP_SEND, origin.fd, entry, this.address + at, end - start, AT_ONCE)
+    this.origins[entry] = origin
+    this.starts[entry + 1] = at + end - start
+    this.accepted[entry] = 0
+    origin.isQueued = true
+  }
+
+  readonly submit = (): void => {
+    const { ring, origins, starts, accepted } = this
+    const count = ring.queued
+    if (count === 0) return
+    const taken = ring.submit()
+    while (ring.completed(taken) < taken);
+    for (let i = 0; i < taken; i++) {
+      ring.next()
+      if (ring.result > 0) accepted[ring.tag] = ring.result
+    }
+    let stalled: Origin[] | null = null
+    for (let entry = 0; entry < count; entry++) {
+      const origin = origins[entry]!
+      const rest = starts[entry]! + accepted[entry]!
+      origins[entry] = null
+      origin.isQueued = false
+      if (rest === starts[entry + 1]) continue
+      origin.refused(this.output.subarray(rest, starts[entry + 1]))
+      stalled ??= []
+      stalled.push(origin)
+    }
+    if (stalled !== null) for (const origin of stalled) origin.stalled()
+  }
+}
