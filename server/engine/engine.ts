@@ -212,7 +212,7 @@ export class Engine<Parts extends object = object> {
     let entry = this.commands.find(args)
     if (entry?.subcommands) entry = this.subcommand(entry, args)
     const state = client.state
-    if ((state & SLOW_STATE) === 0 && entry !== null && (entry.flags & this.gates.closed) === 0) {
+    if ((state & SLOW_STATE) === 0 && entry !== null && this.gates.areOpen(entry.flags)) {
       const arity = entry.arity
       const valid = arity > 0 ? args.argc === arity : args.argc >= -arity
       if (valid && (this.router === null || this.router.serves(entry, args))) {
@@ -352,10 +352,10 @@ export class Engine<Parts extends object = object> {
   /** Counts and logs what the command changed. */
   private log(client: Client, entry: CommandEntry, args: Args): void {
     const { ctx, server } = this
-    const { replicationLog, keyspace } = server
+    const { replicationLog } = server
     server.dirty += ctx.dirty
     ctx.db.changes?.settle()
-    if (keyspace.arena.used >= this.gates.memoryMark && this.gates.closed !== -1) this.gates.refresh()
+    this.gates.changed()
     server.confirmation.commit.changed(client, entry, args)
     if (!replicationLog.active) return
     this.propagation.propagate(ctx, client, args)

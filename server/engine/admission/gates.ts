@@ -1,7 +1,8 @@
 /**
  * The longer of a request's two paths to its command: it makes every check in Redis's order; then the request
  * runs, is queued (MULTI) or is postponed (CLIENT PAUSE). `closed` holds the command flags that any check
- * might currently refuse; a request without them takes the short path and is not checked.
+ * might currently refuse; a request without them takes the short path and is not checked, unless memory is
+ * over maxmemory.
  */
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
@@ -43,8 +44,9 @@ export interface QuorumCheck {
 export class Gates {
   /** Flags of commands that must be checked; -1 for all commands. */
   closed: number
-  /** Bytes used in the arena from which maxmemory is so close that `refresh` must run. */
-  memoryMark: number
+  /** Bytes used in the arena from which maxmemory is near, and whether they have been reached. */
+  private memoryMark: number
+  private nearLimit: boolean
   readonly checks: Checks
   readonly scripts: ScriptChecks
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
@@ -57,6 +59,7 @@ export class Gates {
   constructor(server: Server, admission: AdmissionState) {
     this.closed = flagBit.protected
     this.memoryMark = Number.POSITIVE_INFINITY
+    this.nearLimit = false
     this.checks = new Checks(server, admission)
     this.scripts = new ScriptChecks(server, admission, this.checks)
     this.ownDemands = entry => entry.flags
@@ -74,7 +77,7 @@ export class Gates {
     let closed: number = flagBit.protected
     if (settings.maxmemoryBytes === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
-    if (server.keyspace.arena.used >= this.memoryMark) closed |= -1
+    this.nearLimit = server.keyspace.arena.used >= this.memoryMark
     if (admission.diskError() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
@@ -92,12 +95,32 @@ export class Gates {
     this.quorum?.turn()
   }
 
+  /** A command has changed data. */
+  changed(): void {
+    if (this.server.keyspace.arena.used >= this.memoryMark) this.nearLimit = true
+  }
+
+  /** Whether no check would refuse or delay a command with these flags, nor evict a key for it. */
+  areOpen(flags: number): boolean {
+    return (flags & this.closed) === 0 && (!this.nearLimit || this.hasRoom())
+  }
+
+  /** A cache is always near its limit, but over it only after some of its writes. */
+  private hasRoom(): boolean {
+    const { server } = this
+    return !this.wasOver() && server.countedMemory() <= server.settings.maxmemoryBytes
+  }
+
+  /** Only a request's check finds out that memory is below the limit again. */
+  private wasOver(): boolean {
+    return this.checks.full || this.server.keyspace.state.exceededSince !== 0
+  }
+
   private findMemoryMark(): number {
-    const { server, checks } = this
+    const { server } = this
     const { keyspace, settings } = server
     if (settings.maxmemoryBytes === 0) return Number.POSITIVE_INFINITY
-    // Only the next request's check finds out that memory is below the limit again.
-    if (checks.full || keyspace.state.exceededSince !== 0) return 0
+    if (this.wasOver()) return 0
     return keyspace.arena.used + settings.maxmemoryBytes - server.totalMemory() - MEMORY_MARGIN
   }
 
