@@ -4,16 +4,17 @@
  * (`Collection.copyBlocks`) and written from the copies once the claim of its bucket has proved them
  * consistent.
  */
+
 import type { Arena } from '../../memory/arena.ts'
 import { BlockCopies } from '../../memory/block-copies.ts'
-import { type EntryHead, type Image, type Shape, UNTIMED } from '../../rdb/write/image.ts'
-import { partWriter } from '../../rdb/write/write-part.ts'
+import { storedType } from '../../rdb/types/all.ts'
+import { type EntryHead, type Image, type Shape, shapeOfElements } from '../../rdb/write/image.ts'
 import { defaultLimits } from '../../values/limits.ts'
-import { type, typeOf } from '../../values/type-numbers.ts'
+import { typeOf } from '../../values/type-numbers.ts'
 import { collectionType } from '../../values/types.ts'
 import { readRoot } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
-import { isTimedHash, type Records } from '../records.ts'
+import type { Records } from '../records.ts'
 
 export class CollectionCopies {
   /** Flyweights that read the copies. */
@@ -59,40 +60,19 @@ export class CollectionCopies {
   /** Writes what `take` copied; `shape` describes the collection that the parts belong to. */
   writeTaken(image: Image, shape: Shape): void {
     const { blocks, values } = this
-    const write = partWriter(typeOf(shape.head.meta))
     image.alone(shape)
-    for (let i = 0; i < blocks.count; i++) write(values, image, blocks.refs[i]!)
+    for (let i = 0; i < blocks.count; i++) image.part(shape, values, blocks.refs[i]!)
   }
 
   /** Writes the value at index `at`; its entry's head has been written. */
   write(image: Image, head: EntryHead, at: number): void {
     const { blocks, values } = this
-    const write = partWriter(typeOf(head.meta))
-    const shape = this.shapeOf(head, at)
+    const refs = blocks.refs.subarray(at + 1, at + 1 + blocks.refs[at]!)
+    const shape =
+      storedType(head.meta).parts!.shapeOf?.(values, head, refs) ?? shapeOfElements(head, refs.length)
     image.open(shape)
     image.rest(shape, shape.elements)
-    for (let i = at + 1; i <= at + shape.parts; i++) write(values, image, blocks.refs[i]!)
+    for (let i = 0; i < refs.length; i++) image.part(shape, values, refs[i]!)
     image.close(shape)
-  }
-
-  private shapeOf(head: EntryHead, at: number): Shape {
-    const { blocks, values } = this
-    const parts = blocks.refs[at]!
-    const isList = typeOf(head.meta) === type.list
-    const isTimed = isTimedHash(head.meta)
-    let elements = isList ? 0 : parts
-    let earliest = Infinity
-    for (let i = at + 1; i <= at + parts && (isList || isTimed); i++) {
-      const ref = blocks.refs[i]!
-      if (isList) {
-        values.lists.quicklist.node.skim(ref)
-        elements += values.lists.quicklist.node.count
-      } else {
-        values.hashes.visit(ref)
-        if (values.hashes.expiry !== 0) earliest = Math.min(earliest, values.hashes.expiry)
-      }
-    }
-    if (earliest === Infinity) earliest = 0
-    return { head, parts, elements, earliest: isTimed ? earliest : UNTIMED }
   }
 }

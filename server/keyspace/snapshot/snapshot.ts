@@ -26,10 +26,11 @@
 import { assert } from '../../../shared/bytes/assert.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
 import type { KeyDelay } from '../../rdb/key-delay.ts'
+import { onMainThread } from '../../rdb/types/all.ts'
 import { ChunkList } from '../../rdb/write/chunk-list.ts'
 import type { EntryHead, ImageForm } from '../../rdb/write/image.ts'
-import { walkValue } from '../../rdb/write/value-walks.ts'
 import { type ValueWalk, WalkTools } from '../../rdb/write/walk-tools.ts'
+import { typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
 import type { Keyspace } from '../keyspace.ts'
@@ -303,7 +304,7 @@ export class Snapshot {
     const { meta, expireAt, bytes, keyAt, keyLength } = owner.records
     const key = copyOf(bytes, keyAt, keyLength)
     const head = { meta, expireAt, bytes: key, keyAt: 0, keyLength }
-    const value = walkValue(this.tools, owner, head)
+    const value = onMainThread()[typeOf(meta)].walk!(this.tools, owner, head)
     keyspace.pin(value.root)
     keyspace.arena.walks.open(value.root, value.parts)
     return { db, head, value }

@@ -6,7 +6,8 @@
  */
 
 import { dumpBlocks, dumpValue } from '../../rdb/dump-payload.ts'
-import { writeStreamParts } from '../../rdb/stream/stream-parts.ts'
+import { storedType } from '../../rdb/types/all.ts'
+import { storedString } from '../../rdb/types/string.ts'
 import {
   type EntryHead,
   type Image,
@@ -15,13 +16,10 @@ import {
   type Shape,
   UNTIMED,
 } from '../../rdb/write/image.ts'
-import type { Hashes } from '../../values/hash/hash.ts'
-import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
+import type { CommandOutput } from '../../rdb/write/outputs.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
-import type { Slice } from '../../values/slice.ts'
-import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
-import { VARIANT, type ValueOwner } from '../../values/value-owner.ts'
+import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import type { CommandWriter } from './command-writer.ts'
 import { ElementCommands } from './element-commands.ts'
@@ -29,18 +27,16 @@ import { StreamCommands } from './stream-commands.ts'
 
 /** Size in bytes of a piece of a string. */
 const PIECE_BYTES = 64 * 1024
-/** Strings of at least this many bytes are written in pieces. */
-const LONG_STRING = 256 * 1024
 
 /** The image form that uses `writer`. */
 export function commandForm(writer: CommandWriter): ImageForm {
   return values => new CommandImage(writer, values)
 }
 
-class CommandImage implements Image {
-  private readonly writer: CommandWriter
-  private readonly values: Values
-  private readonly elements: ElementCommands
+class CommandImage implements Image, CommandOutput {
+  readonly writer: CommandWriter
+  readonly values: Values
+  readonly elements: ElementCommands
   readonly streams: StreamCommands
   /** The entry whose value comes next. */
   private current: EntryHead | null
@@ -109,36 +105,10 @@ class CommandImage implements Image {
 
   /** Writes the value's commands; for a long string only what precedes its bytes, and then returns true. */
   private beginValue(owner: ValueOwner, head: EntryHead): boolean {
-    switch (typeOf(head.meta)) {
-      case type.list:
-        return this.list(owner, head)
-      case type.set:
-        return this.set(owner, head)
-      case type.zset:
-        return this.sortedSet(owner, head)
-      case type.hash:
-        return this.hash(owner, head)
-      case type.module:
-      case type.array:
-        return this.restore(owner, head)
-      case type.stream:
-        return this.stream(owner, head)
-      case type.string:
-        return this.string(owner, head)
-    }
-  }
-
-  private string({ records }: ValueOwner, head: EntryHead): boolean {
-    const { writer } = this
-    const { valueBytes, valueAt, valueLength } = records
-    writer.request(3, 'SET')
-    writer.bytes(head.bytes, head.keyAt, head.keyLength)
-    writer.begin(valueLength)
     this.position = 0
-    if (valueLength >= LONG_STRING) return true
-    writer.raw(valueBytes, valueAt, valueLength)
-    writer.end()
-    return false
+    // A call of its own, which V8 inlines however many other types the data has.
+    if (typeOf(head.meta) === type.string) return storedString.writeCommands(this, owner, head)
+    return storedType(head.meta).writeCommands(this, owner, head)
   }
 
   step({ records }: ValueOwner): boolean {
@@ -152,44 +122,7 @@ class CommandImage implements Image {
     return false
   }
 
-  private list(owner: ValueOwner, head: EntryHead): boolean {
-    const { lists } = this.values
-    lists.open(owner)
-    this.elements.begin(head, lists.length())
-    lists.seekEnd(true)
-    do {
-      lists.read()
-      this.elements.listElement(lists.element)
-    } while (lists.next())
-    return false
-  }
-
-  private set(owner: ValueOwner, head: EntryHead): boolean {
-    const { sets } = this.values
-    sets.open(owner)
-    this.elements.begin(head, sets.length())
-    for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) this.elements.member(sets.element)
-    return false
-  }
-
-  private sortedSet(owner: ValueOwner, head: EntryHead): boolean {
-    const { zsets } = this.values
-    zsets.open(owner)
-    this.elements.begin(head, zsets.length())
-    for (let p = zsets.walk(0); p >= 0; p = zsets.walk(p)) this.elements.item(zsets)
-    return false
-  }
-
-  private hash(owner: ValueOwner, head: EntryHead): boolean {
-    const { hashes } = this.values
-    hashes.open(owner)
-    if ((head.meta & VARIANT) === 0) this.elements.begin(head, hashes.length())
-    else this.elements.alone(head)
-    for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) this.elements.field(hashes)
-    return false
-  }
-
-  private restore(owner: ValueOwner, head: EntryHead): boolean {
+  restore(owner: ValueOwner, head: EntryHead): boolean {
     const payload = dumpValue(this.values, owner, false)
     this.beginRestore(head, payload.length)
     this.writer.raw(payload, 0, payload.length)
@@ -213,14 +146,6 @@ class CommandImage implements Image {
     writer.bytes(bytes, keyAt, keyLength)
     writer.integer(0)
     writer.begin(payloadLength)
-  }
-
-  private stream(owner: ValueOwner, head: EntryHead): boolean {
-    const { streams } = this.values
-    streams.open(owner)
-    this.streams.head = head
-    writeStreamParts(streams, this.streams)
-    return false
   }
 
   private expiry({ expireAt, bytes, keyAt, keyLength }: EntryHead): void {
@@ -247,19 +172,7 @@ class CommandImage implements Image {
     this.elements.alone(head)
   }
 
-  member(member: Slice): void {
-    this.elements.member(member)
-  }
-
-  item(item: SortedSets): void {
-    this.elements.item(item)
-  }
-
-  field(field: Hashes): void {
-    this.elements.field(field)
-  }
-
-  node(node: QuicklistNode): void {
-    this.elements.node(node)
+  part({ head }: Shape, values: Values, ref: number): void {
+    storedType(head.meta).parts!.writeCommands(this, values, ref)
   }
 }

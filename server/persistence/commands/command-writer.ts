@@ -2,12 +2,14 @@
  * Writes requests in RESP to a sink, piece by piece: `request`, then each of its arguments. The sink may use
  * a chunk only during the call; long arguments are passed to it without copying.
  */
+
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { writeDouble } from '../../../shared/bytes/double.ts'
 import { writeInteger } from '../../../shared/bytes/integer.ts'
 import { writeLatin1 } from '../../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { ImageSink } from '../../rdb/write/image.ts'
+import type { RequestWriter } from '../../rdb/write/outputs.ts'
 
 const BUFFER_SIZE = 64 * 1024
 /** Arguments of at least this many bytes are passed on without copying. */
@@ -18,7 +20,7 @@ const NUMBER_MAX = 64
 const STAR = 42
 const DOLLAR = 36
 
-export class CommandWriter {
+export class CommandWriter implements RequestWriter {
   /** Whether its readers know EVAL by that name. */
   readonly mayUseEval: boolean
   private readonly sink: ImageSink

@@ -13,8 +13,8 @@ import {
   TYPE_MODULE_2,
 } from '../rdb-format.ts'
 import type { ValueBuilder } from '../read/build-value.ts'
+import type { RdbEntry, RdbTypeCodec, RdbValueRun } from '../read/rdb-codec.ts'
 import { ByteSlice, type RdbCursor, SHORT } from '../read/rdb-cursor.ts'
-import type { RdbEntry, RdbTypeCodec, RdbValueRun } from '../read/rdb-reader.ts'
 import { moduleName, moduleVersion, typeOfModule } from './module-id.ts'
 
 class PagedSource implements Source, ItemReader {

@@ -4,7 +4,7 @@ import type { Values } from '../../values/values.ts'
 import { readDumpPayload } from '../dump-payload.ts'
 import { RdbError } from '../rdb-error.ts'
 import { ValueBuilder, type Workbench } from './build-value.ts'
-import type { RdbTypeCodec } from './rdb-reader.ts'
+import type { RdbTypeCodec } from './rdb-codec.ts'
 import { valueCodecs } from './value-codecs.ts'
 
 export class PayloadReader {

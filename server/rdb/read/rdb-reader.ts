@@ -8,6 +8,7 @@
  * byte offset; after an error the reader cannot continue. As in Redis, the checksum can be compared only at
  * the end: a handler that must not keep entries of a damaged file waits for `end`.
  */
+
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { printable } from '../../../shared/bytes/printable.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
@@ -39,6 +40,7 @@ import {
   VERSION_VALKEY,
 } from '../rdb-format.ts'
 import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
+import type { RdbTypeCodec, RdbValueRun } from './rdb-codec.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
 import { KeptModuleRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
 
@@ -59,31 +61,6 @@ export interface RdbHandler {
   functionLibrary(code: Uint8Array): void
   /** The stream is complete and its checksum, if it has one, is right. */
   end(): void
-}
-
-/** The entry whose value a codec is about to read. `key` is a copy that the codec may keep. */
-export interface RdbEntry {
-  readonly type: number
-  readonly key: Uint8Array
-  readonly expireAtMs: number
-  readonly idleSeconds: number
-  readonly freq: number
-}
-
-/** Reads one value. May be suspended between elements, after `cursor.commit()`. */
-export interface RdbValueRun {
-  /**
-   * Continues to read; returns whether the value is complete. If bytes are missing, the cursor throws through
-   * this method, which is later called again with the cursor at the last commit.
-   */
-  advance(cursor: RdbCursor): boolean
-}
-
-/** Reads values of one type byte; the codec passes complete values to a handler of its own. */
-export interface RdbTypeCodec {
-  open(entry: RdbEntry): RdbValueRun
-  /** For the values of modules: whether it reads the type and version with this ID. */
-  takesModule?(id: bigint): boolean
 }
 
 /** A key that this server cannot store as it is. */

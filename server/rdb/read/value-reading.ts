@@ -7,8 +7,8 @@
 import type { TypeNumber } from '../../values/type-numbers.ts'
 import type { ValueBuilder } from './build-value.ts'
 import { PackedCheck } from './packed-check.ts'
+import type { Codecs, RdbEntry, RdbValueRun } from './rdb-codec.ts'
 import { ByteSlice, type RdbCursor } from './rdb-cursor.ts'
-import type { RdbEntry, RdbValueRun } from './rdb-reader.ts'
 import { Ziplist } from './ziplist.ts'
 import { Zipmap } from './zipmap.ts'
 
@@ -65,7 +65,19 @@ export interface ValueForm {
   readonly complete?: (reading: Reading) => void
 }
 
-export class ElementsRun implements RdbValueRun {
+/** The codecs for forms of one type. They call `onValue` for each complete value. */
+export function formCodecs(
+  reading: Reading,
+  onValue: (entry: RdbEntry) => void,
+  forms: readonly (readonly [typeByte: number, form: ValueForm])[],
+): Codecs {
+  return forms.map(([typeByte, form]) => {
+    const Run = form.packed === undefined ? ElementsRun : PackedRun
+    return [typeByte, { open: entry => new Run(form, reading, entry, onValue) }]
+  })
+}
+
+class ElementsRun implements RdbValueRun {
   private readonly form: ValueForm
   private readonly reading: Reading
   private readonly entry: RdbEntry
@@ -107,7 +119,7 @@ export class ElementsRun implements RdbValueRun {
   }
 }
 
-export class PackedRun implements RdbValueRun {
+class PackedRun implements RdbValueRun {
   private readonly form: ValueForm
   private readonly reading: Reading
   private readonly entry: RdbEntry

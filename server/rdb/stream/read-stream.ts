@@ -15,8 +15,8 @@ import {
   TYPE_STREAM_LISTPACKS_4,
   TYPE_STREAM_LISTPACKS_5,
 } from '../rdb-format.ts'
+import type { RdbEntry, RdbValueRun } from '../read/rdb-codec.ts'
 import type { ByteSlice, RdbCursor } from '../read/rdb-cursor.ts'
-import type { RdbEntry, RdbValueRun } from '../read/rdb-reader.ts'
 import type { Reading } from '../read/value-reading.ts'
 import { checkStreamNode } from './stream-check.ts'
 import { EXTRAS } from './stream-extras.ts'

@@ -4,13 +4,11 @@
  * not this value's turn there or the order matters (lists), into a buffer.
  */
 import type { PartWalk } from '../../memory/walks.ts'
-import { typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import { readRoot } from '../../values/value-owner.ts'
 import { ChunkList } from './chunk-list.ts'
 import type { Image, Shape } from './image.ts'
 import type { ValueWalk, WalkTools } from './walk-tools.ts'
-import { partWriter } from './write-part.ts'
 
 /** A piece ends after this many elements or bytes. */
 const PIECE_ELEMENTS = 1000
@@ -18,12 +16,14 @@ const PIECE_BYTES = 64 * 1024
 /** Looking for more elements counts as this many, because it may find none. */
 const LOOK_COST = 50
 
-export abstract class ElementWalk implements ValueWalk {
+/** Creates the walk over the parts of the value at `root`; it calls `save` before one of them changes. */
+type WalkParts = (root: number, save: (ref: number) => void) => PartWalk
+
+export class ElementWalk implements ValueWalk {
   readonly root: number
-  abstract readonly parts: PartWalk
-  protected readonly tools: WalkTools
+  readonly parts: PartWalk
+  private readonly tools: WalkTools
   private readonly shape: Shape
-  private readonly writePart: ReturnType<typeof partWriter>
   /** Elements that changed before their turn, and their number. */
   private readonly saved: ChunkList
   private savedElements: number
@@ -34,14 +34,14 @@ export abstract class ElementWalk implements ValueWalk {
    * Begins a walk over the LARGE value that `owner` has loaded, in its current state; `shape` must not
    * change.
    */
-  constructor(tools: WalkTools, { records }: ValueOwner, shape: Shape) {
+  constructor(tools: WalkTools, { records }: ValueOwner, shape: Shape, walkParts: WalkParts) {
     this.root = readRoot(records.valueBytes, records.valueAt)
     this.tools = tools
     this.shape = shape
-    this.writePart = partWriter(typeOf(shape.head.meta))
     this.saved = new ChunkList()
     this.savedElements = 0
     this.out = null
+    this.parts = walkParts(this.root, ref => this.save(ref))
   }
 
   begin(out: Image): void {
@@ -93,11 +93,11 @@ export abstract class ElementWalk implements ValueWalk {
   }
 
   private write(image: Image, ref: number): void {
-    this.writePart(this.tools.values, image, ref)
+    image.part(this.shape, this.tools.values, ref)
   }
 
   /** Called before an element changes whose turn has not come. */
-  protected readonly save = (ref: number): void => {
+  private save(ref: number): void {
     const { out, saved } = this
     if (out !== null && saved.isEmpty) this.write(out, ref)
     else {

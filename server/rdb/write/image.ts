@@ -6,11 +6,7 @@
  * An entry is its head followed by its value: written as a whole by `write`; a long string also in pieces, by
  * `begin` and `step`; a large collection element by element, between `open` and `close`.
  */
-import type { Hashes } from '../../values/hash/hash.ts'
-import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
-import type { Slice } from '../../values/slice.ts'
-import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import type { StreamSink } from '../stream/stream-sink.ts'
@@ -41,6 +37,11 @@ export interface Shape {
 
 /** In place of that time: the fields of this hash do not expire. */
 export const UNTIMED = -1
+
+/** The shape of a collection whose parts are its elements. */
+export function shapeOfElements(head: EntryHead, elements: number, earliest: number = UNTIMED): Shape {
+  return { head, parts: elements, elements, earliest }
+}
 
 /** Encoded output. An incomplete entry is continued by the next call. */
 export interface Image {
@@ -74,11 +75,8 @@ export interface Image {
   close(shape: Shape): void
   /** The next elements of this collection changed before its turn: each is encoded on its own. */
   alone(shape: Shape): void
-  /** Write the current element or node. */
-  member(member: Slice): void
-  item(item: SortedSets): void
-  field(field: Hashes): void
-  node(node: QuicklistNode): void
+  /** Writes a part of the collection, which `values` read; see `StoredParts`. */
+  part(shape: Shape, values: Values, ref: number): void
   /** Writes a paged value, a piece for each step of the result; `blocks` must stay as they are. */
   paged(head: EntryHead, blocks: Blocks): Iterator<void>
   /** Takes the parts of a stream. */

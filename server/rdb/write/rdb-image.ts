@@ -1,15 +1,13 @@
 /** The image as RDB, through a writer that has written the header; the owner writes the end. */
-import type { Hashes } from '../../values/hash/hash.ts'
-import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
+
 import type { Blocks } from '../../values/paged/blocks.ts'
-import type { Slice } from '../../values/slice.ts'
-import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { writeBlocks } from '../paged/write-paged.ts'
 import type { StreamSink } from '../stream/stream-sink.ts'
-import { type EntryHead, type Image, type ImageForm, type ImageSink, type Shape, UNTIMED } from './image.ts'
+import { storedType } from '../types/all.ts'
+import type { EntryHead, Image, ImageForm, ImageSink, Shape } from './image.ts'
 import type { RdbWriter } from './rdb-writer.ts'
 import { rdbType, ValueWriter } from './write-value.ts'
 
@@ -27,15 +25,12 @@ class RdbImage implements Image {
   private readonly values: Values
   private readonly value: ValueWriter
   readonly streams: StreamSink
-  /** `earliest` of the open collection. */
-  private earliest: number
 
   constructor(writer: RdbWriter, values: Values) {
     this.writer = writer
     this.values = values
     this.value = new ValueWriter(values, writer)
     this.streams = this.value.streams
-    this.earliest = UNTIMED
   }
 
   get bytesWritten(): number {
@@ -83,37 +78,22 @@ class RdbImage implements Image {
     return this.value.step(owner)
   }
 
-  open({ earliest, parts }: Shape): void {
-    this.earliest = earliest
-    this.value.elements.earliest(earliest)
-    this.writer.length(parts)
+  open(shape: Shape): void {
+    storedType(shape.head.meta).parts!.beginRdb?.(this.value, shape)
+    this.writer.length(shape.parts)
   }
 
   rest(): void {}
 
   close(): void {}
 
-  alone({ earliest }: Shape): void {
-    this.earliest = earliest
+  alone(): void {}
+
+  part(shape: Shape, values: Values, ref: number): void {
+    storedType(shape.head.meta).parts!.writeRdb(this.value, values, ref, shape)
   }
 
   paged(head: EntryHead, blocks: Blocks): Iterator<void> {
     return writeBlocks(this.writer, blocks, keyOf(head))
-  }
-
-  member(member: Slice): void {
-    this.value.elements.member(member)
-  }
-
-  item(item: SortedSets): void {
-    this.value.elements.item(item)
-  }
-
-  field(field: Hashes): void {
-    this.value.elements.field(field, this.earliest)
-  }
-
-  node(node: QuicklistNode): void {
-    this.value.elements.node(node)
   }
 }

@@ -1,8 +1,9 @@
 // The RDB reader: every opcode and encoding, any chunk boundaries, and its errors for damaged streams.
 import { describe, expect, it } from 'vitest'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
+import type { RdbEntry, RdbTypeCodec } from '../../../server/rdb/read/rdb-codec.ts'
 import { ByteSlice, type RdbCursor } from '../../../server/rdb/read/rdb-cursor.ts'
-import { type RdbEntry, RdbReader, type RdbTypeCodec } from '../../../server/rdb/read/rdb-reader.ts'
+import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { put, Recorder, read, stream } from './recorder.ts'
 
