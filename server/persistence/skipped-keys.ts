@@ -4,7 +4,7 @@
  */
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import type { Unsupported } from '../rdb/read/rdb-reader.ts'
+import type { Unsupported } from '../rdb/read/left-out.ts'
 import type { Disk } from './disk.ts'
 
 /** How many keys of each type are logged by name. */

@@ -1,23 +1,18 @@
 /**
  * Parses an RDB stream that arrives in pieces of any size (a file, a full sync) and calls a handler for its
  * contents. Memory use is bounded by the largest string, or by the largest element for types whose codec
- * reads element by element. Supports versions 1 to 14, Valkey's 80 and all opcodes; skips what is of no use
- * here (slots, a module's auxiliary data and optional metadata).
+ * reads element by element. Supports versions 1 to 14, Valkey's 80 and all opcodes; `left-out.ts` deals with
+ * what cannot be stored or is of no use here.
  *
  * The handler is called only for complete entries, so never for a corrupt one. Errors are `RdbError` with a
  * byte offset; after an error the reader cannot continue. As in Redis, the checksum can be compared only at
  * the end: a handler that must not keep entries of a damaged file waits for `end`.
  */
 
-import { Crc64 } from '../../../shared/bytes/crc64.ts'
-import { printable } from '../../../shared/bytes/printable.ts'
-import { latin1 } from '../../../shared/bytes/text.ts'
-import { moduleName, moduleVersion } from '../paged/module-id.ts'
+import type { Crc64 } from '../../../shared/bytes/crc64.ts'
 import {
   CHECKSUM_SINCE,
   isKnownForm,
-  MAGIC,
-  MAGIC_VALKEY,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME,
@@ -31,18 +26,16 @@ import {
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
-  TYPE_MODULE,
-  TYPE_MODULE_2,
   TYPE_STRING,
   typeName,
-  VERSION_MAX,
-  VERSION_MIN,
   VERSION_VALKEY,
 } from '../rdb-format.ts'
-import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
+import { LeftOut, type LeftOutOptions } from './left-out.ts'
 import type { RdbTypeCodec, RdbValueRun } from './rdb-codec.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
-import { KeptModuleRun, KeyMetaRun, ModuleRun } from './skip-values.ts'
+import { readVersion } from './read-version.ts'
+import { KeyMetaRun } from './skip-values.ts'
+import { StreamChecksum } from './stream-checksum.ts'
 
 /**
  * Receives the contents of a stream. Slices and arrays are valid only during the call, unless stated
@@ -63,23 +56,7 @@ export interface RdbHandler {
   end(): void
 }
 
-/** A key that this server cannot store as it is. */
-export interface Unsupported {
-  /** The beginning of its name, safe to print. */
-  readonly key: string
-  /** `array`, the name of a module's type, or `metadata` and the name of its class. */
-  readonly type: string
-  /** Only a module's metadata is unsupported: the key itself is loaded. */
-  readonly isMetadata: boolean
-}
-
-export interface RdbReaderOptions {
-  /** Takes the keys that cannot be stored, which are skipped; without it, the first one is an error. */
-  readonly onUnsupported?: ((found: Unsupported) => void) | undefined
-  /** Takes a description of other contents that are skipped. */
-  readonly onIgnored?: (what: string) => void
-  /** Takes the search indexes that Redis has saved; without it they are skipped. */
-  readonly onIndex?: (index: RedisIndex) => void
+export interface RdbReaderOptions extends LeftOutOptions {
   /** Codecs by type byte, for all types except plain strings. */
   readonly codecs?: ReadonlyMap<number, RdbTypeCodec>
   /** Whether to compare the checksum at the end; true by default. */
@@ -88,10 +65,6 @@ export interface RdbReaderOptions {
 
 /** The most bytes that are copied into the window at a time. */
 const PIECE = 64 * 1024
-const HEADER_LENGTH = MAGIC.length + 4
-const CHECKSUM_LENGTH = 8
-const KEY_SHOWN_MAX = 200
-const SLOTS = 16384
 const NO_CODECS: ReadonlyMap<number, RdbTypeCodec> = new Map()
 
 export class RdbReader {
@@ -101,15 +74,10 @@ export class RdbReader {
   version: number
   private failed: boolean
   private readonly handler: RdbHandler
-  private readonly options: RdbReaderOptions
   private readonly codecs: ReadonlyMap<number, RdbTypeCodec>
-  private readonly checksum: boolean
   private readonly cursor: RdbCursor
-  private readonly crc: Crc64
-  /** The checksum covers the stream up to this offset. */
-  private summed: number
-  /** All entries were read; only the checksum is left, which is not part of itself. */
-  private ending: boolean
+  private readonly checksum: StreamChecksum
+  private readonly leftOut: LeftOut
   private readonly key: ByteSlice
   private readonly value: ByteSlice
   private expireAtMs: number
@@ -124,15 +92,12 @@ export class RdbReader {
     this.version = 0
     this.failed = false
     this.handler = handler
-    this.options = options
     this.codecs = options.codecs ?? NO_CODECS
-    this.checksum = options.checksum ?? true
     this.cursor = new RdbCursor()
-    this.crc = new Crc64()
-    this.summed = 0
-    this.ending = false
+    this.checksum = new StreamChecksum(this.cursor, options.checksum ?? true)
     this.key = new ByteSlice()
     this.value = new ByteSlice()
+    this.leftOut = new LeftOut(this.cursor, this.key, options)
     this.expireAtMs = -1
     this.idleSeconds = -1
     this.freq = -1
@@ -161,7 +126,7 @@ export class RdbReader {
       const known = taken === len ? sum : undefined
       if (ready) this.advance(known !== undefined)
       if (this.done) taken -= this.cursor.end - this.cursor.pos
-      else if (known !== undefined && !this.ending) this.skipSum(known)
+      else if (known !== undefined) this.checksum.adopt(known)
     }
     return taken
   }
@@ -190,23 +155,8 @@ export class RdbReader {
         throw error
       }
       cursor.rewind()
-      if (!known) this.sum(cursor.mark)
+      if (!known) this.checksum.addUpTo(cursor.mark)
     }
-  }
-
-  /** Adds the bytes before window position `to` to the checksum. */
-  private sum(to: number): void {
-    const { cursor } = this
-    const from = this.summed - cursor.base
-    if (to <= from) return
-    if (this.checksum) this.crc.update(cursor.buf, from, to - from)
-    this.summed = cursor.base + to
-  }
-
-  /** Takes the known checksum of everything that has arrived. */
-  private skipSum({ low, high }: Crc64): void {
-    this.crc.set(low, high)
-    this.summed = this.cursor.base + this.cursor.end
   }
 
   /** Reads one opcode with its arguments, one entry, or more of a value. The caller commits. */
@@ -215,7 +165,8 @@ export class RdbReader {
     if (this.run !== null) {
       if (this.run.advance(cursor)) this.run = null
     } else if (this.version === 0) {
-      this.readHeader()
+      this.version = readVersion(cursor)
+      this.handler.header(this.version)
     } else {
       const at = cursor.offset()
       const opcode = cursor.byte()
@@ -225,30 +176,11 @@ export class RdbReader {
     }
   }
 
-  private readHeader(): void {
-    const { cursor } = this
-    cursor.require(HEADER_LENGTH)
-    const text = latin1(cursor.buf, cursor.pos, HEADER_LENGTH)
-    const isValkey = text.startsWith(MAGIC_VALKEY)
-    if (!isValkey && !text.startsWith(MAGIC))
-      cursor.fail('wrong signature of an RDB stream', 0, WRONG_SIGNATURE, 'signature')
-    const { length } = isValkey ? MAGIC_VALKEY : MAGIC
-    const digits = text.slice(length)
-    const version = /^\d+$/.test(digits) ? Number(digits) : -1
-    if (isValkey ? version !== VERSION_VALKEY : version < VERSION_MIN || version > VERSION_MAX) {
-      const words = `Can't handle RDB format version ${Number.parseInt(digits, 10) || 0}`
-      cursor.fail(`can't handle RDB format version '${digits}'`, length, words, 'version')
-    }
-    cursor.skip(HEADER_LENGTH)
-    this.version = version
-    this.handler.header(version)
-  }
-
   private readString(at: number): void {
     const { cursor, key, value } = this
     cursor.string(key)
     cursor.string(value)
-    if (this.meta !== null) this.dropMeta(this.meta, at)
+    if (this.meta !== null) this.leftOut.metadata(this.meta, at)
     this.handler.string(key, value, this.expireAtMs, this.idleSeconds, this.freq)
     this.forgetAttributes()
   }
@@ -267,10 +199,11 @@ export class RdbReader {
     if (codec === undefined && typeName(type) === '') this.unknown(type, at)
     cursor.string(this.key)
     if (codec === undefined || codec.takesModule?.(cursor.peekLength64()) === false) {
-      this.skipEntry(type, at)
+      this.run = this.leftOut.value(type, at)
+      this.forgetAttributes()
       return
     }
-    if (this.meta !== null) this.dropMeta(this.meta, at)
+    if (this.meta !== null) this.leftOut.metadata(this.meta, at)
     this.run = codec.open({
       type,
       key: this.key.copy(),
@@ -285,58 +218,6 @@ export class RdbReader {
   private unknown(type: number, at: number): never {
     const words = `Unknown RDB encoding type ${type}`
     this.cursor.fail(`unknown RDB opcode or type ${type}`, at, words, 'type')
-  }
-
-  /** Begins to skip the value of a type without a codec, if that is possible and allowed. */
-  private skipEntry(type: number, at: number): void {
-    const cursor: RdbCursor = this.cursor
-    if (type === TYPE_MODULE || type === TYPE_MODULE_2) {
-      const name = moduleName(cursor.length64())
-      const words = `The RDB file contains module data I can't load: no matching module type '${name}'`
-      // Only its own module can find the end of a value in the old form.
-      if (type === TYPE_MODULE)
-        cursor.fail(
-          `the key '${this.shownKey()}' has the module type ${name} in a pre-release form`,
-          at,
-          words,
-        )
-      this.unsupported(name, false, at, words)
-      this.run = new ModuleRun()
-    } else {
-      const what = `values of type ${typeName(type)} (${type}) are not supported, key '${this.shownKey()}',`
-      cursor.fail(what, at)
-    }
-    this.forgetAttributes()
-  }
-
-  private dropMeta({ required }: KeyMetaRun, at: number): void {
-    if (required === null) this.ignore('optional metadata that modules have attached to keys')
-    else this.unsupported(`metadata ${required}`, true, at)
-  }
-
-  /** Reports the current key, or fails. */
-  private unsupported(type: string, isMetadata: boolean, at: number, words?: string): void {
-    const key = this.shownKey()
-    const { onUnsupported } = this.options
-    if (onUnsupported !== undefined) onUnsupported({ key, type, isMetadata })
-    else {
-      const what = `the key '${key}' has the unsupported ${isMetadata ? 'module' : 'type'} ${type}`
-      this.cursor.fail(what, at, words, 'unsupported')
-    }
-  }
-
-  private shownKey(): string {
-    const { bytes, off, len } = this.key
-    const text = latin1(bytes, off, Math.min(len, KEY_SHOWN_MAX))
-    const escaped = text.replace(
-      /[^\x20-\x7e]|['\\]/g,
-      c => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`,
-    )
-    return len > KEY_SHOWN_MAX ? `${escaped}...` : escaped
-  }
-
-  private ignore(what: string): void {
-    this.options.onIgnored?.(what)
   }
 
   private readOpcode(opcode: number, at: number): void {
@@ -376,10 +257,10 @@ export class RdbReader {
         for (let i = 0; i < 3; i++) cursor.length() // slot, keys in it, keys with an expiry in it
         return
       case OPCODE_MODULE_AUX:
-        this.run = this.openModuleAux(cursor.length64())
+        this.run = this.leftOut.moduleAux(cursor.length64())
         return
       case OPCODE_KEY_META:
-        if (this.version === VERSION_VALKEY) this.readSlotImport()
+        if (this.version === VERSION_VALKEY) this.leftOut.slotImport()
         else {
           this.meta = new KeyMetaRun()
           this.run = this.meta
@@ -400,55 +281,11 @@ export class RdbReader {
     }
   }
 
-  private openModuleAux(id: bigint): RdbValueRun {
-    const { onIndex } = this.options
-    const [name, version] = [moduleName(id), moduleVersion(id)]
-    if (name !== INDEX_TYPE || onIndex === undefined) {
-      this.ignore(`the auxiliary data of the module type ${name}`)
-      return new ModuleRun()
-    }
-    return new KeptModuleRun(items => {
-      const indexes = items && readIndexes(items, version)
-      if (indexes === null) this.ignore(`its search indexes, whose form (${name} ${version}) is not known`)
-      for (const index of indexes ?? []) {
-        if (index.hasSynonyms) this.ignore(`the synonyms of the search index ${printable(index.name)}`)
-        onIndex(index)
-      }
-    })
-  }
-
-  /** Skips the name of an import, and its ranges of slots. */
-  private readSlotImport(): void {
-    const { cursor } = this
-    cursor.string(this.value)
-    const at = cursor.offset()
-    const ranges = cursor.length()
-    if (ranges > SLOTS) cursor.fail(`an import of ${ranges} ranges of slots`, at)
-    for (let i = 0; i < 2 * ranges; i++) cursor.length()
-    this.ignore('an unfinished import of cluster slots, whose keys may be incomplete')
-  }
-
   private readEnd(): void {
     const { cursor } = this
-    if (this.version >= CHECKSUM_SINCE) {
-      this.sum(cursor.pos)
-      this.ending = true
-      cursor.require(CHECKSUM_LENGTH)
-      const { buf, pos } = cursor
-      const given = buf.subarray(pos, pos + CHECKSUM_LENGTH)
-      // Eight zeros mean that the writer did not compute a checksum.
-      if (this.checksum && given.some(b => b !== 0) && !this.crc.matches(buf, pos)) {
-        const expected = this.crc.text()
-        const got = Buffer.from(given).readBigUInt64LE().toString(16)
-        const words = `Wrong RDB checksum expected: (${expected}) but got (${got}). Aborting now.`
-        cursor.fail('wrong RDB checksum', cursor.offset(), words, 'checksum')
-      }
-      cursor.pos += CHECKSUM_LENGTH
-    }
+    if (this.version >= CHECKSUM_SINCE) this.checksum.compare()
     cursor.commit()
     this.done = true
     this.handler.end()
   }
 }
-
-const WRONG_SIGNATURE = 'Wrong signature trying to load DB from file'

@@ -1,0 +1,124 @@
+/**
+ * Decides about contents of an RDB stream that this server cannot store or has no use for: each is refused,
+ * or skipped and reported.
+ */
+import { printable } from '../../../shared/bytes/printable.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { moduleName, moduleVersion } from '../paged/module-id.ts'
+import { TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
+import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
+import type { RdbValueRun } from './rdb-codec.ts'
+import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
+import { KeptModuleRun, type KeyMetaRun, ModuleRun } from './skip-values.ts'
+
+/** A key that this server cannot store as it is. */
+export interface Unsupported {
+  /** The beginning of its name, safe to print. */
+  readonly key: string
+  /** `array`, the name of a module's type, or `metadata` and the name of its class. */
+  readonly type: string
+  /** Only a module's metadata is unsupported: the key itself is loaded. */
+  readonly isMetadata: boolean
+}
+
+export interface LeftOutOptions {
+  /** Takes the keys that cannot be stored, which are skipped; without it, the first one is an error. */
+  readonly onUnsupported?: ((found: Unsupported) => void) | undefined
+  /** Takes a description of other contents that are skipped. */
+  readonly onIgnored?: (what: string) => void
+  /** Takes the search indexes that Redis has saved; without it they are skipped. */
+  readonly onIndex?: (index: RedisIndex) => void
+}
+
+const KEY_SHOWN_MAX = 200
+const SLOTS = 16384
+
+export class LeftOut {
+  private readonly cursor: RdbCursor
+  /** The reader's current key. */
+  private readonly key: ByteSlice
+  private readonly options: LeftOutOptions
+
+  constructor(cursor: RdbCursor, key: ByteSlice, options: LeftOutOptions) {
+    this.cursor = cursor
+    this.key = key
+    this.options = options
+  }
+
+  /** Begins to skip the value of a type without a codec, if that is possible and allowed. */
+  value(type: number, at: number): RdbValueRun {
+    const cursor: RdbCursor = this.cursor
+    if (type !== TYPE_MODULE && type !== TYPE_MODULE_2)
+      cursor.fail(
+        `values of type ${typeName(type)} (${type}) are not supported, key '${this.shownKey()}',`,
+        at,
+      )
+    const name = moduleName(cursor.length64())
+    const words = `The RDB file contains module data I can't load: no matching module type '${name}'`
+    // Only its own module can find the end of a value in the old form.
+    if (type === TYPE_MODULE)
+      cursor.fail(`the key '${this.shownKey()}' has the module type ${name} in a pre-release form`, at, words)
+    this.unsupported(name, false, at, words)
+    return new ModuleRun()
+  }
+
+  /** Drops the metadata of the current key, if that is allowed. */
+  metadata({ required }: KeyMetaRun, at: number): void {
+    if (required === null) this.ignore('optional metadata that modules have attached to keys')
+    else this.unsupported(`metadata ${required}`, true, at)
+  }
+
+  /** Begins to read a module's auxiliary data, of which only search indexes are kept. */
+  moduleAux(id: bigint): RdbValueRun {
+    const { onIndex } = this.options
+    const [name, version] = [moduleName(id), moduleVersion(id)]
+    if (name !== INDEX_TYPE || onIndex === undefined) {
+      this.ignore(`the auxiliary data of the module type ${name}`)
+      return new ModuleRun()
+    }
+    return new KeptModuleRun(items => {
+      const indexes = items && readIndexes(items, version)
+      if (indexes === null) this.ignore(`its search indexes, whose form (${name} ${version}) is not known`)
+      for (const index of indexes ?? []) {
+        if (index.hasSynonyms) this.ignore(`the synonyms of the search index ${printable(index.name)}`)
+        onIndex(index)
+      }
+    })
+  }
+
+  /** Skips the name of an import, and its ranges of slots. */
+  slotImport(): void {
+    const { cursor } = this
+    cursor.string(this.key)
+    const at = cursor.offset()
+    const ranges = cursor.length()
+    if (ranges > SLOTS) cursor.fail(`an import of ${ranges} ranges of slots`, at)
+    for (let i = 0; i < 2 * ranges; i++) cursor.length()
+    this.ignore('an unfinished import of cluster slots, whose keys may be incomplete')
+  }
+
+  /** Reports the current key, or fails. */
+  private unsupported(type: string, isMetadata: boolean, at: number, words?: string): void {
+    const key = this.shownKey()
+    const { onUnsupported } = this.options
+    if (onUnsupported !== undefined) onUnsupported({ key, type, isMetadata })
+    else {
+      const what = `the key '${key}' has the unsupported ${isMetadata ? 'module' : 'type'} ${type}`
+      this.cursor.fail(what, at, words, 'unsupported')
+    }
+  }
+
+  private shownKey(): string {
+    const { bytes, off, len } = this.key
+    const text = latin1(bytes, off, Math.min(len, KEY_SHOWN_MAX))
+    const escaped = text.replace(
+      /[^\x20-\x7e]|['\\]/g,
+      c => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    )
+    return len > KEY_SHOWN_MAX ? `${escaped}...` : escaped
+  }
+
+  private ignore(what: string): void {
+    this.options.onIgnored?.(what)
+  }
+}
