@@ -19,11 +19,11 @@ import { type RequestParser, SKIMMED } from '../../shared/resp/request-parser.ts
 import type { Database } from '../keyspace/database.ts'
 import { ENTRIES_MIN, LINE_WORDS, toCandidates, touch } from '../keyspace/table/prefetch.ts'
 import type { Arena } from '../memory/arena.ts'
+import { MEMBER_TABLES } from '../rdb/types/all.ts'
 import { TREE_WORD } from '../values/sorted-set/sorted-set.ts'
 import { SortedTree } from '../values/sorted-set/sorted-tree.ts'
 import { MemberTable, SET_KIND, ZSET_KIND } from '../values/table/member-table.ts'
 import { TYPE_BITS, TYPE_SHIFT, type, typeOf } from '../values/type-numbers.ts'
-import { MEMBER_TABLES } from '../values/types.ts'
 import { LARGE } from '../values/value-owner.ts'
 
 /** The most requests that are looked at together, and the fewest that are worth it. */

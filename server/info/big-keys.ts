@@ -1,7 +1,7 @@
 /** The keys that take the most memory, found by a walk over all databases in small steps. */
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Server } from '../engine/server.ts'
-import { typeName } from '../values/types.ts'
+import { typeName } from '../rdb/types/all.ts'
 
 export interface BigKey {
   db: number

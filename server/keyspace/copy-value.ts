@@ -1,8 +1,8 @@
 /** COPY: builds a copy of a value, in the same encoding, in the keyspace's detached record. */
 import { copyBytes } from '../../shared/bytes/copy.ts'
+import { collectionType } from '../rdb/types/all.ts'
 import { LP_EMPTY } from '../values/packed/listpack.ts'
 import { typeOf } from '../values/type-numbers.ts'
-import { collectionType } from '../values/types.ts'
 import { ENCODING, LARGE } from '../values/value-owner.ts'
 import type { Database } from './database.ts'
 import type { Keyspace } from './keyspace.ts'

@@ -4,7 +4,7 @@
  * the data set is the exclusive or of all keys' digests, each hashed once more.
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
-import { valueType } from '../values/types.ts'
+import { valueType } from '../rdb/types/all.ts'
 import { DIGEST_BYTES, mix, xor } from '../values/value-digest.ts'
 import type { Database } from './database.ts'
 import type { Keyspace } from './keyspace.ts'

@@ -1,5 +1,5 @@
 /**
- * The number of a value's type, and its position in word 0 of the record. `types.ts` has what each type can
+ * The number of a value's type, and its position in word 0 of the record. `rdb/types` has what each type can
  * do. The numbers are those of Redis. All types that Redis has in modules share one (`paged/`).
  */
 export const type = { string: 0, list: 1, set: 2, zset: 3, hash: 4, module: 5, stream: 6, array: 7 } as const

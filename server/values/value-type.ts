@@ -1,4 +1,4 @@
-/** What every type of value can do: the form of a row in `types.ts`. */
+/** What every type of value can do in memory: a part of its descriptor in `rdb/types`. */
 import type { BlockCopies } from '../memory/block-copies.ts'
 import type { Compactor, Mover } from '../memory/mover.ts'
 import type { Limits } from './limits.ts'

@@ -1,6 +1,6 @@
 /**
  * The flyweights of all collection types for one arena: one object per type, however many values there are.
- * If only the record knows the type of a value, use `types.ts`.
+ * If only the record knows the type of a value, use `rdb/types/all.ts`.
  */
 import type { Arena } from '../memory/arena.ts'
 import { Arrays } from './array/array.ts'

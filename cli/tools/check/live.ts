@@ -1,7 +1,7 @@
 /** Checks running servers and sentinels, with commands that only read. */
 import { ARENA_BYTES_MAX } from '../../../server/memory/arena.ts'
 import { verifyDumpPayload } from '../../../server/rdb/dump-payload.ts'
-import { typeNames } from '../../../server/values/types.ts'
+import { typeNames } from '../../../server/rdb/types/all.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { BUILT_IN_MODULES } from '../../../shared/config/built-in-modules.ts'
 import { isBuiltIn, refuseModule } from '../../../shared/config/modules.ts'

@@ -2,8 +2,8 @@
 import { parseSafeInteger } from '../../../shared/bytes/integer.ts'
 import type { Settings } from '../../config/settings.ts'
 import type { Records } from '../../keyspace/records.ts'
+import { valueType } from '../../rdb/types/all.ts'
 import { UNSHARED } from '../../values/string/string-forms.ts'
-import { valueType } from '../../values/types.ts'
 
 const SHARED_INTEGERS = 10_000
 /** Redis's reference count of shared objects, which are never counted. */

@@ -4,7 +4,7 @@ import { globAll, matchGlob } from '../../../shared/bytes/glob.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { typeNames } from '../../values/types.ts'
+import { typeNames } from '../../rdb/types/all.ts'
 
 export type ScanOptions = {
   count: number

@@ -2,8 +2,8 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { typeName } from '../../rdb/types/all.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import { typeName } from '../../values/types.ts'
 import { cursorText, readCursor } from './scan-cursor.ts'
 import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 

@@ -1,6 +1,6 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { typeName } from '../../values/types.ts'
+import { typeName } from '../../rdb/types/all.ts'
 
 export const typeCommand = command<ServerContext>({
   name: 'TYPE',

@@ -9,8 +9,8 @@
  */
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { ReplyWriter, replyBuffer } from '../../../shared/resp/reply-writer.ts'
+import { collectionType } from '../../rdb/types/all.ts'
 import type { TypeNumber } from '../../values/type-numbers.ts'
-import { collectionType } from '../../values/types.ts'
 import type { ValueOwner, View } from '../../values/value-owner.ts'
 import { writeRoot } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'

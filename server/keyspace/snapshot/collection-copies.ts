@@ -7,11 +7,10 @@
 
 import type { Arena } from '../../memory/arena.ts'
 import { BlockCopies } from '../../memory/block-copies.ts'
-import { storedType } from '../../rdb/types/all.ts'
+import { collectionType, storedType } from '../../rdb/types/all.ts'
 import { type EntryHead, type Image, type Shape, shapeOfElements } from '../../rdb/write/image.ts'
 import { defaultLimits } from '../../values/limits.ts'
 import { typeOf } from '../../values/type-numbers.ts'
-import { collectionType } from '../../values/types.ts'
 import { readRoot } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
 import type { Records } from '../records.ts'

@@ -1,4 +1,5 @@
 /** Reads a paged value with the `load` of its descriptor. */
+import { moduleType, nativeType } from '../../values/paged/module-type.ts'
 import type { ItemReader, PagedType, Source } from '../../values/paged/paged-type.ts'
 import { pagedTypes } from '../../values/paged/paged-types.ts'
 import type { Slice } from '../../values/slice.ts'
@@ -115,7 +116,14 @@ export function pagedCodecs(
   function begin(cursor: RdbCursor, { key, expireAtMs }: RdbEntry, readHead: ReadHead): Iterator<void> {
     const [type, version] = readHead(cursor)
     cursor.commit()
-    builder.begin(type.number, key, 0, key.length, expireAtMs, 0)
+    builder.begin(
+      type.native === undefined ? moduleType : nativeType(type),
+      key,
+      0,
+      key.length,
+      expireAtMs,
+      0,
+    )
     return new PagedSource(cursor, builder, type, version).whole()
   }
   function open(entry: RdbEntry, readHead: ReadHead): RdbValueRun {

@@ -9,8 +9,8 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import type { Limits } from '../../values/limits.ts'
 import { LP_EMPTY, lpInit } from '../../values/packed/listpack.ts'
 import type { TypeNumber } from '../../values/type-numbers.ts'
-import { collectionType } from '../../values/types.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
+import type { Collection, ValueType } from '../../values/value-type.ts'
 import type { Values } from '../../values/values.ts'
 
 /** Where a value is built: a DetachedRecord. */
@@ -30,14 +30,14 @@ export class ValueBuilder {
   readonly bench: Workbench
   readonly values: Values
   readonly limits: Limits
-  /** Type of the value under construction; null for none. */
-  type: TypeNumber | null
+  /** The methods of the value under construction; null for none. */
+  private collection: Collection | null
 
   constructor(bench: Workbench, values: Values, limits: Limits) {
     this.bench = bench
     this.values = values
     this.limits = limits
-    this.type = null
+    this.collection = null
   }
 
   /**
@@ -45,23 +45,23 @@ export class ValueBuilder {
    * `count` is the expected number of elements: if it is too large for a packed encoding, the collection
    * begins as a large one.
    */
-  begin(type: TypeNumber, buf: Uint8Array, off: number, len: number, expireAt: number, count: number): void {
-    assert(this.type === null, 'one value at a time is built')
-    this.type = type
+  begin(type: ValueType, buf: Uint8Array, off: number, len: number, expireAt: number, count: number): void {
+    assert(this.collection === null, 'one value at a time is built')
+    this.collection = type.collection!
     const { bench, values, limits } = this
-    bench.begin(type, buf, off, len, expireAt, LP_EMPTY)
+    bench.begin(type.number, buf, off, len, expireAt, LP_EMPTY)
     lpInit(bench.records.valueBytes, bench.records.valueAt)
-    collectionType(type).begin(values, bench, limits, count)
+    this.collection.begin(values, bench, limits, count)
   }
 
   /** Opens the value again, after other code has used the flyweights. */
   resume(): void {
-    if (this.type !== null) collectionType(this.type).open(this.values, this.bench)
+    this.collection?.open(this.values, this.bench)
   }
 
   /** Number of elements so far. */
   length(): number {
-    return collectionType(this.type!).length(this.values)
+    return this.collection!.length(this.values)
   }
 
   /** Replaces the value by the packed one in `bytes[off, off + len)`. */
@@ -75,13 +75,13 @@ export class ValueBuilder {
 
   /** The value is complete, in the workbench, from where the caller takes it. */
   finish(): void {
-    this.type = null
+    this.collection = null
   }
 
   /** Frees the value, if there is one. */
   discard(): void {
-    if (this.type === null) return
-    this.type = null
+    if (this.collection === null) return
+    this.collection = null
     this.bench.discard()
   }
 }

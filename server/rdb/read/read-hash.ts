@@ -2,21 +2,22 @@
  * Reads hashes: field by field, without or with expiry (Redis 7.4, Valkey 9); and as a zipmap, a ziplist or a
  * listpack of fields, values and possibly times in turn.
  */
+
+import { hashType } from '../../values/hash/hash-type.ts'
 import { LP_END, lpFirst, lpInteger, lpNext, lpRead } from '../../values/packed/listpack.ts'
 import { Slice } from '../../values/slice.ts'
-import { type } from '../../values/type-numbers.ts'
 import { DUPLICATE } from './packed-check.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
 import { type Reading, type ValueForm, validTime } from './value-reading.ts'
 import { AT_END, CORRUPT, ENTRY } from './ziplist.ts'
 
-export const plainHash: ValueForm = { type: type.hash, element: readField }
-export const timedHash: ValueForm = { type: type.hash, timed: true, element: readTimedField }
-export const valkeyHash: ValueForm = { type: type.hash, element: readFieldAndTime }
-export const zipmapHash: ValueForm = { type: type.hash, packed: addZipmap }
-export const ziplistHash: ValueForm = { type: type.hash, packed: addZiplist }
-export const listpackHash: ValueForm = { type: type.hash, packed: addListpack }
-export const timedListpackHash: ValueForm = { type: type.hash, timed: true, packed: addTimedListpack }
+export const plainHash: ValueForm = { type: hashType, element: readField }
+export const timedHash: ValueForm = { type: hashType, timed: true, element: readTimedField }
+export const valkeyHash: ValueForm = { type: hashType, element: readFieldAndTime }
+export const zipmapHash: ValueForm = { type: hashType, packed: addZipmap }
+export const ziplistHash: ValueForm = { type: hashType, packed: addZiplist }
+export const listpackHash: ValueForm = { type: hashType, packed: addListpack }
+export const timedListpackHash: ValueForm = { type: hashType, timed: true, packed: addTimedListpack }
 
 /** The latest time that HPEXPIREAT takes, in the year 4199. Valkey has no limit. */
 const COMMAND_TIME_MAX = 2 ** 46 - 1

@@ -3,16 +3,16 @@
  * of a node's. Nodes are kept as they are, so dumping the list again produces the same bytes.
  */
 import { fitsListpack } from '../../values/list/list-limits.ts'
-import { type } from '../../values/type-numbers.ts'
+import { listType } from '../../values/list/list-type.ts'
 import { NODE_PACKED, NODE_PLAIN } from '../rdb-format.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
 import type { Reading, ValueForm } from './value-reading.ts'
 import { CORRUPT, ENTRY } from './ziplist.ts'
 
-export const plainList: ValueForm = { type: type.list, element: readElement, complete }
-export const ziplistList: ValueForm = { type: type.list, packed: addZiplist }
-export const quicklist: ValueForm = { type: type.list, element: readZiplistNode, complete }
-export const quicklist2: ValueForm = { type: type.list, element: readNode, complete }
+export const plainList: ValueForm = { type: listType, element: readElement, complete }
+export const ziplistList: ValueForm = { type: listType, packed: addZiplist }
+export const quicklist: ValueForm = { type: listType, element: readZiplistNode, complete }
+export const quicklist2: ValueForm = { type: listType, element: readNode, complete }
 
 function readElement(cursor: RdbCursor, { builder, element }: Reading): void {
   cursor.string(element)

@@ -1,15 +1,15 @@
 /** Reads sets: member by member, as an intset, and as a listpack (Redis 7.2). */
 import { intsetLength, intsetRead, intsetValidate } from '../../values/set/intset.ts'
 import { SET_INTSET, SET_LISTPACK } from '../../values/set/set.ts'
+import { setType } from '../../values/set/set-type.ts'
 import { Slice } from '../../values/slice.ts'
-import { type } from '../../values/type-numbers.ts'
 import { DUPLICATE } from './packed-check.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
 import type { Reading, ValueForm } from './value-reading.ts'
 
-export const plainSet: ValueForm = { type: type.set, element: readMember }
-export const intsetSet: ValueForm = { type: type.set, packed: addIntset }
-export const listpackSet: ValueForm = { type: type.set, packed: addListpack }
+export const plainSet: ValueForm = { type: setType, element: readMember }
+export const intsetSet: ValueForm = { type: setType, packed: addIntset }
+export const listpackSet: ValueForm = { type: setType, packed: addListpack }
 
 const member = new Slice()
 

@@ -4,7 +4,7 @@
  * single packed string (`PackedRun`). Both report a value only when it is complete.
  */
 
-import type { TypeNumber } from '../../values/type-numbers.ts'
+import type { ValueType } from '../../values/value-type.ts'
 import type { ValueBuilder } from './build-value.ts'
 import { PackedCheck } from './packed-check.ts'
 import type { Codecs, RdbEntry, RdbValueRun } from './rdb-codec.ts'
@@ -53,8 +53,7 @@ export class Reading {
 
 /** How to read values of one type byte. */
 export interface ValueForm {
-  /** Type number of the record. */
-  readonly type: TypeNumber
+  readonly type: ValueType
   /** Whether a time of eight bytes comes first. */
   readonly timed?: boolean
   /** Reads one element and adds it to the value. */

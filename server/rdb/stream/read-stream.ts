@@ -8,7 +8,7 @@
 import type { Streams } from '../../values/stream/stream.ts'
 import { UNKNOWN_READ } from '../../values/stream/stream-groups.ts'
 import { ID_BYTES, StreamId } from '../../values/stream/stream-id.ts'
-import { type } from '../../values/type-numbers.ts'
+import { streamType } from '../../values/stream/stream-type.ts'
 import {
   TYPE_STREAM_LISTPACKS,
   TYPE_STREAM_LISTPACKS_3,
@@ -153,7 +153,7 @@ export class StreamRun implements RdbValueRun {
   private begin(cursor: RdbCursor): Stage {
     const { entry } = this
     this.nodes = cursor.length()
-    this.reading.builder.begin(type.stream, entry.key, 0, entry.key.length, entry.expireAtMs, 0)
+    this.reading.builder.begin(streamType, entry.key, 0, entry.key.length, entry.expireAtMs, 0)
     return this.nodes === 0 ? 'state' : 'nodes'
   }
 

@@ -1,5 +1,5 @@
 /**
- * The rows in `types.ts` for paged values: one for all types that Redis has in modules, one for each other.
+ * The value types for paged values: one for all types that Redis has in modules, one for each other.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type } from '../type-numbers.ts'

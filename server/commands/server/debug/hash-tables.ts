@@ -8,7 +8,7 @@ import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { BUCKET_ENTRIES } from '../../../memory/buckets.ts'
-import { collectionType } from '../../../values/types.ts'
+import { collectionType } from '../../../rdb/types/all.ts'
 import { encodingOf } from '../../keys/encoding.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
