@@ -22,8 +22,8 @@ export const timedListpackHash: ValueForm = { type: hashType, timed: true, packe
 /** The latest time that HPEXPIREAT takes, in the year 4199. Valkey has no limit. */
 const COMMAND_TIME_MAX = 2 ** 46 - 1
 
-const field = new Slice()
-const value = new Slice()
+const field = /* @__PURE__ */ new Slice()
+const value = /* @__PURE__ */ new Slice()
 
 type Bytes = ByteSlice | Slice
 

@@ -11,7 +11,7 @@ export const plainSet: ValueForm = { type: setType, element: readMember }
 export const intsetSet: ValueForm = { type: setType, packed: addIntset }
 export const listpackSet: ValueForm = { type: setType, packed: addListpack }
 
-const member = new Slice()
+const member = /* @__PURE__ */ new Slice()
 
 function readMember(cursor: RdbCursor, { builder, element }: Reading): void {
   const at = cursor.offset()

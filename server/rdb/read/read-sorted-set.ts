@@ -16,7 +16,7 @@ export const binaryScores: ValueForm = { type: sortedType, element: readBinarySc
 export const ziplistSortedSet: ValueForm = { type: sortedType, packed: addZiplist }
 export const listpackSortedSet: ValueForm = { type: sortedType, packed: addListpack }
 
-const member = new Slice()
+const member = /* @__PURE__ */ new Slice()
 
 function readTextScored(cursor: RdbCursor, reading: Reading): void {
   const at = cursor.offset()

@@ -25,7 +25,7 @@ const ROWS: { readonly [n in TypeNumber]: StoredType } = {
   [type.array]: storedArray,
 }
 
-/** The rest of each row. It is a function, because the bundler leaves out only a function that is unused. */
+/** The rest of each row. The bundler leaves out an unused function, but not a table with computed keys. */
 export function onMainThread(): { readonly [n in TypeNumber]: OnMainThread } {
   return {
     [type.string]: stringOnMainThread,

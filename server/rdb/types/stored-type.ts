@@ -3,7 +3,7 @@
  * folder, and `all.ts` lists them.
  *
  * What only the main thread does is an object of its own in the type's file, so that the bundle of the worker
- * thread does not contain it.
+ * thread does not contain it. Constants that readers and walks create are marked as pure for the same reason.
  */
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { ValueType } from '../../values/value-type.ts'

@@ -12,7 +12,7 @@ import type { SortedTree } from './sorted-tree.ts'
 
 /** Number of items that are examined together. */
 const GROUP = 1024
-const NO_MEMBER: Uint8Array = Buffer.alloc(0)
+const NO_MEMBER: Uint8Array = /* @__PURE__ */ Buffer.alloc(0)
 
 export class SortedWalk extends EntryWalk {
   /** A table and a tree of its own, which other code may open elsewhere in between. */

@@ -3,6 +3,7 @@
  * a file, or on when a module is loaded, is the same.
  */
 import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
@@ -39,6 +40,17 @@ test.each(['server', 'sentinel'] as const)('the %s starts from one file of its o
     .split('\n')
     .filter(path => dirname(path) === dirname(boot) && !path.includes('-runtime-'))
   expect(own).toEqual([boot])
+})
+
+test("the worker thread's bundle writes values, and has neither their readers nor their walks", () => {
+  const directory = dirname(program('server', 'bundle'))
+  const [worker] = /worker-thread-[\w-]+\.js/.exec(readFileSync(join(directory, 'boot.js'), 'utf8'))!
+  const { sources } = JSON.parse(readFileSync(join(directory, `${worker}.map`), 'utf8')) as {
+    sources: string[]
+  }
+  expect(sources).toContain('../../server/rdb/types/hash.ts')
+  const mainOnly = /\/rdb\/\w+\/(read-.*|value-reading|(element|stream|paged)-walk)\.ts$/
+  expect(sources.filter(path => mainOnly.test(path))).toEqual([])
 })
 
 test.each(['server', 'sentinel'] as const)('%s --version and --help say the same', name => {
