@@ -3,6 +3,7 @@
  * `epoll` repeats those of sockets without it.
  */
 import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
@@ -147,6 +148,17 @@ describe('with io_uring', () => {
     await ask(admin, 'CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 100kb 0 0')
     for (count = 0; count < 10_000 && (await ask(admin, 'PUBLISH', 'stuck', message(0))) === 1; ) count++
     expect(await info(admin, 'client_output_buffer_limit_disconnections')).toBe('1')
+  })
+
+  test('replies that wait for the disk reach clients that have closed their side', async () => {
+    await ask(admin, 'CONFIG', 'SET', 'appendonly', 'yes', 'appendfsync', 'always')
+    await expect.poll(() => info(admin, 'aof_rewrite_in_progress')).toBe('0')
+    const clients = await Promise.all(Array.from({ length: 8 }, open))
+    server.pause()
+    await Promise.all(clients.map(({ socket }, i) => once(socket.end(`INCRBY n${i} ${i}\r\n`), 'finish')))
+    server.resume()
+    for (const [i, client] of clients.entries()) expect(plain(await client.next())).toBe(i)
+    await ask(admin, 'CONFIG', 'SET', 'appendonly', 'no')
   })
 
   test('a client hears at once that it was killed, that it has quit, and nothing it sent later runs', async () => {

@@ -12,6 +12,8 @@ export const BUFFER_BYTES = 4096
 /** With a cache line between the buffers, their first bytes do not compete for the same place in a cache. */
 const STRIDE = BUFFER_BYTES + 64
 const BUFFERS = 256
+/** Full buffers of one socket are joined up to this size, that of a read by Node's socket. */
+const CHUNK_BYTES = 65536
 const COMPLETIONS = 1024
 
 /** IORING_OP_RECV with IOSQE_BUFFER_SELECT and IORING_RECV_MULTISHOT. */
@@ -41,7 +43,7 @@ export class Receiver {
   private readonly provided: DataView
   private providedCount = 0
   /** The parser reads from the start of a chunk. */
-  private readonly chunk = viewedBuffer(BUFFER_BYTES)
+  private readonly chunk = viewedBuffer(CHUNK_BYTES)
   /** By slot, which is the tag of the completions. */
   private readonly recipients: (Recipient | null)[] = []
   private readonly freeSlots: number[] = []
@@ -83,17 +85,23 @@ export class Receiver {
   /** What arrives meanwhile waits for the next round, so a turn has at most all buffers once. */
   private readonly deliver = (): void => {
     const { ring, chunk } = this
+    let filled = 0
     for (let left = ring.completed(); left > 0; left--) {
       ring.next()
       const { tag: slot, result, flags } = ring
       const recipient = this.recipients[slot]!
       if ((flags & CQE_F_BUFFER) !== 0) {
         const id = flags >>> CQE_BUFFER_SHIFT
-        if (result > 0) copyBytes(this.buffers, id * STRIDE, chunk, 0, result)
+        if (result > 0) copyBytes(this.buffers, id * STRIDE, chunk, filled, result)
         this.provide(id)
       }
-      if (result > 0) recipient.arrived(chunk, result)
-      if ((flags & CQE_F_MORE) !== 0) continue
+      const goesOn = (flags & CQE_F_MORE) !== 0
+      if (result > 0) filled += result
+      if (result === BUFFER_BYTES && goesOn && filled < CHUNK_BYTES && left > 1 && ring.nextTag === slot)
+        continue
+      if (filled > 0) recipient.arrived(chunk, filled)
+      filled = 0
+      if (goesOn) continue
       this.recipients[slot] = null
       this.freeSlots.push(slot)
       recipient.stopped(result)

@@ -37,12 +37,12 @@ const CQE_WORDS = 4
 
 export class Ring {
   readonly fd: number
-  /** Entries that were added since the last `submit`. */
-  queued = 0
   /** Of the completion at which `next` has stopped. */
   tag = 0
   result = 0
   flags = 0
+  /** Entries that were added since the last `submit`. */
+  private queued = 0
   private readonly system: SystemCalls
   private readonly shared: Int32Array
   private readonly sqes: Int32Array
@@ -112,6 +112,11 @@ export class Ring {
 
   private get unread(): number {
     return (this.shared[this.cqTail]! - this.shared[this.cqHead]!) | 0
+  }
+
+  /** The tag of the completion that `next` will read; there must be one. */
+  get nextTag(): number {
+    return this.shared[this.cqes + (this.shared[this.cqHead]! & this.cqMask) * CQE_WORDS + Cqe.tag]!
   }
 
   /** Reads the next completion into `tag`, `result` and `flags`, and frees its place. */

@@ -18,6 +18,8 @@ const AT_ONCE = 0x4040
 
 export interface Origin {
   readonly fd: number
+  /** Then its descriptor may already belong to another connection. */
+  readonly isClosed: boolean
   /** Whether it has a send that is not submitted. A second one could overtake the rest of the first. */
   isQueued: boolean
   /** The system has not accepted these bytes, which are valid only during the call. */
@@ -34,6 +36,7 @@ export class Sender {
   private readonly origins: (Origin | null)[] = new Array(ENTRIES).fill(null)
   private readonly starts = new Int32Array(ENTRIES + 1)
   private readonly accepted = new Int32Array(ENTRIES)
+  private count = 0
 
   /** @throws the system's refusal */
   constructor(system: SystemCalls) {
@@ -45,16 +48,14 @@ export class Sender {
 
   /** Whether `add` can take so many bytes before the next `submit`. */
   hasRoom(bytes: number): boolean {
-    const { queued } = this.ring
-    return queued < ENTRIES && this.starts[queued]! + bytes <= OUTPUT_BYTES
+    return this.count < ENTRIES && this.starts[this.count]! + bytes <= OUTPUT_BYTES
   }
 
-  /** Queues a copy of `buf[start, end)`. The descriptor must stay open until `submit`. */
+  /** Queues a copy of `buf[start, end)`. */
   add(origin: Origin, buf: Uint8Array, start: number, end: number): void {
-    const entry = this.ring.queued
+    const entry = this.count++
     const at = this.starts[entry]!
     copyBytes(buf, start, this.output, at, end - start)
-    this.ring.add(OP_SEND, origin.fd, entry, this.address + at, end - start, AT_ONCE)
     this.origins[entry] = origin
     this.starts[entry + 1] = at + end - start
     this.accepted[entry] = 0
@@ -62,15 +63,10 @@ export class Sender {
   }
 
   readonly submit = (): void => {
-    const { ring, origins, starts, accepted } = this
-    const count = ring.queued
+    const { origins, starts, accepted, count } = this
     if (count === 0) return
-    const taken = ring.submit()
-    while (ring.completed(taken) < taken);
-    for (let i = 0; i < taken; i++) {
-      ring.next()
-      if (ring.result > 0) accepted[ring.tag] = ring.result
-    }
+    this.count = 0
+    this.send(count)
     let stalled: Origin[] | null = null
     for (let entry = 0; entry < count; entry++) {
       const origin = origins[entry]!
@@ -83,5 +79,21 @@ export class Sender {
       stalled.push(origin)
     }
     if (stalled !== null) for (const origin of stalled) origin.stalled()
+  }
+
+  /** Fills in `accepted`. */
+  private send(count: number): void {
+    const { ring, starts } = this
+    for (let entry = 0; entry < count; entry++) {
+      const { fd, isClosed } = this.origins[entry]!
+      const at = starts[entry]!
+      if (!isClosed) ring.add(OP_SEND, fd, entry, this.address + at, starts[entry + 1]! - at, AT_ONCE)
+    }
+    const taken = ring.submit()
+    while (ring.completed(taken) < taken);
+    for (let i = 0; i < taken; i++) {
+      ring.next()
+      if (ring.result > 0) this.accepted[ring.tag] = ring.result
+    }
   }
 }

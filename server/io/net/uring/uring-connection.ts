@@ -64,7 +64,7 @@ export class UringConnection extends Connection implements Recipient, Origin {
   }
 
   arrived(bytes: Uint8Array, n: number): void {
-    if (n === BUFFER_BYTES) this.cancel()
+    if (n >= BUFFER_BYTES) this.cancel()
     super.received(bytes, n)
   }
 
@@ -123,14 +123,10 @@ export class UringConnection extends Connection implements Recipient, Origin {
     return super.write(buf, start, end, taken)
   }
 
-  protected override whenSent(callback: () => void): void {
+  /** Every orderly end of a connection passes here, and so does the wait for its bytes to leave. */
+  protected override whenReleased(act: () => void): void {
     this.settle()
-    super.whenSent(callback)
-  }
-
-  protected override endNow(linger: boolean): void {
-    this.settle()
-    super.endNow(linger)
+    super.whenReleased(act)
   }
 
   override destroy(): void {
