@@ -17,12 +17,12 @@ import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import type { KeyChanges } from './key-changes.ts'
 import type { Presence } from './key-events.ts'
-import { enterIndexes, leaveIndexes } from './key-indexes.ts'
+import { enterIndexes, leaveIndexes, replaceInIndexes } from './key-indexes.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
-import { indexEntered, type LabelIndex } from './label-index.ts'
 import { BLOB, CLOCK_MASK, EXPIRES, INLINE_MAX, isTimedHash, type Records } from './records.ts'
 import { createTable } from './table/slot-table.ts'
 import type { Table } from './table/table.ts'
+import type { TypeIndexes } from './type-indexes.ts'
 
 /** Word 0 of a string that was changed in place. */
 function asRaw(meta: number): number {
@@ -36,15 +36,14 @@ export class Database implements ValueOwner {
   expires: ExpiryIndex
   /** Index of the hashes whose fields may expire. */
   timedHashes: FieldExpiryIndex
-  /** Number of keys that hold an array, which decides the version of a snapshot. */
-  arrays: number
   /** Mean remaining time to live of the expiring keys, in ms, as sampled by the expire cycle. */
   avgTtl: number
   /** On a writable replica, else null: the keys (latin1) that its clients made expire, or their fields. */
   replicaKeysWithExpire: Set<string> | null
-  /** Set by `listen`. */
+  /** Hears of every change to a key; null while nothing listens. Set by `listen`. */
   readonly changes: KeyChanges | null = null
-  labels: LabelIndex | null = null
+  /** One of those listeners, which goes with the contents. Set by `exchangeTypeIndexes`. */
+  readonly typeIndexes: TypeIndexes | null = null
   readonly state: KeyspaceState
   /** The key looked up last: its place in the request, its hash, and its record (0 when there is none). */
   private keyBuf: Uint8Array
@@ -63,7 +62,6 @@ export class Database implements ValueOwner {
     this.table = createTable(records.arena, state.bySlot)
     this.expires = new ExpiryIndex(records)
     this.timedHashes = new FieldExpiryIndex(records)
-    this.arrays = 0
     this.avgTtl = 0
     this.replicaKeysWithExpire = null
     this.keyBuf = Buffer.alloc(0)
@@ -256,7 +254,6 @@ export class Database implements ValueOwner {
     const ref = this.records.create(meta, this.keyBuf, this.keyOff, this.keyLen, len, expireAt)
     this.table.insert(this.hash, ref)
     this.changes?.changing(ref)
-    if (typeNumber === type.array) this.arrays++
     if (expireAt >= 0) {
       this.expires.add(ref)
       this.table.countExpiring(1)
@@ -465,26 +462,17 @@ export class Database implements ValueOwner {
     this.changes?.changing(ref)
     const meta = this.records.word0(ref)
     enterIndexes(this, ref, meta)
-    if (typeOf(meta) === type.module) indexEntered(this)
     if ((meta & EXPIRES) !== 0 || isTimedHash(meta)) this.noteDate()
   }
 
-  /** Puts the loaded record in the place of `old` in the table and in the expiry index. */
+  /** Puts the loaded record in the place of `old` in the table and in the indexes. */
   private adopt(old: number, expires: boolean): void {
-    const ref = this.records.ref
+    const { records } = this
+    const { ref } = records
     this.table.replaceFound(ref)
-    const was = this.records.word0(old)
-    if (isTimedHash(was)) {
-      if (isTimedHash(this.records.meta)) this.timedHashes.replace(old, ref)
-      else this.timedHashes.remove(old)
-    }
-    if (typeOf(was) === type.array && typeOf(this.records.meta) !== type.array) this.arrays--
-    const had = (was & EXPIRES) !== 0
-    if (expires && (!had || this.records.expiry(old) !== this.records.expireAt)) this.noteDate()
-    if (had && expires) this.expires.replace(old, ref)
-    else if (had) this.expires.remove(old)
-    else if (expires) this.expires.add(ref)
-    if (had !== expires) this.table.countExpiring(expires ? 1 : -1)
+    if (expires && ((records.word0(old) & EXPIRES) === 0 || records.expiry(old) !== records.expireAt))
+      this.noteDate()
+    replaceInIndexes(this, old, expires)
     this.ref = ref
   }
 }

@@ -16,10 +16,10 @@ import { DetachedRecord } from './detached-record.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
-import { exchangeLabels } from './label-index.ts'
 import { Records } from './records.ts'
 import { createTable, type SlotTable } from './table/slot-table.ts'
 import type { Table } from './table/table.ts'
+import { exchangeTypeIndexes } from './type-indexes.ts'
 
 /** Segments that a flush frees at once: about 50,000 keys. The rest is left to slices. */
 const FLUSH_AT_ONCE = 16
@@ -193,7 +193,7 @@ export class Keyspace {
   /** `empty` for a database that clients cannot see, or will not see empty. */
   flush(db: Database): number {
     db.changes?.replacing()
-    exchangeLabels(db, null)?.drop()
+    exchangeTypeIndexes(db, null)?.labels.drop()
     db.replicaKeysWithExpire?.clear()
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
@@ -204,7 +204,6 @@ export class Keyspace {
     db.table = createTable(this.arena, this.state.bySlot)
     db.expires = new ExpiryIndex(this.records)
     db.timedHashes = new FieldExpiryIndex(this.records)
-    db.arrays = 0
     db.avgTtl = 0
     for (let i = 0; i < FLUSH_AT_ONCE && this.reclaim(); i++);
     this.onPending()
@@ -283,25 +282,23 @@ export class Keyspace {
     ;[a.table, b.table] = [b.table, a.table]
     ;[a.expires, b.expires] = [b.expires, a.expires]
     ;[a.timedHashes, b.timedHashes] = [b.timedHashes, a.timedHashes]
-    ;[a.arrays, b.arrays] = [b.arrays, a.arrays]
     ;[a.avgTtl, b.avgTtl] = [b.avgTtl, a.avgTtl]
     ;[a.replicaKeysWithExpire, b.replicaKeysWithExpire] = [b.replicaKeysWithExpire, a.replicaKeysWithExpire]
-    if (a !== b) exchangeLabels(a, exchangeLabels(b, exchangeLabels(a, null)))
+    if (a !== b) exchangeTypeIndexes(a, exchangeTypeIndexes(b, exchangeTypeIndexes(a, null)))
     events.replaced(a.index)
     events.replaced(b.index)
   }
 
   /** Moves the contents of another database, which clients cannot see, into this one. */
   replace(db: Database, other: Database): void {
-    const { table, expires, timedHashes, arrays } = other
+    const { table, expires, timedHashes } = other
     const { events } = this.state
     events.replacing(db.index, key => other.presence(latin1Bytes(key)))
     this.flush(db)
     db.table = table
     db.expires = expires
     db.timedHashes = timedHashes
-    db.arrays = arrays
-    exchangeLabels(db, exchangeLabels(other, null))
+    exchangeTypeIndexes(db, exchangeTypeIndexes(other, null))
     events.replaced(db.index)
   }
 }

@@ -1,19 +1,8 @@
 /**
- * Finds the time series of a database by their labels. The index belongs to the database's contents: it is
- * made with the first series that has labels, also during a load, is exchanged by SWAPDB, and dropped by a
- * flush. It is on the JavaScript heap, and an estimate of its size counts as used memory.
- *
- * A database reports the module values that enter it (`indexEntered`), and `KeyChanges` those that leave.
- * Only the commands of time series change labels, and they call `indexLabels`.
+ * Finds the time series of a database by their labels; `type-indexes.ts` keeps it up to date. It is on the
+ * JavaScript heap, and an estimate of its size counts as used memory.
  */
-import { latin1 } from '../../shared/bytes/text.ts'
-import { Blocks } from '../values/paged/blocks.ts'
-import { kind } from '../values/paged/kinds.ts'
-import { field, Head } from '../values/time-series/head.ts'
-import { type } from '../values/type-numbers.ts'
-import { type KeyChanges, listen } from './key-changes.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
-import { Records } from './records.ts'
 
 /** A series passes if it has the label with one of the values; if it is negated, unless it has. */
 export interface Matcher {
@@ -21,13 +10,6 @@ export interface Matcher {
   /** Null: any value. */
   readonly values: readonly string[] | null
   readonly isNegated: boolean
-}
-
-interface Indexed {
-  readonly records: Records
-  readonly state: KeyspaceState
-  changes: KeyChanges | null
-  labels: LabelIndex | null
 }
 
 /** The keys that have a label, in all and by its value. */
@@ -41,17 +23,13 @@ const KEY_BYTES = 24
 const ENTRY_BYTES = 32
 const TABLE_BYTES = 208
 
-export class LabelIndex implements KeyChanges {
+export class LabelIndex {
   private bytes = 0
   private readonly labels = new Map<string, Label>()
   private readonly state: KeyspaceState
-  private readonly records: Records
-  private readonly blocks: Blocks
 
-  constructor({ records, state }: Indexed) {
+  constructor(state: KeyspaceState) {
     this.state = state
-    this.records = new Records(records.arena)
-    this.blocks = new Blocks(records.arena)
   }
 
   /** The keys that pass all matchers, sorted. One of these must name values, and not be negated. */
@@ -112,18 +90,6 @@ export class LabelIndex implements KeyChanges {
     this.count(-this.bytes)
   }
 
-  removing(ref: number): void {
-    const { records } = this
-    const labels = labelsOf(records, this.blocks, ref)
-    if (labels === null) return
-    records.load(ref)
-    this.remove(loadedKey(records), labels)
-  }
-
-  changing(): void {}
-  replacing(): void {}
-  settle(): void {}
-
   private setsOf({ name, values }: Matcher): Set<string>[] {
     const label = this.labels.get(name)
     if (label === undefined) return []
@@ -136,49 +102,6 @@ export class LabelIndex implements KeyChanges {
     this.bytes += bytes
     this.state.labelBytes += bytes
   }
-}
-
-/** Gives a database another index, or none, and returns the one that it had. */
-export function exchangeLabels(db: Indexed, index: LabelIndex | null): LabelIndex | null {
-  const old = db.labels
-  if (old !== null) listen(db, old, false)
-  if (index !== null) listen(db, index, true)
-  db.labels = index
-  return old
-}
-
-/** A series has got other labels. */
-export function indexLabels(
-  db: Indexed,
-  key: string,
-  old: readonly string[],
-  labels: readonly string[],
-): void {
-  if (old.length > 0) db.labels!.remove(key, old)
-  if (labels.length === 0) return
-  if (db.labels === null) exchangeLabels(db, new LabelIndex(db))
-  db.labels!.add(key, labels)
-}
-
-/** The loaded record, which has a module's type, has entered the database. */
-export function indexEntered(db: Indexed): void {
-  const { records } = db
-  const labels = records.isLarge(records.ref)
-    ? labelsOf(records, new Blocks(records.arena), records.ref)
-    : null
-  if (labels !== null) indexLabels(db, loadedKey(records), [], labels)
-}
-
-/** Null unless the record is a series with labels. */
-function labelsOf(records: Records, blocks: Blocks, ref: number): string[] | null {
-  if (records.type(ref) !== type.module || !records.isLarge(ref)) return null
-  if (blocks.open(records.root(ref)).kind !== kind.timeSeries) return null
-  const labels = new Head(blocks).open().texts(field.labels)
-  return labels.length > 0 ? labels : null
-}
-
-function loadedKey({ bytes, keyAt, keyLength }: Records): string {
-  return latin1(bytes, keyAt, keyLength)
 }
 
 function isInAny(sets: readonly Set<string>[], key: string): boolean {

@@ -15,7 +15,7 @@ import {
 /** The features that any key uses, without a walk over the keys. */
 export function featuresInUse(keyspace: Keyspace): Features {
   const { ledgers, released } = keyspace.values.streams.registry
-  const arrays = keyspace.databases.some(db => db.arrays > 0)
+  const arrays = keyspace.databases.some(db => (db.typeIndexes?.arrays ?? 0) > 0)
   return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0, arrays }
 }
 

@@ -4,6 +4,7 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { countArray } from '../../keyspace/type-indexes.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import type { Arrays } from '../../values/array/array.ts'
 import { Position } from '../../values/array/position.ts'
@@ -75,6 +76,7 @@ export function writeOrCreateArray(ctx: ServerContext, args: Args): Arrays | und
   const existing = writeArray(ctx, args)
   if (existing !== null) return existing
   ctx.db.create(type.array, 4, -1)
+  countArray(ctx.db)
   const arrays = ctx.values.arrays.create()
   arrays.blocks.giveTo(ctx.db)
   return arrays

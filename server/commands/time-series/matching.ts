@@ -28,7 +28,7 @@ export class Matching {
     const user = client.has(clientState.limited) ? server.host.users.get(client.user) : undefined
     const allows = user?.allowedKeys(client.lastCommand!, args, client.db, 'read') ?? null
     const hidden = server.inCluster ? server.keyspace.slots.hidden : null
-    const found = db.labels?.find(matchers) ?? []
+    const found = db.typeIndexes?.labels.find(matchers) ?? []
     const all = Args.ofList(found)
     const { buf, off, len } = all
     this.keys = found.filter((key, i) => {

@@ -2,7 +2,7 @@
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { indexLabels } from '../../keyspace/label-index.ts'
+import { indexLabels } from '../../keyspace/type-indexes.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { POLICIES, type Policy } from '../../values/time-series/duplicates.ts'
 import {
