@@ -1,18 +1,16 @@
-/** Compiles the regular expressions of ARGREP, within limits, and keeps the last few. */
+/** Compiles the regular expressions of ARGREP, within limits. */
+import { EXPRESSIONS_KEPT, ExpressionCache } from '../expression-cache.ts'
 import type { Expression, LoadRe2 } from '../load-re2.ts'
 import { ExpressionError, translate } from './posix-expression.ts'
 
 /** Of all expressions of a request, with repetitions written out. */
 const SIZE_MAX = 20_000
-/** Each compiled expression may take 8 MB for its states. */
-const COMPILED_MAX = 16
 
 export class Expressions {
-  private readonly load: LoadRe2
-  private readonly compiled = new Map<string, Expression>()
+  private readonly cache: ExpressionCache
 
   constructor(load: LoadRe2) {
-    this.load = load
+    this.cache = new ExpressionCache(load, source => `(?s)${source}`)
   }
 
   /**
@@ -29,23 +27,15 @@ export class Expressions {
       return source
     })
     if (!needsAll && sources.length > 1) return [this.compileOne(sources.join('|'))]
-    if (sources.length > COMPILED_MAX)
-      throw new ExpressionError(`ERR too many regular expressions with AND, maximum is ${COMPILED_MAX}`)
+    if (sources.length > EXPRESSIONS_KEPT)
+      throw new ExpressionError(`ERR too many regular expressions with AND, maximum is ${EXPRESSIONS_KEPT}`)
     return sources.map(source => this.compileOne(source))
   }
 
   private compileOne(source: string): Expression {
-    let expression = this.compiled.get(source)
-    if (expression !== undefined) return expression
-    const re2 = this.load()
-    try {
-      expression = re2.compile(`(?s)${source}`)
-    } catch {
-      // The source is valid, so it is past a limit of RE2.
-      throw new ExpressionError('ERR invalid regular expression: its repetitions are nested too deeply')
-    }
-    if (this.compiled.size === COMPILED_MAX) this.compiled.clear()
-    this.compiled.set(source, expression)
-    return expression
+    const expression = this.cache.get(source)
+    if (expression !== null) return expression
+    // The source is valid, so it is past a limit of RE2.
+    throw new ExpressionError('ERR invalid regular expression: its repetitions are nested too deeply')
   }
 }
