@@ -10,12 +10,9 @@ export function readLong(
   i: number,
   error: string = errors.notInteger,
 ): number {
-  const small = args.integer(i)
-  if (!Number.isNaN(small)) return small
-  const big = args.int64(i)
-  if (big !== null) return Number(big)
-  ctx.reply.error(error)
-  return NaN
+  const n = args.long(i)
+  if (Number.isNaN(n)) ctx.reply.error(error)
+  return n
 }
 
 /** `readLong` for a number that must be at least `least`; all errors have the same text. */

@@ -6,6 +6,7 @@
  */
 import { upperCase } from '../bytes/ascii.ts'
 import { copyBytes } from '../bytes/copy.ts'
+import { parseDouble } from '../bytes/double.ts'
 import { parseInt64, parseSafeInteger } from '../bytes/integer.ts'
 import { equalBytes, latin1, writeLatin1 } from '../bytes/text.ts'
 
@@ -113,6 +114,17 @@ export class Args {
   /** Argument i as a signed 64-bit integer in canonical form, or null. */
   int64(i: number): bigint | null {
     return parseInt64(this.buf, this.off[i]!, this.len[i]!)
+  }
+
+  /** `int64` as a number, which is rounded beyond 2^53; NaN when it is none. */
+  long(i: number): number {
+    const small = this.integer(i)
+    return Number.isNaN(small) ? Number(this.int64(i) ?? Number.NaN) : small
+  }
+
+  /** Argument i as a double; NaN when it is none. */
+  double(i: number): number {
+    return parseDouble(this.buf, this.off[i]!, this.len[i]!)
   }
 
   /** A copy with its own bytes, for queued and blocked commands. */

@@ -1,6 +1,5 @@
 /** Reads positions from arguments and writes them as replies. */
 import { DECIMALS_TEXT_MAX, writeSeventeenDecimals } from '../../../shared/bytes/decimals.ts'
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -14,7 +13,7 @@ export function readNumber(
   i: number,
   error: string = errors.notFloat,
 ): number {
-  const number = parseDouble(args.buf, args.off[i]!, args.len[i]!)
+  const number = args.double(i)
   if (Number.isNaN(number)) ctx.reply.error(error)
   return number
 }

@@ -33,9 +33,9 @@ export function pathAt(args: Args, i: number): Path {
 }
 
 export function integerAt(args: Args, i: number): number {
-  const n = args.int64(i)
-  if (n === null) throw new JsonError(errors.notInteger)
-  return Number(n)
+  const n = args.long(i)
+  if (Number.isNaN(n)) throw new JsonError(errors.notInteger)
+  return n
 }
 
 /** Leaves the value in the parser. */

@@ -1,6 +1,5 @@
 /** The numbers and words in a request about a filter or sketch. What is wrong is thrown as a Refusal. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors, wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -9,11 +8,9 @@ import { Refusal } from './sketch-command.ts'
 
 /** An integer of 64 bits, rounded beyond 2^53. */
 export function integerAt(args: Args, i: number, error: string): number {
-  const small = args.integer(i)
-  if (!Number.isNaN(small)) return small
-  const large = args.int64(i)
-  if (large === null) throw new Refusal(error)
-  return Number(large)
+  const n = args.long(i)
+  if (Number.isNaN(n)) throw new Refusal(error)
+  return n
 }
 
 export function within(n: number, least: number, most: number, error: string): number {
@@ -27,7 +24,7 @@ export function integerWithin(args: Args, i: number, least: number, most: number
 }
 
 export function doubleAt(args: Args, i: number, error: string): number {
-  const n = parseDouble(args.buf, args.off[i]!, args.len[i]!)
+  const n = args.double(i)
   if (Number.isNaN(n)) throw new Refusal(error)
   return n
 }

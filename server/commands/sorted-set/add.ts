@@ -1,6 +1,5 @@
 /** ZADD and ZINCRBY, which is ZADD with INCR. */
 
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -125,7 +124,7 @@ function readScores(args: Args, first: number, pairs: number): boolean {
   const scores = scoreRoom(pairs)
   for (let i = 0; i < pairs; i++) {
     const at = first + 2 * i
-    const score = parseDouble(args.buf, args.off[at]!, args.len[at]!)
+    const score = args.double(at)
     if (Number.isNaN(score)) return false
     scores[i] = score
   }

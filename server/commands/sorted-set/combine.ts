@@ -5,7 +5,6 @@
  */
 
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -123,7 +122,7 @@ function readOptions(ctx: ServerContext, args: Args, from: number, form: Form): 
 
 function readWeights(ctx: ServerContext, args: Args, from: number): boolean {
   for (let k = 0; k < sources.length; k++) {
-    const weight = parseDouble(args.buf, args.off[from + k]!, args.len[from + k]!)
+    const weight = args.double(from + k)
     if (Number.isNaN(weight)) {
       ctx.reply.error('ERR weight value is not a float')
       return false

@@ -11,8 +11,8 @@ import { type } from '../../values/type-numbers.ts'
 export function replyRange(ctx: ServerContext, args: Args): void {
   const { reply } = ctx
   ctx.brief = true
-  let start = position(args, 2)
-  let end = position(args, 3)
+  let start = args.long(2)
+  let end = args.long(3)
   if (Number.isNaN(start) || Number.isNaN(end)) return reply.error(errors.notInteger)
   const ref = ctx.read(args, 1, type.string)
   if (ref === -1) return
@@ -24,10 +24,4 @@ export function replyRange(ctx: ServerContext, args: Args): void {
   end = Math.min(end, length - 1)
   if (backwards || start > end || length === 0) reply.bulkText('')
   else reply.bulk(valueBytes, valueAt + start, end - start + 1)
-}
-
-/** A 64-bit integer, rounded to a double where that makes no difference; NaN when it is invalid. */
-function position(args: Args, i: number): number {
-  const small = args.integer(i)
-  return Number.isNaN(small) ? Number(args.int64(i) ?? NaN) : small
 }

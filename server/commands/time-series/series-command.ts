@@ -1,6 +1,5 @@
 /** What the commands of time series share: their errors, their arguments, and the series of a key. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { wrongArity as arityError, errors } from '../../../shared/resp/errors.ts'
@@ -42,7 +41,7 @@ export function spanAt(args: Args, i: number): number {
 
 /** NaN if there is no such argument, or it is no number. */
 export function doubleAt(args: Args, i: number): number {
-  return i < args.argc ? parseDouble(args.buf, args.off[i]!, args.len[i]!) : Number.NaN
+  return i < args.argc ? args.double(i) : Number.NaN
 }
 
 /** The series that has just been looked up with this result, which must be one. */

@@ -1,10 +1,9 @@
 /** The vectors, numbers and attributes in the arguments of commands on vector sets. */
-import { parseDouble } from '../../../shared/bytes/double.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { ATTRIBUTES_BYTES_MAX, DIMENSIONS_MAX, VectorSetError } from '../../values/vector-set/limits.ts'
 import { floatsOf, type Quantized } from '../../values/vector-set/quantization.ts'
-import { isFromClient } from './lookup.ts'
+import { hasLimits } from '../has-limits.ts'
 
 export const INVALID_VECTOR = 'ERR invalid vector specification'
 
@@ -19,7 +18,7 @@ export function vectorAt(args: Args, i: number): { vector: Float32Array; next: n
   if (isBinary) return { vector: floatsOf(args.view(i + 1)), next }
   const vector = new Float32Array(dimensions)
   for (let k = 0; k < dimensions; k++) {
-    vector[k] = doubleAt(args, i + 2 + k)
+    vector[k] = args.double(i + 2 + k)
     if (Number.isNaN(vector[k])) throw new VectorSetError(INVALID_VECTOR)
   }
   return { vector, next }
@@ -27,24 +26,19 @@ export function vectorAt(args: Args, i: number): { vector: Float32Array; next: n
 
 /** Redis accepts such a vector, whose similarity to any other has no meaning. */
 export function checkFinite(ctx: ServerContext, { norm }: Pick<Quantized, 'norm'>): void {
-  if (!Number.isFinite(norm) && isFromClient(ctx))
+  if (!Number.isFinite(norm) && hasLimits(ctx))
     throw new VectorSetError(`${INVALID_VECTOR}: its length is not a finite float`)
-}
-
-/** NaN if it is none. */
-export function doubleAt(args: Args, i: number): number {
-  return parseDouble(args.buf, args.off[i]!, args.len[i]!)
 }
 
 /** The value of the option before argument i. */
 export function optionAt(args: Args, i: number, least: number, most = Number.POSITIVE_INFINITY): number {
-  const n = Number(args.int64(i) ?? Number.NaN)
+  const n = args.long(i)
   if (n >= least && n <= most) return n
   throw new VectorSetError(`ERR invalid ${args.keyword(i - 1)}`)
 }
 
 export function attributesAt(ctx: ServerContext, args: Args, i: number): Uint8Array {
-  if (args.len[i]! > ATTRIBUTES_BYTES_MAX && isFromClient(ctx))
+  if (args.len[i]! > ATTRIBUTES_BYTES_MAX && hasLimits(ctx))
     throw new VectorSetError(`ERR attributes may have at most ${ATTRIBUTES_BYTES_MAX} bytes`)
   return args.view(i)
 }

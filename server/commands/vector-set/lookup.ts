@@ -1,5 +1,4 @@
 /** What the commands on vector sets share: their form, and finding a set and its elements. */
-import { clientState } from '../../../shared/client/client.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -25,11 +24,6 @@ export function vectorSetCommand({ run, ...rest }: Definition): Command<ServerCo
       }
     },
   })
-}
-
-/** What a primary has accepted is not refused by its replica, or by the load of its file. */
-export function isFromClient({ client, server }: ServerContext): boolean {
-  return !client.has(clientState.master) && !server.keyspace.state.loading
 }
 
 /** The set at argument 1; null if there is no such key. */

@@ -12,7 +12,7 @@ import type { Quantized } from '../../values/vector-set/quantization.ts'
 import { type Question, Similar } from '../../values/vector-set/similar.ts'
 import type { VectorSet } from '../../values/vector-set/vector-set.ts'
 import type { Neighbor } from '../../values/vectors/heap.ts'
-import { checkFinite, dimensionMismatch, doubleAt, inputMismatch, optionAt, vectorAt } from './arguments.ts'
+import { checkFinite, dimensionMismatch, inputMismatch, optionAt, vectorAt } from './arguments.ts'
 import { elementAt, readSet, vectorSetCommand } from './lookup.ts'
 import { Items, produce, replyAttributes, replyName } from './reply-elements.ts'
 
@@ -82,7 +82,7 @@ function readRequest(args: Args, from: number, vector: Quantized): Request {
     else if (word === 'FILTER-EF' && hasValue) effort = optionAt(args, ++i, 1)
     else if (word === 'FILTER' && hasValue) filter = filterAt(args, ++i)
     else if (word === 'EPSILON' && hasValue) {
-      epsilon = doubleAt(args, ++i)
+      epsilon = args.double(++i)
       if (!(epsilon > 0)) throw new VectorSetError('ERR invalid EPSILON')
     } else if (word !== 'NOTHREAD') throw new VectorSetError('ERR syntax error in VSIM command')
   }
