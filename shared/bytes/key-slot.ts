@@ -5,6 +5,8 @@
  * Every request of a cluster node needs a slot, so one pass, four bytes per step, computes the CRC and looks
  * for the brace.
  */
+
+import { latin1Bytes } from './text.ts'
 import type { Viewed } from './view.ts'
 
 export const SLOT_COUNT = 16384
@@ -19,6 +21,11 @@ for (let i = 0; i < CRCS.length; i++) {
   let crc = i < 256 ? i << 8 : CRCS[i - 256]!
   for (let bit = 0; bit < 8; bit++) crc = (crc << 1) ^ ((crc & 0x8000) === 0 ? 0 : 0x1021)
   CRCS[i] = crc
+}
+
+/** The slot of a key that is Latin-1 text. */
+export function slotOfName(name: string): number {
+  return keySlot(latin1Bytes(name), 0, name.length)
 }
 
 /** The slot of the key `buf[off, off + len)`. */

@@ -5,8 +5,7 @@
  * A leader is *established* when its first entry is committed: it becomes the primary on the bus, with the
  * slots of the set's record. From then on it writes each change of them to that record.
  */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { giveUpShards } from '../../../shared/replication/remedies.ts'
 import type { Engine } from '../../engine/engine.ts'
@@ -182,7 +181,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (leader === undefined) return
     keyWaits.refuse((client, _, key) => {
       const address = topology.address(leader, usesTls(server.store, client), usesIpv6(client))
-      return `MOVED ${keySlot(latin1Bytes(key), 0, key.length)} ${address}`
+      return `MOVED ${slotOfName(key)} ${address}`
     })
   }
 

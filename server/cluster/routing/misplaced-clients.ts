@@ -1,12 +1,8 @@
 /** After a change of the topology: sends away the clients that wait here for something of another shard. */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { SlotRouter } from './router.ts'
-
-function slotOfName(name: string): number {
-  return keySlot(latin1Bytes(name), 0, name.length)
-}
 
 /** Blocked clients get MOVED or CLUSTERDOWN, and the subscriptions to shard channels end. */
 export function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): void {

@@ -6,7 +6,7 @@
  * Names that lead nowhere stay in a value until its rules are changed. No read removes one, because a replica
  * would not.
  */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -30,15 +30,11 @@ function otherEnd(ctx: ServerContext, key: string, other: string, to: 'read' | '
   const { db, server } = ctx
   const name = latin1Bytes(other)
   // A file of a standalone server may have a rule between slots.
-  if (other === key || (server.inCluster && slotOf(name) !== slotOf(latin1Bytes(key)))) return null
+  if (other === key || (server.inCluster && slotOfName(other) !== slotOfName(key))) return null
   // The request does not name this key, so quorum writes would not know that the reply depends on it.
   if (to === 'read') server.confirmation.commit.showsAll(ctx.client)
   const ref = to === 'read' ? db.peekKey(name, 0, name.length) : db.writeKey(name, 0, name.length)
   return ref === 0 ? null : opened(server.keyspace.others, db)
-}
-
-function slotOf(key: Uint8Array): number {
-  return keySlot(key, 0, key.length)
 }
 
 /** Whether the series `key` has a rule to `destination` that counts, given that it names it. */
