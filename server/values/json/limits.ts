@@ -1,4 +1,4 @@
-/** The limits of documents and paths, which docs/json.md states, and the error for a bad request. */
+/** The limits of documents and paths, which docs/types/json.md states, and the error for a bad request. */
 
 /** Thrown before anything has changed. The message is the error reply. */
 export class JsonError extends Error {}
