@@ -9,8 +9,10 @@ import { bloomType } from '../../values/bloom/bloom-type.ts'
 import {
   addLayer,
   beginChain,
+  fitTogether,
   isScaling,
   isValidLayer,
+  layersOf,
   option,
   planFirstLayer,
   planNextLayer,
@@ -114,7 +116,7 @@ function addInNewLayer(ctx: ServerContext, blocks: Blocks): string | null {
   if (!(layer.error > 0)) return CANNOT_GROW
   const error = lackOfRoom(ctx, layer.bytes, blocks.footprint)
   if (error !== null) return error
-  if (!isValidLayer(layer)) return CANNOT_GROW
+  if (!isValidLayer(layer) || !fitTogether([...layersOf(blocks), layer])) return CANNOT_GROW
   ctx.brief = false
   addLayer(blocks, layer)
   addMissedItem(blocks)

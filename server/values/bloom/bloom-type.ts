@@ -7,6 +7,7 @@ import { type } from '../type-numbers.ts'
 import {
   addLayer,
   beginChain,
+  fitTogether,
   GROWTH,
   isValidChain,
   isValidLayer,
@@ -52,8 +53,8 @@ export const bloomType: PagedType = {
       const blocks = values.blocks.openValue(owner)
       writeBytes(blocks, addLayer(blocks, layer), 0, bits)
     }
-    if (!Number.isSafeInteger(total) || itemsIn(layersOf(values.blocks)) !== total)
-      source.fail('a wrong number of items')
+    const layers = layersOf(values.blocks)
+    if (!fitTogether(layers) || itemsIn(layers) !== total) source.fail('a wrong number of items')
   },
 }
 

@@ -6,7 +6,16 @@
  */
 import type { Blocks } from '../paged/blocks.ts'
 import { field } from '../paged/fields.ts'
-import { GROWTH, isValidChain, isValidLayer, itemsIn, type Layer, layersOf, OPTIONS } from './layers.ts'
+import {
+  fitTogether,
+  GROWTH,
+  isValidChain,
+  isValidLayer,
+  itemsIn,
+  type Layer,
+  layersOf,
+  OPTIONS,
+} from './layers.ts'
 
 const CHAIN_BYTES = 20
 const LAYER_BYTES = 53
@@ -56,5 +65,5 @@ export function decodeHeader(header: Uint8Array): Header | null {
     if (!isValidLayer(layer) || long(at + 8) !== 8 * layer.bytes) return null
     layers.push(layer)
   }
-  return Number.isSafeInteger(total) && itemsIn(layers) === total ? { options, growth, layers } : null
+  return fitTogether(layers) && itemsIn(layers) === total ? { options, growth, layers } : null
 }

@@ -28,7 +28,7 @@ export const layerField = {
 } as const
 export const LAYER_FIELDS = 8
 
-/** More than can be: by then the error rate has been halved to 0. */
+/** Only a loaded filter has so many: in any other the error rate has been halved to 0 by then. */
 export const LAYERS_MAX = 1100
 export const HASHES_MAX = 1100
 /** With the digits that RedisBloom has. */
@@ -88,6 +88,12 @@ export function isValidLayer({ capacity, items, error, bitsPerItem, hashes, byte
     bytes <= ARRAY_BYTES_MAX &&
     (log2 === 0 || (log2 >= 3 && 2 ** log2 <= 8 * bytes))
   )
+}
+
+/** Whether valid layers make a filter that can be loaded, also when they are full. */
+export function fitTogether(layers: readonly Layer[]): boolean {
+  const most = layers.reduce((sum, { capacity, items }) => sum + Math.max(capacity, items), 0)
+  return layers.length <= LAYERS_MAX && Number.isSafeInteger(most)
 }
 
 /** Begins a filter in a value without blocks. It needs a layer. */

@@ -25,9 +25,11 @@ export function setField(blocks: Blocks, i: number, value: number): void {
   blocks.doubles[(at >> 3) + i] = value
 }
 
+/** For counters. They stop at 2^53 - 1, because a load refuses more, and one may begin there. */
 export function addToField(blocks: Blocks, i: number, amount: number): void {
   const at = blocks.edit(HEAD)
-  blocks.doubles[(at >> 3) + i]! += amount
+  const { doubles } = blocks
+  doubles[(at >> 3) + i] = Math.min(doubles[(at >> 3) + i]! + amount, Number.MAX_SAFE_INTEGER)
 }
 
 /** Removes the last `count` fields, which are not all. */

@@ -96,7 +96,7 @@ export function describePagedType(name, { commands, fill, change }) {
       expect(leaked(subject.keyspace)).toBe(0)
     })
 
-    it('a damaged payload is refused, or is a value that commands can use', () => {
+    it('a damaged payload is refused, or is a value that commands can use and that loads again', () => {
       const subject = new Changing()
       const { random } = subject
       const payload = subject.dump('small')
@@ -117,7 +117,10 @@ export function describePagedType(name, { commands, fill, change }) {
         else {
           expect([reply, isCut]).toEqual(['+OK\r\n', false])
           for (let k = 0; k < 5; k++) change(subject, 'small')
-          subject.dump('small')
+          // Else one client could spoil every later file and full sync.
+          const changed = subject.dump('small').latin1Slice()
+          if (subject.say('EXISTS', 'small') === ':1\r\n')
+            expect(subject.say('RESTORE', 'small', 0, changed, 'REPLACE')).toBe('+OK\r\n')
         }
       }
       expect(refused).toBeGreaterThan(100)

@@ -69,6 +69,48 @@ describe('sizes', () => {
   })
 })
 
+describe('a filter that arrives at a limit can be loaded again after a write', () => {
+  const MOST = BigInt(Number.MAX_SAFE_INTEGER)
+  const reload = (room: ServerRoom): string =>
+    room.raw(['RESTORE', 'again', '0', room.raw(['DUMP', 'k']).replace(/^.*\r\n|\r\n$/g, '')])
+
+  /** Of full layers with so many items each. */
+  function bloomHeader(items: readonly bigint[]): string {
+    const header = Buffer.alloc(20 + 53 * items.length)
+    header.writeBigUInt64LE(items.reduce((a, b) => a + b))
+    for (const [n, word] of [items.length, 5, 1].entries()) header.writeUInt32LE(word, 8 + 4 * n)
+    for (const [n, count] of items.entries()) {
+      const layer = header.subarray(20 + 53 * n)
+      for (const [k, long] of [8n, 64n, count].entries()) layer.writeBigUInt64LE(long, 8 * k)
+      layer.writeDoubleLE(0.01, 24)
+      layer.writeDoubleLE(9.6, 32)
+      layer[40] = 7
+      layer[44] = 1
+    }
+    return header.latin1Slice()
+  }
+
+  it.each([
+    ['layers', new Array(1100).fill(1n)],
+    ['items', [MOST]],
+  ])('Bloom, with the most %s', (_, items) => {
+    const room = roomWith()
+    expect(room.raw(['BF.LOADCHUNK', 'k', '1', bloomHeader(items)])).toBe('+OK\r\n')
+    expect(room.say('BF.ADD k a')).toBe('-ERR problem inserting into filter')
+    expect(reload(room)).toBe('+OK\r\n')
+  })
+
+  it('Cuckoo, with the most items and deletions', () => {
+    const header = Buffer.alloc(38)
+    for (const [n, long] of [MOST, 4n, MOST, 1n].entries()) header.writeBigUInt64LE(long, 8 * n)
+    for (const at of [32, 34, 36]) header[at] = 2
+    const room = roomWith()
+    room.raw(['CF.LOADCHUNK', 'k', '1', header.latin1Slice()])
+    expect(room.pipeline('CF.ADD k a', 'CF.DEL k a', 'CF.ADD k a')).toBe(':1 :1 :1')
+    expect(reload(room)).toBe('+OK\r\n')
+  })
+})
+
 describe('settings', () => {
   it('apply to new filters, and are logged with them', () => {
     const room = roomWith({ 'bf-error-rate': '0.5', 'bf-expansion-factor': '0', 'cf-bucket-size': '4' })
