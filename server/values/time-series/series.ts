@@ -10,7 +10,7 @@ import { Chunk } from './chunk.ts'
 import { ChunkList } from './chunk-list.ts'
 import { isBlocked, merged, POLICIES, type Policy } from './duplicates.ts'
 import { field, HEAD_BYTES, Head } from './head.ts'
-import { TIME_MAX } from './limits.ts'
+import { GROWN_CHUNK_BYTES_MAX, TIME_MAX } from './limits.ts'
 import { Rules } from './rules.ts'
 import { Samples } from './samples.ts'
 
@@ -172,6 +172,7 @@ export class Series {
     let removed = 0
     let wholeFrom = -1
     let wholeTo = -1
+    let isOvergrown = false
     for (let index = chunks.find(from); index < chunks.length && from <= to; index++) {
       const chunk = chunks.at(index)
       const { count, time } = chunk.end
@@ -182,8 +183,10 @@ export class Series {
         wholeTo = index + 1
         removed += count
       } else removed += removeFrom(chunk, from, to)
+      isOvergrown ||= chunk.size > GROWN_CHUNK_BYTES_MAX
     }
     if (wholeFrom >= 0) chunks.remove(wholeFrom, wholeTo)
+    if (isOvergrown) this.splitOvergrown()
     this.countSamples(-removed)
     return removed
   }
@@ -228,8 +231,16 @@ export class Series {
     chunk.push(time, replaces ? merged(policy, old, value) : value)
     chunk.pushAll(moved, replaces ? 1 : 0)
     chunk.store()
+    if (chunk.size > GROWN_CHUNK_BYTES_MAX) this.splitOvergrown()
     if (!replaces) this.countSamples(1)
     return true
+  }
+
+  /** One change can triple a chunk: all later samples may inherit a wider window (`gorilla.ts`). */
+  private splitOvergrown(): void {
+    const { chunks } = this
+    for (let index = 0; index < chunks.length; index++)
+      while (chunks.at(index).size > GROWN_CHUNK_BYTES_MAX) this.split(index)
   }
 
   /** Moves the later half of a chunk's samples to a new one. */

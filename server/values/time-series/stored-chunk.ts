@@ -10,11 +10,9 @@
 import type { Blocks } from '../paged/blocks.ts'
 import type { ItemReader, ItemWriter, Source } from '../paged/paged-type.ts'
 import { type Chunk, PLAIN_SAMPLE_BYTES } from './chunk.ts'
-import { CHUNK_BYTES_MAX, TIME_MAX } from './limits.ts'
+import { GROWN_CHUNK_BYTES_MAX, TIME_MAX } from './limits.ts'
 import { Samples } from './samples.ts'
 
-/** Samples that arrive out of order make a chunk outgrow its size, but not by this much. */
-const STORED_BYTES_MAX = 2 * CHUNK_BYTES_MAX
 const TWO32 = 2 ** 32
 
 const decoded = new Samples()
@@ -76,7 +74,7 @@ export function loadChunk(source: Source, stored: StoredChunk, chunk: Chunk, aft
   const isSize =
     size === data.length &&
     size >= (chunk.isPlain ? PLAIN_SAMPLE_BYTES : 8) &&
-    size <= STORED_BYTES_MAX &&
+    size <= GROWN_CHUNK_BYTES_MAX &&
     size % 8 === 0
   // After the first, a sample takes at least two bits.
   if (!isSize || bits > 8 * size || count > 1 + bits / 2) source.fail('the size of a chunk')
