@@ -4,6 +4,7 @@
  * series, and its empty buckets are all those of the range that lie between two samples.
  */
 import { Aggregator, bucketStart, interpolate } from './aggregator.ts'
+import { Neighbours } from './neighbours.ts'
 import type { Aggregation, Query } from './query.ts'
 import { sampleBefore, sampleFrom } from './reader.ts'
 import type { Rows } from './rows.ts'
@@ -11,6 +12,8 @@ import type { Sample, Samples } from './samples.ts'
 import type { Series } from './series.ts'
 
 const pool: Aggregator[] = []
+/** The times around which an estimate looks: the edges of its bucket, and the outermost sample. */
+const [LOW, HIGH, OUTERMOST] = [0, 1, 2]
 
 export class Buckets {
   private readonly series: Series
@@ -25,6 +28,7 @@ export class Buckets {
   private start = Number.NaN
   /** How many more rows are wanted. */
   private wanted: number
+  private readonly neighbours: Neighbours[] = []
 
   constructor(series: Series, query: Query, aggregation: Aggregation, rows: Rows) {
     const { aggregates, duration } = aggregation
@@ -130,23 +134,29 @@ export class Buckets {
 
   /** The `twa` of a bucket without samples. Beyond the series, a sample lasts for half an interval. */
   private estimate(start: number, known: Line | null): number {
-    const { series } = this
     const low = this.lowEdge(start)
     const high = this.highEdge(start)
     const line = known ?? this.lineThrough(low, high)
     if (line !== null) return (valueOn(line, low) + valueOn(line, high)) / 2
-    const before = sampleBefore(series, low)
-    const nearest = before ?? sampleFrom(series, high)
+    const { before } = this.around(LOW, low)
+    const nearest = before ?? this.around(HIGH, high).from
     if (nearest === null) return Number.NaN
-    const second = before === null ? sampleFrom(series, nearest.time + 1) : sampleBefore(series, nearest.time)
+    const second =
+      before === null
+        ? this.around(OUTERMOST, nearest.time + 1).from
+        : this.around(OUTERMOST, nearest.time).before
     const lasts = second === null ? 0 : Math.floor(Math.abs(nearest.time - second.time) / 2)
     return (before === null ? nearest.time - high : low - nearest.time) < lasts ? nearest.value : Number.NaN
   }
 
   private lineThrough(low: number, high: number): Line | null {
-    const before = sampleBefore(this.series, low)
-    const after = before === null ? null : sampleFrom(this.series, high)
+    const { before } = this.around(LOW, low)
+    const after = before === null ? null : this.around(HIGH, high).from
     return before === null || after === null ? null : { before, after }
+  }
+
+  private around(which: number, time: number): Neighbours {
+    return (this.neighbours[which] ??= new Neighbours(this.series)).around(time)
   }
 
   /** The nearest sample of the series outside the part of the open bucket that is in the range. */

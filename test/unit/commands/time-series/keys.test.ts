@@ -1,5 +1,5 @@
 // What becomes of rules and labels when keys come and go, and who may see them.
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { ClusterNode, NodeFlag } from '../../../../server/cluster/cluster-node.ts'
 import { timeSeriesCommands } from '../../../../server/commands/time-series/index.ts'
 import { dropDatabases, freshDatabases, replaceData } from '../../../../server/persistence/replace-data.ts'
@@ -214,4 +214,14 @@ it.each([
   expect(room.raw(['RESTORE', 'again', '0', room.dump('k')])).toBe('+OK\r\n')
   expect(room.say('TS.INFO again')).toContain('+chunkCount :2 ')
   expect(room.say('TS.RANGE again - + AGGREGATION count 2000000')).toBe('[[:0 +1399997]]')
+})
+
+it.each(['5', 'nan'])('twa does not decode a chunk for each empty bucket, between values of %s', value => {
+  const room = new Room().given('TS.ADD k 0 5')
+  room.raw(['TS.MADD', ...Array.from({ length: 500 }, (_, n) => ['k', `${2 * n + 2}`, value]).flat()])
+  room.given('TS.ADD k 2000 5')
+  const read = vi.spyOn(room.server.keyspace.values.series.chunk, 'read')
+  for (const command of ['TS.RANGE', 'TS.REVRANGE'])
+    expect(room.say(`${command} k - + AGGREGATION twa 1 EMPTY`).match(/\+5\]/g)).toHaveLength(2001)
+  expect(read.mock.calls.length).toBeLessThan(20)
 })
