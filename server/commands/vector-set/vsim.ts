@@ -120,7 +120,15 @@ class Answer implements Producer {
   step(values: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
     if (this.items === null) {
       const set = values.vectorSets.open(owner)
-      const found = this.search.step(set)
+      let found: Neighbor[] | null
+      try {
+        found = this.search.step(set)
+      } catch (error) {
+        // A later step runs outside the command.
+        if (!(error instanceof VectorSetError)) throw error
+        reply.error(error.message)
+        return false
+      }
       if (found === null) return true
       const near = found.filter(({ distance }) => 1 - set.similarity(distance) <= this.request.epsilon)
       const extras = Number(this.request.withScores) + Number(this.request.withAttributes)

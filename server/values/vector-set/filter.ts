@@ -4,7 +4,7 @@
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { AttributeReader, LITERALS, unescaped, type Value } from './attributes.ts'
-import { ATTRIBUTES_BYTES_MAX, VectorSetError } from './limits.ts'
+import { ATTRIBUTES_BYTES_MAX, FILTER_READS_MAX, VectorSetError } from './limits.ts'
 import { BINARY_OPERATORS, isTrue, NOT, type Operator, POWER } from './operators.ts'
 
 const BLANKS = /[ \t-\r]*/y
@@ -27,23 +27,34 @@ const reader = new AttributeReader()
 export class Filter {
   /** Of its text, as a measure of its work. */
   readonly length: number
+  /** The most bytes of attributes that `accepts` has read so far. */
+  bytesRead = 0
   private readonly steps: readonly Step[]
+  private readonly members: number
   private readonly stack: Value[] = []
 
   /** @throws a VectorSetError for a mistake in the text */
   constructor(text: string) {
     this.length = text.length
     this.steps = new Compiler(text).compile()
+    this.members = this.steps.filter(({ member }) => member !== null).length
   }
 
   /**
    * For the attributes `bytes[at, at + length)`. False if there are none, or they lack a member that it
    * names.
+   * @throws a VectorSetError if they are too long for it
    */
   accepts(bytes: Uint8Array, at: number, length: number): boolean {
     if (length === 0) return false
     const { stack } = this
     const end = at + Math.min(length, ATTRIBUTES_BYTES_MAX)
+    const reads = this.members * (end - at)
+    if (reads > FILTER_READS_MAX)
+      throw new VectorSetError(
+        `ERR attributes of ${length} bytes are too long for a FILTER that names ${this.members} members`,
+      )
+    this.bytesRead += reads
     let top = -1
     for (const { operator, member, constant } of this.steps) {
       if (operator === null) {

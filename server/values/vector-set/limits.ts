@@ -10,6 +10,8 @@ export const PROJECTION_CELLS_MAX: number = 2 ** 25
 /** Of the attributes of one element. A primary may send more, of which filters read this much. */
 export const ATTRIBUTES_BYTES_MAX: number = 16 * 2 ** 20
 export const FILTER_BYTES_MAX: number = 2 ** 20
+/** The length of an element's attributes times the members that a filter names: that test cannot pause. */
+export const FILTER_READS_MAX: number = 2 ** 28
 
 /** Its message is the error reply. */
 export class VectorSetError extends Error {}

@@ -26,6 +26,8 @@ export interface Question {
 const STEP_BYTES = 8 * 2 ** 20
 const NODE_BYTES = 512
 const FILTER_BYTES = 16
+/** It also ends when a filter has read so many bytes of attributes. */
+const STEP_ATTRIBUTE_BYTES = 2 ** 20
 
 /** A search that has not ended keeps its beam, and the next one makes another. */
 let spare: Beam | null = null
@@ -37,6 +39,8 @@ export class Similar {
   private readonly found: Heap
   /** The number of nodes that were compared, or had their links followed. */
   private done = 0
+  /** The filter's `bytesRead` at which this step ends. */
+  private readsUntil = 0
 
   constructor(set: VectorSet, question: Question) {
     this.question = question
@@ -56,6 +60,7 @@ export class Similar {
     const { vector, filter, count } = this.question
     const nodes = STEP_BYTES / (vector.bytes.length + NODE_BYTES + FILTER_BYTES * (filter?.length ?? 0))
     const accepts = filter === null ? null : acceptsBy(set, filter)
+    this.readsUntil = (filter?.bytesRead ?? 0) + STEP_ATTRIBUTE_BYTES
     set.setQuery(vector)
     if (!(beam === null ? this.scan(set, accepts, nodes) : this.follow(set, beam, accepts, nodes)))
       return null
@@ -65,18 +70,28 @@ export class Similar {
 
   private follow({ graph, m }: VectorSet, beam: Beam, accepts: Accepts | null, nodes: number): boolean {
     const { effort } = this.question
-    const now = Math.min(Math.ceil(nodes / m), effort - this.done)
-    this.done += now
-    return graph.advance(beam, accepts, now) || this.done === effort
+    const end = Math.min(effort, this.done + Math.ceil(nodes / m))
+    const stride = accepts === null ? end - this.done : 1
+    while (this.done < end && !this.hasReadEnough) {
+      this.done += stride
+      if (graph.advance(beam, accepts, stride)) return true
+    }
+    return this.done === effort
   }
 
   private scan({ points, size }: VectorSet, accepts: Accepts | null, nodes: number): boolean {
     const end = Math.min(size, this.done + Math.ceil(nodes))
-    for (let node = this.done; node < end; node++)
+    let node = this.done
+    for (; node < end && !this.hasReadEnough; node++)
       if (accepts === null || accepts(node))
         this.found.offer(node, points.distance(node), this.question.count)
-    this.done = end
-    return end === size
+    this.done = node
+    return node === size
+  }
+
+  private get hasReadEnough(): boolean {
+    const { filter } = this.question
+    return filter !== null && filter.bytesRead >= this.readsUntil
   }
 }
 

@@ -138,6 +138,41 @@ describe('a long search', () => {
   })
 })
 
+describe('long attributes', () => {
+  const room = newRoom()
+  const add = (n, length) =>
+    room.raw([
+      'VADD',
+      's',
+      'VALUES',
+      '2',
+      '1',
+      `${n}`,
+      `${n}`,
+      'SETATTR',
+      `{"a":1,"b":"${'x'.repeat(length)}"}`,
+    ])
+  for (let n = 0; n < 40; n++) add(n, n < 39 ? 100_000 : 1_000_000)
+
+  /** What a client gets at once, and what later. */
+  function search(...options) {
+    const reader = room.connect()
+    const atOnce = room.raw(['VSIM', 's', 'ELE', '0', 'COUNT', '1', ...options], reader)
+    while (room.engine.largeReplies.slice());
+    room.engine.endTurn()
+    return [atOnce, room.heard(reader)]
+  }
+
+  test.each([['TRUTH'], ['EF', '39']])('make a search pause: %s', (...more) => {
+    expect(search('FILTER', '.a', ...more)).toEqual(['', '*1\r\n$1\r\n0\r\n'])
+  })
+
+  test('end a search whose filter would read them too often', () => {
+    const error = '-ERR attributes of 1000014 bytes are too long for a FILTER that names 300 members\r\n'
+    expect(search('FILTER', `${'.a+'.repeat(300)}1`, 'TRUTH')).toEqual(['', error])
+  })
+})
+
 describe('a payload', () => {
   const integer = n => `\x02\x80${Buffer.from(Uint32Array.of(n).buffer).reverse().latin1Slice()}`
   const string = text => `\x05${String.fromCharCode(text.length)}${text}`
