@@ -33,19 +33,16 @@ export const jsonGet = jsonCommand({
     if (text === null) return reply.null()
     if (format !== 'STRING') return replyExpanded(ctx, text, paths, format)
     const isLegacy = paths.every(path => path.isLegacy)
-    if (layout === null && paths.length === 1) {
-      const matches = select(text, paths[0]!.steps)
-      if (matches.length > 0 && (isLegacy || matches.length === 1))
-        return replyText(reply, text, matches[0]!.at, !isLegacy)
-    }
+    const only = paths.length === 1 ? select(text, paths[0]!.steps) : null
+    if (layout === null && only !== null && only.length > 0 && (isLegacy || only.length === 1))
+      return replyText(reply, text, only[0]!.at, !isLegacy)
     const out = new Output()
-    const write = (path: Path): void => {
-      const matches = select(text, path.steps)
+    const write = (path: Path, matches = select(text, path.steps)): void => {
       if (!isLegacy) return writeArray(text, matches, out)
       if (matches.length === 0) throw noPath(path)
       out.copy(text, matches[0]!.at, text.end(matches[0]!.at))
     }
-    if (paths.length === 1) write(paths[0]!)
+    if (only !== null) write(paths[0]!, only)
     else {
       for (const [n, path] of [...new Map(paths.map(each => [each.source, each])).values()].entries()) {
         out.write(`${n === 0 ? '{' : ','}${JSON.stringify(path.source)}:`)

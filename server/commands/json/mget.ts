@@ -4,6 +4,7 @@ import { select } from '../../values/json/select.ts'
 import { documentOf, jsonCommand, pathAt } from './document.ts'
 import { replyEach } from './each-match.ts'
 import { writeArray } from './reply-value.ts'
+import { SharedWork } from './shared-work.ts'
 
 export const jsonMget = jsonCommand({
   name: 'JSON.MGET',
@@ -16,11 +17,12 @@ export const jsonMget = jsonCommand({
   run(ctx, args) {
     const path = pathAt(args, args.argc - 1)
     const out = new Output()
+    const work = new SharedWork()
     const spans = Array.from({ length: args.argc - 2 }, (_, n) => {
       const ref = ctx.db.read(args, n + 1)
       if (ref === 0 || !ctx.holds(jsonType)) return null
       const text = documentOf(ctx, ref)!
-      const matches = select(text, path.steps)
+      const matches = work.on(text, () => select(text, path.steps))
       const from = out.length
       if (!path.isLegacy) writeArray(text, matches, out)
       else if (matches.length === 0) return null

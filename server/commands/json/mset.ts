@@ -8,6 +8,7 @@ import type { JsonValue } from '../../values/json/parse.ts'
 import type { Path } from '../../values/json/path.ts'
 import { changed, checkGrowth, documentOf, edit, jsonCommand, pathAt, valueAt } from './document.ts'
 import { NOT_AT_ROOT, setRoot, setting } from './set-value.ts'
+import { SharedWork } from './shared-work.ts'
 
 export const jsonMset = jsonCommand({
   name: 'JSON.MSET',
@@ -19,16 +20,17 @@ export const jsonMset = jsonCommand({
   keys: manyKeys(1, 3, 'RW', 'update'),
   run(ctx, args) {
     if (args.argc % 3 !== 1) throw new JsonError(wrongArity('json.mset'))
+    const [checking, making] = [new SharedWork(), new SharedWork()]
     const writes = Array.from({ length: (args.argc - 1) / 3 }, (_, n): Write => {
       const i = 1 + 3 * n
       const [path, value] = [pathAt(args, i + 1), valueAt(ctx, args, i + 2)]
       const text = documentOf(ctx, ctx.db.write(args, i))
       if (path.steps.length === 0) return { i, path, value }
       if (text === null) throw new JsonError(NOT_AT_ROOT)
-      checkGrowth(ctx, text, growthOf(setting(ctx, text, path, value, null)))
+      checkGrowth(ctx, text, growthOf(checking.on(text, () => setting(ctx, text, path, value, null))))
       return { i, path, value }
     })
-    const made = writes.filter(write => make(ctx, args, write))
+    const made = writes.filter(write => make(ctx, args, write, making))
     if (made.length === writes.length) return ctx.reply.ok()
     // Replicas have no limits, and might make the others too.
     const log = made.length === 0 ? null : ctx.logAs('JSON.MSET')
@@ -49,11 +51,17 @@ interface Write {
 }
 
 /** False if the path leads nowhere, or an earlier write to the same key has made this one impossible. */
-function make(ctx: NodeContext, args: Args, { i, path, value }: Write): boolean {
+function make(ctx: NodeContext, args: Args, { i, path, value }: Write, work: SharedWork): boolean {
   const text = documentOf(ctx, ctx.db.writeAgain(args, i))
   try {
     if (path.steps.length === 0) setRoot(ctx, text !== null, value.bytes, value.bytes.length)
-    else if (!edit(ctx, setting(ctx, text!, path, value, null))) return false
+    else if (
+      !edit(
+        ctx,
+        work.on(text!, () => setting(ctx, text!, path, value, null)),
+      )
+    )
+      return false
   } catch (error) {
     if (error instanceof JsonError) return false
     throw error

@@ -13,9 +13,12 @@ export const PATH_BYTES_MAX: number = 64 * 1024
 export const MATCHES_MAX = 4_000_000
 export const PATTERN_BYTES_MAX = 1024
 
+/** The part of `workAllowed` that a command has only once, however many documents it names. */
+export const SPARE_WORK: number = 2 ** 25
+
 /** The work that a command may spend on a document, in bytes that are looked at. */
 export function workAllowed(documentBytes: number): number {
-  return 2 ** 25 + 16 * documentBytes
+  return SPARE_WORK + 16 * documentBytes
 }
 
 export function tooDeep(): JsonError {

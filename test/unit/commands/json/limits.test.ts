@@ -37,6 +37,17 @@ it('refuses a path that is too long or too much work', () => {
   expect(room.say(`JSON.GET d $[?${'('.repeat(5000)}]`)).toMatch(/at most 32 filters/)
 })
 
+it('the documents of one command share its spare work', () => {
+  room.say(`JSON.SET d $ ["${'a'.repeat(1000)}"]`)
+  // More than half of what is allowed: a comparison is charged with the length of its constant.
+  const path = `$[?$[${'0,'.repeat(599)}0]=="${'b'.repeat(30_000)}"]`
+  expect(room.pipeline(`JSON.GET d ${path}`, `JSON.MGET d ${path}`)).toBe('"[]" ["[]"]')
+  expect(room.say(`JSON.MGET d d ${path}`)).toMatch(/^-ERR the path takes too much work/)
+  const write = `d ${path.replace(/]$/, '||@]')} 1`
+  expect(room.say(`JSON.MSET ${write} ${write}`)).toMatch(/^-ERR the path takes too much work/)
+  expect(room.say(`JSON.MSET ${write}`)).toBe('+OK')
+})
+
 it('answers for an expression that would backtrack without end', () => {
   room.say(`JSON.SET d $ ["${'a'.repeat(5000)}!"]`)
   expect(room.say('JSON.GET d $[?(@=~"^(a+)+$")]')).toBe('"[]"')
