@@ -1,5 +1,5 @@
 /** Compares two values, each a position in a text. */
-import { latin1 } from '../../../shared/bytes/text.ts'
+import { Members } from './members.ts'
 import type { Comparison } from './path.ts'
 import type { JsonText } from './text.ts'
 
@@ -35,12 +35,14 @@ export function isSame(a: JsonText, x: number, b: JsonText, y: number): boolean 
   const kind = a.kind(x)
   if (kind !== b.kind(y) || a.end(x) - x !== b.end(y) - y) return false
   if (kind !== 'object' && kind !== 'array') return a.source(x) === b.source(y)
-  const [left, right] = [a.children(x), b.children(y)]
-  if (left.length !== right.length) return false
-  if (kind === 'array') return left.every((at, n) => isSame(a, at, b, right[n]!))
-  const members = new Map(right.map(at => [latin1(b.name(at)), b.valueOf(at)]))
-  return left.every(at => {
-    const other = members.get(latin1(a.name(at)))
-    return other !== undefined && isSame(a, a.valueOf(at), b, other)
-  })
+  const members = kind === 'object' ? new Members(b, y) : null
+  // The two are equally long, so `b` has nothing else if it has all that `a` has.
+  for (let left = a.first(x), right = b.first(y); left >= 0; left = a.after(a.end(left))) {
+    if (members !== null) right = members.take(a.name(left))
+    if (right < 0) return false
+    if (members !== null ? !isSame(a, a.valueOf(left), b, b.valueOf(right)) : !isSame(a, left, b, right))
+      return false
+    if (members === null) right = b.after(b.end(right))
+  }
+  return true
 }

@@ -17,6 +17,7 @@ import {
   QUOTE,
 } from './characters.ts'
 import { JsonError, tooDeep } from './limits.ts'
+import { Members } from './members.ts'
 import { fitsInteger, formatDouble, formatRounded, type Precision } from './numbers.ts'
 import { JsonText } from './text.ts'
 
@@ -25,6 +26,8 @@ const [MINUS, PLUS, POINT, ZERO, NINE] = [0x2d, 0x2b, 0x2e, 0x30, 0x39]
 const EXACT_DIGITS = 15
 /** The names of larger objects are sorted to find two that are equal. */
 const FEW_MEMBERS = 24
+/** Among so many hashes two are mostly equal anyway, so no more are kept. */
+const HASHED_MAX = 65_536
 const KEPT_BYTES = 256 * 1024
 const NOTHING: Uint8Array = viewedBuffer(0)
 
@@ -146,22 +149,23 @@ export class JsonParser {
     const first = names.length
     this.copy(OPEN_OBJECT)
     if (this.next() !== CLOSE_OBJECT) {
-      for (this.member(depth); this.next() === COMMA; this.member(depth)) this.copy(COMMA)
+      for (this.member(depth, first); this.next() === COMMA; this.member(depth, first)) this.copy(COMMA)
       if (this.next() !== CLOSE_OBJECT) this.fail('expected `,` or `}`')
     }
     this.copy(CLOSE_OBJECT)
-    if (hasTwice(names, first)) this.dropRepeatedNames(start)
+    if (mayHaveTwice(names, first)) this.dropRepeatedNames(start)
     while (names.length > first) names.pop()
   }
 
-  private member(depth: number): void {
+  /** `first` is where the hashes of its object begin in `names`. */
+  private member(depth: number, first: number): void {
     if (this.next() !== QUOTE) this.fail('key must be a string')
     const start = this.length
     this.string()
     let hash = 0
     for (let { out, length } = this, i = start + 1; i < length; i++)
       hash = Math.imul(hash ^ out[i]!, 0x01000193)
-    this.names.push(hash >> 1)
+    if (this.names.length - first < HASHED_MAX) this.names.push(hash >> 1)
     if (this.next() !== COLON) this.fail('expected `:`')
     this.copy(COLON)
     this.value(depth)
@@ -170,9 +174,11 @@ export class JsonParser {
   /** A name keeps its first place and its last value. */
   private dropRepeatedNames(start: number): void {
     const text = JsonText.of(Buffer.from(this.out.subarray(start, this.length)))
-    const members = new Map(text.children(0).map(at => [latin1(text.name(at)), at]))
+    const members = new Members(text, 0)
     this.length = start + 1
-    for (const at of members.values()) {
+    for (let first = text.first(0); first >= 0; first = text.after(text.end(first))) {
+      const at = members.take(text.name(first))
+      if (at < 0) continue
       const member = text.slice(at, text.end(at))
       this.out.set(member, this.length)
       this.length += member.length
@@ -297,7 +303,8 @@ export class JsonParser {
   }
 }
 
-function hasTwice(hashes: number[], first: number): boolean {
+function mayHaveTwice(hashes: number[], first: number): boolean {
+  if (hashes.length - first === HASHED_MAX) return true
   if (hashes.length - first > FEW_MEMBERS) {
     const sorted = new Int32Array(hashes.slice(first)).sort()
     return sorted.some((hash, n) => n > 0 && hash === sorted[n - 1])

@@ -48,6 +48,15 @@ it('the documents of one command share its spare work', () => {
   expect(room.say(`JSON.MSET ${write}`)).toBe('+OK')
 })
 
+it('finds a repeated name, merges and compares in an object of very many members', () => {
+  const members = Array.from({ length: 70_000 }, (_, n) => `"${n}":0`)
+  expect(room.say(`JSON.SET d $ [{${members},"69999":1}]`)).toBe('+OK')
+  expect(room.say('JSON.MERGE d $[0] {"69998":null,"x":2}')).toBe('+OK')
+  const expected = [...members.slice(0, -2), '"69999":1', '"x":2']
+  expect(room.say('JSON.GET d') === `"[{${expected}}]"`).toBe(true)
+  expect(room.say(`JSON.ARRINDEX d . {${expected.reverse()}}`)).toBe(':0')
+})
+
 it('answers for an expression that would backtrack without end', () => {
   room.say(`JSON.SET d $ ["${'a'.repeat(5000)}!"]`)
   expect(room.say('JSON.GET d $[?(@=~"^(a+)+$")]')).toBe('"[]"')
