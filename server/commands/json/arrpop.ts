@@ -40,12 +40,12 @@ export const jsonArrpop = jsonCommand({
         return JsonText.of(Buffer.from(text.slice(from, to)))
       },
     )
-    // Replicas read the log in RESP2.
+    // Replicas read the log in RESP2, and must not take the path for the option.
     if (hasFormat)
       ctx
         .logAs('JSON.ARRPOP')
         ?.arg(args, 1)
-        .text(path.source)
+        .text(/^format$/i.test(path.source) ? `.${path.source}` : path.source)
         .text(String(BigInt(Math.max(-(2 ** 53), Math.min(index, 2 ** 53)))))
     replyEach(ctx, path, popped, value => replyValue(reply, value, 0, format))
   },

@@ -104,3 +104,11 @@ it('refuses damaged CBOR, and a version that it does not know', () => {
     expect(restore(4, Buffer.from(hex, 'hex'))).toMatch(/^-ERR Bad data format/)
   expect(restore(5, Buffer.from('1'))).toMatch(/^-ERR Bad data format: the type ReJSON-RL/)
 })
+
+it('logs a path that is named like an option so that a replica can apply it', () => {
+  room.pipeline('JSON.SET d $ {"format":[1,2,3]}', 'HELLO 3')
+  room.say('JSON.ARRPOP d FORMAT STRINGS format')
+  const logged = room.logged().at(-1)!
+  room.say('HELLO 2')
+  expect([room.say(logged), room.say('JSON.GET d format')]).toEqual(['"2"', '"[1]"'])
+})
