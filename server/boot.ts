@@ -3,6 +3,9 @@
  * system and starts it. Log lines and exit codes are those of redis-server.
  */
 
+// The first import, for the reason that the file gives.
+import './io/process/v8-flags.ts'
+import { flushCompileCache } from 'node:module'
 import { seedHash } from '../shared/bytes/hash.ts'
 import { parseCommandLine, usage } from '../shared/config/command-line.ts'
 import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
@@ -151,6 +154,8 @@ async function run(given: Given, build: Build): Promise<void> {
       })
       if (failure !== null) return failure
     }
+    // Otherwise Node keeps its copy of the cached code until the exit: 2 MB.
+    flushCompileCache()
     await confirmRole(replication)
     return null
   }

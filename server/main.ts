@@ -23,21 +23,6 @@
     )
     process.exitCode = 1
   } else {
-    // The path of a request consists of many small functions, and V8's default budget does not inline the
-    // longer paths completely. Measured per command, in process: 10 to 15 % less time. A higher budget brings
-    // no measurable gain, and costs memory: 4 MB at 3000, 12 MB at 4000.
-    const { setFlagsFromString } = process.getBuiltinModule('node:v8')
-    setFlagsFromString('--max-inlined-bytecode-size-cumulative=2000')
-    // The heap's young generation starts at 1 MiB and doubles when many objects in it survive: a start had a
-    // dozen collections, which moved its objects to the old generation, and the first seconds often a full
-    // collection. The server bounds the size later (io/process/young-heap.ts).
-    setFlagsFromString('--semi-space-growth-factor=8')
-    // When little is allocated, V8 leaves the old generation hardly any room to grow, and the first snapshot
-    // then began with a full collection. With a fixed factor, the heap may double between two of them.
-    setFlagsFromString('--heap-growing-percent=100')
-    // V8 discards the code of a function that has not run during six full collections, and loading 200 MB
-    // causes as many. The warm-up would be lost, and each save and each failover would compile its code anew.
-    setFlagsFromString('--no-flush-bytecode')
     // Compiled code is cached next to the dependencies, where only the installing user can write: this halves
     // the time of a start. If the directory is read-only, Node does without.
     const { enableCompileCache } = process.getBuiltinModule('node:module')

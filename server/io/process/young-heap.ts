@@ -5,7 +5,7 @@
  */
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
-/** From 1 MiB to 8 MiB at once, as set in main.ts. */
+/** From 1 MiB to 8 MiB at once, as set in v8-flags.ts. */
 const GROWTH = 8
 /** Between the two sizes: V8 does not report all of the 8 MiB. */
 const LARGE_BYTES = 4 * 1024 * 1024

@@ -3,7 +3,7 @@
  * a file, or on when a module is loaded, is the same.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
@@ -51,6 +51,25 @@ test("the worker thread's bundle writes values, and has neither their readers no
   expect(sources).toContain('../../server/rdb/types/hash.ts')
   const mainOnly = /\/rdb\/\w+\/(read-.*|value-reading|(element|stream|paged)-walk)\.ts$/
   expect(sources.filter(path => mainOnly.test(path))).toEqual([])
+})
+
+// Each 100 KB cost a start about 0.6 MB and 2% of its time, used or not. Beyond this limit, load a part
+// later.
+test("the server's main file stays below 1.82 MB", () => {
+  expect(statSync(join(dirname(program('server', 'bundle')), 'boot.js')).size).toBeLessThan(1_820_000)
+})
+
+test("a server's start compiles no module of Node anew, and frees the cached code", async () => {
+  const args = ['--port', String(await freePort()), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
+  const env = { NODE_DEBUG_NATIVE: 'CODE_CACHE,COMPILE_CACHE' }
+  const server = new ServerProcess(args, '', env, program('server', 'bundle'))
+  started.push(server)
+  await server.ready()
+  const flushed = 'flushCompileCache() finished'
+  await expect.poll(() => server.stderr).toContain(flushed)
+  const lines = server.stderr.split(flushed)[0]!.match(/^Code cache of .*/gm)!
+  expect(lines).toContainEqual(expect.stringMatching(/ of cluster .* accepted$/))
+  expect(lines.filter(line => !line.endsWith('accepted'))).toEqual([])
 })
 
 test.each(['server', 'sentinel'] as const)('%s --version and --help say the same', name => {
