@@ -210,7 +210,7 @@ export const holdfast = [
     default: 'auto',
     about:
       'whether new TCP connections without TLS use io_uring where Linux allows it; `auto`: not under a ' +
-      'seccomp filter',
+      'seccomp filter or a low limit on open files',
   }),
   directive({
     name: 'warm-up',

@@ -17,7 +17,8 @@ const TOO_MANY = 'The operating system is not able to handle the specified numbe
  * none is left for clients.
  */
 export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
-  const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, WORKERS)
+  const optional = WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RINGS : 0)
+  const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, optional)
   const wanted = store.number('maxclients')
   const room = descriptors.fit(wanted, log)
   if (room === 0) {
@@ -46,5 +47,6 @@ function planned(store: ConfigStore): number {
   const log = store.bool('appendonly') ? 1 : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
   const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
-  return listening + unix + control + log + threads + backups + LINK + RINGS
+  const rings = store.text('io-uring') === 'yes' ? RINGS : 0
+  return listening + unix + control + log + threads + backups + rings + LINK
 }

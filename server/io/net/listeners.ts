@@ -22,7 +22,8 @@ export class SystemListeners implements Listeners {
   private readonly sockets: ListeningSockets
   private started = false
 
-  constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null) {
+  /** `isTight`: descriptors are few. */
+  constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null, isTight: boolean) {
     const { store, logger } = replication.server
     const { policy } = sessions
     const primaryPort = new PrimaryPort(
@@ -33,7 +34,7 @@ export class SystemListeners implements Listeners {
     this.primaryPort = primaryPort
     const handshakes = new Handshakes(store, logger, tls, policy.limit)
     this.parts = { server: replication.server, sessions, handshakes, tls }
-    const uring = new IoUring(replication.server, sessions)
+    const uring = new IoUring(replication.server, sessions, isTight)
     this.sockets = new ListeningSockets({
       store,
       log: logger,

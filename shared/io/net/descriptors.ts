@@ -32,16 +32,16 @@ export class Descriptors {
   /**
    * @param planned how many descriptors the process will open besides those of its clients
    * @param controlled whether it has a control plane
-   * @param threads how many threads it will keep, unless descriptors are `tight`
+   * @param optional how many more it will keep, unless descriptors are `tight`
    */
-  constructor(planned: number, controlled: boolean, threads = 0) {
+  constructor(planned: number, controlled: boolean, optional = 0) {
     this.limit = openFilesLimit()
     this.forProbes = controlled ? PROBES : 0
-    const forThreads = this.tight ? 0 : threads * THREAD_DESCRIPTORS
-    this.kept = Math.max(KEPT_MIN, openNow() + planned + forThreads + this.forProbes + SPARE)
+    const further = this.tight ? 0 : optional
+    this.kept = Math.max(KEPT_MIN, openNow() + planned + further + this.forProbes + SPARE)
   }
 
-  /** Whether there are so few that optional threads should be avoided. */
+  /** Whether there are so few that optional threads and io_uring should be avoided. */
   get tight(): boolean {
     return this.limit < TIGHT
   }

@@ -18,11 +18,14 @@ const IS_POSSIBLE = process.platform === 'linux' && ['x64', 'arm64'].includes(pr
 export class IoUring {
   private readonly server: Server
   private readonly sessions: Sessions
+  /** Whether descriptors are few. */
+  private readonly isTight: boolean
   private rings: Rings | null = null
   /** The values of the directive with which the rings could not be made; each is tried once. */
   private readonly failed = new Set<string>()
 
-  constructor(server: Server, sessions: Sessions) {
+  constructor(server: Server, sessions: Sessions, isTight: boolean) {
+    this.isTight = isTight
     this.server = server
     this.sessions = sessions
     server.multiplexing = () => (this.rings !== null && this.mode !== 'no' ? 'io_uring' : 'epoll')
@@ -46,6 +49,7 @@ export class IoUring {
     const { batch, logger } = this.server
     try {
       if (!IS_POSSIBLE) throw new Error('this system does not have it')
+      if (mode === 'auto' && this.isTight) throw new Error('the limit on open files is low')
       // A filter may end the process instead of refusing a call, and there is no way to ask it.
       if (mode === 'auto' && hasSeccompFilter())
         throw new Error("the process has a seccomp filter; 'io-uring yes' tries it anyway")
@@ -63,5 +67,5 @@ export class IoUring {
 }
 
 function hasSeccompFilter(): boolean {
-  return /^Seccomp:\s*[1-9]/m.test(readFileSync('/proc/self/status', 'latin1'))
+  return /^Seccomp:\t[1-9]/m.test(readFileSync('/proc/self/status', 'latin1'))
 }

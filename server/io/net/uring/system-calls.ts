@@ -13,7 +13,7 @@ const UV_POLL = 8
 const UV_READABLE = 1
 
 /** Memory that is never freed: the kernel and libuv use it until the process ends. */
-export interface Mapped {
+interface Mapped {
   readonly buffer: ArrayBuffer
   readonly address: bigint
 }
