@@ -2,10 +2,10 @@
  * The data as the commands that recreate it: the base of an append only file without `aof-use-rdb-preamble`.
  * An entry is one command, or one for each 64 of its elements, then PEXPIREAT if the key expires. Fields that
  * expire have commands of their own, as in Redis 7.4. Idle times and frequencies of use have no command and
- * are omitted. A paged value is one RESTORE.
+ * are omitted. Paged values are in `paged-commands.ts`.
  */
 
-import { dumpBlocks, dumpValue } from '../../rdb/dump-payload.ts'
+import { dumpValue } from '../../rdb/dump-payload.ts'
 import { storedType } from '../../rdb/types/all.ts'
 import { storedString } from '../../rdb/types/string.ts'
 import {
@@ -23,6 +23,7 @@ import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import type { CommandWriter } from './command-writer.ts'
 import { ElementCommands } from './element-commands.ts'
+import { restoreBlocks, restorePayload } from './paged-commands.ts'
 import { StreamCommands } from './stream-commands.ts'
 
 /** Size in bytes of a piece of a string. */
@@ -123,29 +124,13 @@ class CommandImage implements Image, CommandOutput {
   }
 
   restore(owner: ValueOwner, head: EntryHead): boolean {
-    const payload = dumpValue(this.values, owner, false)
-    this.beginRestore(head, payload.length)
-    this.writer.raw(payload, 0, payload.length)
-    this.writer.end()
+    restorePayload(this.writer, head, dumpValue(this.values, owner, false))
     return false
   }
 
-  /** The payload is made twice, because its length precedes it. */
   *paged(head: EntryHead, blocks: Blocks): Iterator<void> {
-    let total = 0
-    yield* dumpBlocks(head.meta, blocks, (_chunk, length) => (total += length))
-    this.beginRestore(head, total)
-    yield* dumpBlocks(head.meta, blocks, (chunk, length) => this.writer.raw(chunk, 0, length))
-    this.writer.end()
+    yield* restoreBlocks(this.writer, head, blocks)
     this.expiry(head)
-  }
-
-  private beginRestore({ bytes, keyAt, keyLength }: EntryHead, payloadLength: number): void {
-    const { writer } = this
-    writer.request(4, 'RESTORE')
-    writer.bytes(bytes, keyAt, keyLength)
-    writer.integer(0)
-    writer.begin(payloadLength)
   }
 
   private expiry({ expireAt, bytes, keyAt, keyLength }: EntryHead): void {
