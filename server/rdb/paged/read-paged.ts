@@ -6,6 +6,7 @@ import type { Slice } from '../../values/slice.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import {
+  ENCODED,
   MODULE_OPCODE_DOUBLE,
   MODULE_OPCODE_EOF,
   MODULE_OPCODE_SINT,
@@ -25,6 +26,8 @@ class PagedSource implements Source, ItemReader {
   private readonly cursor: RdbCursor
   private readonly type: PagedType
   private readonly reused = new ByteSlice()
+  /** What is left of the string from `beginString`, if that is compressed or an integer. */
+  private decoded: Uint8Array | null = null
 
   constructor(cursor: RdbCursor, { bench, values }: ValueBuilder, type: PagedType, version: number) {
     this.cursor = cursor
@@ -52,6 +55,26 @@ class PagedSource implements Source, ItemReader {
     }
   }
 
+  beginString(): Generator<void, number> {
+    const { cursor } = this
+    return this.take(() => {
+      this.expect(MODULE_OPCODE_STRING, 'a string')
+      cursor.require(1)
+      this.decoded = cursor.buf[cursor.pos]! >= ENCODED ? this.wholeString() : null
+      return this.decoded?.length ?? cursor.length()
+    })
+  }
+
+  *piece(length: number): Generator<void, Uint8Array> {
+    const { cursor, decoded } = this
+    if (decoded !== null) {
+      this.decoded = decoded.subarray(length)
+      return decoded.subarray(0, length)
+    }
+    yield* this.take(() => cursor.skip(length))
+    return cursor.buf.subarray(cursor.pos - length, cursor.pos)
+  }
+
   fail(what: string): never {
     return this.cursor.fail(`a damaged value of the type ${this.type.name} (${what})`)
   }
@@ -77,6 +100,10 @@ class PagedSource implements Source, ItemReader {
 
   string(): Uint8Array {
     this.expect(MODULE_OPCODE_STRING, 'a string')
+    return this.wholeString()
+  }
+
+  private wholeString(): Uint8Array {
     const slice = new ByteSlice()
     this.cursor.string(slice)
     return slice.bytes.subarray(slice.off, slice.off + slice.len)

@@ -1,6 +1,6 @@
 /** The type of Bloom filters, and their stored form. */
 import { field } from '../paged/fields.ts'
-import { saveArray, writeBytes } from '../paged/flat-array.ts'
+import { loadFlatArray, saveArray } from '../paged/flat-array.ts'
 import { kind } from '../paged/kinds.ts'
 import type { ItemReader, PagedType } from '../paged/paged-type.ts'
 import { type } from '../type-numbers.ts'
@@ -48,17 +48,18 @@ export const bloomType: PagedType = {
     if (!isValidChain(options, growth, layerCount)) source.fail('impossible settings')
     beginChain(values.blocks.createValue(owner, kind.bloom), options, growth)
     for (let n = 0; n < layerCount; n++) {
-      const { bits, ...layer } = yield* source.take(readLayer)
-      if (!isValidLayer(layer) || bits.length !== layer.bytes) source.fail('an impossible layer')
-      const blocks = values.blocks.openValue(owner)
-      writeBytes(blocks, addLayer(blocks, layer), 0, bits)
+      const shape = yield* source.take(readShape)
+      const first = yield* loadFlatArray(source, shape.bytes, 'an impossible layer')
+      const layer = { ...shape, items: yield* source.take(items => items.integer()) }
+      if (!isValidLayer(layer)) source.fail('an impossible layer')
+      addLayer(values.blocks.openValue(owner), layer, first)
     }
     const layers = layersOf(values.blocks)
     if (!fitTogether(layers) || itemsIn(layers) !== total) source.fail('a wrong number of items')
   },
 }
 
-function readLayer(items: ItemReader): Layer & { bits: Uint8Array } {
+function readShape(items: ItemReader): Omit<Layer, 'items'> {
   return {
     capacity: items.integer(),
     error: items.double(),
@@ -66,7 +67,5 @@ function readLayer(items: ItemReader): Layer & { bits: Uint8Array } {
     bitsPerItem: items.double(),
     bytes: items.integer() / 8,
     log2: items.integer(),
-    bits: items.string(),
-    items: items.integer(),
   }
 }

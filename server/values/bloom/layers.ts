@@ -101,12 +101,10 @@ export function beginChain(blocks: Blocks, options: number, growth: number): voi
   addFields(blocks, [options, growth])
 }
 
-/** Adds a layer whose bits are 0, and returns their `first`. */
-export function addLayer(blocks: Blocks, layer: Layer): number {
+/** Adds a layer whose bits are the array `first`, or else 0. */
+export function addLayer(blocks: Blocks, layer: Layer, first: number = addArray(blocks, layer.bytes)): void {
   const { capacity, items, error, bitsPerItem, hashes, bytes, log2 } = layer
-  const first = addArray(blocks, bytes)
   addFields(blocks, [capacity, items, error, bitsPerItem, hashes, bytes, log2, first])
-  return first
 }
 
 export function layersOf(blocks: Blocks): (Layer & FlatArray)[] {

@@ -1,10 +1,10 @@
 /** The type of count-min sketches, and their stored form. */
 import { field } from '../paged/fields.ts'
-import { saveArray, writeBytes } from '../paged/flat-array.ts'
+import { loadFlatArray, saveArray } from '../paged/flat-array.ts'
 import { kind } from '../paged/kinds.ts'
 import type { PagedType } from '../paged/paged-type.ts'
 import { type } from '../type-numbers.ts'
-import { COUNTERS, createSketch, DEPTH, setTotal, sketchBytes, totalOf, WIDTH } from './count-min.ts'
+import { beginSketch, COUNTERS, DEPTH, setTotal, sketchBytes, totalOf, WIDTH } from './count-min.ts'
 
 export const countMinType: PagedType = {
   number: type.module,
@@ -17,17 +17,14 @@ export const countMinType: PagedType = {
     yield* saveArray(blocks, { first: COUNTERS, bytes: sketchBytes(width, depth) }, out)
   },
   *load(source) {
-    const { width, depth, total, counters } = yield* source.take(items => ({
+    const { width, depth, total } = yield* source.take(items => ({
       width: items.integer(),
       depth: items.integer(),
       total: items.integer64(),
-      counters: items.string(),
     }))
-    if (counters.length === 0 || counters.length !== sketchBytes(width, depth))
-      source.fail('a wrong number of counters')
     const blocks = source.values.blocks.createValue(source.owner, kind.countMin)
-    createSketch(blocks, width, depth)
+    beginSketch(blocks, width, depth)
     setTotal(blocks, total)
-    writeBytes(blocks, COUNTERS, 0, counters)
+    yield* loadFlatArray(source, sketchBytes(width, depth), 'a wrong number of counters')
   },
 }

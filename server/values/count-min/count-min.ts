@@ -28,8 +28,13 @@ export function sketchBytes(width: number, depth: number): number {
 
 /** Makes an empty sketch of a value without blocks. */
 export function createSketch(blocks: Blocks, width: number, depth: number): void {
-  addFields(blocks, [width, depth, 0, 0])
+  beginSketch(blocks, width, depth)
   addArray(blocks, sketchBytes(width, depth))
+}
+
+/** `createSketch` without the counters, which must be the next array. */
+export function beginSketch(blocks: Blocks, width: number, depth: number): void {
+  addFields(blocks, [width, depth, 0, 0])
 }
 
 export function countOf(blocks: Blocks, bytes: Uint8Array, off: number, len: number): number {

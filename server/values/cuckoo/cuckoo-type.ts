@@ -1,9 +1,11 @@
 /** The type of Cuckoo filters, and their stored form. */
-import { saveArray, writeBytes } from '../paged/flat-array.ts'
+import { loadFlatArray, saveArray } from '../paged/flat-array.ts'
 import { kind } from '../paged/kinds.ts'
 import type { PagedType } from '../paged/paged-type.ts'
 import { type } from '../type-numbers.ts'
 import { addLayer, beginFilter, isValidShape, layerBytes, layersOf, shapeOf } from './layers.ts'
+
+const WRONG_SIZE = 'a layer of a wrong size'
 
 export const cuckooType: PagedType = {
   number: type.module,
@@ -32,15 +34,10 @@ export const cuckooType: PagedType = {
     if (!isValidShape(shape)) source.fail('impossible settings')
     beginFilter(values.blocks.createValue(owner, kind.cuckoo), shape)
     for (let n = 0; n < shape.layerCount; n++) {
-      const { buckets, slots } = yield* source.take(items => ({
-        buckets: items.integer(),
-        slots: items.string(),
-      }))
+      const buckets = yield* source.take(items => items.integer())
       const bytes = layerBytes(shape, n)
-      if (buckets * shape.bucketSize !== bytes || slots.length !== bytes)
-        source.fail('a layer of a wrong size')
-      const blocks = values.blocks.openValue(owner)
-      writeBytes(blocks, addLayer(blocks, bytes), 0, slots)
+      if (buckets * shape.bucketSize !== bytes) source.fail(WRONG_SIZE)
+      addLayer(values.blocks, bytes, yield* loadFlatArray(source, bytes, WRONG_SIZE))
     }
   },
 }

@@ -79,11 +79,9 @@ export function beginFilter(blocks: Blocks, { bucketSize, kicks, growth, items, 
   addFields(blocks, [bucketSize, kicks, growth, items, deletions])
 }
 
-/** Adds an empty layer, and returns its first page. */
-export function addLayer(blocks: Blocks, bytes: number): number {
-  const first = addArray(blocks, bytes)
+/** Adds a layer whose slots are the array `first`, or else empty. */
+export function addLayer(blocks: Blocks, bytes: number, first: number = addArray(blocks, bytes)): void {
   addFields(blocks, [bytes / field(blocks, BUCKET_SIZE), first])
-  return first
 }
 
 export function removeLastLayer(blocks: Blocks): void {

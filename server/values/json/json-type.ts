@@ -3,10 +3,11 @@
  * We write version 3, which Redis 8.8 and valkey-json read too.
  */
 import { kind } from '../paged/kinds.ts'
-import type { PagedType } from '../paged/paged-type.ts'
+import type { PagedType, Source } from '../paged/paged-type.ts'
 import { type } from '../type-numbers.ts'
 import { textOfCbor } from './cbor.ts'
 import { JsonError, LOADED_DEPTH_MAX } from './limits.ts'
+import { loadLongText, STEP_BYTES } from './load-text.ts'
 import { Pages } from './pages.ts'
 
 const AS_TEXT = 3
@@ -26,17 +27,21 @@ export const jsonType: PagedType = {
     }
   },
   *load(source) {
-    const stored = yield* source.take(items => items.string())
-    const { documents } = source.values
-    const { parser } = documents
+    const length = yield* source.beginString()
     try {
-      const text = source.version === AS_CBOR ? textOfCbor(stored) : stored
-      parser.parse(text, 0, text.length, LOADED_DEPTH_MAX)
+      if (source.version === AS_TEXT && length > STEP_BYTES) yield* loadLongText(source, length)
+      else loadWhole(source, yield* source.piece(length))
     } catch (error) {
       if (!(error instanceof JsonError)) throw error
       source.fail(error.message.replace(/^ERR /, ''))
     }
-    documents.store(source.owner, parser.out, parser.length)
-    parser.release()
   },
+}
+
+function loadWhole({ owner, values: { documents }, version }: Source, stored: Uint8Array): void {
+  const { parser } = documents
+  const text = version === AS_CBOR ? textOfCbor(stored) : stored
+  parser.parse(text, 0, text.length, LOADED_DEPTH_MAX)
+  documents.store(owner, parser.out, parser.length)
+  parser.release()
 }

@@ -49,9 +49,20 @@ export class Pages {
   /** Makes these pages the value of the owner's record, which is not LARGE. */
   create(owner: ValueOwner, pages: readonly Page[]): void {
     this.blocks.createValue(owner, kind.json).add(pages.length * ENTRY_BYTES)
+    this.fill(0, pages)
+  }
+
+  append(pages: readonly Page[]): void {
+    const { blocks, count } = this
+    blocks.resize(LIST, (count + pages.length) * ENTRY_BYTES)
+    this.fill(count, pages)
+  }
+
+  /** Stores the last pages, for which the list has room from `first` on. */
+  private fill(first: number, pages: readonly Page[]): void {
     this.load()
-    for (const [n, page] of pages.entries()) this.store(n, page)
-    this.number(0)
+    for (const [n, page] of pages.entries()) this.store(first + n, page)
+    this.number(first)
   }
 
   get length(): number {

@@ -18,14 +18,13 @@ import {
 } from './characters.ts'
 import { JsonError, tooDeep } from './limits.ts'
 import { Members } from './members.ts'
+import { hasTwice, type Nesting } from './nesting.ts'
 import { fitsInteger, formatDouble, formatRounded, type Precision } from './numbers.ts'
 import { JsonText } from './text.ts'
 
 const [MINUS, PLUS, POINT, ZERO, NINE] = [0x2d, 0x2b, 0x2e, 0x30, 0x39]
 /** A decimal number with up to this many digits is the shortest text of its double. */
 const EXACT_DIGITS = 15
-/** The names of larger objects are sorted to find two that are equal. */
-const FEW_MEMBERS = 24
 /** Among so many hashes two are mostly equal anyway, so no more are kept. */
 const HASHED_MAX = 65_536
 const KEPT_BYTES = 256 * 1024
@@ -64,6 +63,53 @@ export class JsonParser {
     depthMax: number,
     precision: Precision | null = null,
   ): void {
+    this.begin(bytes, off, len, depthMax, precision)
+    this.value(0)
+    if (this.next() >= 0) this.fail('trailing characters')
+    this.finish()
+  }
+
+  /**
+   * Parses the next part of a text. Each part but the last ends after a comma. Repeated names stay, and
+   * `nesting` tells of them.
+   * @throws JsonError
+   */
+  parsePart(bytes: Uint8Array, nesting: Nesting, isLast: boolean, depthMax: number): void {
+    this.begin(bytes, 0, bytes.length, depthMax, null)
+    while (isLast || this.at < this.end) {
+      if (nesting.isInObject) this.nameOf(nesting)
+      const c = this.next()
+      if (c === OPEN_OBJECT || c === OPEN_ARRAY) {
+        if (nesting.depth >= depthMax) throw tooDeep()
+        nesting.enter(c === OPEN_OBJECT ? CLOSE_OBJECT : CLOSE_ARRAY)
+        this.copy(c)
+        if (this.next() !== nesting.closer) continue
+      } else this.value(0)
+      for (; nesting.depth > 0 && this.next() === nesting.closer; nesting.leave()) this.copy(nesting.closer)
+      if (nesting.depth === 0) break
+      if (this.next() !== COMMA) this.fail(`expected \`,\` or \`${String.fromCharCode(nesting.closer)}\``)
+      this.copy(COMMA)
+    }
+    if (this.next() >= 0) this.fail('trailing characters')
+    this.finish()
+  }
+
+  private nameOf(nesting: Nesting): void {
+    if (this.next() !== QUOTE) this.fail('key must be a string')
+    const start = this.length
+    this.string()
+    nesting.name(this.out, start, this.length)
+    if (this.next() !== COLON) this.fail('expected `:`')
+    this.copy(COLON)
+  }
+
+  private begin(
+    bytes: Uint8Array,
+    off: number,
+    len: number,
+    depthMax: number,
+    precision: Precision | null,
+  ): void {
     if (this.out.length < len || this.out.length > KEPT_BYTES) this.out = viewedBuffer(Math.max(len, 4096))
     this.input = bytes
     this.at = this.start = off
@@ -71,8 +117,9 @@ export class JsonParser {
     this.length = this.depth = this.seen = this.names.length = 0
     this.depthMax = depthMax
     this.precision = precision
-    this.value(0)
-    if (this.next() >= 0) this.fail('trailing characters')
+  }
+
+  private finish(): void {
     if (this.seen >= 0x80 && !isUtf8(this.out.subarray(0, this.length)))
       throw new JsonError("ERR Couldn't parse as UTF-8 string")
     this.input = NOTHING
@@ -153,7 +200,7 @@ export class JsonParser {
       if (this.next() !== CLOSE_OBJECT) this.fail('expected `,` or `}`')
     }
     this.copy(CLOSE_OBJECT)
-    if (mayHaveTwice(names, first)) this.dropRepeatedNames(start)
+    if (names.length - first === HASHED_MAX || hasTwice(names, first)) this.dropRepeatedNames(start)
     while (names.length > first) names.pop()
   }
 
@@ -301,15 +348,4 @@ export class JsonParser {
     const place = `line ${line} column ${Math.min(at + 1, end) - lineStart}`
     throw new JsonError(`ERR ${at < end ? what : 'EOF while parsing a value'} at ${place}`)
   }
-}
-
-function mayHaveTwice(hashes: number[], first: number): boolean {
-  if (hashes.length - first === HASHED_MAX) return true
-  if (hashes.length - first > FEW_MEMBERS) {
-    const sorted = new Int32Array(hashes.slice(first)).sort()
-    return sorted.some((hash, n) => n > 0 && hash === sorted[n - 1])
-  }
-  for (let a = first + 1; a < hashes.length; a++)
-    for (let b = first; b < a; b++) if (hashes[a] === hashes[b]) return true
-  return false
 }

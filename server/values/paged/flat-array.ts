@@ -5,7 +5,7 @@
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Blocks } from './blocks.ts'
-import type { ItemWriter } from './paged-type.ts'
+import type { ItemWriter, Source } from './paged-type.ts'
 
 /** RDB has no longer string. */
 export const ARRAY_BYTES_MAX: number = 2 ** 32 - 1
@@ -162,4 +162,21 @@ export function* saveArray(blocks: Blocks, { first, bytes }: FlatArray, out: Ite
     else out.string(piece)
     yield
   }
+}
+
+/**
+ * Reads what `saveArray` has written into a new array of `bytes`, a page at a time, and returns its
+ * `first`. It leaves the value open. `what` is for the error if the length differs.
+ */
+export function* loadFlatArray(source: Source, bytes: number, what: string): Generator<void, number> {
+  const { owner, values } = source
+  const length = yield* source.beginString()
+  if (length !== bytes || bytes === 0 || bytes > ARRAY_BYTES_MAX) source.fail(what)
+  const first = values.blocks.openValue(owner).count
+  for (let at = 0; at < bytes; at += PAGE_BYTES) {
+    const page = yield* source.piece(Math.min(bytes - at, PAGE_BYTES))
+    values.blocks.openValue(owner).addBlank(page.length)
+    writeBytes(values.blocks, first, at, page)
+  }
+  return first
 }

@@ -26,7 +26,10 @@ export interface PagedType {
    * key in RDB. It is empty in a payload and a digest, which do not depend on it.
    */
   save(blocks: Blocks, out: ItemWriter, key: Uint8Array): Iterable<void>
-  /** Builds a value in `source.owner`. It trusts nothing, and allocates only for what has arrived. */
+  /**
+   * Builds a value in `source.owner`. It trusts nothing, allocates only for what has arrived, and does its
+   * work as the items arrive, not at their end.
+   */
   load(source: Source): Iterable<void>
   /** Adds the value to a digest of DEBUG DIGEST. Without this, the items of `save` are added. */
   digest?(digest: Uint8Array, blocks: Blocks): void
@@ -78,6 +81,10 @@ export interface Source {
    * interrupted and later called again, so it must change nothing.
    */
   take<T>(read: (items: ItemReader) => T): Generator<void, T>
+  /** Begins a string that may be long, and returns its length. All its bytes must follow from `piece`. */
+  beginString(): Generator<void, number>
+  /** The next bytes of that string, valid until the next call. It waits like `take`. */
+  piece(length: number): Generator<void, Uint8Array>
   /** Refuses the value as damaged. */
   fail(what: string): never
 }

@@ -38,8 +38,13 @@ export function bucketBytes({ width, depth }: Shape): number {
 
 /** Begins a sketch in a value without blocks. It needs its heap. */
 export function addBuckets(blocks: Blocks, shape: Shape): void {
-  addFields(blocks, [shape.k, shape.width, shape.depth, shape.decay, 0, 0])
+  addShape(blocks, shape)
   addArray(blocks, bucketBytes(shape))
+}
+
+/** `addBuckets` without the buckets, which must be the next array. */
+export function addShape(blocks: Blocks, { k, width, depth, decay }: Shape): void {
+  addFields(blocks, [k, width, depth, decay, 0, 0])
 }
 
 export function addHeap(blocks: Blocks, k: number): void {

@@ -8,12 +8,12 @@
  */
 import type { Blocks } from '../paged/blocks.ts'
 import { field, setField } from '../paged/fields.ts'
-import { saveArray, writeBytes } from '../paged/flat-array.ts'
+import { loadFlatArray, saveArray } from '../paged/flat-array.ts'
 import { kind } from '../paged/kinds.ts'
 import type { ItemWriter, PagedType, Source } from '../paged/paged-type.ts'
 import { type } from '../type-numbers.ts'
 import { addName, Heap, NO_NAME, nameLength } from './heap.ts'
-import { addBuckets, addHeap, BUCKETS, bucketBytes, DRAWS, STORED_ENTRY_BYTES, shapeOf } from './layout.ts'
+import { addHeap, addShape, BUCKETS, bucketBytes, DRAWS, STORED_ENTRY_BYTES, shapeOf } from './layout.ts'
 
 const LENGTH_AT = 4
 const COUNT_AT = 16
@@ -35,19 +35,15 @@ export const topKType: PagedType = {
     yield* saveHeap(blocks, out)
   },
   *load(source) {
-    const { buckets, ...shape } = yield* source.take(items => ({
+    const shape = yield* source.take(items => ({
       k: items.integer(),
       width: items.integer(),
       depth: items.integer(),
       decay: items.double(),
-      buckets: items.string(),
     }))
     if (!(shape.k > 0 && shape.decay > 0 && shape.decay <= 1)) source.fail('impossible settings')
-    if (buckets.length === 0 || buckets.length !== bucketBytes(shape))
-      source.fail('a wrong number of buckets')
-    const blocks = source.values.blocks.createValue(source.owner, kind.topK)
-    addBuckets(blocks, shape)
-    writeBytes(blocks, BUCKETS, 0, buckets)
+    addShape(source.values.blocks.createValue(source.owner, kind.topK), shape)
+    yield* loadFlatArray(source, bucketBytes(shape), 'a wrong number of buckets')
     yield* loadHeap(source, shape.k)
   },
 }
