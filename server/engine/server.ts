@@ -359,13 +359,13 @@ export class Server implements ReplySink {
   /**
    * Bytes of used memory that do not count towards maxmemory, because evicting keys would not free them:
    * removed values that readers still need; output that slow replicas have not read; and what they make the
-   * log keep beyond repl-backlog-size, to which the DELs of an eviction would only add.
+   * log keep beyond repl-backlog-size, to which the DELs of an eviction would only add; chunks that have
+   * become part of their value.
    */
   uncountedMemory(): number {
     const { keyspace, replicationLog } = this
-    return (
-      keyspace.held() + Math.max(0, replicationLog.memory() - replicationLog.keep) + this.buffers.replicas
-    )
+    const forReplicas = Math.max(0, replicationLog.memory() - replicationLog.keep) + this.buffers.replicas
+    return keyspace.held() + keyspace.chunks.doubled() + forReplicas
   }
 
   /** Closes a client's connection: now, or after its pending replies. */

@@ -10,6 +10,7 @@ import { collectionType } from '../rdb/types/all.ts'
 import { defaultLimits, type Limits } from '../values/limits.ts'
 import type { TypeNumber } from '../values/type-numbers.ts'
 import { Values } from '../values/values.ts'
+import { ChunkReaders } from './chunk-readers.ts'
 import { Compaction } from './compaction.ts'
 import { Database } from './database.ts'
 import { DetachedRecord } from './detached-record.ts'
@@ -51,6 +52,7 @@ export class Keyspace {
   readonly detached: DetachedRecord
   /** Reads DUMP payloads into `detached`. */
   readonly payloads: PayloadReader
+  readonly chunks: ChunkReaders
   readonly compaction: Compaction
   /** While a snapshot walks the tables, none may be freed. */
   snapshotRunning: boolean
@@ -91,6 +93,7 @@ export class Keyspace {
     this.records.onDiscard = (type, root) => this.discard(type, root)
     this.detached = this.newDetached()
     this.payloads = new PayloadReader(this.detached, this.values, limits)
+    this.chunks = new ChunkReaders(this)
     this.compaction = new Compaction(this)
     this.databases = []
     for (let i = 0; i < count; i++) {

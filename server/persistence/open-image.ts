@@ -1,6 +1,7 @@
 /** Writes the beginning and the end of an image file, in either form; see `ImageFile`. */
 import { requestOf } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
+import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { mayLogEval } from '../log/renamed-commands.ts'
 import type { ImageSink } from '../rdb/write/image.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
@@ -105,11 +106,20 @@ export function orderOf(server: Server, rdb: RdbWriterOptions | null): ImageOrde
   return { rdb, mayUseEval: mayLogEval(store), policy: settings.maxmemoryPolicy, now, lfuDecayMinutes }
 }
 
+/**
+ * The longest payload that fits a request of the log. Only longer ones are written in chunks, which Redis
+ * cannot load.
+ */
+const RESTORE_MAX = LOGGED_BULK_MAX - 2 ** 20
+
 /** An image in commands, beginning with the time of the rewrite if timestamps are enabled. */
 function commandImage(server: Server): Opening {
   return sink => {
-    const writer = new CommandWriter(sink, mayLogEval(server.store))
     const { now } = server.keyspace.state
+    const writer = new CommandWriter(sink, mayLogEval(server.store), {
+      above: RESTORE_MAX,
+      id: `base-${now}`,
+    })
     const { replicated, end } = server.replicationLog
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
     for (const entry of server.metadata.all()) {

@@ -30,6 +30,7 @@ import { rdbType, ValueWriter } from './write/write-value.ts'
 
 /** Size of version and checksum in bytes. */
 export const FOOTER = 10
+export const WRONG_FOOTER = 'ERR DUMP payload version or checksum are wrong'
 
 /** Used for one payload after the other: a new buffer costs many times as much as a small payload. */
 const buffer = viewedBuffer(BUFFER_SIZE)

@@ -81,6 +81,12 @@ export class Primary {
       )
       return false
     }
+    if (!peer.knowsChunks && wanted - 1 <= server.keyspace.chunks.loggedAt) {
+      logger.notice(
+        `Unable to partial resync with replica ${peer.name}, which does not know values in chunks.`,
+      )
+      return false
+    }
     this.join(client, peer)
     peer.state = 'online'
     peer.offset = wanted - 1

@@ -45,6 +45,8 @@ export class ReplicaPeer implements LogReader {
   isHoldfast: boolean
   isRedis8: boolean
   majorVersion: number
+  /** It has announced `capa chunks` (`chunk-refusal.ts`). */
+  knowsChunks: boolean
   /** Null unless it has announced one (`metadata-repair.ts`). */
   metadataDigest: string | null
   /** Null unless it has announced `capa quorum`: whether its user may speak as a member (`rights.ts`). */
@@ -102,6 +104,7 @@ export class ReplicaPeer implements LogReader {
     this.isHoldfast = false
     this.isRedis8 = false
     this.majorVersion = 0
+    this.knowsChunks = false
     this.metadataDigest = null
     this.mayBeMember = null
     this.isReader = false

@@ -1,6 +1,7 @@
 /** The primary into which a file is restored: whether it can take the file, and that it keeps it. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { chunkListOf, WHOLE_PAYLOAD_MAX } from '../../../server/persistence/commands/chunk-commands.ts'
 import { type Features, lacking, TARGETS } from '../../../server/rdb/dialect.ts'
 import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
@@ -20,8 +21,6 @@ import { attempt, sentence } from '../failure.ts'
 import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
 
-/** A larger RESTORE could keep the server so busy that sentinels take it for dead. */
-const MAX_PAYLOAD_BYTES = 1024 * 1024
 const POLL_MS = 100
 
 /** The server is a node of a cluster, so each shard is a destination. */
@@ -37,6 +36,8 @@ export class Destination {
   readonly maxBulkBytes: number
   /** Whether strings may be sent in batches; known after `dryRun`. */
   takesMset = false
+  /** Whether large paged values may be sent in chunks; known after `askForChunks`. */
+  takesChunks = false
   /** Null outside a cluster. */
   private readonly slots: Slots
   /** The replicas that have kept up so far. */
@@ -112,11 +113,14 @@ export class Destination {
     }
   }
 
-  /** A stream may be larger: its nodes load quickly, and commands cannot say when its consumers were seen. */
+  /**
+   * A larger RESTORE could keep the server so busy that sentinels take it for dead. A stream may be larger:
+   * its nodes load quickly, and commands cannot say when its consumers were seen.
+   */
   maxPayloadBytes({ records }: ValueOwner): number {
     return Math.min(
       this.maxBulkBytes / 2,
-      typeOf(records.meta) === type.stream ? Infinity : MAX_PAYLOAD_BYTES,
+      typeOf(records.meta) === type.stream ? Infinity : WHOLE_PAYLOAD_MAX,
     )
   }
 
@@ -157,6 +161,11 @@ export class Destination {
     if (maxmemory > 0 && needs.bytes > maxmemory) {
       throw cannot(`the keys take at least ${size(needs.bytes)}, and its maxmemory is ${size(maxmemory)}`)
     }
+    const refusal = needs.longestPaged > 0 ? await this.askForChunks() : null
+    if (refusal !== null && needs.longestPaged > this.maxBulkBytes) {
+      const value = `a value of ${size(needs.longestPaged)} is above its proto-max-bulk-len or query buffer limit`
+      throw cannot(`${value}, and it does not take it in chunks (${refusal})`)
+    }
     const key = this.unusedKey()
     // RESTORE reads a value whose time has passed, and does not store it.
     for (const { what, features, payload } of needs.samples.values()) {
@@ -175,6 +184,20 @@ export class Destination {
     await must(wire, 'DISCARD')
     const error = errors.find(each => each !== null && !(flushes && each.startsWith('OOM')))
     if (error) throw cannot(error)
+  }
+
+  /** Returns why it takes no chunks, or null. A server that would take them finds these two out of order. */
+  async askForChunks(): Promise<string | null> {
+    const { wire } = this
+    const key = this.unusedKey()
+    const list = chunkListOf(keySlot(Buffer.from(key), 0, key.length), key)
+    const errors = [
+      await wire.errorOf('RESTORE-CHUNK', list, '1', ''),
+      await wire.errorOf('RESTORE-FINISH', list, list),
+    ]
+    const refusal = errors.find(error => !/^OOM |is out of order|no such list of chunks/.test(error ?? ''))
+    this.takesChunks = refusal === undefined
+    return refusal?.replace(/, with args .*/s, '') ?? null
   }
 
   private whyUnreadable(what: string, features: Features): string {
@@ -283,10 +306,16 @@ export interface Needs {
   /** The least memory that its keys take. */
   bytes: number
   longestString: number
+  /** The longest payload of the paged values that are above `maxPayloadBytes`; 0 if none is. */
+  longestPaged: number
   /** Large hashes have no sample, and need a command for their fields' times. */
   fieldExpiry: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
   readonly samples: Map<string, { what: string; features: Features; payload: Uint8Array }>
+}
+
+export function isPaged({ records }: ValueOwner): boolean {
+  return typeOf(records.meta) === type.module || typeOf(records.meta) === type.array
 }
 
 /** The text of the reply; an error reply is a Mistake. */

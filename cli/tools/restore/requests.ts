@@ -1,16 +1,18 @@
 /**
  * Turns the keys of an RDB file into requests, and sends them in batches. A string becomes SET, or a part
  * of an MSET, and a collection RESTORE. A collection that is too large for one argument becomes the commands
- * that build it.
+ * that build it, and such a paged value becomes chunks.
  */
+import { randomUUID } from 'node:crypto'
+import { ChunkCommands } from '../../../server/persistence/commands/chunk-commands.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Wire } from '../connect/wire.ts'
-import { sentence } from '../failure.ts'
+import { attempt, sentence } from '../failure.ts'
 import { keyText, type Visited } from '../rdb-file.ts'
-import type { Destination } from './destination.ts'
+import { type Destination, isPaged } from './destination.ts'
 
 /** How many requests may be unanswered while the next ones are made. */
 const WINDOW = 1024
@@ -25,6 +27,7 @@ export class Requests extends CommandWriter {
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
   private db = -1
+  private hasSentChunks = false
   /** The arguments of the next MSET, their number, and its first key. */
   private readonly pairs = this.sibling((chunk, length) => this.raw(chunk, 0, length))
   private pairCount = 0
@@ -59,7 +62,9 @@ export class Requests extends CommandWriter {
     const { values, owner } = value
     const payload = this.destination.payloadOf(values, owner)
     const { meta } = owner.records
-    if (payload.length <= this.destination.maxPayloadBytes(owner)) {
+    const isLarge = payload.length > this.destination.maxPayloadBytes(owner)
+    if (isLarge && isPaged(owner) && this.destination.takesChunks) return this.addChunks(payload, expireAtMs)
+    if (!isLarge || isPaged(owner)) {
       this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, 'REPLACE', 'ABSTTL')
       return
     }
@@ -76,11 +81,27 @@ export class Requests extends CommandWriter {
   async settle(all: boolean): Promise<void> {
     this.endPairs()
     this.flush()
-    for (const key of this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))) {
+    const due = this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))
+    for (const [n, key] of due.entries()) {
       const reply = await this.wire.reply()
       if (reply.kind !== 'error') continue
+      // The server drops the requests of a closed connection, and so would keep a list of chunks.
+      if (this.hasSentChunks) await attempt(this.skipReplies(due.length - n - 1 + this.unanswered.length))
       throw new Mistake(sentence(`${this.wire.where} refused the key ${keyText(key)}: ${reply.bytes}`))
     }
+  }
+
+  private async skipReplies(count: number): Promise<void> {
+    for (let n = 0; n < count; n++) await this.wire.reply()
+  }
+
+  private addChunks(payload: Uint8Array, expireAtMs: number): void {
+    const chunks = new ChunkCommands(this, this.key, randomUUID())
+    chunks.add(payload, payload.length)
+    chunks.finish('REPLACE', ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
+    // The list is left only after an error.
+    this.words('UNLINK', chunks.list)
+    this.hasSentChunks = true
   }
 
   private addPair(key: ByteSlice, value: ByteSlice): void {

@@ -19,7 +19,7 @@ import { attempt, exitCodes } from '../failure.ts'
 import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
-import { Destination, InCluster, type Needs } from './destination.ts'
+import { Destination, InCluster, isPaged, type Needs } from './destination.ts'
 import { indexesIn, restoreIndexes, type StoredIndex } from './indexes.ts'
 import { keyFilter } from './key-filter.ts'
 import { type Origin, type OriginFlags, originOf } from './origin.ts'
@@ -45,6 +45,8 @@ interface Outcome {
 
 /** How far the replicas may fall behind. */
 const AHEAD_BYTES = 16 * 1024 * 1024
+/** A paged value that takes less memory than this has a payload that every server takes whole. */
+const SMALL_BYTES = 32 * 1024
 /** A failover ends a try. */
 const MAX_TRIES = 3
 const RETRY_MS = 250
@@ -195,6 +197,7 @@ async function write(
     const follows = isFollowed && tries < MAX_TRIES && (await all[0]!.isGone())
     const next = follows ? await nextPrimary(target) : null
     if (next === null) throw new Mistake(`${result.message} ${again}`)
+    if (all[0]!.takesChunks) await attempt(next.askForChunks())
     all[0]!.wire.close()
     all[0] = next
     // The new primary may lack any part of what the old one had accepted.
@@ -222,7 +225,14 @@ async function inspect(
   { quiet = false, skipUnsupported, match, onlyDb }: RestoreFlags,
 ) {
   const parts = destinations.map(destination => {
-    const needs: Needs = { keys: 0, bytes: 0, longestString: 0, fieldExpiry: false, samples: new Map() }
+    const needs: Needs = {
+      keys: 0,
+      bytes: 0,
+      longestString: 0,
+      longestPaged: 0,
+      fieldExpiry: false,
+      samples: new Map(),
+    }
     return { destination, needs }
   })
   const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
@@ -238,9 +248,12 @@ async function inspect(
     const features = featuresOfValue(values, owner)
     const form = `${typeOf(owner.records.meta)} ${Object.values(features)}`
     needs.fieldExpiry ||= features.fieldExpiry
-    if (needs.samples.has(form)) return
+    const mayBeLarge = isPaged(owner) && bytes > SMALL_BYTES
+    if (needs.samples.has(form) && !mayBeLarge) return
     const payload = destination.payloadOf(values, owner)
-    if (payload.length <= destination.maxPayloadBytes(owner))
+    if (payload.length > destination.maxPayloadBytes(owner)) {
+      if (isPaged(owner)) needs.longestPaged = Math.max(needs.longestPaged, payload.length)
+    } else if (!needs.samples.has(form))
       needs.samples.set(form, { what: keyText(key.copy()), features, payload })
   }
   const progress = { label: 'Checking', total: file.size, quiet }

@@ -32,6 +32,7 @@ export class SlotExport extends SlotOffer {
   private readonly isAlone: () => boolean
   /** The target's shard, as it has confirmed. */
   private shardId = ''
+  private takesChunks = false
   /** Pieces of the stream that are not sent yet, and their bytes. */
   private readonly pieces: Uint8Array[] = []
   private queuedBytes = 0
@@ -74,6 +75,7 @@ export class SlotExport extends SlotOffer {
       this.message = isError ? line : ''
       if (isError && line.startsWith('TRYAGAIN')) return
       this.heard()
+      this.takesChunks = line === 'OK CHUNKS'
       if (!isError) return this.enter('waiting-to-snapshot')
       const isForeign = /^ERR (syntax error|unknown subcommand|.*only allowed for internal clients)/i.test(
         line,
@@ -143,10 +145,11 @@ export class SlotExport extends SlotOffer {
     const { keyspace, shuttingDown } = engine.server
     if (keyspace.snapshotRunning || shuttingDown || !this.isAlone() || !shardLog.mayLog()) return false
     leftovers.clear(this.slots)
-    this.stream = commandStream((chunk, length) => {
+    const queue = (chunk: Uint8Array, length: number): void => {
       this.pieces.push(copyOf(chunk, 0, length))
       this.queuedBytes += length
-    })
+    }
+    this.stream = commandStream(queue, this.takesChunks ? this.name : null)
     this.log = new LogFilter(engine, this.members)
     this.snapshot = new Snapshot(keyspace, this.stream.form, 'noeviction')
     keyspace.slots.narrowSnapshot(this.members)

@@ -2,6 +2,7 @@
  * The target's end of an atomic slot migration. The source is a client, which sends CLUSTER SYNCSLOTS with:
  *
  *   BEGIN source name target shard ranges   The slots, which must be empty here, are hidden from clients.
+ *                                           The reply is OK, or OK CHUNKS if large values may come so.
  *   DATA bytes                              A piece of a stream of commands; it may end anywhere.
  *   COMMIT source name target shard slot    Take them (`acceptance.ts`), or refuse (`refusal.ts`). Repeated
  *     [version ranges]                      on any connection until the outcome is known. The reply is
@@ -16,7 +17,7 @@ import { withView } from '../../../shared/bytes/view.ts'
 import { Client, clientState } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
 import { arityError } from '../../engine/admission/unknown-command.ts'
 import { slotOfRequest } from '../../engine/request-slot.ts'
@@ -26,6 +27,8 @@ import type { ClusterNode } from '../cluster-node.ts'
 import { SlotAcceptance } from './acceptance.ts'
 import type { MigrationParts } from './job.ts'
 import { writeMarker } from './marker.ts'
+
+const CHUNK_COMMANDS = ['restore-chunk', 'restore-finish']
 
 export class SlotImport extends SlotAcceptance {
   /** The source's connection. */
@@ -48,6 +51,18 @@ export class SlotImport extends SlotAcceptance {
     for (const slot of slots) parts.engine.server.keyspace.slots.setHidden(slot, true)
     writeMarker(parts.engine.server.metadata, { slots, commit: null })
     this.enter('receiving')
+  }
+
+  /** Whether our log may have chunks, and the source's user may send them. */
+  get takesChunks(): boolean {
+    const { chunkList, chunkRefusal, engine, gates } = this.parts
+    const list = chunkList(this.slots[0]!, this.name)
+    const isAllowed = (args: Args): boolean => {
+      const entry = engine.find(args)
+      return entry !== null && gates.checks.permission(this.client, entry, args) === null
+    }
+    const requests = [Args.of('RESTORE-CHUNK', list, '0', ''), Args.of('RESTORE-FINISH', list, list)]
+    return chunkRefusal() === null && requests.every(isAllowed)
   }
 
   /** DATA, as the running command of `client`. Like the other steps it ends the job if it fails. */
@@ -100,6 +115,8 @@ export class SlotImport extends SlotAcceptance {
     if (entry === null) return `Unknown command '${args.text(0, 64)}'`
     const refusal = arityError(entry, args) ?? gates.checks.permission(this.client, entry, args)
     if (refusal !== null) return refusal
+    const unknown = CHUNK_COMMANDS.includes(entry.name) ? this.parts.chunkRefusal() : null
+    if (unknown !== null) return unknown
     const slot = (entry.flags & flagBit.write) === 0 ? -1 : slotOfRequest(entry, args)
     if (slot < 0 || !this.has(slot)) return `'${entry.name}' is no write to the slots that are imported`
     keyspace.slots.expected = slot

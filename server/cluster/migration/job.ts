@@ -27,7 +27,12 @@ export interface MigrationParts {
   readonly shardLog: ShardLog
   readonly leftovers: Leftovers
   readonly dial: Dial
-  commandStream(sink: ImageSink): CommandStream
+  /** `chunksId` names the lists of large values; null if the target takes no chunks. */
+  commandStream(sink: ImageSink, chunksId: string | null): CommandStream
+  /** The name of such a list. */
+  chunkList(slot: number, id: string): string
+  /** Why chunks must not go into our log, or null. */
+  chunkRefusal(): string | null
   /** Asks for background slices. */
   wake(): void
 }

@@ -7,8 +7,10 @@ import { mayLogEval } from '../../log/renamed-commands.ts'
 import type { Background } from '../../node/scheduler/background.ts'
 import type { ServerCron } from '../../node/scheduler/server-cron.ts'
 import type { Turns } from '../../node/scheduler/turns.ts'
+import { chunkListOf, WHOLE_PAYLOAD_MAX } from '../../persistence/commands/chunk-commands.ts'
 import { commandForm } from '../../persistence/commands/command-image.ts'
 import { CommandWriter } from '../../persistence/commands/command-writer.ts'
+import { chunkRefusal } from '../../replication/chunk-refusal.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Cluster } from '../cluster.ts'
 import { NodeFlag } from '../cluster-node.ts'
@@ -43,8 +45,11 @@ export function createSlotMigrations(
     cluster,
     dial,
     shardLog: shardLogOf(parts, cluster, shard),
-    commandStream(sink) {
-      const writer = new CommandWriter(sink, mayLogEval(engine.server.store))
+    chunkList: chunkListOf,
+    chunkRefusal: () => chunkRefusal(engine.server, replication.primary.peers),
+    commandStream(sink, id) {
+      const chunking = id === null ? null : { above: WHOLE_PAYLOAD_MAX, id }
+      const writer = new CommandWriter(sink, mayLogEval(engine.server.store), chunking)
       return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
     },
     wake,

@@ -152,7 +152,11 @@ function synchronise({ client, node }: NodeContext, args: Args): string {
     shardId: readId(args, 6),
   }
   const slots = args.is(2, 'BEGIN') && args.argc === 8 ? parseRanges(args.text(7)) : null
-  if (slots !== null) return migrations.beginImport(request, slots) ?? 'OK'
+  if (slots !== null)
+    return (
+      migrations.beginImport(request, slots) ??
+      (migrations.importOf(client)!.takesChunks ? 'OK CHUNKS' : 'OK')
+    )
   const slot = args.is(2, 'COMMIT') ? slotArgument(args, 7) : null
   const offer = args.argc === 10 ? readOffer(args) : null
   if (slot === null || offer === undefined) return errors.syntax

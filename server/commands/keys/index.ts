@@ -25,6 +25,7 @@ import { rename } from './rename.ts'
 import { renamenx } from './renamenx.ts'
 import { restore } from './restore.ts'
 import { restoreAsking } from './restore-asking.ts'
+import { restoreChunk, restoreFinish } from './restore-chunk.ts'
 import { scan } from './scan.ts'
 import { sort } from './sort.ts'
 import { sortRo } from './sort-ro.ts'
@@ -59,6 +60,8 @@ export const keysCommands: Command<NodeContext>[] = [
   renamenx,
   restore,
   restoreAsking,
+  restoreChunk,
+  restoreFinish,
   scan,
   sort,
   sortRo,

@@ -10,6 +10,7 @@ import {
   readDumpString,
   unsupportedType,
   verifyDumpPayload,
+  WRONG_FOOTER,
 } from '../../rdb/dump-payload.ts'
 import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
 import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
@@ -21,7 +22,8 @@ import { deleteKey } from '../delete-key.ts'
 import { isPastAlready } from '../past-already.ts'
 
 /** The latest time that a record can hold: the double below 2^63. */
-const LATEST = 2 ** 63 - 1024
+export const LATEST: number = 2 ** 63 - 1024
+export const BUSY_KEY = 'BUSYKEY Target key name already exists.'
 
 export const restore = command<NodeContext>({
   name: 'RESTORE',
@@ -48,7 +50,7 @@ export const restore = command<NodeContext>({
     const old = db.write(args, 1)
     const exists = old !== 0
     const was = exists ? db.records.type(old) : null
-    if (exists && !options.replace) return reply.error('BUSYKEY Target key name already exists.')
+    if (exists && !options.replace) return reply.error(BUSY_KEY)
     const ttl = args.int64(2)
     if (ttl === null) return reply.error(errors.notInteger)
     if (ttl < 0n) return reply.error('ERR Invalid TTL value, must be >= 0')
@@ -131,7 +133,7 @@ function readValue(ctx: NodeContext, args: Args, expireAt: number): ByteSlice | 
   let off = args.off[3]!
   let len = args.len[3]!
   if (!verifyDumpPayload(buf, off, len, !ctx.server.skipChecksums)) {
-    return refuse(ctx, 'ERR DUMP payload version or checksum are wrong')
+    return refuse(ctx, WRONG_FOOTER)
   }
   const lacked = unsupportedType(buf, off, len)
   if (lacked !== null) return refuse(ctx, `ERR Bad data format: the type ${lacked} is not supported`)

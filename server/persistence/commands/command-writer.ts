@@ -20,16 +20,28 @@ const NUMBER_MAX = 64
 const STAR = 42
 const DOLLAR = 36
 
+/** Which payloads of paged values are written in chunks, and how (`chunk-commands.ts`). */
+export interface Chunking {
+  /** Those of more bytes than this. */
+  readonly above: number
+  /** For the names of their lists. */
+  readonly id: string
+  readonly chunkBytes?: number
+}
+
 export class CommandWriter implements RequestWriter {
   /** Whether its readers know EVAL by that name. */
   readonly mayUseEval: boolean
+  /** Null if they do not know chunks. */
+  readonly chunking: Chunking | null
   private readonly sink: ImageSink
   private readonly buf: Uint8Array
   private readonly digits: Uint8Array
   private pos: number
   private flushed: number
 
-  constructor(sink: ImageSink, mayUseEval = true) {
+  constructor(sink: ImageSink, mayUseEval = true, chunking: Chunking | null = null) {
+    this.chunking = chunking
     this.mayUseEval = mayUseEval
     this.sink = sink
     this.buf = viewedBuffer(BUFFER_SIZE)
@@ -44,7 +56,7 @@ export class CommandWriter implements RequestWriter {
   }
 
   sibling(sink: ImageSink): CommandWriter {
-    return new CommandWriter(sink, this.mayUseEval)
+    return new CommandWriter(sink, this.mayUseEval, this.chunking)
   }
 
   /** Begins a request of `argc` arguments, including its name. */

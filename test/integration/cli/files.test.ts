@@ -215,6 +215,17 @@ test('a collection above the limit for one argument is restored by commands', as
   expect(await ask(ours, 'DEBUG DIGEST')).toBe(digest)
 })
 
+test('such a filter is restored in chunks, and a server that takes none is left as it was', async () => {
+  await ask(ours, 'BF.RESERVE filter 0.01 1000000', 'BF.ADD filter a', `PEXPIREAT filter ${LATER}`)
+  const digest = await ask(ours, 'DEBUG DIGEST')
+  writeFileSync(path('filter.rdb'), (await holdfast('backup', '-', at(ours))).out, 'latin1')
+  await ask(ours, 'BF.ADD filter b', 'ACL SETUSER limited +restore -restore-chunk')
+  const refusal = await mistake('restore', 'filter.rdb', `redis://limited:pw@${at(ours)}`, '--merge', '-q')
+  expect(refusal).toMatch(/unchanged: a value of .* does not take it in chunks \(NOPERM/)
+  expect((await holdfast('restore', 'filter.rdb', at(ours), '--merge')).code).toBe(0)
+  expect([await ask(ours, 'DEBUG DIGEST'), await ask(ours, 'PEXPIRETIME filter')]).toEqual([digest, LATER])
+})
+
 test('a server that is full can be replaced, but not by a file that is too large for it', async () => {
   await ask(ours, 'CONFIG SET maxmemory 1mb')
   expect(await mistake('restore', 'large.rdb', at(ours), '--replace', '-q')).toMatch(/unchanged.*maxmemory/)

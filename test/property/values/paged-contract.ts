@@ -1,5 +1,6 @@
 /** What every paged type must pass: its values are data like any other. */
 import { describe, expect, it } from 'vitest'
+import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { Shaker } from '../../support/shaker.ts'
@@ -46,6 +47,7 @@ export function describePagedType(name, { commands, fill, change }) {
     it.each([
       ['as RDB', () => new Written()],
       ['as commands', () => new WrittenCommands()],
+      ['in chunks', () => new WrittenCommands({ above: 0, id: 'test', chunkBytes: 999 })],
       ['beside a worker', () => new WorkerWritten()],
     ])('a snapshot %s has the values as they were, while they change and move', (_, result) => {
       const subject = new Changing()
@@ -96,6 +98,37 @@ export function describePagedType(name, { commands, fill, change }) {
       expect(leaked(subject.keyspace)).toBe(0)
     })
 
+    it('chunks make the same value, also on servers that load a snapshot between two of them', () => {
+      const subject = new Changing()
+      const shaker = new Shaker(subject.keyspace, SEED)
+      const payload = subject.dump('big')
+      const rooms = [subject.room]
+      const forms = [new Written(), new WrittenCommands()]
+      const toAll = (...words) => {
+        for (const room of rooms) expect(room.raw(words.map(String))).toBe('+OK\r\n')
+      }
+      for (let at = 0, index = 0; at < payload.length; index++) {
+        const size = 1 + subject.random.below(index % 2 === 0 ? 12 : payload.length >> 4)
+        toAll('RESTORE-CHUNK', 'list', index, payload.latin1Slice(at, Math.min(payload.length, at + size)))
+        at += size
+        change(subject, 'big')
+        shaker.shake()
+        if (forms.length === 0 || at < payload.length / (1 + forms.length)) continue
+        const written = forms.pop()
+        const snapshot = new Snapshot(subject.keyspace, written.form, 'noeviction')
+        while (snapshot.step());
+        rooms.push(written.loaded())
+      }
+      toAll('RESTORE-FINISH', 'list', 'big', 'REPLACE')
+      expect(rooms.map(room => room.raw(['DUMP', 'big']).includes(payload.latin1Slice()))).toEqual([
+        true,
+        true,
+        true,
+      ])
+      shaker.letGo()
+      expect(rooms.map(room => leaked(room.server.keyspace))).toEqual([0, 0, 0])
+    })
+
     it('a damaged payload is refused, or is a value that commands can use and that loads again', () => {
       const subject = new Changing()
       const { random } = subject
@@ -112,7 +145,12 @@ export function describePagedType(name, { commands, fill, change }) {
         const crc = new Crc64()
         crc.update(damaged, 0, damaged.length - 8)
         crc.writeTo(damaged, damaged.length - 8)
+        subject.say('RESTORE-CHUNK', 'list', 0, damaged.latin1Slice(0, at))
+        subject.say('RESTORE-CHUNK', 'list', 1, damaged.latin1Slice(at))
+        const inChunks = subject.say('RESTORE-FINISH', 'list', 'copy')
+        subject.say('DEL', 'list', 'copy')
         const reply = subject.say('RESTORE', 'small', 0, damaged.latin1Slice(), 'REPLACE')
+        expect(inChunks.slice(0, 20)).toBe(reply.slice(0, 20))
         if (reply.startsWith('-ERR Bad data format')) refused++
         else {
           expect([reply, isCut]).toEqual(['+OK\r\n', false])

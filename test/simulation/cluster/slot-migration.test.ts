@@ -373,7 +373,9 @@ test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports',
   const attempt = (data: string, user = 'default'): string | null => {
     const client = new VirtualClient(world, target.host)
     client.ask(`AUTH ${user} any`)
-    expect(client.ask(`CLUSTER SYNCSLOTS BEGIN ${ends} 3000-3999`)).toBe('+OK')
+    expect(client.ask(`CLUSTER SYNCSLOTS BEGIN ${ends} 3000-3999`)).toBe(
+      user === 'mover' ? '+OK' : '+OK CHUNKS',
+    )
     return client.ask(`CLUSTER SYNCSLOTS DATA ${data}`)
   }
   const resp = (...words: string[]): string =>

@@ -11,7 +11,7 @@ import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import type { SnapshotWorker } from '../../../server/keyspace/snapshot/snapshot-worker.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
-import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
+import { type Chunking, CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
 import { streamState } from '../../../server/rdb/stream/stream-sink.ts'
 import type { ImageForm } from '../../../server/rdb/write/image.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
@@ -321,10 +321,11 @@ export class WrittenCommands implements Result {
   readonly form: ImageForm
   private readonly chunks: Buffer[] = []
 
-  constructor() {
-    this.writer = new CommandWriter((chunk, length) => {
+  constructor(chunking: Chunking | null = null) {
+    const sink = (chunk: Uint8Array, length: number) => {
       this.chunks.push(Buffer.from(chunk.subarray(0, length)))
-    })
+    }
+    this.writer = new CommandWriter(sink, true, chunking)
     this.form = commandForm(this.writer)
   }
 
