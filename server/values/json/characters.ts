@@ -8,13 +8,9 @@ export const CLOSE_ARRAY = 0x5d
 export const OPEN_OBJECT = 0x7b
 export const CLOSE_OBJECT = 0x7d
 
-/** The position of the quote that ends the string which begins at `at`; beyond the bytes if none does. */
+/** The position of the quote that ends the string which begins at `at`. */
 export function closingQuote(bytes: Uint8Array, at: number): number {
   let i = at + 1
-  while (i < bytes.length) {
-    const c = bytes[i]!
-    if (c === QUOTE) break
-    i += c === BACKSLASH ? 2 : 1
-  }
+  for (let c = bytes[i]!; c !== QUOTE; c = bytes[i]!) i += c === BACKSLASH ? 2 : 1
   return i
 }

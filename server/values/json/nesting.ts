@@ -39,7 +39,8 @@ export class Nesting {
 
   /** A name of the innermost object. */
   name(bytes: Uint8Array, from: number, to: number): void {
-    let [high, low] = [0, 0]
+    let high = 0
+    let low = 0
     for (let i = from; i < to; i++) {
       high = Math.imul(high ^ bytes[i]!, 0x01000193)
       low = Math.imul(low + bytes[i]!, 0x9e3779b1)

@@ -85,6 +85,7 @@ test.each<[string, string, boolean]>([
   ['long strings', `[${long},1,${long}]`, true],
   ['little but white space', `[1,${' '.repeat(100_000)}2]`, true],
   ['a string without an end', `[1,${long.slice(0, -1)}`, false],
+  ['a backslash at the end', `[1,${long.slice(0, -1)}\\`, false],
   ['a comma before the end', `{${members},}`, false],
   ['a comma at the end', `{${members},`, false],
   ['no end', `{${members}`, false],
