@@ -22,6 +22,7 @@ import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
 
 const POLL_MS = 100
+const ABOVE_LIMIT = 'is above its proto-max-bulk-len or query buffer limit'
 
 /** The server is a node of a cluster, so each shard is a destination. */
 export class InCluster extends Mistake {}
@@ -153,9 +154,7 @@ export class Destination {
       if (error !== null) throw cannot(`it refuses database ${db} (${error})`)
     }
     if (needs.longestString > this.maxBulkBytes) {
-      throw cannot(
-        `a string of ${size(needs.longestString)} is above its proto-max-bulk-len or query buffer limit`,
-      )
+      throw cannot(`a string of ${size(needs.longestString)} ${ABOVE_LIMIT}`)
     }
     const maxmemory = Number(this.before.maxmemory)
     if (maxmemory > 0 && needs.bytes > maxmemory) {
@@ -163,7 +162,7 @@ export class Destination {
     }
     const refusal = needs.longestPaged > 0 ? await this.askForChunks() : null
     if (refusal !== null && needs.longestPaged > this.maxBulkBytes) {
-      const value = `a value of ${size(needs.longestPaged)} is above its proto-max-bulk-len or query buffer limit`
+      const value = `a value of ${size(needs.longestPaged)} ${ABOVE_LIMIT}`
       throw cannot(`${value}, and it does not take it in chunks (${refusal})`)
     }
     const key = this.unusedKey()
