@@ -8,7 +8,7 @@ export const TIME_MAX: number = Number.MAX_SAFE_INTEGER
 
 export const CHUNK_BYTES_MIN = 48
 export const CHUNK_BYTES_MAX = 1_048_576
-/** A chunk whose samples change outgrows its size. A load refuses more than this. */
+/** A chunk whose samples change outgrows its size. Beyond this it is split. */
 export const GROWN_CHUNK_BYTES_MAX: number = 2 * CHUNK_BYTES_MAX
 
 /** Of all names and values of one series. */

@@ -13,6 +13,10 @@ import { type Chunk, PLAIN_SAMPLE_BYTES } from './chunk.ts'
 import { GROWN_CHUNK_BYTES_MAX, TIME_MAX } from './limits.ts'
 import { Samples } from './samples.ts'
 
+/** Release 0.2.0 stored a chunk unsplit after one change had made its samples up to 17 times as long. */
+const STORED_BYTES_MAX = 17 * GROWN_CHUNK_BYTES_MAX
+/** After the first, a sample takes at least two bits. */
+const SAMPLES_MAX = 1 + 4 * GROWN_CHUNK_BYTES_MAX
 const TWO32 = 2 ** 32
 
 const decoded = new Samples()
@@ -74,10 +78,10 @@ export function loadChunk(source: Source, stored: StoredChunk, chunk: Chunk, aft
   const isSize =
     size === data.length &&
     size >= (chunk.isPlain ? PLAIN_SAMPLE_BYTES : 8) &&
-    size <= GROWN_CHUNK_BYTES_MAX &&
+    size <= STORED_BYTES_MAX &&
     size % 8 === 0
-  // After the first, a sample takes at least two bits.
-  if (!isSize || bits > 8 * size || count > 1 + bits / 2) source.fail('the size of a chunk')
+  if (!isSize || bits > 8 * size || count > Math.min(1 + bits / 2, SAMPLES_MAX))
+    source.fail('the size of a chunk')
   chunk.create(size, Math.max(8, 8 * Math.ceil(bits / 64)))
   if (chunk.isPlain) readPlain(stored)
   else readCompressed(source, stored, chunk)

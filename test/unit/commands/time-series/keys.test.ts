@@ -200,9 +200,10 @@ describe('the index of labels', () => {
 })
 
 it.each([
-  ['an update', 3, 'TS.ADD k 2 3.001953125'],
-  ['a deletion', 3.001953125, 'TS.DEL k 3 4'],
-])('a chunk that %s triples can be loaded', (_, second, request) => {
+  ['an update', 3, 'TS.ADD k 2 3.001953125', 2],
+  ['a deletion', 3.001953125, 'TS.DEL k 3 4', 2],
+  ['an update in release 0.2.0, which did not split it,', 3, 'TS.ADD k 2 3.001953125', 1],
+])('a chunk that %s triples can be loaded', (_, second, request, chunks) => {
   const room = new Room().given('TS.CREATE k CHUNK_SIZE 1048576 DUPLICATE_POLICY LAST')
   const series = room.server.keyspace.values.series.open()
   // The third value has a window so wide that the next change begins a new one.
@@ -210,9 +211,10 @@ it.each([
   if (second === 3) series.remove(3, 4)
   for (let time = 5; time < 1_400_000; time++) series.put(time, 2 + (time % 2), 'last')
   expect(series.chunks.length).toBe(1)
+  if (chunks === 1) Object.assign(series, { splitOvergrown: () => {} })
   room.given(request)
   expect(room.raw(['RESTORE', 'again', '0', room.dump('k')])).toBe('+OK\r\n')
-  expect(room.say('TS.INFO again')).toContain('+chunkCount :2 ')
+  expect(room.say('TS.INFO again')).toContain(`+chunkCount :${chunks} `)
   expect(room.say('TS.RANGE again - + AGGREGATION count 2000000')).toBe('[[:0 +1399997]]')
 })
 
