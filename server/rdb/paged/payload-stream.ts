@@ -75,8 +75,8 @@ export class PayloadStream {
   }
 
   private measure(): void {
-    const { bench, type, values } = this.builder
-    const hasBlocks = (this.isComplete || type !== null) && (bench.records.meta & LARGE) !== 0
+    const { bench, isBuilding, values } = this.builder
+    const hasBlocks = (this.isComplete || isBuilding) && (bench.records.meta & LARGE) !== 0
     this.footprint = hasBlocks ? values.blocks.openValue(bench).footprint : 0
   }
 }

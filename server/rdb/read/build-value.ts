@@ -40,6 +40,10 @@ export class ValueBuilder {
     this.collection = null
   }
 
+  get isBuilding(): boolean {
+    return this.collection !== null
+  }
+
   /**
    * Begins an empty collection for key `buf[off, off + len)`; `expireAt` in ms since 1970, -1 for none.
    * `count` is the expected number of elements: if it is too large for a packed encoding, the collection
