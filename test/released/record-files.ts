@@ -21,6 +21,7 @@ const top = join(import.meta.dirname, 'files', name)
 /** The first release has only the basic types; no users, state file or pods. */
 const complete = existsSync(join(root, 'helm'))
 const hasNewTypes = existsSync(join(root, 'server/values/paged'))
+const hasChunks = existsSync(join(root, 'server/commands/keys/restore-chunk.ts'))
 /** 2100-01-01 */
 const FAR = 4_102_444_800_000
 const contents = { data: {}, configs: {}, sentinels: {} }
@@ -87,6 +88,12 @@ async function change(ask) {
   if (hasNewTypes) lines.push(...changesOfValues(19))
   for (const line of lines) await ask(line)
   if (complete) await ask('EVAL', "redis.call('SET', 'scripted', 1)", 0)
+  if (!hasChunks) return
+  await ask('JSON.SET', 'whole', '$', '{"a":[1,2.0,"three"]}')
+  const payload = Buffer.from(await ask('DUMP whole'), 'latin1')
+  await ask('RESTORE-CHUNK', 'chunks', 0, payload.subarray(0, 20))
+  await ask('RESTORE-CHUNK', 'chunks', 1, payload.subarray(20))
+  await ask(`RESTORE-FINISH chunks chunked PXAT ${FAR}`)
 }
 
 async function writeData(place, lines) {
