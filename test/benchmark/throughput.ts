@@ -170,7 +170,8 @@ export async function throughput(options: Comparison): Promise<Result[]> {
     )
     const module = workload.peer?.module && join(options.modules, workload.peer.module)
     const peer = workload.peer && { ...workload.peer, ...(module && { module }) }
-    const needs = { setup, tls: workload.tls ?? false, ioThreads: workload.ioThreads, earlier, peer }
+    const { tls = false, epoll = false, ioThreads } = workload
+    const needs = { setup, tls, epoll, ioThreads, earlier, peer }
     try {
       if (!isDeepStrictEqual(needs, lineup?.needs)) await stop()
       const warmUp = lineup === undefined ? warmUpRounds.first : warmUpRounds.usual
