@@ -3,8 +3,7 @@
  * time, and a slot may begin or end to move meanwhile. So the shard looks at its slots before and after, and
  * claims only those whose keys it cannot have missed.
  */
-import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { keySlot, SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { formatRanges, parseRanges } from '../../cluster/slot-ranges.ts'
 import type { Topology } from '../../cluster/topology.ts'
@@ -21,10 +20,6 @@ export function slotsIn(ranges: string): number[] {
   const slots = ranges === '' ? [] : parseRanges(ranges)
   if (slots === null) throw new SearchError('ERR The ranges of slots are malformed')
   return slots
-}
-
-function slotOf(key: string): number {
-  return keySlot(latin1Bytes(key), 0, key.length)
 }
 
 /** The topology as queries need it. Most queries come while it rests, and then look at no single slot. */
@@ -116,7 +111,7 @@ export class Coverage {
 
   /** Once for each match. */
   count(key: string): void {
-    const slot = slotOf(key)
+    const slot = slotOfName(key)
     const keys = this.listed.get(slot)
     if (keys === undefined) this.counts[slot]!++
     else {
