@@ -18,14 +18,19 @@ export class Best<Item> {
     return this.heap.length < this.most || (this.most > 0 && this.order(item, this.heap[0]!) < 0)
   }
 
-  /** The item is wanted. */
-  add(item: Item): void {
+  /** The item is wanted. Returns the one that it displaces, if any. */
+  add(item: Item): Item | undefined {
     const { heap } = this
-    if (heap.length === this.most) return this.replaceRoot(item)
+    if (heap.length === this.most) {
+      const root = heap[0]
+      this.replaceRoot(item)
+      return root
+    }
     let at = heap.length
     for (; at > 0 && this.order(heap[(at - 1) >>> 1]!, item) < 0; at = (at - 1) >>> 1)
       heap[at] = heap[(at - 1) >>> 1]!
     heap[at] = item
+    return undefined
   }
 
   /** Removes the last in the order. */

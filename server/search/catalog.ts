@@ -75,18 +75,19 @@ export class Catalog {
   }
 
   /** `mayDelete` null allows every key. */
-  keysToDelete(nameOrAlias: string, mayDelete: KeyTest | null): Uint8Array[] {
+  keysToDelete(nameOrAlias: string, mayDelete: KeyTest | null): string[] {
     const viewer = new Viewer(this.server.keyspace, null)
     const all = this.keysOf(this.indexes.get(nameOrAlias, 'Unknown Index name'))
-    const keys = all.filter(key => viewer.sees(key)).map(latin1Bytes)
-    if (mayDelete === null || keys.every(mayDelete)) return keys
+    const keys = all.filter(key => viewer.sees(key))
+    if (mayDelete === null || keys.every(key => mayDelete(latin1Bytes(key)))) return keys
     throw new SearchError('NOPERM No permissions to access a key')
   }
 
-  deleteKeys(ctx: ServerContext, keys: readonly Uint8Array[]): void {
+  deleteKeys(ctx: ServerContext, keys: readonly string[]): void {
     const { keyspace, settings } = this.server
     const db = keyspace.databases[0]!
-    for (const key of keys) {
+    for (const name of keys) {
+      const key = latin1Bytes(name)
       if (db.writeKey(key, 0, key.length) === 0) continue
       db.remove()
       ctx.dirty++

@@ -2,6 +2,7 @@
  * All indexes of a node. They are derived: they follow the definitions in the metadata and the keys of
  * database 0, whatever changes these, and are never stored or sent.
  */
+
 import type { Server } from '../engine/server.ts'
 import { type KeyChanges, listen } from '../keyspace/key-changes.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
@@ -9,6 +10,7 @@ import type { Mover } from '../memory/mover.ts'
 import type { Patterns } from '../values/json/pattern.ts'
 import { Blocks } from '../values/paged/blocks.ts'
 import { type } from '../values/type-numbers.ts'
+import type { HeldMemory } from './aggregate/budget.ts'
 import { SearchError } from './error.ts'
 import { Index, type Surroundings } from './index/index.ts'
 import { Source } from './index/source.ts'
@@ -34,6 +36,7 @@ export class Indexes implements KeyChanges, Surroundings {
   readonly keyspace: Keyspace
   readonly linguist: Linguist
   readonly source: Source
+  readonly held: HeldMemory = { bytes: 0 }
   private readonly server: Server
   private readonly wake: () => void
   private readonly known = new Map<string, Known>()

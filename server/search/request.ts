@@ -1,5 +1,7 @@
 /** Reads a request of FT.SEARCH. Options come in any order. */
+
 import type { Args } from '../../shared/resp/args.ts'
+import { bytesOf } from './aggregate/value.ts'
 import { notBuilt, quoted, SearchError } from './error.ts'
 import { defaultQueryOptions, readQueryOption } from './query/options.ts'
 import { parseQuery } from './query/parse-query.ts'
@@ -33,11 +35,14 @@ export interface SearchRequest extends Window {
   readonly asArrays: boolean
   readonly withScores: boolean
   readonly withSortKeys: boolean
+  /** About what it takes on the heap. */
+  readonly bytes: number
 }
 
 /** @throws SearchError */
 export function parseSearch(args: Args, definition: Definition, dialect: number): SearchRequest {
-  const words = new Words(textsOf(args, 3))
+  const texts = textsOf(args, 3)
+  const words = new Words(texts)
   const options = defaultQueryOptions(dialect)
   const shown = { hasContent: true, withScores: false, withSortKeys: false }
   let window: Window = { offset: 0, count: 10 }
@@ -67,6 +72,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     sortBy,
     returned,
     asArrays: options.dialect > 2,
+    bytes: bytesOf(texts) + parsed.bytes,
   }
 }
 

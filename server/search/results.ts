@@ -2,11 +2,10 @@
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
 import { formatDoubleG } from '../../shared/bytes/double.ts'
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { partOf } from './aggregate/value.ts'
 import { Best } from './best.ts'
-import { SearchError } from './error.ts'
 import type { Index } from './index/index.ts'
-import type { Source } from './index/source.ts'
+import { BYTES_PER_FIELD, checkContent, type Source } from './index/source.ts'
 import { Match, Run } from './query/matches.ts'
 import type { SearchRequest, Window } from './request.ts'
 import type { Steps } from './steps.ts'
@@ -15,10 +14,7 @@ import { folded } from './text/unicode.ts'
 import type { Viewer } from './viewer.ts'
 import { numberOf } from './words.ts'
 
-/** Of the fields of all results, with what each takes on the heap. */
-const CONTENT_BYTES_MAX = 256 * 2 ** 20
-const BYTES_PER_FIELD = 64
-/** Texts are sorted by this many bytes, which are copied so that the rest is not kept. */
+/** Texts are sorted by this many bytes. */
 const SORT_KEY_BYTES = 256
 /** In units of `Pace`: finding a key, and this many bytes of what is read from it. */
 const LOAD_WORK = 8
@@ -64,7 +60,9 @@ export function* searchLocally(
   { offset, count }: Window = request,
 ): Steps<SearchResult> {
   const { query } = request
-  const run = yield* Run.begin(index, query, viewer)
+  using budget = index.newBudget()
+  budget.take(request.bytes)
+  const run = yield* Run.begin(index, query, viewer, budget)
   const { plan } = run
   if (count === 0 && query.root.is === 'all' && query.nearest === null && viewer.seesAll) {
     return { total: index.store.documents.size, hits: [] }
@@ -80,27 +78,27 @@ export function* searchLocally(
     rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
     rank.sortKey = sortKeyOf(run, request, entry)
     rank.serial = entry.serial
-    if (best.wants(rank)) best.add({ ...rank, match: new Match(run, entry, rank.score) })
+    if (!best.wants(rank)) return
+    const kept = { ...rank, match: new Match(run, entry, rank.score) }
+    const displaced = best.add(kept)
+    budget.take(bytesOfKept(kept) - (displaced === undefined ? 0 : bytesOfKept(displaced)))
   })
   const hits: Hit[] = []
-  let bytes = 0
   while (best.size > offset) {
     const { match, ...ranked } = best.pop()
     const source = match!.open()
     if (source === null) total--
     const fields = source === null || !request.hasContent ? [] : fieldsOf(request, match!, source)
     const size = fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
-    if ((bytes += size) > CONTENT_BYTES_MAX) throw tooLarge()
+    budget.take(size)
     if (source !== null) hits.push({ ...ranked, key: match!.key, fields })
     if (plan.pace.isDue(LOAD_WORK + size / BYTES_PER_UNIT)) yield* index.pause()
   }
   return { total, hits: hits.reverse() }
 }
 
-function tooLarge(): SearchError {
-  return new SearchError(
-    `ERR The results would have more than ${CONTENT_BYTES_MAX} bytes: use LIMIT or RETURN`,
-  )
+function bytesOfKept({ match, sortKey }: Rank & { match?: Match }): number {
+  return match!.bytes + (typeof sortKey === 'string' ? sortKey.length : 0)
 }
 
 /** Numbers are in the entry. Texts are read from the key, so SORTABLE takes no memory. */
@@ -116,7 +114,7 @@ function sortKeyOf({ index, plan }: Run, { sortBy, query }: SearchRequest, entry
   plan.pace.spend(LOAD_WORK + (text?.length ?? 0) / BYTES_PER_UNIT)
   if (text === null) return null
   if (type === 'NUMERIC') return orNull(numberOf(text))
-  const start = text.length > SORT_KEY_BYTES ? latin1(latin1Bytes(text.slice(0, SORT_KEY_BYTES))) : text
+  const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text
   return flags.has('SORTABLE') && !flags.has('UNF') ? folded(start) : start
 }
 
@@ -137,7 +135,7 @@ function fieldsOf(
     if (distance !== undefined && Number.isNaN(distance)) return
     const value =
       distance === undefined ? source.field(name, asArrays) : formatDoubleG(distance, DISTANCE_DIGITS)
-    if ((bytes += value?.length ?? 0) > CONTENT_BYTES_MAX) throw tooLarge()
+    checkContent((bytes += value?.length ?? 0))
     if (value !== null) fields.set(as, value)
   }
   const first = sortBy === null ? query.distances : [...query.distances, sortBy.name]

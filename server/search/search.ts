@@ -68,7 +68,7 @@ export class Search {
   }
 
   get aggregations(): Code.Aggregations {
-    return (this.running ??= new this.code.Aggregations(this.server))
+    return (this.running ??= new this.code.Aggregations(this.server, this.indexes.held))
   }
 
   /** The usable indexes. Loads no code. */

@@ -1,4 +1,5 @@
 /** FT.TAGVALS: the tags of a field, in order. */
+import { bytesOf } from './aggregate/value.ts'
 import type { Index } from './index/index.ts'
 import type { Field } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
@@ -6,13 +7,20 @@ import { batchesOf } from './storage/rows.ts'
 import { NO_TERM, tagSpace } from './storage/terms.ts'
 import type { Viewer } from './viewer.ts'
 
+/** In units of `Pace`. */
+const BYTES_PER_UNIT = 256
+
 export function* tagValues(index: Index, { number }: Field, viewer: Viewer): Steps<string[]> {
   yield* index.catchUp(number + 1)
+  using budget = index.newBudget()
   const pace = new Pace()
   const tags: string[] = []
   for (const batch of index.store.terms.walk(tagSpace(number), '')) {
     for (const [, tag] of batch) {
-      if (viewer.seesAll || (yield* isSeen(index, tagSpace(number), tag, viewer, pace))) tags.push(tag)
+      pace.spend(tag.length / BYTES_PER_UNIT)
+      if (!viewer.seesAll && !(yield* isSeen(index, tagSpace(number), tag, viewer, pace))) continue
+      budget.take(bytesOf(tag))
+      tags.push(tag)
     }
     if (pace.isDue(batch.length)) yield* index.pause()
   }

@@ -9,6 +9,18 @@ import { quoted, SearchError } from './error.ts'
 
 const KEYWORD_MAX = 32
 const NUMBER_MAX = 512
+/** A request is read at once, into texts, maps and sets on the JavaScript heap. */
+const ARGUMENTS_MAX = 2 ** 20
+const REQUEST_BYTES_MAX = 32 * 2 ** 20
+
+/** @throws SearchError */
+export function checkRequestSize({ argc, len }: Args): void {
+  if (argc > ARGUMENTS_MAX) throw new SearchError(`ERR A request may have at most ${ARGUMENTS_MAX} arguments`)
+  let bytes = 0
+  for (let i = 0; i < argc; i++) bytes += len[i]!
+  if (bytes > REQUEST_BYTES_MAX)
+    throw new SearchError(`ERR A request may have at most ${REQUEST_BYTES_MAX} bytes`)
+}
 
 /** The arguments from `first` on. */
 export function textsOf(args: Args, first: number): string[] {

@@ -1,7 +1,9 @@
 /** In a cluster, a command that changes or reads an index concerns all shards (server/search/cluster). */
+
 import type { Command } from '../../../shared/command/command.ts'
 import { changesDefinitions } from '../../search/cluster/local-search.ts'
 import { isReplayed } from '../../search/stored.ts'
+import { checkRequestSize } from '../../search/words.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const QUERIES = ['FT.AGGREGATE', 'FT.INFO', 'FT.SEARCH', 'FT.TAGVALS']
@@ -17,9 +19,11 @@ export function inCluster(command: Command<NodeContext>): Command<NodeContext> {
       if (clusterSearch === null || isReplayed(ctx.server)) return run(ctx, args)
       const { shards } = clusterSearch
       const plain = (): void => run(ctx, args)
-      search.attempt(ctx, () =>
-        isQuery ? shards.query(ctx, name, args, plain) : shards.changes.run(ctx, name, args, plain),
-      )
+      search.attempt(ctx, () => {
+        checkRequestSize(args)
+        if (isQuery) shards.query(ctx, name, args, plain)
+        else shards.changes.run(ctx, name, args, plain)
+      })
     },
   }
 }

@@ -7,15 +7,15 @@ import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
 import type { Answer, Steps, Task } from '../steps.ts'
 import type { Viewer } from '../viewer.ts'
-import { Budget, type HeldMemory } from './budget.ts'
-import { writeRows } from './reply.ts'
+import { Budget, type HeldMemory, SMALL_BYTES } from './budget.ts'
+import { bytesOfNames, writeRows } from './reply.ts'
 import type { Aggregation } from './request.ts'
 import { documentRows, nearestFirst, pull } from './rows.ts'
 import { type Flow, type Run, through } from './stages.ts'
 
 const CURSORS_MAX = 1024
-/** What a cursor counts for beyond its rows: its query, and the documents that it has seen. */
-const CURSOR_BYTES = 64 * 1024
+/** What a cursor counts for beyond its request, plan and rows: the documents that it has seen. */
+const CURSOR_BYTES = SMALL_BYTES
 
 /** Makes the rows of the reply. */
 export type Begin = (run: Run) => Task<Flow>
@@ -35,10 +35,11 @@ interface Cursor {
 
 export class Aggregations {
   private readonly server: Server
-  private readonly held: HeldMemory = { bytes: 0 }
+  private readonly held: HeldMemory
   private readonly cursors = new Map<number, Cursor>()
 
-  constructor(server: Server) {
+  constructor(server: Server, held: HeldMemory) {
+    this.held = held
     this.server = server
   }
 
@@ -63,9 +64,12 @@ export class Aggregations {
     using cleanup = new DisposableStack()
     const run = this.newRun()
     cleanup.use(run.budget)
+    run.budget.take(request.bytes)
+    const owner = this.ownerOf(user)
     const flow = yield* begin(run)
     if (request.cursor === null) {
       const { rows } = yield* pull(flow, run)
+      run.budget.expectRoom(bytesOfNames(request, rows.length))
       return reply => writeRows(reply, request, rows, run.total ?? rows.length)
     }
     if (this.cursors.size >= CURSORS_MAX)
@@ -76,7 +80,7 @@ export class Aggregations {
       id: this.newId(),
       index,
       request,
-      owner: this.ownerOf(user),
+      owner,
       run,
       flow,
       count,
@@ -132,6 +136,7 @@ export class Aggregations {
     cursor.expiresAt = Infinity
     try {
       const { rows, bytes } = yield* pull(flow, run, count)
+      run.budget.expectRoom(bytesOfNames(request, rows.length))
       run.budget.take(-bytes)
       hasMore = rows.length === count
       return reply => {

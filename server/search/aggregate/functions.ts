@@ -3,7 +3,7 @@ import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { distance } from '../../values/geo/distance.ts'
 import { SearchError } from '../error.ts'
 import { dateOf, dayOfYear, formatTime, parseTime } from './calendar.ts'
-import { formatNumber, isList, toNumber, type Value } from './value.ts'
+import { formatNumber, isList, partOf, toNumber, type Value } from './value.ts'
 
 interface Builtin {
   /** The least and the greatest number of arguments. */
@@ -76,7 +76,7 @@ function substr(args: readonly Value[], name: string): Value {
   const [offset, length] = [Math.trunc(numberAt(args, 1, name)), Math.trunc(numberAt(args, 2, name))]
   const from = offset < 0 ? text.length + offset : offset
   if (from < 0) return ''
-  return text.slice(from, Math.max(from, length < 0 ? text.length + length : from + length))
+  return partOf(text, from, Math.max(from, length < 0 ? text.length + length : from + length))
 }
 
 function format(args: readonly Value[], name: string): Value {
@@ -107,7 +107,7 @@ function split(args: readonly Value[], name: string): Value {
     let to = at
     while (from < to && stripped.has(text[from]!)) from++
     while (from < to && stripped.has(text[to - 1]!)) to--
-    if (from < to && parts.push(text.slice(from, to)) > PARTS_MAX)
+    if (from < to && parts.push(partOf(text, from, to)) > PARTS_MAX)
       throw new SearchError(`split() makes at most ${PARTS_MAX} parts`)
     from = at + 1
   }

@@ -3,6 +3,11 @@ import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Pipeline } from './pipeline.ts'
 import { formatNumber, isList, type Row, type Value } from './value.ts'
 
+/** What a reply has beyond the values, since each row repeats the names of its properties. */
+export function bytesOfNames({ outputs }: Pipeline, rows: number): number {
+  return rows * outputs.keys().reduce((sum, { length }) => sum + length, 0)
+}
+
 export function writeRows(reply: ReplyWriter, pipeline: Pipeline, rows: readonly Row[], total: number): void {
   if (!reply.resp3) {
     reply.array(1 + rows.length)

@@ -1,4 +1,5 @@
 /** Reads a request of FT.AGGREGATE. Steps take effect in their order; other options may come anywhere. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import { notBuilt, SearchError } from '../error.ts'
 import { defaultQueryOptions, readQueryOption } from '../query/options.ts'
@@ -6,11 +7,14 @@ import { parseQuery } from '../query/parse-query.ts'
 import type { Definition } from '../schema/definition.ts'
 import { textsOf, Words } from '../words.ts'
 import { type Pipeline, PipelineBuilder, type Reduction } from './pipeline.ts'
+import { bytesOf } from './value.ts'
 
 const NOT_BUILT = ['WITHSCHEMA', 'FORMAT', 'EXPANDER', 'PAYLOAD']
 const STEPS_MAX = 256
 /** All expressions are compiled in one step. */
 const EXPRESSION_BYTES_MAX = 128 * 1024
+/** For each byte of an expression. */
+const COMPILED_BYTES = 128
 const CURSOR_COUNT = 1000
 const IDLE_MS_MAX = 300_000
 
@@ -22,6 +26,8 @@ interface CursorOptions {
 
 export interface Aggregation extends Pipeline {
   readonly cursor: CursorOptions | null
+  /** About what it takes on the heap. */
+  readonly bytes: number
 }
 
 /** Steps are built after all options have been read, because they depend on the query and on PARAMS. */
@@ -29,7 +35,8 @@ type Step = (builder: PipelineBuilder) => void
 
 /** @throws SearchError */
 export function parseAggregate(args: Args, definition: Definition, dialect: number): Aggregation {
-  const words = new Words(textsOf(args, 3))
+  const texts = textsOf(args, 3)
+  const words = new Words(texts)
   const options = defaultQueryOptions(dialect)
   const [loads, steps]: Step[][] = [[], []]
   let [addsScores, isGrouped, expressionBytes] = [false, false, 0]
@@ -63,9 +70,14 @@ export function parseAggregate(args: Args, definition: Definition, dialect: numb
     if (loads.length + steps.length > STEPS_MAX)
       throw new SearchError(`ERR An aggregation may have at most ${STEPS_MAX} steps`)
   }
-  const builder = new PipelineBuilder(parseQuery(args.text(2), definition, options), definition, addsScores)
+  const query = parseQuery(args.text(2), definition, options)
+  const builder = new PipelineBuilder(query, definition, addsScores)
   for (const step of [...loads, ...steps]) step(builder)
-  return { ...builder.finish(), cursor }
+  return {
+    ...builder.finish(),
+    cursor,
+    bytes: bytesOf(texts) + query.bytes + COMPILED_BYTES * expressionBytes,
+  }
 }
 
 function readLoad(outer: Words): Step {

@@ -12,7 +12,7 @@ const STEP_WORK = 32
 
 /** A row for each match, in no certain order. */
 export function* documentRows(index: Index, pipeline: Pipeline, viewer: Viewer, run: Run): Flow {
-  for (const match of matchesOf(index, pipeline.query, viewer, pipeline.isScored)) {
+  for (const match of matchesOf(index, pipeline.query, viewer, pipeline.isScored, run.budget)) {
     const document = isPause(match) ? null : match.open()
     if (match === UNTIMED) run.isUntimed = true
     if (isPause(match) || document === null) {

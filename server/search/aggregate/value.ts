@@ -1,5 +1,7 @@
 /** The values of an aggregation's rows, and how they are converted, compared and printed. */
+
 import { formatDoubleG } from '../../../shared/bytes/double.ts'
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { numberOf } from '../words.ts'
 
 /** Text holds bytes, as Latin-1. */
@@ -30,6 +32,11 @@ export function formatNumber(number: number): string {
   if (Number.isSafeInteger(number)) return String(number)
   if (Number.isInteger(number) && Math.abs(number) < 2 ** 63) return BigInt(number).toString()
   return formatDoubleG(number, PRINTED_DIGITS)
+}
+
+/** A copy. A slice would keep the whole text in memory, which no budget counts. */
+export function partOf(text: string, from: number, to: number): string {
+  return latin1(latin1Bytes(text.slice(from, to)))
 }
 
 export function isTrue(value: Value): boolean {

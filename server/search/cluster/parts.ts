@@ -91,10 +91,18 @@ export class Parts {
       while (room > 0 && list.length > 0) room -= texts[texts.push(encode(list.pop())) - 1]!.length
       return `[${texts.join()}]`
     }
-    const lists = `"keys":${some(part.keys)},"items":${some(part.items)}`
-    const hasMore = part.keys.length + part.items.length > 0
-    if (!hasMore) this.forget(client)
-    return `{"claims":${encode(part.claims)},"total":${part.total},"hasMore":${hasMore},${lists}}`
+    let hasMore = false
+    try {
+      const lists = `"keys":${some(part.keys)},"items":${some(part.items)}`
+      hasMore = part.keys.length + part.items.length > 0
+      return `{"claims":${encode(part.claims)},"total":${part.total},"hasMore":${hasMore},${lists}}`
+    } catch (error) {
+      // JSON takes six characters for a control character, so a string may be too short for one result.
+      if (!(error instanceof RangeError)) throw error
+      throw new SearchError('ERR A result is too large to be sent to another node: ask for fewer fields')
+    } finally {
+      if (!hasMore) this.forget(client)
+    }
   }
 
   cron(): void {

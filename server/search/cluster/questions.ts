@@ -72,7 +72,7 @@ const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
       const items = hits.map((hit): Item => [hit.key, rowOf(hit)])
       for (const [, row] of items) budget.take(bytesOf(row))
       if (count === null || query.nearest !== null) return { total, items }
-      for (const match of matchesOf(index, query, viewer, false)) {
+      for (const match of matchesOf(index, query, viewer, false, budget)) {
         if (isPause(match)) yield match
         else count(match.key)
       }

@@ -40,7 +40,11 @@ const MISSING: Value = { is: 'missing' }
 export function contentOf(source: Source, definition: Definition): Content {
   let bytes = 0
   const values = definition.fields.map(field => {
-    if (field.type === 'VECTOR') return vectorIn(source, field)
+    if (field.type === 'VECTOR') {
+      const value = vectorIn(source, field)
+      if (value.is === 'vector' && (bytes += value.bytes.length) > INDEXED_BYTES_MAX) throw tooLarge()
+      return value
+    }
     const texts = field.flags.has('NOINDEX') ? null : textsOf(source, field)
     if (texts === null) return MISSING
     for (const text of texts) bytes += text.length + 1

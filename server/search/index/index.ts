@@ -4,6 +4,7 @@
  */
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { hasPassed } from '../../values/has-passed.ts'
+import { Budget, type HeldMemory } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
 import type { Definition } from '../schema/definition.ts'
 import { type Pause, type Steps, UNTIMED } from '../steps.ts'
@@ -21,6 +22,7 @@ export interface Surroundings {
   readonly keyspace: Keyspace
   readonly linguist: Linguist
   readonly source: Source
+  readonly held: HeldMemory
   /** Looks at the keys that have changed. */
   settle(): void
 }
@@ -71,9 +73,9 @@ export class Index {
     return this.scan !== null
   }
 
-  /** Whether it has yet to look at any key. */
+  /** Whether its scan has yet to begin. */
   get isNew(): boolean {
-    return this.scan?.passed === 0 && this.store.clock === 0
+    return this.scan?.cursor === 0 && this.scan.passed === 0 && this.store.clock === 0
   }
 
   /** 0 to 1. */
@@ -88,6 +90,11 @@ export class Index {
   /** In the arena. */
   get bytes(): number {
     return this.store.allBlocks.reduce((sum, { footprint }) => sum + footprint, 0)
+  }
+
+  /** For a query, which must dispose of it. */
+  newBudget(): Budget {
+    return new Budget(this.surroundings.held)
   }
 
   /** Takes a definition with further fields. */

@@ -20,6 +20,18 @@ import { Values } from '../../values/values.ts'
 import { SearchError } from '../error.ts'
 import { type Definition, fieldNamed, type Place } from '../schema/definition.ts'
 
+/** Of the fields that are read from one document at once, with what each takes on the heap. */
+const CONTENT_BYTES_MAX = 256 * 2 ** 20
+export const BYTES_PER_FIELD = 64
+
+/** @throws SearchError */
+export function checkContent(bytes: number): void {
+  if (bytes > CONTENT_BYTES_MAX)
+    throw new SearchError(
+      `ERR A result would have more than ${CONTENT_BYTES_MAX} bytes: ask for fewer fields`,
+    )
+}
+
 export class Source {
   /** When the key expires, or a field that has been read; Infinity for never. */
   due = Number.POSITIVE_INFINITY
@@ -122,8 +134,10 @@ export class Source {
     const { hashes } = this.values
     const { element, value } = hashes
     const fields: [string, string][] = []
+    let bytes = 0
     for (let next = hashes.walk(0); next >= 0; next = hashes.walk(next)) {
       if (this.hasFieldExpired) continue
+      checkContent((bytes += element.len + value.len + BYTES_PER_FIELD))
       fields.push([
         latin1(element.bytes, element.off, element.len),
         latin1(value.bytes, value.off, value.len),

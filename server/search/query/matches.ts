@@ -2,6 +2,7 @@
  * Runs a query in steps. A document that does not change meanwhile is found exactly once. One that is written
  * during a pause is judged as it is when the query comes to it, or missed; it is never found twice.
  */
+import type { Budget } from '../aggregate/budget.ts'
 import type { Index } from '../index/index.ts'
 import type { Source } from '../index/source.ts'
 import { type Pause, type Steps, UNTIMED } from '../steps.ts'
@@ -16,6 +17,9 @@ import type { Query } from './tree.ts'
 /** Finding the place of a range, in units of `Pace`. */
 const SEEK_WORK = 8
 const PREFETCHED = 64
+const MATCH_BYTES = 96
+const DISTANCE_BYTES = 8
+const NEIGHBOR_BYTES = 64
 
 /** A document as it was when it matched. It may be kept over pauses. */
 export class Match {
@@ -35,6 +39,11 @@ export class Match {
     this.serial = entry.serial
     this.written = entry.written
     this.run = run
+  }
+
+  /** About what it takes on the heap. */
+  get bytes(): number {
+    return MATCH_BYTES + this.key.length + DISTANCE_BYTES * this.distances.length
   }
 
   /** Its fields, until the next pause or `open`; null if it is gone, or no longer matches. */
@@ -65,8 +74,8 @@ export class Run {
     this.entry = new Entry(index.store.documents)
   }
 
-  static *begin(index: Index, query: Query, viewer: Viewer): Steps<Run> {
-    return new Run(index, yield* Plan.of(index, query), viewer)
+  static *begin(index: Index, query: Query, viewer: Viewer, budget: Budget): Steps<Run> {
+    return new Run(index, yield* Plan.of(index, query, budget), viewer)
   }
 
   /** Calls `visit` for each match, in no certain order, while the plan has its score and distances. */
@@ -79,7 +88,9 @@ export class Run {
       has: this.admits,
       list: () => this.listAdmitted(),
     }
-    for (const { id, distance } of yield* nearestOf(plan, nearest, admitted)) {
+    const neighbors = yield* nearestOf(plan, nearest, admitted)
+    plan.hold(NEIGHBOR_BYTES * neighbors.length)
+    for (const { id, distance } of neighbors) {
       if (plan.pace.isDue()) yield* index.pause()
       if (!this.admits(id)) continue
       const isOld = entry.written <= plan.since
@@ -122,11 +133,11 @@ export class Run {
     }
   }
 
-  /** Opens the entry. */
+  /** Opens the entry. A document that is newer than the query may have been found under another number. */
   private readonly admits = (id: number): boolean => {
-    const { entry, viewer } = this
-    if (!this.index.store.documents.has(id) || !this.plan.test(entry.open(id))) return false
-    return viewer.seesAll || viewer.sees(entry.key)
+    const { entry, plan, viewer } = this
+    if (!this.index.store.documents.has(id) || entry.open(id).serial > plan.since) return false
+    return plan.test(entry) && (viewer.seesAll || viewer.sees(entry.key))
   }
 }
 
@@ -140,8 +151,10 @@ export function* matchesOf(
   query: Query,
   viewer: Viewer,
   isScored: boolean,
+  budget: Budget,
 ): Generator<Match | Pause> {
-  const run = yield* Run.begin(index, query, viewer)
+  const run = yield* Run.begin(index, query, viewer, budget)
+  using _ = run.plan
   const found: Match[] = []
   for (const pause of run.each(entry =>
     found.push(new Match(run, entry, isScored ? run.plan.score(entry) : 0)),

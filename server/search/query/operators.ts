@@ -23,6 +23,11 @@ export class And extends Clause {
   private readonly tested: readonly Clause[]
   private readonly slop: number
   private readonly isInOrder: boolean
+  /**
+   * The positions of its parts, if the last test has needed them. Else each level above would merge them
+   * again.
+   */
+  private lists: (readonly number[])[] | null = null
 
   constructor(parts: readonly Clause[], { slop, isInOrder }: AndNode) {
     super()
@@ -39,9 +44,11 @@ export class And extends Clause {
   }
 
   test(entry: Entry): boolean {
+    this.lists = null
     for (const part of this.tested) if (!part.test(entry)) return false
-    if (this.isInOrder) return areInOrder(positionsOf(this.parts), this.slop)
-    return this.slop === Number.POSITIVE_INFINITY || areNear(positionsOf(this.parts), this.slop)
+    if (!this.isInOrder && this.slop === Number.POSITIVE_INFINITY) return true
+    this.lists = positionsOf(this.parts)
+    return (this.isInOrder ? areInOrder : areNear)(this.lists, this.slop)
   }
 
   override score(entry: Entry): number {
@@ -51,7 +58,9 @@ export class And extends Clause {
   }
 
   override positions(): readonly number[] | null {
-    return merged(positionsOf(this.parts))
+    const lists = this.lists ?? positionsOf(this.parts)
+    this.lists = null
+    return merged(lists)
   }
 }
 

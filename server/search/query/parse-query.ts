@@ -26,6 +26,8 @@ import { ALL, allOf, NONE, type Node, type Query } from './tree.ts'
 const QUERY_BYTES_MAX = 2 ** 20
 const DEPTH_MAX = 128
 const CLAUSES_MAX = 10_000
+/** For each byte of the text. */
+const TREE_BYTES = 32
 const NO_STOP_WORDS: ReadonlySet<string> = new Set()
 
 /** As in Redis, a number is one word with its sign and its point. */
@@ -61,14 +63,14 @@ class Parser {
   private clauses = 0
 
   constructor(text: string, definition: Definition, options: QueryOptions) {
-    const { inFields } = options
+    const inFields = options.inFields && new Set(options.inFields)
     this.scanner = new Scanner(text, options)
     this.vectors = new VectorParser(this.scanner, definition)
     this.definition = definition
     this.options = options
     this.stopWords = options.keepsStopWords ? NO_STOP_WORDS : definition.stopWords
     this.everywhere = definition.fields.filter(
-      ({ type, name }) => type === 'TEXT' && (inFields?.includes(name) ?? true),
+      ({ type, name }) => type === 'TEXT' && (inFields?.has(name) ?? true),
     )
   }
 
@@ -80,7 +82,15 @@ class Parser {
     if (scanner.skip() !== '') throw scanner.error()
     for (const filter of options.filters) parts.push(this.filter(filter))
     if (options.inKeys !== null) parts.push({ is: 'keys', keys: options.inKeys })
-    return { root: allOf(parts), nearest, distances: vectors.distances, fieldsUsed: this.fieldsUsed, options }
+    const bytes = TREE_BYTES * scanner.text.length + scanner.substituted
+    return {
+      root: allOf(parts),
+      nearest,
+      distances: vectors.distances,
+      fieldsUsed: this.fieldsUsed,
+      options,
+      bytes,
+    }
   }
 
   // Operators -----------------------------------------------------------------------------------------------
@@ -237,8 +247,8 @@ class Parser {
       scanner.expect(']')
       return bounded(bracketed, first)
     }
-    const fields = names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at))
-    const scope = this.everywhere.filter(field => fields.includes(field))
+    const fields = new Set(names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at)))
+    const scope = this.everywhere.filter(field => fields.has(field))
     return scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope)
   }
 

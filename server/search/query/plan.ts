@@ -3,6 +3,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { areasOf } from '../../values/geo/areas.ts'
 import { Position } from '../../values/geo/position.ts'
 import { Circle } from '../../values/geo/shape.ts'
+import type { Budget } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
 import type { Store } from '../index/store.ts'
@@ -26,8 +27,13 @@ const TERM_WORK = 8
 /** This many words of an entry are as much work as the rest of it. */
 const WORDS_PER_UNIT = 32
 const VECTOR_BYTES_PER_UNIT = 256
+const TEXT_BYTES_PER_UNIT = 256
 /** Searching a graph for a range is taken to be as much work as testing this many documents. */
 const GRAPH_CANDIDATES = 4096
+/** On the heap: a clause, a term with its range of rows, and an element of an array. */
+const CLAUSE_BYTES = 512
+const TERM_BYTES = 384
+const ELEMENT_BYTES = 8
 
 export class Plan {
   readonly pace = new Pace()
@@ -42,27 +48,40 @@ export class Plan {
   readonly query: Query
   private readonly occurrences: Occurrences
   private readonly scoring: Scoring
+  private readonly budget: Budget
+  private held = 0
   /** The index's clock when the query began. */
   readonly since: number
   private terms = 0
   private hasWords = false
 
-  private constructor(index: Index, query: Query) {
+  private constructor(index: Index, query: Query, budget: Budget) {
     this.index = index
     this.store = index.store
     this.query = query
+    this.budget = budget
     this.since = index.store.clock
     this.distances = query.distances.map(() => Number.NaN)
     this.occurrences = new Occurrences(index.definition.fields, this.isMeant)
     this.scoring = new Scoring(query.options.scorer, index.store)
   }
 
-  static *of(index: Index, query: Query): Steps<Plan> {
+  static *of(index: Index, query: Query, budget: Budget): Steps<Plan> {
     index.uses++
     yield* index.catchUp(query.fieldsUsed)
-    const plan = new Plan(index, query)
+    const plan = new Plan(index, query, budget)
     plan.root = yield* plan.clauseOf(query.root)
     return plan
+  }
+
+  /** Counts memory in the query's budget, until the plan or the budget is disposed of. */
+  hold(bytes: number): void {
+    this.held += bytes
+    this.budget.take(bytes)
+  }
+
+  [Symbol.dispose](): void {
+    this.budget.take(-this.held)
   }
 
   /** Whether a document matches. */
@@ -89,6 +108,7 @@ export class Plan {
 
   private *clauseOf(node: Node): Steps<Clause> {
     this.clauses++
+    this.hold(CLAUSE_BYTES)
     if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
     switch (node.is) {
       case 'all':
@@ -150,6 +170,7 @@ export class Plan {
     for (const [terms, where] of forms) {
       const isIn: boolean[] = []
       for (const { number } of where) isIn[number] = true
+      this.hold(ELEMENT_BYTES * isIn.length)
       for (const term of terms) this.occurrences.seek(term, word, isIn)
     }
     this.hasWords = true
@@ -199,9 +220,12 @@ export class Plan {
     // A distance that was shown must be inside a radius of that text.
     const radius = elementType === 'FLOAT64' ? node.radius : Math.fround(node.radius)
     const { index } = this
+    const hold = this.hold.bind(this)
     function* search(): Steps<number[]> {
       const query = { vector, count: Number.POSITIVE_INFINITY, radius, ef, filter: null }
-      return (yield* index.guarded(vectors.search(query))).map(({ id }) => id)
+      const neighbors = yield* index.guarded(vectors.search(query))
+      hold(ELEMENT_BYTES * neighbors.length)
+      return neighbors.map(({ id }) => id)
     }
     const count = algorithm === 'HNSW' ? Math.min(vectors.size, GRAPH_CANDIDATES) : vectors.size
     this.measuresVectors = true
@@ -234,7 +258,10 @@ export class Plan {
     const matches = matcherOf(pattern)
     const found: number[] = []
     for (const batch of terms.walk(space, commonPrefix(pattern))) {
-      for (const [term, text] of batch) if (matches(text)) found.push(term)
+      for (const [term, text] of batch) {
+        if (matches(text)) found.push(term)
+        this.pace.spend(text.length / TEXT_BYTES_PER_UNIT)
+      }
       this.checkTerms(found.length)
       if (this.pace.isDue(batch.length)) yield* this.index.pause()
     }
@@ -251,6 +278,7 @@ export class Plan {
   private *membersOf(terms: ReadonlySet<number>): Steps<Candidates> {
     this.checkTerms(terms.size)
     this.terms += terms.size
+    this.hold(TERM_BYTES * terms.size)
     const parts = [...terms].map(term => this.store.terms.members(term))
     let count = 0
     for (const term of terms) {

@@ -9,10 +9,15 @@ const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\$)+/y
 const BLANKS = /[\0- ]+/y
 const BETWEEN_NUMBERS = /[\0- ,]+/y
 const VECTOR_CLAUSE = /\[[\0- ]*(?:KNN|VECTOR_RANGE)\b/i
-const NUMBER = /(?:inf(?:inity)?|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
+const NUMBER = /(?:inf(?:inity)?|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
+
+/** Each use of a parameter may copy its value. */
+const SUBSTITUTED_BYTES_MAX = 16 * 2 ** 20
 
 export class Scanner {
   at = 0
+  /** The bytes of parameters that have been put in. */
+  substituted = 0
   readonly text: string
   readonly isFirstDialect: boolean
   private readonly parameters: ReadonlyMap<string, string>
@@ -74,7 +79,8 @@ export class Scanner {
     const name = this.word()
     const value = this.parameters.get(name)
     if (value === undefined) throw new SearchError(`No such parameter ${quoted(name)}`)
-    return value
+    if ((this.substituted += value.length) <= SUBSTITUTED_BYTES_MAX) return value
+    throw new SearchError(`ERR Parameters may put at most ${SUBSTITUTED_BYTES_MAX} bytes into a query`)
   }
 
   /** What stands between the quote that is next and its partner, with its escapes. */

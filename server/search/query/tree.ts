@@ -71,6 +71,8 @@ export interface Query {
   /** It uses no field from this number on. */
   readonly fieldsUsed: number
   readonly options: QueryOptions
+  /** About the most that its tree takes on the heap. */
+  readonly bytes: number
 }
 
 export const ALL: Node = { is: 'all' }

@@ -66,8 +66,9 @@ export interface Definition {
   /** Options with which Redis saves memory, and which change nothing here. */
   readonly hints: readonly string[]
   readonly fields: readonly Field[]
+  readonly fieldsByName: ReadonlyMap<string, Field>
 }
 
-export function fieldNamed({ fields }: Definition, name: string): Field | undefined {
-  return fields.find(field => field.name === name)
+export function fieldNamed({ fieldsByName }: Definition, name: string): Field | undefined {
+  return fieldsByName.get(name)
 }

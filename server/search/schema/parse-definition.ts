@@ -26,11 +26,11 @@ export function parseDefinition([created = [], ...added]: Parts): Definition {
       fields.set(field.name, field)
     }
   }
-  return { ...options, fields: [...fields.values()] }
+  return { ...options, fields: [...fields.values()], fieldsByName: fields }
 }
 
 /** Everything up to SCHEMA. */
-function readOptions(words: Words): Omit<Definition, 'fields'> {
+function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> {
   let on: Definition['on'] = 'HASH'
   let prefixes: string[] = []
   let language = 'english'

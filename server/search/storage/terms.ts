@@ -16,6 +16,8 @@ const [MEMBERS, STEM, SOUND] = [1, 4, 5]
 const BIRTH = 1
 const HEAD_BYTES = 24
 const SPACE_BYTES = 2
+/** A batch of `walk` ends with the text that takes it past this. */
+const BATCH_BYTES = 64 * 1024
 export const NO_TERM = -1
 
 function space(n: number): string {
@@ -114,14 +116,16 @@ export class Terms {
       this.sought = from
       const following = this.ordered.following()
       const batch: [number, string][] = []
+      let bytes = 0
       for (const term of following) {
         const name = this.named.nameOf(term)
         if (!name.startsWith(start)) break
         batch.push([term, name.slice(SPACE_BYTES)])
+        if ((bytes += name.length) > BATCH_BYTES) break
       }
       if (batch.length === 0) return
       yield batch
-      if (batch.length < following.length) return
+      if (batch.length < following.length && bytes <= BATCH_BYTES) return
       from = `${space}${batch.at(-1)![1]}\0`
     }
   }

@@ -1,5 +1,8 @@
 /* Queries and scans that take long: the clock advances whenever they look at it. */
+
 import { expect, test } from 'vitest'
+import type { Answer } from '../../../../server/search/steps.ts'
+import { Args } from '../../../../shared/resp/args.ts'
 import { parsed, SearchRoom } from './search-room.ts'
 
 const DOCUMENTS = 1500
@@ -103,4 +106,49 @@ test('a selective query does not pause, however broad its other clauses are', ()
   room.usPerLook = 2000
   const query = '@n:[-inf,inf](-@t:{x})@t:{old7|old8}'
   expect(room.begin(`FT.SEARCH i ${query} NOCONTENT SORTBY n`)).toEqual([2, '7', '8'])
+})
+
+test('a key that comes back under another number is not found twice', () => {
+  const room = new SlowRoom().load('FT.CREATE i SCHEMA n NUMERIC')
+  const [[, [, key]], cursor] = room.ask('FT.AGGREGATE i * LOAD 1 __key WITHCURSOR COUNT 1')
+  room.load(`DEL ${key}`)
+  for (let n = 0; n < DOCUMENTS; n += 100) room.load(`DEL ${n}`)
+  room.load(`HSET ${key} n 1`)
+  const [[, ...rows]] = room.ask(`FT.CURSOR READ i ${cursor} COUNT 9999`)
+  expect(rows.length).toBeGreaterThan(DOCUMENTS - 20)
+  expect(rows).not.toContainEqual(['__key', key])
+})
+
+test('a scan that has passed only empty buckets begins again when the database is swapped', () => {
+  const room = new SlowRoom().load('SWAPDB 0 1')
+  const keys = Array.from({ length: DOCUMENTS }, (_, n) => `k${n}`)
+  room.load(['MSET', ...keys.flatMap(key => [key, ''])])
+  room.load(['DEL', ...room.ask('SCAN 0 COUNT 100')[1]])
+  room.load('FT.CREATE i SCHEMA n NUMERIC', 'SWAPDB 0 1', 'SWAPDB 0 1').slow()
+  room.node.search.indexes.slice(500)
+  room.load('SWAPDB 0 1').begin('FT.SEARCH i * LIMIT 0 0')
+  expect(parsed(room.finish())).toEqual([DOCUMENTS])
+})
+
+test('a cursor ends if the key patterns change while the rows of other shards are gathered', () => {
+  const room = indexed().load('ACL SETUSER u ~* +@all')
+  const { aggregations, code, indexes } = room.node.search
+  const index = indexes.get('i')
+  const words = Args.ofList('FT.AGGREGATE i * WITHCURSOR COUNT 1'.split(' '))
+  const steps = aggregations.answer(
+    index,
+    code.parseAggregate(words, index.definition, 2),
+    'u',
+    function* () {
+      yield
+      return [[], []].values() as never
+    },
+  )
+  steps.next()
+  room.load('ACL SETUSER u resetkeys')
+  const numbers: number[] = []
+  const reply = { array() {}, map() {}, integer: (n: number) => numbers.push(n) }
+  ;(steps.next().value as Answer)(reply as never)
+  expect(numbers.at(-1)).toBeGreaterThan(0)
+  expect(() => aggregations.read(index, numbers.at(-1)!, 'u', 0)).toThrow('Cursor not found')
 })
