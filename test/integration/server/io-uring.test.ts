@@ -5,10 +5,15 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { Receiver } from '../../../server/io/net/uring/receiver.ts'
 import { Ring } from '../../../server/io/net/uring/ring.ts'
+import { Sender } from '../../../server/io/net/uring/sender.ts'
 import { SystemCalls } from '../../../server/io/net/uring/system-calls.ts'
+import { UringConnection } from '../../../server/io/net/uring/uring-connection.ts'
+import { SendBatch } from '../../../shared/net/send-batch.ts'
 import { type Arg, encodeRequest, type RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
@@ -169,6 +174,34 @@ describe('with io_uring', () => {
     expect(plain(await quitting.next())).toBe('OK')
     await quitting.untilClosed()
     expect(await ask(admin, 'EXISTS', 'k')).toBe(0)
+  })
+})
+
+describe.runIf(absence() === null)('a connection of the ring', () => {
+  test('while it is paused, it does not hear that the peer has closed its side', async () => {
+    const system = new SystemCalls()
+    const receiver = new Receiver(system, deliver => deliver())
+    const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }).listen(0, '127.0.0.1')
+    await once(listener, 'listening')
+    const peer = connect((listener.address() as AddressInfo).port, '127.0.0.1').end('request')
+    const [[socket]] = await Promise.all([once(listener, 'connection'), once(peer, 'finish')])
+    listener.close()
+    const rings = { receiver, sender: new Sender(system), batch: new SendBatch() }
+    const connection = new UringConnection(socket as Socket, rings)
+    const heard: string[] = []
+    connection.open({
+      data(chunk, n) {
+        heard.push(Buffer.from(chunk.subarray(0, n)).toString())
+        connection.pause(true)
+      },
+      closed: () => heard.push('closed'),
+    })
+    await expect.poll(() => heard).toContain('request')
+    await new Promise(setImmediate)
+    expect(heard).toEqual(['request'])
+    connection.pause(false)
+    await once(peer.resume(), 'close')
+    expect(heard).toEqual(['request', 'closed'])
   })
 })
 

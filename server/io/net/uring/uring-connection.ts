@@ -70,8 +70,10 @@ export class UringConnection extends Connection implements Recipient, Origin {
 
   stopped(result: number): void {
     this.slot = -1
+    // The end of the stream would drop the requests that wait. The socket finds it again after the pause.
+    if (this.isPaused) return
     if (result === 0 || result === -ECONNRESET) this.peerEnded()
-    else if (!this.isPaused) super.pause(false)
+    else super.pause(false)
   }
 
   /** From the socket. */
