@@ -100,6 +100,21 @@ describe('with io_uring', () => {
     await expect.poll(receives).toBe(inRing(2))
   })
 
+  test('a connection that gets no reply leaves the ring, where older kernels would miss its reset', async () => {
+    const [waiting, resetting] = [await open(), await open()]
+    const popped = ask(waiting, 'BLPOP', 'jobs', 0)
+    await expect.poll(receives).toBe(inRing(2))
+    server.pause()
+    resetting.write('BLPOP jobs 0\r\n')
+    await resetting.flushed()
+    await once(resetting.socket.resetAndDestroy(), 'close')
+    server.resume()
+    await expect.poll(() => info(admin, 'connected_clients')).toBe('2')
+    await ask(admin, 'RPUSH', 'jobs', 'a', 'b')
+    expect(await popped).toEqual(['jobs', 'a'])
+    expect(await ask(admin, 'LRANGE', 'jobs', 0, -1)).toEqual(['b'])
+  })
+
   test('bytes keep their order while the ring and the socket take turns in reading', async () => {
     const clients = await Promise.all(Array.from({ length: 4 }, open))
     const written = clients.map(async (client, key) => {

@@ -1,6 +1,9 @@
 /**
  * Reads sockets without a system call for each: the kernel puts what arrives into buffers that were provided
  * in advance (multishot receive), until the receive is cancelled or fails, or the buffers run out.
+ *
+ * Older kernels (6.12.43, but not 6.12.122) never report a reset that arrives together with the last bytes. A
+ * reply would fail and so reveal it; a recipient that sends none must leave the ring.
  */
 import { copyBytes } from '../../../../shared/bytes/copy.ts'
 import { viewedBuffer, withView } from '../../../../shared/bytes/view.ts'
@@ -28,10 +31,14 @@ const PROVIDED_BYTES = 16
 const Provided = { address: 0, length: 8, id: 12, tail: 14 } as const
 
 export interface Recipient {
+  /** Whether it has sent nothing since bytes last arrived, and has nothing to send. */
+  readonly isSilent: boolean
   /** `bytes[0, n)` are valid only during the call. */
   arrived(bytes: Uint8Array, n: number): void
   /** Nothing more arrives. `result` is 0 at the end of the stream, or else any count or negative errno. */
   stopped(result: number): void
+  /** Asks it to cancel its receive, if it has one. */
+  cancel(): void
 }
 
 export class Receiver {
@@ -47,6 +54,9 @@ export class Receiver {
   /** By slot, which is the tag of the completions. */
   private readonly recipients: (Recipient | null)[] = []
   private readonly freeSlots: number[] = []
+  /** The slots for which bytes have arrived in this round. */
+  private readonly served = new Int32Array(COMPLETIONS)
+  private servedCount = 0
   /** An `io_uring_sync_cancel_reg`: the tag, no flags, no timeout. */
   private readonly cancellation = new BigInt64Array([0n, 0n, -1n, -1n, 0n, 0n, 0n, 0n])
 
@@ -63,7 +73,11 @@ export class Receiver {
     const registration = new BigInt64Array([queue.address, BigInt(BUFFERS), 0n, 0n, 0n])
     if (!system.register(this.ring.fd, REGISTER_PBUF_RING, registration))
       throw system.failure('io_uring_register')
-    system.watch(this.ring.fd, () => inOneTurn(this.deliver))
+    system.watch(this.ring.fd, () => {
+      inOneTurn(this.deliver)
+      // If the turn was open before, its replies leave at the end of the round.
+      if (this.hasSilent()) setImmediate(this.dismissSilent)
+    })
   }
 
   /** Returns the slot that `cancel` takes, until the recipient hears `stopped`; -1 if the kernel refuses. */
@@ -86,6 +100,7 @@ export class Receiver {
   private readonly deliver = (): void => {
     const { ring, chunk } = this
     let filled = 0
+    this.servedCount = 0
     for (let left = ring.completed(); left > 0; left--) {
       ring.next()
       const { tag: slot, result, flags } = ring
@@ -101,10 +116,25 @@ export class Receiver {
         continue
       if (filled > 0) recipient.arrived(chunk, filled)
       filled = 0
-      if (goesOn) continue
+      if (goesOn) {
+        this.served[this.servedCount++] = slot
+        continue
+      }
       this.recipients[slot] = null
       this.freeSlots.push(slot)
       recipient.stopped(result)
+    }
+  }
+
+  private hasSilent(): boolean {
+    for (let i = 0; i < this.servedCount; i++) if (this.recipients[this.served[i]!]?.isSilent) return true
+    return false
+  }
+
+  private readonly dismissSilent = (): void => {
+    for (let i = 0; i < this.servedCount; i++) {
+      const recipient = this.recipients[this.served[i]!]
+      if (recipient?.isSilent) recipient.cancel()
     }
   }
 

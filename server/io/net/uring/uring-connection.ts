@@ -28,6 +28,8 @@ export class UringConnection extends Connection implements Recipient, Origin {
   private slot = -1
   private isCancelled = false
   private isPaused = false
+  /** Whether anything was sent since the ring last delivered bytes. */
+  private hasAnswered = true
   /** How many short reads are missing until the ring may read. */
   private readsMissing = 0
 
@@ -57,13 +59,18 @@ export class UringConnection extends Connection implements Recipient, Origin {
     if (this.slot < 0) super.pause(false)
   }
 
-  private cancel(): void {
+  get isSilent(): boolean {
+    return !this.hasAnswered && !this.keeps
+  }
+
+  cancel(): void {
     if (this.slot < 0 || this.isCancelled) return
     this.isCancelled = true
     this.rings.receiver.cancel(this.slot)
   }
 
   arrived(bytes: Uint8Array, n: number): void {
+    this.hasAnswered = false
     if (n >= BUFFER_BYTES) this.cancel()
     super.received(bytes, n)
   }
@@ -101,6 +108,7 @@ export class UringConnection extends Connection implements Recipient, Origin {
     const { sender, batch } = this.rings
     const { socket } = this
     const isShort = end - start <= SEND_MAX
+    this.hasAnswered = true
     if (this.isQueued || (isShort && !sender.hasRoom(end - start))) sender.submit()
     if (!isShort || !batch.isOpen || socket.writableLength > 0 || !socket.writable) return false
     sender.add(this, buf, start, end)
