@@ -208,9 +208,7 @@ export const holdfast = [
     name: 'io-uring',
     kind: oneOf(['auto', 'yes', 'no']),
     default: 'auto',
-    about:
-      'whether new TCP connections without TLS use io_uring where Linux allows it; `auto`: not under a ' +
-      'seccomp filter or a low limit on open files',
+    about: 'whether new TCP connections without TLS use io_uring; `auto`: only where it is known to be safe',
   }),
   directive({
     name: 'warm-up',

@@ -49,10 +49,8 @@ export class IoUring {
     const { batch, logger } = this.server
     try {
       if (!IS_POSSIBLE) throw new Error('this system does not have it')
-      if (mode === 'auto' && this.isTight) throw new Error('the limit on open files is low')
-      // A filter may end the process instead of refusing a call, and there is no way to ask it.
-      if (mode === 'auto' && hasSeccompFilter())
-        throw new Error("the process has a seccomp filter; 'io-uring yes' tries it anyway")
+      const doubt = mode === 'auto' ? this.doubt() : null
+      if (doubt !== null) throw new Error(`${doubt}; 'io-uring yes' tries it anyway`)
       const system = new SystemCalls()
       const sender = new Sender(system)
       const receiver = new Receiver(system, deliver => this.sessions.inOneTurn(deliver))
@@ -64,8 +62,14 @@ export class IoUring {
       if (IS_POSSIBLE || mode === 'yes') logger[level](`io_uring is not used (${(error as Error).message})`)
     }
   }
-}
 
-function hasSeccompFilter(): boolean {
-  return /^Seccomp:\t[1-9]/m.test(readFileSync('/proc/self/status', 'latin1'))
+  /** Why `auto` does not try it, or null. */
+  private doubt(): string | null {
+    const read = (path: string): string => readFileSync(path, 'latin1')
+    // A filter may end the process instead of refusing a call, and there is no way to ask it.
+    if (/^Seccomp:\t[1-9]/m.test(read('/proc/self/status'))) return 'the process has a seccomp filter'
+    if (this.isTight) return 'the limit on open files is low'
+    const [major = 0, minor = 0] = read('/proc/sys/kernel/osrelease').split(/\D/).map(Number)
+    return major > 6 || (major === 6 && minor >= 12) ? null : 'it is untested before Linux 6.12'
+  }
 }
