@@ -29,6 +29,8 @@ interface Request {
 
 interface Link {
   readonly client: RespClient
+  /** That of its node when it was opened. Another node may have it by now. */
+  readonly address: string
   request: Request | null
   /** Monotonic ms at which it is closed. */
   endsAt: number
@@ -90,6 +92,7 @@ export class Links {
       if (isDown(node)) for (const request of pool.queue.splice(0)) this.fail(request, 'it is down')
       for (const link of [...pool.links]) {
         if (isDown(node)) this.close(node, pool, link, 'it is down')
+        else if (link.address !== this.nameOf(node)) this.close(node, pool, link, 'it has a new address')
         else if (link.endsAt <= now) this.close(node, pool, link, 'it has not answered in time')
       }
       if (pool.links.size === 0) this.pools.delete(node)
@@ -127,7 +130,7 @@ export class Links {
     const client = new RespClient(world, node.ip, this.portOf(node), LIMITS, {
       closed: reason => this.close(node, pool, link, reason ?? 'the connection was closed'),
     })
-    const link: Link = { client, request: null, endsAt: 0 }
+    const link: Link = { client, address: this.nameOf(node), request: null, endsAt: 0 }
     const password = server.store.text('masterauth')
     // If that fails, the request gets an error.
     if (password !== '') client.ask(authRequest(server.store.text('masteruser'), password), () => {})
