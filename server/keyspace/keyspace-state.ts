@@ -201,4 +201,4 @@ export class KeyspaceState {
 }
 
 /** Within a turn the time is estimated, so the next turn's may be a little earlier. */
-const JITTER_MS = 50
+export const JITTER_MS = 50

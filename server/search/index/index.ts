@@ -3,6 +3,7 @@
  * while writes go on. Both only say "look at this key again", so their order does not matter.
  */
 import type { Keyspace } from '../../keyspace/keyspace.ts'
+import { JITTER_MS } from '../../keyspace/keyspace-state.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
@@ -54,6 +55,8 @@ export class Index {
   lastFailure: { readonly key: string; readonly error: string } | null = null
   /** The fields before this one know all documents; -1 until the first scan has ended. */
   private completeFields = -1
+  /** The latest expiry for which it has left something out. */
+  private lapsed = 0
   private scan: Scan | null = newScan()
   private readonly surroundings: Surroundings
 
@@ -110,15 +113,16 @@ export class Index {
   /** Makes the index agree with a key that it covers. */
   refresh(key: string): void {
     const { definition, source, store } = this
-    if (!source.open(key, definition)) return store.remove(key)
     try {
-      store.put(key, contentOf(source, definition))
+      if (source.open(key, definition)) store.put(key, contentOf(source, definition))
+      else store.remove(key)
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
       this.failures++
       this.lastFailure = { key, error: error.message }
       store.remove(key)
     }
+    this.lapsed = Math.max(this.lapsed, source.lapsed)
   }
 
   /** One step of the scan, with at most one document. */
@@ -151,11 +155,14 @@ export class Index {
    * keeps expired keys until its primary deletes them, and a primary until it finds them.
    */
   *catchUp(fields: number): Steps<void> {
+    const { keyspace } = this.surroundings
+    // In a cluster, a query comes back after it has waited for other shards.
+    this.checkAlive()
+    if (this.lapsed > keyspace.state.now + JITTER_MS) this.scanAgain()
     while (this.completeFields < fields) {
       this.build()
       yield* this.pause(UNTIMED)
     }
-    const { keyspace } = this.surroundings
     const { documents, dues } = this.store
     const entry = new Entry(documents)
     const { now } = keyspace.state
@@ -168,6 +175,14 @@ export class Index {
       this.refresh(entry.key)
       yield* this.pause(UNTIMED)
     }
+  }
+
+  /** The clock has been set back, so what was left out as expired may be alive again. */
+  private scanAgain(): void {
+    this.scan = newScan()
+    this.isRebuilding = true
+    this.completeFields = -1
+    this.lapsed = 0
   }
 
   /** Every pause of work on the index goes through here. */

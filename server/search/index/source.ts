@@ -35,6 +35,8 @@ export function checkContent(bytes: number): void {
 export class Source {
   /** When the key expires, or a field that has been read; Infinity for never. */
   due = Number.POSITIVE_INFINITY
+  /** The latest expiry for which that key or a field has been passed over; 0 for none. */
+  lapsed = 0
   /** Of the open JSON document. */
   json!: JsonText
   private definition!: Definition
@@ -64,11 +66,12 @@ export class Source {
   open(key: string, definition: Definition): boolean {
     const { keyspace, owner, records, values } = this
     const ref = keyspace.databases[0]!.table.peek(latin1Bytes(key))
+    this.lapsed = 0
     if (ref === 0) return false
     records.load(ref)
     this.definition = definition
     this.due = records.expireAt < 0 ? Number.POSITIVE_INFINITY : records.expireAt
-    if (hasPassed(this.due, keyspace.state.now)) return false
+    if (this.lapses(this.due)) return false
     if (definition.on === 'HASH') {
       if (typeOf(records.meta) !== type.hash) return false
       values.hashes.open(owner)
@@ -157,7 +160,13 @@ export class Source {
 
   private get hasFieldExpired(): boolean {
     const { expiry } = this.values.hashes
-    return expiry !== 0 && hasPassed(expiry, this.keyspace.state.now)
+    return expiry !== 0 && this.lapses(expiry)
+  }
+
+  private lapses(expiry: number): boolean {
+    if (!hasPassed(expiry, this.keyspace.state.now)) return false
+    this.lapsed = Math.max(this.lapsed, expiry)
+    return true
   }
 }
 

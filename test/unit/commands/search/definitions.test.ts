@@ -145,6 +145,16 @@ test('FT.INFO', () => {
   })
 })
 
+test('what has expired and is still there is found again when the clock is set back', () => {
+  const room = new SearchRoom().load('FT.CREATE i SCHEMA t TAG', 'HSET key t x', 'HSET field t x u y')
+  room.load('EXPIRE key 10', 'HEXPIRE field 20 FIELDS 1 t')
+  const after = (ms: number): string => {
+    room.pass(ms)
+    return room.found('@t:{x}')
+  }
+  expect([after(60_000), after(-45_000), after(-15_000)]).toEqual(['', 'field', 'field key'])
+})
+
 test('a transaction finds what it has written', () => {
   const room = filled()
   expect(room.pipeline('MULTI', 'HSET a:5 t q', 'DEL a:1', 'FT.SEARCH i @t:{q|x} NOCONTENT', 'EXEC')).toMatch(
