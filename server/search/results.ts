@@ -53,18 +53,20 @@ export function orderOf({ sortBy }: SearchRequest): (a: Rank, b: Rank) => number
   }
 }
 
+/** `tally` hears of each match with 1, and with -1 if it is gone when its fields are read. */
 export function* searchLocally(
   index: Index,
   request: SearchRequest,
   viewer: Viewer,
   { offset, count }: Window = request,
+  tally: ((key: string, change: 1 | -1) => void) | null = null,
 ): Steps<SearchResult> {
   const { query } = request
   using budget = index.newBudget()
   budget.take(request.bytes)
   const run = yield* Run.begin(index, query, viewer, budget)
   const { plan } = run
-  if (count === 0 && query.root.is === 'all' && query.nearest === null && viewer.seesAll) {
+  if (count === 0 && query.root.is === 'all' && query.nearest === null && viewer.seesAll && tally === null) {
     return { total: index.store.documents.size, hits: [] }
   }
   const best = new Best<Rank & { match?: Match }>(count === 0 ? 0 : offset + count, orderOf(request))
@@ -73,6 +75,7 @@ export function* searchLocally(
   let total = 0
   yield* run.each(entry => {
     total++
+    tally?.(entry.key, 1)
     if (count === 0) return
     rank.score = isScored ? plan.score(entry) : 0
     rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
@@ -87,7 +90,10 @@ export function* searchLocally(
   while (best.size > offset) {
     const { match, ...ranked } = best.pop()
     const source = match!.open()
-    if (source === null) total--
+    if (source === null) {
+      total--
+      tally?.(match!.key, -1)
+    }
     const fields = source === null || !request.hasContent ? [] : fieldsOf(request, match!, source)
     const size = fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
     budget.take(size)

@@ -89,7 +89,7 @@ export class Coverage {
   private readonly before = new Array<Holding | null>(SLOT_COUNT).fill(null)
   private readonly counts = new Uint32Array(SLOT_COUNT)
   /** The matches of the slots in which another node may have the same. */
-  private readonly listed = new Map<number, string[]>()
+  private readonly listed = new Map<number, Set<string>>()
 
   constructor(map: SlotMap, { fresh, begun }: Ask, budget: Budget) {
     this.map = map
@@ -99,7 +99,7 @@ export class Coverage {
       // The target of a migration is asked only after its source has answered.
       if (holding === null || (holding === 'arriving' && !isBegun)) return
       this.before[slot] = holding
-      if (isBegun || holding !== 'settled') this.listed.set(slot, [])
+      if (isBegun || holding !== 'settled') this.listed.set(slot, new Set())
     }
     for (const slot of slotsIn(fresh)) add(slot, false)
     for (const slot of slotsIn(begun)) add(slot, true)
@@ -109,14 +109,15 @@ export class Coverage {
     return this.before[keySlot(key, 0, key.length)] !== null
   }
 
-  /** Once for each match. */
-  count(key: string): void {
+  /** See `Count`. */
+  count(key: string, change: 1 | -1 = 1): void {
     const slot = slotOfName(key)
     const keys = this.listed.get(slot)
-    if (keys === undefined) this.counts[slot]!++
+    if (keys === undefined) this.counts[slot]! += change
+    else if (change < 0) keys.delete(key)
     else {
       this.budget.take(bytesOf(key))
-      keys.push(key)
+      keys.add(key)
     }
   }
 
@@ -135,7 +136,7 @@ export class Coverage {
       else if (typeof before === 'string') settled.push(slot)
       else leaving.push([slot, before.id])
       total += this.counts[slot]!
-      if (this.listed.has(slot)) keys.push(this.listed.get(slot)!)
+      if (this.listed.has(slot)) keys.push([...this.listed.get(slot)!])
     }
     const claims = { settled: formatRanges(settled), arriving: formatRanges(arriving), leaving }
     return { claims, total, keys: keys.flat() }

@@ -206,12 +206,16 @@ export class Gathering {
     }
   }
 
-  /** Of a document that two parts have, the later one is the newer. */
+  /**
+   * Of a document that two parts have, the first counts: a target may have an old copy from a MIGRATE that
+   * has failed. One from a slot that its shard has not claimed is counted by no part, if it has changed
+   * before the next round.
+   */
   private *withoutRepeats(): Steps<Found> {
     const pace = new Pace()
     const counted = new Set<string>()
     const items = new Map<string | Item, Item>()
-    let total = 0
+    let [total, keyless] = [0, 0]
     for (const part of this.found) {
       total += part.total
       for (const key of part.keys) {
@@ -219,10 +223,11 @@ export class Gathering {
         if (pace.isDue()) yield
       }
       for (const item of part.items) {
-        items.set(item[0] ?? item, item)
+        items.getOrInsert(item[0] ?? item, item)
+        if (item[0] === null) keyless++
         if (pace.isDue()) yield
       }
     }
-    return { total: total + counted.size, items: [...items.values()] }
+    return { total: Math.max(total + counted.size, items.size - keyless), items: [...items.values()] }
   }
 }

@@ -62,7 +62,7 @@ export class Parts {
     }
     const coverage = new Coverage(map, ask, run.budget)
     const viewer = new Viewer(server.keyspace, key => coverage.includes(key) && (allows?.(key) ?? true))
-    const { items } = yield* question.find(viewer, run, key => coverage.count(key))
+    const { items } = yield* question.find(viewer, run, (key, change) => coverage.count(key, change))
     this.expectToServe()
     return { ...coverage.finish(), items }
   }

@@ -13,8 +13,11 @@ export interface Found {
   readonly items: Item[]
 }
 
-/** Given while slots move. It must hear of each match, and items must have their keys where these matter. */
-export type Count = ((key: string) => void) | null
+/**
+ * Given while slots move. It must hear of each match, and items must have their keys where these matter. A
+ * change of -1 takes a match back.
+ */
+export type Count = ((key: string, change?: 1 | -1) => void) | null
 
 /** Asks all shards. No key is in two of the items. */
 export type Gather = (run: Run) => Task<Found>

@@ -5,7 +5,6 @@ import { Best } from '../best.ts'
 import { describeIndex, writeDescription } from '../describe.ts'
 import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
-import { isPause, matchesOf } from '../query/matches.ts'
 import { writeSearch } from '../reply.ts'
 import { parseSearch } from '../request.ts'
 import { type Hit, orderOf, searchLocally } from '../results.ts'
@@ -68,14 +67,15 @@ const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
 
     *find(viewer, { budget }, count) {
       const window = { offset: 0, count: query.nearest?.count ?? end }
-      const { total, hits } = yield* searchLocally(index, request, viewer, window)
+      const { total, hits } = yield* searchLocally(
+        index,
+        request,
+        viewer,
+        window,
+        query.nearest === null ? count : null,
+      )
       const items = hits.map((hit): Item => [hit.key, rowOf(hit)])
       for (const [, row] of items) budget.take(bytesOf(row))
-      if (count === null || query.nearest !== null) return { total, items }
-      for (const match of matchesOf(index, query, viewer, false, budget)) {
-        if (isPause(match)) yield match
-        else count(match.key)
-      }
       return { total, items }
     },
 
