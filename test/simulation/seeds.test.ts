@@ -13,7 +13,8 @@ const RANGES: [mode: string, first: number, last: number][] = [
 
 test.each(RANGES)('the %s seeds from %i to %i keep all rules', async (mode, first, last) => {
   for (let seed = first; seed <= last; seed++) {
-    const plan = FAMILIES.get(mode)!(seed)
+    // Runs with documents take longer, and have their own test.
+    const plan = { ...FAMILIES.get(mode)!(seed), documents: undefined }
     const outcome = await runPlan(plan)
     if (outcome.violation !== null)
       expect.fail(`${report(plan, outcome)}\nShrink it with: make sim MODE=${mode} SEEDS=${seed}`)

@@ -14,6 +14,7 @@ export const EXCUSES = {
     'Writes to a key that `MIGRATE` has moved, or that is written before the slot is closed, if a primary of ' +
     'either shard is replaced or restarts while the slot is open.',
   'stray copy': 'A copy of such a key may stay behind on the other shard.',
+  'old copy': 'Meanwhile a search may find the key by the values of that copy.',
   evicted: 'Keys still expire and are evicted',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
 } as const

@@ -1,11 +1,13 @@
 /* What a seed stands for in a cluster with quorum writes. Slots move in every run. */
+
 import type { ClusterSetup } from '../cluster/shards.ts'
+import type { DocumentPlan } from '../documents/workload.ts'
 import type { Fault } from '../scenarios/plan.ts'
 import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SHARD_FAULTS, type ShardFaultKind } from './faults.ts'
 
-export interface ShardPlan {
+export interface ShardPlan extends DocumentPlan {
   readonly seed: number
   readonly setup: ClusterSetup
   /** Kept apart from the other directives, which shrinking may leave out. */

@@ -1,4 +1,7 @@
-/* A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the end. */
+/*
+ * A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the
+ * end.
+ */
 import { listAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
@@ -9,6 +12,9 @@ import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { clusterSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
+import { shelvedKeys } from '../documents/scan.ts'
+import { Workload } from '../documents/workload.ts'
 import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
@@ -69,7 +75,7 @@ export class ShardRun {
       if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
-    const commands = commandsWith('list', plan.faults)
+    const commands = commandsWith('list', plan)
     for (const server of shards.servers) {
       server.commands = commands
       server.onCreate = node => hooks.created?.(node, server)
@@ -96,7 +102,8 @@ export class ShardRun {
   }
 
   private get allLists(): string[] {
-    return [...this.lists, ...this.lists.map(largeListOf)]
+    const { lists, plan } = this
+    return [...lists, ...lists.map(largeListOf), ...(plan.documents ? lists.map(witnessKeyOf) : [])]
   }
 
   private damageAt(server: Machine): Damage {
@@ -120,6 +127,9 @@ export class ShardRun {
     const { shards, journal, lists, operator, plan } = this
     const { world } = shards.form()
     await this.until(() => shards.setIllness())
+    const keeper = listKeeper(clusterSite(shards, lists), journal.operations, this.losses)
+    // After a MIGRATE that has failed, a key that is deleted may come back.
+    const documents = plan.documents && new Workload(keeper, plan, tag => tag !== KEY_LIST)
     this.clients = lists.flatMap(list =>
       Object.entries(CLIENTS).map(
         ([name, habits]) => new SlotClient(shards, `${list}${name}`, list, habits, journal),
@@ -143,8 +153,10 @@ export class ShardRun {
     const loss = this.losses.loss(world.time.now)
     await this.migrateInPeace()
     for (const client of this.clients) client.stop()
+    documents?.stop()
     await this.until(() => (this.clients.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
-    await this.until(() => this.unrest() ?? this.strayKeys())
+    await this.until(() => this.unrest() ?? this.strayKeys() ?? documents?.unrest() ?? null)
+    documents?.check(this.tally)
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     const [{ operations }, final] = [journal, new Map(this.allLists.map(list => [list, this.read(list)]))]
@@ -206,7 +218,7 @@ export class ShardRun {
         const owner = shards.owner(list)!
         return shards.shardOf(owner) === shards.shardOf(server) && listAt(owner.node, list).length > 0
       })
-      const keys = server.node.server.keyspace.keys()
+      const keys = server.node.server.keyspace.keys() - shelvedKeys(server.node).length
       if (keys !== own.length) return `${server.host} has ${keys} keys, and its shard ${own.length} lists`
     }
     return null

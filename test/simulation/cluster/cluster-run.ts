@@ -4,6 +4,8 @@
  */
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
+import { ledgerKeeper } from '../documents/keepers.ts'
+import { Workload } from '../documents/workload.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
 import { isStrain, type Strain } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -55,7 +57,7 @@ export class ClusterRun {
     const { seed, setup } = plan
     const shards = new Shards(seed, { ...setup, directives: [...TIMEOUTS, ...setup.directives] })
     const wiretap = new Wiretap()
-    const commands = commandsWith('string', plan.faults)
+    const commands = commandsWith('string', plan)
     this.plan = plan
     this.shards = shards
     this.judge = new Judge(shards)
@@ -111,6 +113,9 @@ export class ClusterRun {
     const { shards, judge, operator, clients, emptied, plan } = this
     const { world } = shards.form()
     this.writeOldData()
+    // After a MIGRATE that has failed, a key that is deleted may come back.
+    const mayDelete = !this.has(['moved keys']) || !plan.faults.some(({ kind }) => isAccident(kind))
+    const documents = plan.documents && new Workload(ledgerKeeper(shards, judge), plan, () => mayDelete)
     for (const tag of shards.keys) clients.set(tag, new Traffic(shards, judge, tag))
     for (const { atMs, kind, ms, dice } of plan.faults) {
       world.time.after(atMs, () => {
@@ -132,10 +137,11 @@ export class ClusterRun {
     await this.until(() => this.unrest() ?? starved())
     this.healedAfterMs = world.time.now - end
     for (const client of clients.values()) client.stop()
-    await this.until(() =>
-      clients.values().every(({ isStopped }) => isStopped) ? this.unrest() : 'a client hangs',
-    )
+    documents?.stop()
+    const busy = () => (clients.values().every(({ isStopped }) => isStopped) ? null : 'a client hangs')
+    await this.until(() => busy() ?? this.unrest() ?? documents?.unrest() ?? null)
     judge.verdict(plan.setup.directives.includes('appendfsync always') && !this.has(DAMAGING), this.tally)
+    documents?.check(this.tally)
     this.moveOnceMore()
   }
 

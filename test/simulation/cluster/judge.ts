@@ -4,13 +4,16 @@ import { contents } from '../../unit/keyspace/snapshot-scene.ts'
 import { stringAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
+import { shelvedKeys } from '../documents/scan.ts'
 import type { Machine } from '../world/machine.ts'
 import { Ledger, type Write } from './ledger.ts'
 import { Moves } from './moves.ts'
 import { type Reign, Reigns } from './reigns.ts'
 import { type Shards, slotOf } from './shards.ts'
 
-/** A write, with the primary that has acknowledged it, and which of its turns as the slot's owner that was. */
+/**
+ * A write, with the primary that has acknowledged it, and which of its turns as the slot's owner that was.
+ */
 interface Receipt {
   readonly write: Write
   readonly reign: Reign
@@ -22,7 +25,7 @@ export class Judge {
   readonly reigns: Reigns
   readonly moves: Moves
   private readonly shards: Shards
-  /** In the order of time, since each slot has one client. None of a slot that is open for MIGRATE. */
+  /** In the order of time, so only of one client for each slot. None of a slot that is open for MIGRATE. */
   private readonly receipts: Receipt[] = []
 
   constructor(shards: Shards) {
@@ -37,8 +40,11 @@ export class Judge {
     server.onEnd = () => this.reigns.ended(server)
   }
 
-  /** A write is about to be sent to a server. Returns it, and what to call if that acknowledges it. */
-  sending(key: string, server: Machine): [Write, acknowledged: () => void] {
+  /**
+   * A write is about to be sent to a server. Returns it, and what to call if that acknowledges it.
+   * `isInOrder`: it comes from the slot's usual client.
+   */
+  sending(key: string, server: Machine, isInOrder = true): [Write, acknowledged: () => void] {
     const { ledger, moves, reigns } = this
     const write = ledger.add(key)
     const before = reigns.of(server)
@@ -51,7 +57,8 @@ export class Judge {
       reigns.acknowledged(reign, write)
       moves.acknowledged(write)
       const isCertain = before === reign && turn === reign.turns.get(write.slot)
-      if (isCertain && !moves.isOpen(write.slot)) this.receipts.push({ write, reign, turn: turn! })
+      if (isInOrder && isCertain && !moves.isOpen(write.slot))
+        this.receipts.push({ write, reign, turn: turn! })
     }
     return [write, acknowledged]
   }
@@ -111,7 +118,8 @@ export class Judge {
     const held = [...ledger.keys].filter(key => stringAt(node, key) !== '')
     const foreign = held.filter(key => shards.owner(key) !== server)
     const strays = foreign.filter(key => moves.tornKeys.has(key)).length
-    const others = node.server.keyspace.keys() - held.length + foreign.length - strays
+    const others =
+      node.server.keyspace.keys() - shelvedKeys(node).length - held.length + foreign.length - strays
     demand(others === 0, 'foreign data', () => `${host} has ${others} keys that are not its own: ${foreign}`)
     count(tally, 'stray copy', strays)
   }

@@ -1,11 +1,12 @@
 /* What a seed stands for in cluster mode: the shape of a cluster, and the faults that happen to it. */
+import type { DocumentPlan } from '../documents/workload.ts'
 import type { Fault } from '../scenarios/plan.ts'
 import { type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { type ClusterFaultKind, RUN_FAULTS } from './run-faults.ts'
 import type { ClusterSetup } from './shards.ts'
 
-export interface ClusterPlan {
+export interface ClusterPlan extends DocumentPlan {
   readonly cluster: true
   readonly seed: number
   readonly setup: ClusterSetup

@@ -1,6 +1,7 @@
 /* Search across the shards of a cluster: every node answers as one server with all documents would. */
 import { expect, test } from 'vitest'
 import { floats, objectOf, parsed, SearchRoom } from '../../unit/commands/search/search-room.ts'
+import { slowDown } from '../documents/workload.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
@@ -73,26 +74,6 @@ class Searched extends Shards {
     }
     return asked
   }
-
-  /** Its queries take so long that other events happen in the middle of them. */
-  slowDown({ node }: Machine): void {
-    const { runner } = node.search
-    const run = runner.run.bind(runner)
-    function* delayed(steps) {
-      for (let step = steps.next(); ; step = steps.next()) {
-        if (step.done) return step.value
-        yield typeof step.value === 'function' ? step.value : wake => node.turns.after(1, wake)
-      }
-    }
-    runner.run = (ctx, steps, timeoutMs) => run(ctx, delayed(steps), timeoutMs)
-    const index = node.search.indexes.get('i')
-    const catchUp = index.catchUp.bind(index)
-    index.catchUp = function* (fields) {
-      for (let n = 0; n < 3; n++) yield
-      yield* catchUp(fields)
-      for (let n = 0; n < 3; n++) yield
-    }
-  }
 }
 
 test('definitions and results survive a failover and a slot move, with quorum writes', () => {
@@ -121,7 +102,7 @@ test.each(SEEDS)('no document is missing or twice while its slot moves, in both 
   const shards = new Searched(seed, 3).fill()
   const source = shards.owner('moving')!
   const target = shards.servers.find(server => server !== source)!
-  for (const server of shards.servers) shards.slowDown(server)
+  for (const server of shards.servers) slowDown(server.node)
   const moved = KEYS.filter(key => slotOf(key) === SLOT)
   shards.command(
     [target, `CLUSTER SETSLOT ${SLOT} IMPORTING ${idOf(source)}`],
@@ -136,6 +117,77 @@ test.each(SEEDS)('no document is missing or twice while its slot moves, in both 
   shards.command([target, `CLUSTER MIGRATESLOTS SLOTSRANGE ${SLOT} ${SLOT} NODE ${idOf(source)}`])
   expect(shards.queryUntil(isAt(source))).toBeGreaterThan(0)
   shards.expectAnswers(target)
+})
+
+/** The slot is open, and no key has moved. Returns its source, its target and the third node. */
+function openSlot(shards: Searched): Machine[] {
+  const source = shards.owner('moving')!
+  const [target, third] = shards.servers.filter(server => server !== source)
+  shards.demand(target!, `CLUSTER SETSLOT ${SLOT} IMPORTING ${idOf(source)}`)
+  shards.demand(source, `CLUSTER SETSLOT ${SLOT} MIGRATING ${idOf(target!)}`)
+  return [source, target!, third!]
+}
+
+test('the total agrees with the results, whenever a document changes during a query of an open slot', () => {
+  const shards = new Searched(5, 3).fill()
+  const { world } = shards
+  const [source, target, third] = openSlot(shards)
+  const [writer, reader] = [source!, third!].map(({ host }) => new VirtualClient(world, host))
+  slowDown(source!.node)
+  for (const closes of [false, true]) {
+    for (let ms = 0; ms < 16; ms++) {
+      shards.demand(source!, `CLUSTER SETSLOT ${SLOT} MIGRATING ${idOf(target!)}`)
+      writer!.ask(`HSET ${KEYS[0]} g x`)
+      reader!.send('FT.SEARCH i @g:{x} NOCONTENT')
+      world.run(ms / 4 + (closes ? 2 : 5))
+      // Then the source does not claim the slot, and is asked again.
+      if (closes) writer!.ask(`CLUSTER SETSLOT ${SLOT} STABLE`)
+      world.run(closes ? 10 : 0)
+      writer!.ask(`HSET ${KEYS[0]} g y`)
+      world.runUntil(() => reader!.replies.length > 0)
+      expect([[0], [1, KEYS[0]]]).toContainEqual(parsed(`${reader!.replies.shift()}\r\n`))
+    }
+  }
+})
+
+test('a copy that MIGRATE has left at the target does not take the place of the key', () => {
+  const shards = new Searched(6, 3).fill()
+  const [source, target, third] = openSlot(shards)
+  shards.demand(source!, `MIGRATE ${target!.host} ${PORT} ${KEYS[0]} 0 1000 COPY`)
+  shards.ask(source!, `HSET ${KEYS[0]} n -1`)
+  expect(shards.say(third!, 'FT.SEARCH i @n:[-1\t0] RETURN 1 n')).toEqual([1, KEYS[0], ['n', '-1']])
+})
+
+test('a query fails if its index is dropped between two of its rounds', () => {
+  const shards = new Searched(7, 3).fill()
+  const { world } = shards
+  const [source, target] = openSlot(shards)
+  const reader = new VirtualClient(world, target!.host)
+  source!.pause(200)
+  reader.send('FT.SEARCH i @g:{a}')
+  world.run(20)
+  expect(shards.say(target!, 'MULTI', 'FT.DROPINDEX i', 'EXEC').at(-1)).toEqual(['OK'])
+  world.runUntil(() => reader.replies.length > 0)
+  expect(reader.replies).toEqual(['-ERR The index was dropped or its data replaced while the query ran'])
+})
+
+test('queries find two primaries that have exchanged their addresses', () => {
+  const shards = new Searched(8, 3).fill()
+  const [a, b, c] = shards.servers as [Machine, Machine, Machine]
+  const query = 'FT.SEARCH i * LIMIT 0 0'
+  for (const server of [b, c]) server.kill()
+  shards.readdress(
+    new Map([
+      [b, c.host],
+      [c, b.host],
+    ]),
+  )
+  // It connects to the addresses that it knows, before the bus has brought the new ones.
+  shards.world.run(10)
+  for (const server of [b, c]) server.boot()
+  shards.say(a, query)
+  shards.settle()
+  expect(shards.say(a, query)).toEqual([KEYS.length])
 })
 
 test('all primaries have a change when its reply comes; a returning or new one catches up', () => {

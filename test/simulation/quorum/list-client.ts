@@ -229,6 +229,6 @@ export class ListClient {
 }
 
 /** A promotion begins a new replication ID. */
-function termOf({ node }: Machine): string {
+export function termOf({ node }: Machine): string {
   return `${node.server.runId} ${node.replication.history.id}`
 }

@@ -1,4 +1,7 @@
-/* A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has healed. */
+/*
+ * A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has
+ * healed.
+ */
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import type { Action } from '../../../sentinel/core/events.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
@@ -8,6 +11,8 @@ import { type AcceptedLoss, checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
+import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
+import { Workload } from '../documents/workload.ts'
 import { type Hooks, Run } from '../scenarios/run.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
@@ -38,7 +43,8 @@ export class QuorumRun extends Run {
   private readonly deployment: Deployment
   private readonly damage: Damage
   private readonly history = new History()
-  private readonly losses = new Losses(LISTS)
+  private readonly lists: readonly string[]
+  private readonly losses: Losses
   private lastAcceptAt = 0
 
   constructor(plan: QuorumPlan, hooks: Hooks) {
@@ -46,6 +52,8 @@ export class QuorumRun extends Run {
     super(deployment, hooks)
     this.plan = plan
     this.deployment = deployment
+    this.lists = plan.documents ? [...LISTS, ...applianceSite(deployment).tags.map(witnessKeyOf)] : LISTS
+    this.losses = new Losses(this.lists)
     const group = {
       servers: () => deployment.servers,
       syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
@@ -68,6 +76,13 @@ export class QuorumRun extends Run {
     const { deployment, history, plan } = this
     const { world } = deployment
     const clients = this.start()
+    const keeper = listKeeper(
+      applianceSite(deployment),
+      history.operations,
+      this.losses,
+      () => history.isPromised,
+    )
+    const documents = plan.documents && new Workload(keeper, plan)
     const end = this.schedule<QuorumFaultKind>(plan.faults, (kind, dice, ms) =>
       beginFault(deployment, kind, dice, ms),
     )
@@ -76,7 +91,9 @@ export class QuorumRun extends Run {
     world.note('*', 'the faults have ended')
     const loss = this.heal(clients)
     for (const client of clients) client.stop()
-    this.await(() => this.illness() ?? difference(deployment))
+    documents?.stop()
+    this.await(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
+    documents?.check(this.tally)
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
     const [{ operations }, lists] = [history, this.finalLists()]
     this.hooks.ended?.({ world, servers: deployment.servers, operations, lists, hasLoss: loss !== null })
@@ -201,6 +218,6 @@ export class QuorumRun extends Run {
       demand(reply.startsWith('*'), 'healing', () => `the last read of ${list} gets ${reply}`)
       return [list, elementsOf(reply)]
     }
-    return new Map(LISTS.map(read))
+    return new Map(this.lists.map(read))
   }
 }

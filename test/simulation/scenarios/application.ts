@@ -22,6 +22,10 @@ export interface Write {
   syncedReplicas: number
 }
 
+export function newWrite(id: string, server: Machine): Write {
+  return { id, server, outcome: 'unknown', replicas: 0, syncedLocally: false, syncedReplicas: 0 }
+}
+
 export interface HistoryWatch {
   sending(write: Write): void
   /** The client has learned all that it ever will about the write. */
@@ -98,14 +102,7 @@ export class Application {
   private *write(caller: Caller, server: Machine): Task<boolean> {
     const { random } = this
     const id = `${this.life.host}${this.count++};`
-    const write: Write = {
-      id,
-      server,
-      outcome: 'unknown',
-      replicas: 0,
-      syncedLocally: false,
-      syncedReplicas: 0,
-    }
+    const write = newWrite(id, server)
     const { manners } = this.appliance
     const padding = manners.padding()
     const changes =

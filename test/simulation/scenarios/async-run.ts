@@ -4,6 +4,8 @@ import { HistoryChecker } from '../checkers/histories.ts'
 import { journalOf } from '../checkers/journal.ts'
 import { PromiseChecker } from '../checkers/promises.ts'
 import type { Violation } from '../checkers/violation.ts'
+import { journalKeeper } from '../documents/keepers.ts'
+import { Workload } from '../documents/workload.ts'
 import type { Machine } from '../world/machine.ts'
 import { Appliance } from './appliance.ts'
 import { Application } from './application.ts'
@@ -31,6 +33,7 @@ export class AsyncRun extends Run {
     for (const server of appliance.servers) appliance.bootIn(server, world.random.between(0, 20))
     for (const sentinel of appliance.sentinels) appliance.bootIn(sentinel, world.random.between(200, 250))
     this.await(() => illness(appliance))
+    const documents = plan.documents && new Workload(journalKeeper(appliance, promises), plan)
     const applications = ['a', 'b'].map(name => new Application(appliance, name, promises))
     promises.successions.accidentAt =
       world.time.now + Math.min(...plan.faults.filter(isAccident).map(({ atMs }) => atMs))
@@ -45,9 +48,11 @@ export class AsyncRun extends Run {
     this.await(() => illness(appliance) ?? (served() ? null : 'no write is acknowledged'))
     this.healedAfterMs = world.time.now - end
     for (const application of applications) application.stopping = true
+    documents?.stop()
     const busy = (): string | null => (applications.every(({ stopped }) => stopped) ? null : 'a client hangs')
-    this.await(() => busy() ?? illness(appliance) ?? difference(appliance))
+    this.await(() => busy() ?? illness(appliance) ?? difference(appliance) ?? documents?.unrest() ?? null)
     promises.finish(journalOf(appliance.primaries[0]!), this.tally)
+    documents?.check(this.tally)
     return []
   }
 

@@ -2,6 +2,7 @@
  * What a seed stands for: an appliance, and the faults that happen to it. A plan is plain data, so that it
  * can be shrunk, printed, and kept as a test.
  */
+import type { DocumentPlan } from '../documents/workload.ts'
 import { SeededRandom } from '../world/random.ts'
 import { FAULTS, type FaultKind } from './faults.ts'
 import { isStrain, type Strain, strained } from './strains.ts'
@@ -27,7 +28,7 @@ export interface Fault<Kind extends string = FaultKind | Strain> {
   readonly dice: number
 }
 
-export interface Plan {
+export interface Plan extends DocumentPlan {
   /** Seeds everything else: delays, and what the clients do. */
   readonly seed: number
   readonly setup: Setup

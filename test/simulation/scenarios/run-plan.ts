@@ -4,6 +4,7 @@ import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { ShardRun } from '../cluster-quorum/shard-run.ts'
+import { slowDown, withDocuments } from '../documents/workload.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { AsyncRun } from './async-run.ts'
@@ -14,15 +15,20 @@ export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
-  ['async', planOf],
-  ['quorum', quorumPlanOf],
-  ['cluster', clusterPlanOf],
-  ['cluster-quorum', shardPlanOf],
+  ['async', seed => withDocuments(planOf(seed))],
+  ['quorum', seed => withDocuments(quorumPlanOf(seed))],
+  ['cluster', seed => withDocuments(clusterPlanOf(seed))],
+  ['cluster-quorum', seed => withDocuments(shardPlanOf(seed))],
   ['backup', backupPlanOf],
 ])
 
-export async function runPlan(plan: AnyPlan, hooks: Hooks = {}): Promise<Outcome> {
-  if ('backups' in plan && !hooks.ended) return runWithBackups(plan, own => runPlan(plan, own))
+export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
+  if ('backups' in plan && !given.ended) return runWithBackups(plan, own => runPlan(plan, own))
+  const created: Hooks['created'] = (node, server) => {
+    if (plan.documents === 'slow') slowDown(node)
+    given.created?.(node, server)
+  }
+  const hooks = { ...given, created }
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()

@@ -27,6 +27,7 @@ export async function shrink<P extends AnyPlan>(plan: P, rule: string, hooks?: H
 /** The plans that are one step simpler, the greatest steps first. */
 function* simpler<P extends AnyPlan>(plan: P): Generator<P> {
   const { faults, setup } = plan
+  if (plan.documents !== undefined) yield { ...plan, documents: undefined }
   for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let at = 0; at < faults.length; at += size) yield { ...plan, faults: faults.toSpliced(at, size) }
   }
