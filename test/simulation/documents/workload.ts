@@ -2,6 +2,7 @@
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import type { Node } from '../../../server/node/create-node.ts'
 import type { Index } from '../../../server/search/index/index.ts'
+import { Pace } from '../../../server/search/steps.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -19,6 +20,8 @@ const HEAD_START_MS = 40
 const SCAN_EVERY_MS = 150
 const SCANS_MAX = 60
 const SLOW_STEPS_PER_TICK = 4
+/** A slow query pauses as if it had this many times its work. */
+const SLOW_WORK = 100
 
 export interface DocumentPlan {
   readonly faults: readonly { readonly kind: string }[]
@@ -32,13 +35,25 @@ export function withDocuments<Plan extends DocumentPlan & { seed: number }>(plan
   return random.chance(CHANCE) ? { ...plan, documents: random.pick(['quick', 'slow']) } : plan
 }
 
+function nextOf(steps: Generator): IteratorResult<unknown> {
+  const { isDue } = Pace.prototype
+  Pace.prototype.isDue = function (work = 1) {
+    return isDue.call(this, SLOW_WORK * work)
+  }
+  try {
+    return steps.next()
+  } finally {
+    Pace.prototype.isDue = isDue
+  }
+}
+
 /** Each pause of a query takes a millisecond, and an index is built by a few documents at each tick. */
 export function slowDown({ search, turns }: Node): void {
   const { indexes, runner } = search
   const [run, get, slice] = [runner.run.bind(runner), indexes.get.bind(indexes), indexes.slice.bind(indexes)]
   function* delayed(steps) {
     try {
-      for (let step = steps.next(); ; step = steps.next()) {
+      for (let step = nextOf(steps); ; step = nextOf(steps)) {
         if (step.done) return step.value
         yield typeof step.value === 'function' ? step.value : wake => turns.after(1, wake)
       }
