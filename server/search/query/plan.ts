@@ -9,7 +9,7 @@ import type { Index } from '../index/index.ts'
 import type { Store } from '../index/store.ts'
 import type { Field } from '../schema/definition.ts'
 import { Pace, type Steps } from '../steps.ts'
-import { type Entry, numberAt } from '../storage/entry.ts'
+import { type Entry, GAP, numberAt } from '../storage/entry.ts'
 import { type Interval, isInside } from '../storage/number-rows.ts'
 import { batchesOf } from '../storage/rows.ts'
 import { NO_TERM, SOUNDS, STEMS, tagSpace, WORDS } from '../storage/terms.ts'
@@ -54,6 +54,9 @@ export class Plan {
   readonly since: number
   private terms = 0
   private hasWords = false
+  /** The numbers of the fields whose words or tags it negates. */
+  private readonly negated = new Set<number>()
+  private negations = 0
 
   private constructor(index: Index, query: Query, budget: Budget) {
     this.index = index
@@ -88,7 +91,7 @@ export class Plan {
   test(entry: Entry): boolean {
     this.pace.spend(this.clauses + (this.occurrences.isEmpty ? 0 : entry.tokens / WORDS_PER_UNIT))
     if (this.distances.length > 0) this.distances.fill(Number.NaN)
-    return this.root.test(entry)
+    return !(entry.written > this.since && this.mayBeExcluded(entry)) && this.root.test(entry)
   }
 
   /** After a `test` that was true. Without words in the query, a document has its own score. */
@@ -106,6 +109,19 @@ export class Plan {
   private readonly isMeant = (term: number, entry: Entry): boolean =>
     entry.written <= this.since || this.store.terms.birthOf(term) <= this.since
 
+  /**
+   * A term that is newer than the query is in none of its clauses, although a negated one may stand for it.
+   */
+  private mayBeExcluded(entry: Entry): boolean {
+    for (const number of this.negated) {
+      const [start, end] = [entry.start(number), entry.end(number)]
+      this.pace.spend((end - start) / WORDS_PER_UNIT)
+      for (let at = start; at < end; at++)
+        if (entry.words[at] !== GAP && !this.isMeant(entry.words[at]!, entry)) return true
+    }
+    return false
+  }
+
   private *clauseOf(node: Node): Steps<Clause> {
     this.clauses++
     this.hold(CLAUSE_BYTES)
@@ -121,7 +137,9 @@ export class Plan {
         return new Or(yield* this.clausesOf(node.parts), this.query.options.scorer === 'DISMAX')
       case 'not': {
         const { hasWords } = this
+        this.negations++
         const part = yield* this.clauseOf(node.part)
+        this.negations--
         this.hasWords = hasWords
         return new Filter(EVERY_DOCUMENT, entry => !part.test(entry))
       }
@@ -154,6 +172,7 @@ export class Plan {
 
   private *word({ pattern, fields, usesStem, usesSound }: WordNode): Steps<Clause> {
     const { linguist, definition } = this.store
+    if (this.negations > 0) for (const { number } of fields) this.negated.add(number)
     const stemmed = usesStem ? fields.filter(({ flags }) => !flags.has('NOSTEM')) : []
     const sounded = usesSound ? fields.filter(({ isPhonetic }) => isPhonetic) : []
     const forms: [terms: number[], fields: readonly Field[]][] = [
@@ -179,6 +198,7 @@ export class Plan {
 
   private *tag({ number }: Field, patterns: readonly Pattern[]): Steps<Clause> {
     const terms = new Set<number>()
+    if (this.negations > 0) this.negated.add(number)
     for (const pattern of patterns)
       for (const term of yield* this.termsOf(tagSpace(number), pattern)) terms.add(term)
     return new Filter(yield* this.membersOf(terms), entry => {

@@ -101,6 +101,19 @@ test.each(['@t:{old*}', `@n:[0,${DOCUMENTS}]`])(
   },
 )
 
+test.each(['-@t:{new}', '-@t:{ne*}', '-@w:new', '-(-(-news))'])(
+  '%s excludes what gets that term meanwhile',
+  query => {
+    const room = new SlowRoom().load('FT.CREATE i SCHEMA n NUMERIC t TAG t AS w TEXT').slow()
+    room.begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 0')
+    room.finish()
+    expect(room.begin(`FT.SEARCH i ${query} LIMIT 0 9999 NOCONTENT TIMEOUT 0`)).toBeUndefined()
+    room.load('HSET 7 t new', 'HSET 8 n -1')
+    const [total, ...keys] = parsed(room.finish())
+    expect([total, keys.includes('7'), keys.includes('8')]).toEqual([DOCUMENTS - 1, false, true])
+  },
+)
+
 test('a selective query does not pause, however broad its other clauses are', () => {
   const room = indexed()
   room.usPerLook = 2000
