@@ -36,6 +36,8 @@ export class Moves {
   readonly moved = new Set<number>()
   /** The keys that may have a copy on another shard. */
   readonly tornKeys = new Set<string>()
+  /** The slots that a node has opened by itself after an accident, because it has older keys of them. */
+  readonly reopened = new Set<number>()
   private handovers: Handover[] = []
   private readonly openings = new Map<number, Opening>()
   private readonly shards: Shards
@@ -80,6 +82,8 @@ export class Moves {
     const { servers } = this.shards
     for (const { isTaken, doubtful } of this.handovers) if (isTaken) this.excuse(doubtful ?? [], 'lost offer')
     if (!servers.every(({ isReady }) => isReady)) return
+    for (const slot of this.reigns.hasAccident ? servers.flatMap(openSlotsAt) : [])
+      if (!this.isOpen(slot)) this.reopened.add(slot)
     const isAgreed = (slot: number): boolean =>
       new Set(servers.map(server => ownerIdAt(server, slot))).size === 1 &&
       servers.some(each => owns(each, slot))

@@ -110,7 +110,10 @@ export function drawChange(random: SeededRandom, tag: string, n: number, mayDele
     [[put(a, fields), `RENAME ${a} ${b}`], { [a]: GONE, [b]: { fields } }],
     [[put(a, fields), `RENAME ${a} ${aside}`], { [a]: GONE }],
     [[put(aside, fields), `RENAME ${aside} ${a}`], { [a]: { fields } }],
-    [[`RENAME ${large} ${large}2`, `RENAME ${large}2 ${large}`], {}],
+    [
+      [...putAtPaths(large, fields), `RENAME ${large} ${large}2`, `RENAME ${large}2 ${large}`],
+      { [large]: { fields } },
+    ],
     [[put(brief, fields), `PEXPIRE ${brief} ${ms}`], { [brief]: lasting(fields, ms, null) }],
   ]
   const [lines, effects] = random.pick(mayDelete ? [...keeping, ...deleting] : keeping)
