@@ -24,7 +24,8 @@ test.each(RANGES)('the %s seeds from %i to %i keep all rules', async (mode, firs
 
 test.each([...FAMILIES])(
   'a seed of the %s runs replays exactly, whatever has run in between',
-  async (_, planOf) => {
+  async (mode, family) => {
+    const planOf = (seed: number) => ({ ...family(seed), documents: mode === 'quorum' ? 'slow' : undefined })
     const first = await runPlan(planOf(7))
     expect((await runPlan(planOf(8))).trace).not.toEqual(first.trace)
     expect(await runPlan(planOf(7))).toEqual(first)
