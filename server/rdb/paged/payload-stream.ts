@@ -5,8 +5,8 @@ import { dumpVersion, FOOTER, verifyDumpPayload, WRONG_FOOTER } from '../dump-pa
 import { RdbError } from '../rdb-error.ts'
 import { isKnownForm } from '../rdb-format.ts'
 import type { ValueBuilder } from '../read/build-value.ts'
-import { RdbCursor, SHORT } from '../read/rdb-cursor.ts'
 import type { RdbValueRun } from '../read/rdb-codec.ts'
+import { RdbCursor, SHORT } from '../read/rdb-cursor.ts'
 import { pagedCodecs } from './read-paged.ts'
 
 const NOT_PAGED = 'only JSON, filters, sketches, vector sets, arrays and time series can come in chunks'
