@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.3.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 219c46c0f5f42b14be61025752e9595a779808f32064e8aac50de55df456d887
+    servers: 4670630dea164e1ebf7c8d87f2d8c4c9c76c524b15756d21c480db8420005e8a
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1021,7 +1021,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 219c46c0f5f42b14be61025752e9595a779808f32064e8aac50de55df456d887
+            value: 4670630dea164e1ebf7c8d87f2d8c4c9c76c524b15756d21c480db8420005e8a
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
