@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly RELEASED=9e966a09
+readonly RELEASED=039cc481
 dir=${KUBE_DIR:-/var/tmp/holdfast-kube}
 cluster() { test/kube/cluster/cluster.sh "$dir" "$@"; }
 

@@ -6,9 +6,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   spec:
     podSelector:
@@ -79,9 +79,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
   spec:
     podSelector:
@@ -148,9 +148,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   spec:
     maxUnavailable: 1
@@ -168,9 +168,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
   spec:
     maxUnavailable: 1
@@ -188,9 +188,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -200,9 +200,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: Secret
@@ -212,9 +212,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
     annotations:
       argocd.argoproj.io/compare-options: IgnoreExtraneous
       argocd.argoproj.io/sync-options: Prune=false,Delete=false
@@ -231,9 +231,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   type: servicebinding.io/redis
   data:
     host: aG9sZGZhc3QtcHJpbWFyeS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
@@ -257,12 +257,12 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 4670630dea164e1ebf7c8d87f2d8c4c9c76c524b15756d21c480db8420005e8a
+    servers: e17dc1df52ad62a7d561185049720aa06aad0d6194c129108df1e166944d997b
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -271,9 +271,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
   data:
     servers: |
@@ -309,9 +309,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   data:
     server.conf: |
@@ -335,9 +335,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   rules:
     - apiGroups:
         - ""
@@ -361,9 +361,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   rules:
     - apiGroups:
         - discovery.k8s.io
@@ -380,9 +380,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -399,9 +399,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -421,9 +421,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
       holdfast.io/metrics: yes
   spec:
@@ -448,9 +448,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
       holdfast.io/metrics: yes
   spec:
@@ -475,9 +475,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -498,9 +498,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -521,9 +521,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
   spec:
     type: ClusterIP
@@ -543,9 +543,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: sentinel
   spec:
     serviceName: holdfast-sentinels
@@ -567,7 +567,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.3.0
+          app.kubernetes.io/version: 0.4.0
           app.kubernetes.io/component: sentinel
         annotations:
           checksum/config: 2bc35cff9ff6da2f133accb400b44235bbb3d70cfc6249b780b3b5d4477db830
@@ -606,7 +606,7 @@
                 app.kubernetes.io/component: sentinel
         containers:
           - name: sentinel
-            image: holdfast:0.3.0
+            image: holdfast:0.4.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -753,9 +753,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: server
   spec:
     serviceName: holdfast-data
@@ -777,7 +777,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.3.0
+          app.kubernetes.io/version: 0.4.0
           app.kubernetes.io/component: server
         annotations:
           checksum/config: 460fe15d58cedd1f5e87c634b8c1a55e122f0edf6cc1f849af3f0b1d642dd35c
@@ -816,7 +816,7 @@
                 app.kubernetes.io/component: server
         containers:
           - name: server
-            image: holdfast:0.3.0
+            image: holdfast:0.4.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -969,9 +969,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
       sidecar.istio.io/inject: "false"
     annotations:
@@ -996,7 +996,7 @@
           - node
           - /app/kubernetes/main.js
           - primary-last
-        image: holdfast:0.3.0
+        image: holdfast:0.4.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
@@ -1021,7 +1021,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 4670630dea164e1ebf7c8d87f2d8c4c9c76c524b15756d21c480db8420005e8a
+            value: e17dc1df52ad62a7d561185049720aa06aad0d6194c129108df1e166944d997b
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
@@ -1054,9 +1054,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.3.0
+      app.kubernetes.io/version: 0.4.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.3.0
+      helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: check
     annotations:
       helm.sh/hook: test
@@ -1080,7 +1080,7 @@
           - node
           - /app/kubernetes/main.js
           - check
-        image: holdfast:0.3.0
+        image: holdfast:0.4.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
