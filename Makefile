@@ -25,9 +25,9 @@ check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(LINT)
 	@$(BIN)/vitest run --project style
 
-test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; make test SUITE=long runs the longest ones
-	@.ci/prepare
-	@$(LINT)
+test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; make test SUITE=long runs the rest
+	@.ci/prepare $(SUITE)
+	@$(if $(SUITE),,$(LINT))
 	@$(BIN)/node .ci/test.ts "$(SUITE)"
 
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each

@@ -3,7 +3,7 @@
  *
  * Two files run side by side, on a machine with two cores. Tests that start processes wait for what they want
  * to see, however long it takes, and each file has ports of its own, so a neighbour does not upset them.
- * `make test` runs the projects that only compute beside the others (.ci/test.ts).
+ * Each suite runs the projects that only compute beside the others (.ci/test.ts).
  */
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
@@ -11,9 +11,10 @@ import { defineConfig } from 'vitest/config'
 const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
 const programs = ['test/support/programs.ts', 'test/support/starts.ts']
-/** The projects that start no servers. At their low priority, a test may take many times as long as usual. */
-export const computing = ['unit', 'unit-server', 'property', 'simulation', 'chart']
-const lowPriorityTimeout = 20 * minute
+/** After this time a test that starts processes has hung: it is many times what the longest one takes. */
+const hungMs = 10 * minute
+/** A whole run ends when no test has begun or ended for this long, so a test's own limit comes first. */
+export const stallMs = hungMs + 2 * minute
 
 /** Loading their modules takes longer than most of these files, so they share them. */
 const sharing = [
@@ -40,7 +41,7 @@ const ofServer = `test/unit/{${sharing}}/**/*.test.ts`
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
 /** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
-export const long = [
+const long = [
   'test/integration/**/*.long.test.ts',
   'test/integration/clients/job-queues.test.ts',
   'test/integration/clients/word-list-freeze.test.ts',
@@ -50,6 +51,17 @@ export const long = [
   'test/integration/lab/lab.test.ts',
   'test/integration/package/install-from-git.test.ts',
 ]
+
+/** These run in both suites, with other seeds in each (test/support/suite.ts). */
+const seededSimulations = [
+  'test/simulation/seeds.test.ts',
+  'test/simulation/sentinel-core/{seeds,reboots}.test.ts',
+]
+const seededComparisons = [
+  'test/differential/{across-types,collection,geo,key,stream,string}-commands.test.ts',
+  'test/differential/{stream-replicas,sync-under-load}.test.ts',
+]
+const ofLongSuite = { HOLDFAST_TEST_SUITE: 'long' }
 
 /** The tests of sockets, which run again with I/O threads, and without io_uring. */
 const ofSockets = [
@@ -81,7 +93,8 @@ const collector = [
 ]
 
 interface Options {
-  timeout: number
+  timeout?: number
+  execArgv?: string[]
   setupFiles?: string[]
   globalSetup?: string[]
   include?: string[]
@@ -101,44 +114,57 @@ function project(name: string, options: Options) {
       isolate: options.isolate ?? true,
       env: options.env ?? {},
       maxWorkers: 2,
-      execArgv: computing.includes(name) ? [...loader, ...collector] : loader,
+      execArgv: [...loader, ...(options.execArgv ?? [])],
       server: { deps: { external: [native] } },
-      testTimeout: options.timeout,
-      hookTimeout: options.timeout,
-      expect: { poll: { timeout: minute / 2 } },
+      testTimeout: options.timeout ?? hungMs,
+      hookTimeout: options.timeout ?? hungMs,
+      expect: { poll: { timeout: 2 * minute } },
     },
   }
+}
+
+function withProcesses(name: string, options: Options = {}) {
+  return project(name, { globalSetup: programs, ...options })
+}
+
+/** At its low priority such a test may take any time, so it has no limit of its own. */
+function computing(name: string, options: Options) {
+  return project(name, { timeout: 0, execArgv: collector, ...options })
+}
+
+export const suites = {
+  short: {
+    waiting: [
+      project('style', {}),
+      withProcesses('differential'),
+      withProcesses('released'),
+      withProcesses('integration', { exclude: [ofChart, ...long] }),
+      withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
+      withProcesses('epoll', { include: ofSockets, env: { IO_URING: 'no' } }),
+    ],
+    computing: [
+      computing('unit', { exclude: [ofServer] }),
+      computing('unit-server', { include: [ofServer], isolate: false }),
+      computing('property', { setupFiles: ['test/support/property-seed.ts'], isolate: false }),
+      computing('simulation', { isolate: false }),
+      computing('chart', { include: [ofChart] }),
+    ],
+  },
+  long: {
+    waiting: [
+      withProcesses('long', { include: long }),
+      withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
+    ],
+    computing: [
+      computing('long-simulation', { include: seededSimulations, isolate: false, env: ofLongSuite }),
+    ],
+  },
 }
 
 export default defineConfig({
   test: {
     projects: [
-      project('style', { timeout: minute }),
-      project('unit', { timeout: lowPriorityTimeout, exclude: [ofServer] }),
-      project('unit-server', { timeout: lowPriorityTimeout, include: [ofServer], isolate: false }),
-      project('property', {
-        timeout: lowPriorityTimeout,
-        setupFiles: ['test/support/property-seed.ts'],
-        isolate: false,
-      }),
-      project('simulation', { timeout: lowPriorityTimeout, isolate: false }),
-      project('chart', { timeout: lowPriorityTimeout, include: [ofChart] }),
-      project('differential', { timeout: 2 * minute, globalSetup: programs }),
-      project('released', { timeout: 2 * minute, globalSetup: programs }),
-      project('integration', { timeout: 2 * minute, globalSetup: programs, exclude: [ofChart, ...long] }),
-      project('long', { timeout: 2 * minute, globalSetup: programs, include: long }),
-      project('threaded', {
-        timeout: 2 * minute,
-        globalSetup: programs,
-        include: ofSockets,
-        env: { IO_THREADS: '3' },
-      }),
-      project('epoll', {
-        timeout: 2 * minute,
-        globalSetup: programs,
-        include: ofSockets,
-        env: { IO_URING: 'no' },
-      }),
+      ...Object.values(suites).flatMap(suite => [...suite.waiting, ...suite.computing]),
       // Only inside the cluster of `make kube-test`.
       ...(process.env.KUBE_CLUSTER ? [project('kube', { timeout: 15 * minute })] : []),
     ],

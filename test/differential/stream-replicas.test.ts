@@ -3,17 +3,19 @@
  * groups, consumers, pending entries and their counters. Only the times when consumers were last seen and
  * active are each server's own.
  */
+
 import { expect, test } from 'vitest'
 import { until } from '../support/appliance.ts'
 import { hasOracles } from '../support/oracles.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { startHoldfast, startServer } from '../support/servers.ts'
+import { isLongSuite } from '../support/suite.ts'
 import { Random } from './streams/random.ts'
 
 const KEYS = ['s', 't']
 const FIRST_SEED = Number(process.env.DIFFERENTIAL_SEED ?? 1)
-const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? 600)
+const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? (isLongSuite ? 1500 : 600))
 
 /** Requests over few keys and groups, with IDs near the last one, and often a new consumer. */
 function requests(seed: number): string[][] {

@@ -3,11 +3,13 @@
  * changed, replaced and deleted. The snapshot has the data of its start, and the stream has the later
  * changes, so both servers end with the same data.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
 import { show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
+import { seedsOfSuite } from '../support/suite.ts'
 import { Random } from './streams/random.ts'
 
 const kinds = ['list', 'hash', 'set', 'zset'] as const
@@ -102,7 +104,9 @@ function change(random: Random): string[] {
   return random.pick(takes[kind]!)
 }
 
-test.each([Number(process.env.DIFFERENTIAL_SEED ?? 1)])('seed %i', async seed => {
+const chosen = process.env.DIFFERENTIAL_SEED
+
+test.each(chosen === undefined ? seedsOfSuite(1, 3) : [Number(chosen)])('seed %i', async seed => {
   const random = new Random(seed)
   const [client, theirs] = [await primary.connect(), await replica.connect()]
   await theirs.send('REPLICAOF', 'NO', 'ONE')

@@ -4,19 +4,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly RELEASED=039cc481
 dir=${KUBE_DIR:-/var/tmp/holdfast-kube}
 cluster() { test/kube/cluster/cluster.sh "$dir" "$@"; }
-
-build_released() {
-  [ ! -f "$dir/released/$RELEASED" ] || return 0
-  rm -rf "$dir/released"
-  mkdir "$dir/released"
-  git archive $RELEASED | tar -x -C "$dir/released"
-  ln -s "$PWD/node_modules" "$dir/released/node_modules"
-  node "$dir/released/bundle/main.ts"
-  touch "$dir/released/$RELEASED"
-}
 
 # A cluster that somebody has started with cluster.sh is used and left running.
 if ! cluster run true 2>/dev/null; then
@@ -24,7 +13,9 @@ if ! cluster run true 2>/dev/null; then
   echo "Starting Kubernetes in $dir; the first time, its packages take some minutes"
   cluster up 3
 fi
-build_released
+released=$(test/released/build-last.sh)
+rm -rf "$dir/released"
+cp -r "$released" "$dir/released"
 cluster image "$dir/released/dist" released
 cluster image dist current
 cluster run vitest run --project kube --no-file-parallelism --reporter verbose "$@"

@@ -2,14 +2,16 @@
  * The tests for one family of commands: several seeds, each in RESP2 and RESP3. DIFFERENTIAL_SEED=n runs only
  * one seed, DIFFERENTIAL_LENGTH=n makes the streams longer.
  */
+
 import { beforeAll, describe, test } from 'vitest'
+import { seedsOfSuite } from '../../support/suite.ts'
 import { makeStream } from './generate.ts'
 import type { Syntax } from './grammar.ts'
 import { Pair } from './pair.ts'
 import { small, smallNodes, type Thresholds, tinyNodes, usual } from './thresholds.ts'
 
 const { DIFFERENTIAL_SEED: seed, DIFFERENTIAL_LENGTH: length } = process.env
-const seeds = seed === undefined ? [1, 2] : [Number(seed)]
+const seeds = seed === undefined ? seedsOfSuite(2, 3) : [Number(seed)]
 
 let shared: Promise<Pair> | undefined
 

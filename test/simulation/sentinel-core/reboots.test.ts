@@ -3,7 +3,9 @@
  * never lost while a replica guards it; if nothing was lost, nothing happens. HOLDFAST_SEED=n repeats one
  * run.
  */
+
 import { describe, expect, test } from 'vitest'
+import { isLongSuite } from '../../support/suite.ts'
 import { holds } from './data-model.ts'
 import {
   acknowledgedByAll,
@@ -16,7 +18,7 @@ import {
   settledCluster,
 } from './reboots.ts'
 
-const RUNS = process.env.HOLDFAST_SEED === undefined ? 60 : 1
+const RUNS = process.env.HOLDFAST_SEED === undefined ? (isLongSuite ? 150 : 60) : 1
 const FIRST = Number(process.env.HOLDFAST_SEED ?? 1)
 const GUARDED = { downAfter: 30_000, directives: [PATIENT] }
 const SEEDS = Array.from({ length: RUNS }, (_, i) => FIRST + i)
@@ -123,7 +125,7 @@ describe('seeds', () => {
   test('what all had acknowledged is never lost, and the rebooted primary becomes a replica', () => {
     const times = SEEDS.map(seed => runLoss(seed)).toSorted((a, b) => a - b)
     if (RUNS > 1) expect(times[Math.floor(RUNS * 0.9)]).toBeLessThanOrEqual(5000)
-  }, 60_000)
+  })
 
   test('replicas without a guard would not pass', () => {
     expect(() => SEEDS.slice(0, 3).map(seed => runLoss(seed, 0))).toThrow(/the primary is as before/)
@@ -131,5 +133,5 @@ describe('seeds', () => {
 
   test('a restart that loses nothing moves nothing', () => {
     for (const seed of SEEDS) runHarmless(seed)
-  }, 60_000)
+  })
 })

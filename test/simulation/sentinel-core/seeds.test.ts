@@ -1,17 +1,17 @@
 /* Random runs of the whole appliance. HOLDFAST_SEED=n repeats one; HOLDFAST_SEEDS=a-b runs a range. */
+
 import { describe, expect, test } from 'vitest'
+import { seedsOfSuite } from '../../support/suite.ts'
 import { runSeed } from './chaos.ts'
 
-const DEFAULT_RUNS = 100
 const BATCH = 100
 
 function seeds(): number[] {
   const one = process.env.HOLDFAST_SEED
   if (one !== undefined) return [Number(one)]
-  const [from, to] = (process.env.HOLDFAST_SEEDS ?? `1-${DEFAULT_RUNS}`).split('-').map(Number) as [
-    number,
-    number,
-  ]
+  const range = process.env.HOLDFAST_SEEDS
+  if (range === undefined) return seedsOfSuite(100, 800)
+  const [from, to] = range.split('-').map(Number) as [number, number]
   return Array.from({ length: to - from + 1 }, (_, i) => from + i)
 }
 
@@ -26,11 +26,11 @@ describe('the appliance stays safe in chaos and heals in peace', () => {
 })
 
 /** Fewer runs, because the faults above include single disks too. */
-const DISK_RUNS = 40
+const DISK_SEEDS = seedsOfSuite(40, 100)
 
 describe('disks that refuse', () => {
   const one = process.env.HOLDFAST_SEED
-  const some = one === undefined ? Array.from({ length: DISK_RUNS }, (_, i) => i + 1) : [Number(one)]
+  const some = one === undefined ? DISK_SEEDS : [Number(one)]
   test.each(['for ever', 'for a while', 'after some writes'] as const)('%s', disks => {
     for (const seed of some) expect(runSeed(seed, { disks }).checks).toBeGreaterThan(0)
   })

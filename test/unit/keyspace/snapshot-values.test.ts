@@ -38,7 +38,7 @@ describe('a snapshot of big values', () => {
     expect(leaked(keyspace)).toBe(0)
   })
 
-  test.each([5, 6])('lent to a worker, part by part, is the same (seed %i)', seed => {
+  test.each([5, 6, 7, 8])('lent to a worker, part by part, is the same (seed %i)', seed => {
     const subject = new Subject(seed)
     const { keyspace } = subject
     subject.fill(0)

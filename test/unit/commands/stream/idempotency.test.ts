@@ -144,7 +144,7 @@ test.each(['expire', 'are dropped', 'are replaced'])(
     room.server.replicationLog.mode({ backlog: false })
     produce(room, 50, 60)
     const then = contents(keyspace)
-    for (let steps = 2; steps < 6; steps += 3) {
+    for (let steps = 2; steps < 6; steps++) {
       const copy = new Written()
       const snapshot = new Snapshot(keyspace, copy.form, 'noeviction')
       for (let n = 0; n < steps; n++) expect(snapshot.step()).toBe(true)

@@ -86,8 +86,10 @@ describe.each([
     const random = new Random(version)
     let taken = 0
     for (let at = 1; at < body.length; at++) {
-      const byte = random.pick([0, body[at]! + 1, random.integer(0, 255)])
-      for (const damaged of [body.subarray(0, at), Buffer.from(body).fill(byte, at, at + 1)]) {
+      const changed = [0, body[at]! + 1, random.integer(0, 255)].map(byte =>
+        Buffer.from(body).fill(byte, at, at + 1),
+      )
+      for (const damaged of [body.subarray(0, at), ...changed]) {
         if (!restore(room, damaged)) continue
         taken++
         expect(restore(room, dump(room).subarray(0, -10)), `byte ${at}`).toBe(true)
@@ -96,7 +98,7 @@ describe.each([
       }
     }
     expect(taken).toBeGreaterThan(100)
-    expect(taken).toBeLessThan(body.length)
+    expect(taken).toBeLessThan(3 * body.length)
     expect(leaked(room.server.keyspace)).toBe(0)
     expect(room.server.keyspace.values.streams.registry).toMatchObject({ ledgers: 0, released: 0 })
   })

@@ -123,7 +123,7 @@ describe('crashes', () => {
   })
 
   test('everysec and no: when only the process is killed every acknowledged write is there', () => {
-    for (let seed = 301; seed <= 340; seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no', false, true)
+    for (let seed = 301; seed <= 400; seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no', false, true)
   })
 
   test('everysec and no: what is there is the data as it was at one moment', () => {

@@ -1,0 +1,112 @@
+/*
+ * Runs of vitest side by side: counts their results, prints each failure at once, and ends them when no test
+ * of any has begun or ended for a long time. A slow machine only takes longer.
+ *
+ * What fails outside a test (an error nobody caught, a worker that died) is a failure too. Each run leads its
+ * own process group, so it ends together with the servers that its tests started.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { EVENTS_DESCRIPTOR, type TestEvent } from './reporter.ts'
+
+const root = join(import.meta.dirname, '..')
+const LOW_PRIORITY = 10
+/** Of a failure's message. */
+const SHOWN_LINES = 40
+
+/** Linux may share the processors equally among sessions, whatever the priorities of their processes. */
+function setSessionPriority(leader: number, priority: number): void {
+  try {
+    writeFileSync(`/proc/${leader}/autogroup`, String(priority))
+  } catch {
+    // This system does not.
+  }
+}
+
+export class Supervisor {
+  passed = 0
+  readonly skipped: string[] = []
+  readonly failures: string[] = []
+  /** The files that have not ended, with the last event of each. */
+  readonly open = new Map<string, TestEvent>()
+  /** The process groups of the runs that have not ended. */
+  private readonly groups = new Set<number>()
+  private readonly stallMs: number
+  private watchdog: NodeJS.Timeout | undefined
+
+  constructor(stallMs: number) {
+    this.stallMs = stallMs
+  }
+
+  /** A run in the background gets the processor time that the others leave. */
+  async run(flags: string[], place: 'foreground' | 'background'): Promise<void> {
+    const [program, ...args] = [
+      ...(place === 'background' ? ['nice', '-n', String(LOW_PRIORITY)] : []),
+      join(root, 'node_modules/.bin/vitest'),
+      'run',
+      ...flags,
+      `--reporter=${join(import.meta.dirname, 'reporter.ts')}`,
+    ]
+    const vitest = spawn(program!, args, {
+      cwd: root,
+      stdio: ['ignore', 'inherit', 'inherit', 'pipe'],
+      detached: true,
+    })
+    await once(vitest, 'spawn')
+    this.groups.add(vitest.pid!)
+    if (place === 'background') setSessionPriority(vitest.pid!, LOW_PRIORITY)
+    this.advance()
+    const events = createInterface(vitest.stdio[EVENTS_DESCRIPTOR] as Readable)
+    events.on('line', line => this.note(JSON.parse(line)))
+    const [code, signal] = await once(vitest, 'close')
+    this.groups.delete(vitest.pid!)
+    this.advance()
+    // What is left need not give way to other programs of the machine.
+    for (const group of this.groups) setSessionPriority(group, 0)
+    if (code !== 0 && this.failures.length === 0) this.fail(`the ${place} run ended with ${code ?? signal}`)
+  }
+
+  end(signal: NodeJS.Signals): void {
+    for (const group of this.groups) {
+      try {
+        process.kill(-group, signal)
+      } catch {
+        // The group has just ended.
+      }
+    }
+  }
+
+  private note(event: TestEvent): void {
+    const { kind, file, test, errors } = event
+    this.advance()
+    if (kind === 'closed') this.open.delete(file)
+    else this.open.set(file, event)
+    if (kind === 'passed') this.passed++
+    if (kind === 'skipped') this.skipped.push(`${file}: ${test}`)
+    if (kind === 'failed') this.fail([`${file}: ${test}`, ...errors].join('\n'))
+  }
+
+  private fail(description: string): void {
+    const text = `FAILED ${description.split('\n', SHOWN_LINES).join('\n')}\n`
+    this.failures.push(text)
+    console.log(text)
+  }
+
+  private advance(): void {
+    clearTimeout(this.watchdog)
+    if (this.groups.size > 0) this.watchdog = setTimeout(() => this.giveUp(), this.stallMs)
+  }
+
+  /** A worker reports in batches, so one in an endless loop may not have told of its last tests. */
+  private giveUp(): void {
+    const hung = [...this.open.values()].map(
+      ({ file, test }) => `  ${file} hangs${test === '' ? '' : `, in or after: ${test}`}`,
+    )
+    this.fail([`because nothing has advanced for ${this.stallMs / 60_000} minutes`, ...hung].join('\n'))
+    this.end('SIGKILL')
+  }
+}
