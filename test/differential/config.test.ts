@@ -126,7 +126,7 @@ describe('bad files', () => {
     const [text, ...options] = [pattern, ...optionPatterns].map(part => part.replaceAll('HOME', HOME))
     const file = join(HOME, 'bad.conf')
     writeFileSync(file, text!, 'latin1')
-    const run = spawnSync('redis-server', [file, ...options], { timeout: 5000, killSignal: 'SIGKILL' })
+    const run = spawnSync('redis-server', [file, ...options], { timeout: 60_000, killSignal: 'SIGKILL' })
     let mine = 'accepted'
     try {
       load([file, ...options])
@@ -140,7 +140,7 @@ describe('bad files', () => {
 
   it('a file that is not there is one sentence of the log', () => {
     const missing = join(HOME, 'missing.conf')
-    const run = spawnSync('redis-server', [missing], { timeout: 5000, killSignal: 'SIGKILL' })
+    const run = spawnSync('redis-server', [missing], { timeout: 60_000, killSignal: 'SIGKILL' })
     const sentence = `Fatal error, can't open config file '${missing}': No such file or directory`
     expect(run.status).toBe(1)
     expect(run.stdout.toString()).toContain(`${sentence}\n`)

@@ -117,4 +117,4 @@ test('what is wrong is said as redis-server says it', async () => {
   await Promise.all([worker(), worker(), worker()])
   expect(ours.toSorted()).toEqual(theirs.toSorted())
   expect(theirs.filter(ending => (ending as unknown[])[1] !== 1)).toEqual([])
-}, 180_000)
+})

@@ -76,12 +76,12 @@ async function rewritten(server: ServerProcess) {
   await expect.poll(() => info(server, 'aof_rewrite_in_progress'), patient).toBe('0')
 }
 
-describe.skipIf(!hasOracles)('dialects', { timeout: 90_000 }, () => {
+describe.skipIf(!hasOracles)('dialects', () => {
   beforeAll(async () => {
     ;[ours, second] = await Promise.all([startHoldfast(), startHoldfast()])
     for (const maker of ['redis', ...oracles] as const)
       peers[maker] = await startServer(maker, { args: AT_ONCE })
-  }, 90_000)
+  })
 
   describe.each(oracles)('%s', maker => {
     test('is followed, and follows after a change of roles', async () => {

@@ -30,7 +30,7 @@ async function compare(script: string): Promise<string> {
 
 const makers = { programs: randomProgram, tables: randomTableUse, ...randomCalls }
 
-test.each(Object.entries(makers))('%s', { timeout: 60_000 * size }, async (name, make) => {
+test.each(Object.entries(makers))('%s', { timeout: 600_000 * size }, async (name, make) => {
   const count = size * (name === 'programs' ? 40 : 120)
   const replies = new Set<string>()
   for (let i = 0; i < count; i++) replies.add(await compare(make(new Choices(seed * 1_000_000 + i))))

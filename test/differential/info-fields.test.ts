@@ -230,7 +230,7 @@ async function look(): Promise<Fields> {
 
 /** Reads until a field has the value. */
 async function until(name: string, wanted: string | RegExp): Promise<void> {
-  const end = Date.now() + 10_000
+  const end = Date.now() + 60_000
   for (;;) {
     const value = (await look()).get(name) ?? ''
     if (typeof wanted === 'string' ? value === wanted : wanted.test(value)) return

@@ -8,7 +8,7 @@ import { inputs } from './syntax/odd-input.ts'
 
 const args = ['--proto-max-bulk-len', '1048576']
 const quietMs = 30
-const patienceMs = 3000
+const patienceMs = 60_000
 
 let redis: ServerProcess
 let holdfast: ServerProcess

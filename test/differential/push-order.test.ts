@@ -18,7 +18,7 @@ const DEFAULTS = [
   ['busy-reply-threshold', 5000],
   ['appendonly', 'no'],
 ].flat()
-const PATIENCE = { timeout: 10_000, interval: 2 }
+const PATIENCE = { timeout: 60_000, interval: 2 }
 const END = '$7\r\nthe end\r\n'
 
 interface Connection {

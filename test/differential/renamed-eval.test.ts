@@ -24,8 +24,7 @@ test.skipIf(!hasOracles).each([config, 'repl-diskless-sync-delay 0'])(
       : (['holdfast', 'redis-8.8'] as const)
     const args = ['--replicaof', '127.0.0.1', String(ours.port)]
     const replicas = await Promise.all(makers.map(maker => startServer(maker, { config, args })))
-    for (const replica of replicas)
-      await expect.poll(() => info(replica, 'master_link_status'), { timeout: 30_000 }).toBe('up')
+    for (const replica of replicas) await expect.poll(() => info(replica, 'master_link_status')).toBe('up')
     await write(ours)
     expect(await send(ours, 'SET last 1', `WAIT ${replicas.length} 30000`)).toBe(replicas.length)
     for (const replica of replicas) {
@@ -49,7 +48,7 @@ test.skipIf(!hasOracles).each(['logged', 'rewritten', 'rewritten by the worker']
     const id = await write(ours)
     if (how.includes('worker')) await send(ours, 'SETRANGE ballast 17000000 x')
     if (how !== 'logged') await send(ours, 'BGREWRITEAOF')
-    await expect.poll(() => info(ours, 'aof_rewrite_in_progress'), { timeout: 30_000 }).toBe('0')
+    await expect.poll(() => info(ours, 'aof_rewrite_in_progress')).toBe('0')
     await shutDown(ours)
     for (const maker of [...oracles, 'holdfast'] as const) {
       const server = await startServer(maker, options)

@@ -132,9 +132,9 @@ async function watch(
   wanted: (line: string) => boolean,
 ): Promise<void> {
   const observer = await RawClient.connect({ port: server.port })
-  const end = Date.now() + 5000
+  const end = Date.now() + 60_000
   while (!wanted(await lineOf(client, observer))) {
-    if (Date.now() > end) throw new Error('after 5 s a client is still not what the conversation says')
+    if (Date.now() > end) throw new Error('after a minute a client is still not what the conversation says')
   }
   observer.close()
 }

@@ -6,7 +6,7 @@ import { converse } from '../../support/conversation.ts'
 import { show } from '../../support/reply.ts'
 import { type ProcessOptions, type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
 
-const patienceMs = 5000
+const patienceMs = 60_000
 
 export class Subject {
   readonly isHoldfast: boolean

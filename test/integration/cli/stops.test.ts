@@ -15,7 +15,7 @@ function named(said: () => Promise<unknown> | string, about: string): Promise<st
   return vi.waitUntil(find, PATIENCE)
 }
 
-test.concurrent('a shard comes back without its files', { timeout: 300_000 }, async () => {
+test.concurrent('a shard comes back without its files', async () => {
   const args = ['--quorum-writes', 'receipt', '--quorum-min-servers', '2', '--appendonly', 'yes']
   const nodes = await Promise.all(Array.from({ length: 4 }, () => ClusterServer.start('holdfast', args)))
   const [kept, lost, , itsReplica] = nodes as [ClusterServer, ClusterServer, ClusterServer, ClusterServer]
@@ -52,9 +52,7 @@ test.concurrent('a shard comes back without its files', { timeout: 300_000 }, as
   await Promise.all(nodes.map(({ process }) => process.kill9()))
 })
 
-test.concurrent('all servers come back on other ports; then none can be promoted', {
-  timeout: 300_000,
-}, async () => {
+test.concurrent('all servers come back on other ports; then none can be promoted', async () => {
   const { servers, sentinels } = await startDeployment('holdfast', 1, 1)
   const [sentinel] = sentinels
   await Promise.all(servers.map(server => server.kill9()))

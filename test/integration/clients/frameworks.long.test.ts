@@ -30,7 +30,7 @@ beforeAll(async () => {
   await run(join(import.meta.dirname, '../../../.ci/prepare'), ['frameworks'])
   appliance = await startAppliance('quorum-writes receipt')
   primary = await agreedPrimary(appliance)
-}, 600_000)
+})
 
 describe.each(['before', 'after'])('%s a failover', phase => {
   beforeAll(async () => {

@@ -95,47 +95,40 @@ class Machines {
 
 for (const peer of ['redis', 'valkey-9.1'] as const) {
   const run = test.skipIf(peer !== 'redis' && !hasOracles).concurrent
-  run(
-    `from ${peer}: no request fails, and no write is lost`,
-    { timeout: 600_000 },
-    async ({ onTestFinished }) => {
-      const machines = new Machines(peer, await freePorts(2 * NAMES.length))
-      onTestFinished(() => machines.stop())
-      await machines.start()
-      const port = machines.portOf('redis-1')
-      const reader = new Cluster([{ host: '127.0.0.1', port }], { redisOptions: LOGIN }).on('error', () => {})
-      onTestFinished(() => reader.disconnect())
-      // More than one MIGRATE takes, with names that are no text.
-      const keysOf = (tag: string) =>
-        Array.from({ length: 150 }, (_, n) => Buffer.from(`${tag}\xff${n}`, 'latin1'))
-      const values = keysOf('').map((_, n) => `${n}`)
-      for (const tag of TAGS) await reader.mset(...keysOf(tag).flatMap((key, n) => [key, values[n]!]))
-      const client = startIoredis(port, LOGIN, TAGS, onTestFinished)
+  run(`from ${peer}: no request fails, and no write is lost`, async ({ onTestFinished }) => {
+    const machines = new Machines(peer, await freePorts(2 * NAMES.length))
+    onTestFinished(() => machines.stop())
+    await machines.start()
+    const port = machines.portOf('redis-1')
+    const reader = new Cluster([{ host: '127.0.0.1', port }], { redisOptions: LOGIN }).on('error', () => {})
+    onTestFinished(() => reader.disconnect())
+    // More than one MIGRATE takes, with names that are no text.
+    const keysOf = (tag: string) =>
+      Array.from({ length: 150 }, (_, n) => Buffer.from(`${tag}\xff${n}`, 'latin1'))
+    const values = keysOf('').map((_, n) => `${n}`)
+    for (const tag of TAGS) await reader.mset(...keysOf(tag).flatMap((key, n) => [key, values[n]!]))
+    const client = startIoredis(port, LOGIN, TAGS, onTestFinished)
 
-      for (const [, names, commands] of blocks) {
-        if (commands!.includes('remove-node')) {
-          expect(await machines.survey()).toEqual(['ours,ours 5461', 'ours,ours 5462', 'ours,ours 5461'])
-        }
-        for (const name of names!.split(' ')) await machines.run(name, commands!)
-        await calmRound([client])
+    for (const [, names, commands] of blocks) {
+      if (commands!.includes('remove-node')) {
+        expect(await machines.survey()).toEqual(['ours,ours 5461', 'ours,ours 5462', 'ours,ours 5461'])
       }
-      expect(await machines.survey()).toEqual(['peer,ours 5461', 'ours,ours 5462', 'ours,ours 5461'])
+      for (const name of names!.split(' ')) await machines.run(name, commands!)
+      await calmRound([client])
+    }
+    expect(await machines.survey()).toEqual(['peer,ours 5461', 'ours,ours 5462', 'ours,ours 5461'])
 
-      // Slots go from Holdfast to the peer, and then from the peer to Holdfast.
-      for (const [weight, slots] of [
-        [1.002, 5468],
-        [0.996, 5446],
-      ]) {
-        await machines.run(
-          'redis-1',
-          `holdfast cluster rebalance redis-1:6379 --weight redis-1:6379=${weight}`,
-        )
-        expect((await machines.survey()).join()).toMatch(new RegExp(`peer,ours (${slots}|${slots! + 1})`))
-        await calmRound([client])
-        for (const tag of TAGS) expect(await reader.mget(...keysOf(tag))).toEqual(values)
-      }
-      await client.stop()
-      expect(client.surprises).toEqual([])
-    },
-  )
+    // Slots go from Holdfast to the peer, and then from the peer to Holdfast.
+    for (const [weight, slots] of [
+      [1.002, 5468],
+      [0.996, 5446],
+    ]) {
+      await machines.run('redis-1', `holdfast cluster rebalance redis-1:6379 --weight redis-1:6379=${weight}`)
+      expect((await machines.survey()).join()).toMatch(new RegExp(`peer,ours (${slots}|${slots! + 1})`))
+      await calmRound([client])
+      for (const tag of TAGS) expect(await reader.mget(...keysOf(tag))).toEqual(values)
+    }
+    await client.stop()
+    expect(client.surprises).toEqual([])
+  })
 }

@@ -5,7 +5,7 @@ import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
 /** Its slot is in the lower half. */
 const KEY = SHARD_KEYS[0]
 
-test('confirmed writes survive a migration, and kill -9 of its target', { timeout: 300_000 }, async () => {
+test('confirmed writes survive a migration, and kill -9 of its target', async () => {
   const args = ['--quorum-writes', 'receipt', '--save', '']
   const servers = await Promise.all(Array.from({ length: 6 }, () => ClusterServer.start('holdfast', args)))
   const [source, target] = servers as [ClusterServer, ClusterServer]

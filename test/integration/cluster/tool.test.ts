@@ -136,9 +136,7 @@ test('a backup has a file for each shard, and a restore gives each key to its sh
     expect(await servers[shard]!.ask('GETDEL', key)).toBe(secrets[shard])
 })
 
-test('clients go on while the cluster grows, loses a primary, and shrinks', {
-  timeout: 900_000,
-}, async () => {
+test('clients go on while the cluster grows, loses a primary, and shrinks', async () => {
   const [first, , , , , , added, heir] = servers as ClusterServer[]
   for (const server of servers.slice(0, 3)) await server.ask('FUNCTION', 'LOAD', LIBRARY)
   const tags = SHARD_KEYS.map(key => `{${key}}`)

@@ -11,9 +11,7 @@ import { ask, root } from '../package/processes.ts'
 const { startAppliance } = createRequire(import.meta.url)(join(root, 'dist/library/index.js'))
 const at = ({ port }) => `127.0.0.1:${port}`
 
-test('the page shows the figures of all nodes and earlier events, and fails over', {
-  timeout: 300_000,
-}, async () => {
+test('the page shows the figures of all nodes and earlier events, and fails over', async () => {
   await using cluster = await startAppliance({ shards: 3, password: 'wörd', quorumWrites: 'receipt' })
   const [own, middle, last] = cluster.shards
   const port = await freePort()
@@ -31,8 +29,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   const page = await browser.context.newPage()
   const errors: Error[] = []
   page.on('pageerror', error => errors.push(error))
-  const shown = (selector: string) =>
-    expect.poll(() => page.locator(selector).innerText(), { timeout: 60_000 })
+  const shown = (selector: string) => expect.poll(() => page.locator(selector).innerText())
   const shoot = (name: string) => page.screenshot({ path: `screenshots/cluster-${name}.png`, fullPage: true })
   await page.goto(`http://127.0.0.1:${port}/ui/#token=s3cret`)
   await shown('.slots h2').toContain('3,000 keys')

@@ -18,8 +18,7 @@ const shown = (selector: string) => page.locator(selector).innerText()
 const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png`, fullPage: true })
 
 /** Waits until the page shows it; after a timeout, fails with the text of the page. */
-const untilShown = (selector: string, text: string) =>
-  expect.poll(() => shown(selector), { timeout: 60_000 }).toContain(text)
+const untilShown = (selector: string, text: string) => expect.poll(() => shown(selector)).toContain(text)
 
 beforeAll(async () => {
   const first = await startHoldfast({ config: 'repl-diskless-sync-delay 0\nbackup-to backups\n' })
@@ -103,11 +102,9 @@ test('with quorum writes: the sync set, and what to do without a majority', asyn
     await client.send('CONFIG', 'SET', 'quorum-min-servers', '2')
     return (await client.send('CONFIG', 'SET', 'quorum-writes', 'receipt').finally(() => client.close())).kind
   }
-  await expect.poll(switchOn, { timeout: 60_000 }).not.toBe('error')
+  await expect.poll(switchOn).not.toBe('error')
   await untilShown('.sync-set', 'Quorum writes: receipt 2 of 2 must have a write')
-  await expect
-    .poll(() => shown('.sync-set dl'), { timeout: 60_000 })
-    .toMatch(/commit offset\s+\d.*lease\s+\d+ ms/s)
+  await expect.poll(() => shown('.sync-set dl')).toMatch(/commit offset\s+\d.*lease\s+\d+ ms/s)
   await shoot('quorum')
   await servers[1]!.kill9()
   await untilShown('h1', 'Writes have no quorum')

@@ -15,9 +15,7 @@ afterAll(() => holdfast('down', ...DATA))
 
 async function up(env: Record<string, string> = {}) {
   const running = launch(['up', ...DATA, '-p', port, '-s', sentinelPort], { env, timeoutMs: 300_000 })
-  await expect
-    .poll(() => running.said.out + running.said.err, { timeout: 90_000 })
-    .toContain('stops everything')
+  await expect.poll(() => running.said.out + running.said.err).toContain('stops everything')
   return running
 }
 

@@ -59,7 +59,7 @@ function up(...settings: string[]): void {
 }
 
 async function said(pattern: RegExp): Promise<void> {
-  await expect.poll(() => output, { timeout: 60_000, interval: 50 }).toMatch(pattern)
+  await expect.poll(() => output, { interval: 50 }).toMatch(pattern)
 }
 
 /** Ports and pids by role, from the table. */
@@ -85,9 +85,9 @@ async function killEverything(): Promise<void> {
   const supervisor = Number(readFileSync(join(data, 'appliance.pid'), 'utf8'))
   const nodes = table()
   for (const pid of [supervisor, ...nodes.map(node => node.pid)]) process.kill(pid, 'SIGKILL')
-  await expect.poll(() => running?.exitCode, { timeout: 60_000 }).not.toBeNull()
+  await expect.poll(() => running?.exitCode).not.toBeNull()
   const ports = nodes.flatMap(({ port }) => [port, port + 3000])
-  await expect.poll(() => Promise.all(ports.map(listens)), { timeout: 60_000 }).not.toContain(true)
+  await expect.poll(() => Promise.all(ports.map(listens))).not.toContain(true)
 }
 
 function listens(port: number): Promise<boolean> {
@@ -160,7 +160,7 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
   expect(await withClient(port, redis => redis.info('replication'))).toContain(`master_port:${promoted}`)
 
   expect(await make('down')).toMatchObject({ code: 0, said: expect.stringContaining('Stopped.') })
-  await expect.poll(() => running?.exitCode, { timeout: 10_000 }).toBe(0)
+  await expect.poll(() => running?.exitCode).toBe(0)
   expect((await make('down')).said).toContain('No appliance is running')
 
   up()

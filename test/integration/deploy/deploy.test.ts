@@ -96,7 +96,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
     }
   }
   const until = (read: () => Promise<Answer>, wanted: RegExp) =>
-    expect.poll(async () => String(await read()), { timeout: 60_000, interval: 100 }).toMatch(wanted)
+    expect.poll(async () => String(await read()), { interval: 100 }).toMatch(wanted)
 
   const processes = new Map(names.map(name => [name, run(name)]))
   await until(() => ask('server-1', 'INFO', 'replication'), /role:master[\s\S]*connected_slaves:2/)

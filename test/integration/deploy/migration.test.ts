@@ -195,7 +195,7 @@ class Application {
 
 for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
   const run = test.skipIf(peer !== 'redis' && !hasOracles).concurrent
-  run(`from ${peer} and back: no acknowledged write is lost`, { timeout: 300_000 }, async context => {
+  run(`from ${peer} and back: no acknowledged write is lost`, async context => {
     const { expect, onTestFinished } = context
     const machines = new Machines(peer, await freePorts(10))
     onTestFinished(() => machines.stop())
@@ -225,7 +225,7 @@ for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
           const before = application.rounds
           for (const machine of where) await machines.run(machine, commands)
           await expect
-            .poll(() => application.rounds, { timeout: 30_000 })
+            .poll(() => application.rounds)
             .toBeGreaterThan(before)
             .catch(async error => {
               await Promise.race([application.pause(), sleep(100)])
@@ -241,7 +241,7 @@ for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
       for (const port of ports) {
         const data = async () => ({ ...(await held(machines.at(port))), '0 orders': undefined })
         const message = `the data of ${names[port - machines.base]}`
-        await expect.poll(data, { timeout: 30_000, interval: 500, message }).toEqual(expected)
+        await expect.poll(data, { interval: 500, message }).toEqual(expected)
       }
     }
     const steps = [...page.matchAll(/^## (\d\..*)$/gm)].map(([, heading]) => heading!)

@@ -10,15 +10,13 @@ export async function up(data: string, args: (string | number)[] = [], env: Reco
     await ended
   }
   onTestFinished(stop)
-  await expect
-    .poll(() => child.exitCode !== null || said.out.includes('stops everything'), { timeout: 90_000 })
-    .toBe(true)
+  await expect.poll(() => child.exitCode !== null || said.out.includes('stops everything')).toBe(true)
   expect(said.out + said.err).toContain('stops everything')
   return stop
 }
 
 export async function untilHealthy(...target: (string | number)[]): Promise<void> {
   await expect
-    .poll(() => holdfast('status', ...target), { interval: 1000, timeout: 60_000 })
+    .poll(() => holdfast('status', ...target), { interval: 1000 })
     .toMatchObject({ code: 0, out: expect.stringContaining('healthy') })
 }

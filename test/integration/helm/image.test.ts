@@ -193,7 +193,7 @@ test(
         const [code] = await once(run(check, { HOLDFAST_PORT: String(port) }), 'exit')
         return code === 0
       }
-      await expect.poll(healthy, { timeout: 30_000, interval: 100, message: said }).toBe(true)
+      await expect.poll(healthy, { interval: 100, message: said }).toBe(true)
       child.kill('SIGTERM')
       const [code] = await once(child, 'exit')
       expect(code, said).toBe(0)

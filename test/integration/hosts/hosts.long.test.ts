@@ -14,24 +14,20 @@ test.skipIf(obstacle() !== undefined).each([
   [ADDRESSES, 3],
   ['a,b,c --tls --shards 2', 6],
   [`${ADDRESSES} --shards 1`, 3],
-])(
-  '%s outlasts the loss of a host, takes a new one, and restarts',
-  { timeout: 420_000 },
-  async (args, servers) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'holdfast-test-hosts-'))
-    onTestFinished(() => rmSync(cwd, { recursive: true }))
-    const program = [process.execPath, join(import.meta.dirname, 'operator.ts'), ...args.split(' ')]
-    const options = { env, cwd, timeout: 400_000, killSignal: 'SIGKILL' } as const
-    const { stdout } = await promisify(execFile)('unshare', [...isolation, ...program], options).catch(
-      error => {
-        throw new Error(`${error.message}\n${execSync('tail -n 15 *.log || true', { cwd })}`)
-      },
-    )
-    expect(JSON.parse(stdout)).toEqual({
-      counts: ['1', '2', '3', '4'],
-      again: expect.stringContaining('.conf stays as it is'),
-      sampled: servers,
-      status: expect.stringMatching(/healthy.*quorum writes receipt: serving/s),
-    })
-  },
-)
+])('%s outlasts the loss of a host, takes a new one, and restarts', async (args, servers) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'holdfast-test-hosts-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const program = [process.execPath, join(import.meta.dirname, 'operator.ts'), ...args.split(' ')]
+  const options = { env, cwd, timeout: 400_000, killSignal: 'SIGKILL' } as const
+  const { stdout } = await promisify(execFile)('unshare', [...isolation, ...program], options).catch(
+    error => {
+      throw new Error(`${error.message}\n${execSync('tail -n 15 *.log || true', { cwd })}`)
+    },
+  )
+  expect(JSON.parse(stdout)).toEqual({
+    counts: ['1', '2', '3', '4'],
+    again: expect.stringContaining('.conf stays as it is'),
+    sampled: servers,
+    status: expect.stringMatching(/healthy.*quorum writes receipt: serving/s),
+  })
+})

@@ -34,7 +34,7 @@ async function start(sandbox: Sandbox, system: SystemName): Promise<string> {
   return directory
 }
 
-describe.skipIf(obstacle() !== undefined)('the lab', { timeout: 300_000 }, () => {
+describe.skipIf(obstacle() !== undefined)('the lab', () => {
   test('a partition is silent, and drops only the chosen direction', async () => {
     const program = [process.execPath, join(import.meta.dirname, 'partitions.ts')]
     const { stdout } = await promisify(execFile)('unshare', [...isolation, ...program], { env })

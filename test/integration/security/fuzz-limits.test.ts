@@ -38,7 +38,7 @@ describe('limits', () => {
     deaf.write(Buffer.concat(Array.from({ length: 200 }, () => encodeRequest(['GET', 'large']))))
     const replies = Array.from({ length: 20 }, async (_, at) => show(await other.send('ECHO', at)))
     expect(await Promise.all(replies)).toEqual(replies.map((_, at) => `$${at}`))
-    await expect.poll(() => names(other), { timeout: 10_000 }).not.toContain('deaf')
+    await expect.poll(() => names(other)).not.toContain('deaf')
     expect(show(await other.send('PING'))).toBe('+PONG')
     deaf.close()
     other.close()

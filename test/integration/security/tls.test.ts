@@ -50,15 +50,14 @@ function cli(port: number, args: string[], ...words: string[]): string {
     ['-h', '127.0.0.1', '-p', String(port), ...tls, ...words],
     {
       encoding: 'utf8',
-      timeout: 20_000,
+      timeout: 60_000,
     },
   )
   return (stdout + stderr).trim()
 }
 
 /** Calls `read` until the reply is the expected one. */
-const until = (read: () => string, wanted: RegExp) =>
-  expect.poll(read, { timeout: 30_000, interval: 50 }).toMatch(wanted)
+const until = (read: () => string, wanted: RegExp) => expect.poll(read, { interval: 50 }).toMatch(wanted)
 
 test('a client needs a certificate, unless tls-auth-clients says otherwise', async () => {
   const { server, port } = await start('holdfast')

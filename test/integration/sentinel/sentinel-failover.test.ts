@@ -130,10 +130,8 @@ describe.each([
     const promoted = await primaryPort(sentinels[0]!)
     await servers[0]?.start()
     const replication = () => servers[0]?.ask('INFO', 'replication')
-    await expect
-      .poll(replication, { timeout: 30_000 })
-      .toContain(`role:slave\r\nmaster_host:${host}\r\nmaster_port:${promoted}`)
-    await expect.poll(replication, { timeout: 30_000 }).toContain('master_link_status:up')
+    await expect.poll(replication).toContain(`role:slave\r\nmaster_host:${host}\r\nmaster_port:${promoted}`)
+    await expect.poll(replication).toContain('master_link_status:up')
     expect(await servers[0]?.ask('GET', 'by')).toBe('ioredis again')
     await settled(sentinels, 2)
   })
@@ -145,7 +143,7 @@ describe.each([
     await settled(sentinels, 2)
     for (const server of servers) {
       const wanted = server.port === after ? 'role:master' : `master_port:${after}`
-      await expect.poll(() => server.ask('INFO', 'replication'), { timeout: 30_000 }).toContain(wanted)
+      await expect.poll(() => server.ask('INFO', 'replication')).toContain(wanted)
     }
   })
 

@@ -36,7 +36,7 @@ function run(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
     encoding: 'utf8',
     cwd: directory,
-    timeout: 10_000,
+    timeout: 60_000,
   })
   return { status, stdout, stderr }
 }

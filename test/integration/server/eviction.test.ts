@@ -79,10 +79,10 @@ test('the backlog is not the memory of replicas', async () => {
   replica.collect()
   replica.write('SYNC\r\n')
   const memory = async () => plain(await client.send('INFO', 'memory', 'replication'))
-  await expect.poll(memory, { timeout: 10_000 }).toContain('connected_slaves:1')
+  await expect.poll(memory).toContain('connected_slaves:1')
   await fill(client)
   await client.send('CLIENT', 'KILL', 'TYPE', 'replica')
-  await expect.poll(memory, { timeout: 10_000 }).toContain('mem_clients_slaves:0\r\n')
+  await expect.poll(memory).toContain('mem_clients_slaves:0\r\n')
 })
 
 test('after a load', async () => {

@@ -20,7 +20,7 @@ test('a client that resets its connection makes the server read no file', async 
   await once(socket.resetAndDestroy(), 'close')
   process.kill(server.pid, 'SIGCONT')
   const clients = async () => plain(await observer.send('CLIENT', 'LIST'))
-  await expect.poll(clients, { timeout: 10_000 }).not.toContain('rude')
+  await expect.poll(clients).not.toContain('rude')
   expect(bytesRead() - before).toBeLessThan(100_000)
   observer.close()
   await server.stop()

@@ -84,7 +84,7 @@ describe('with few descriptors', () => {
     const first = await server.connect()
     await first.send('SETRANGE', 'large', '20000000', 'x')
     await first.send('BGSAVE')
-    await expect.poll(() => server.output, { timeout: 20_000 }).toContain('saving terminated with success')
+    await expect.poll(() => server.output).toContain('saving terminated with success')
     const clients = [first, ...(await fill(server)).clients]
     expect(server.output).toContain(`maxclients has been reduced to ${clients.length} `)
     for (const client of clients) client.close()

@@ -23,7 +23,7 @@ async function same(read: (text: string) => unknown, ...words: string[]): Promis
 }
 
 test('in statistics, logs, names and memory', async () => {
-  await expect.poll(() => servers[0]!.output, { timeout: 20_000 }).toContain('The warm-up is complete')
+  await expect.poll(() => servers[0]!.output).toContain('The warm-up is complete')
   const memory = (text: string) => /used_memory:\d+/.exec(text)?.[0]
   expect(await same(memory, 'INFO', 'memory')).toMatch(/^used_memory:[1-9]/)
   const commands = (text: string) => text.match(/cmdstat_[a-z|]+/g)?.sort()

@@ -89,9 +89,7 @@ test.each<[what: string, found: number, history: Operation[]]>([
   expect(checkWriters(history).length).toBe(found)
 })
 
-test('asynchronous replication yields lost, dirty and stale results, and two writers', {
-  timeout: 600_000,
-}, async () => {
+test('asynchronous replication yields lost, dirty and stale results, and two writers', async () => {
   const broken = new Set<string>()
   for (let seed = 1; seed <= 200 && broken.size < 4; seed++) {
     for (const rule of (await runPlan(asynchronous(quorumPlanOf(seed)))).broken) broken.add(rule)

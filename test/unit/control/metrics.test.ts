@@ -165,14 +165,14 @@ test('whether a client could write is measured, not assumed', async () => {
 
 test('event-loop lag and garbage collection are seen', async () => {
   const lag = async () => (await scrape(onPrimary)).samples.get('holdfast_event_loop_lag_seconds_count')
-  await expect.poll(lag, { timeout: 10_000 }).toBeGreaterThan(0)
+  await expect.poll(lag).toBeGreaterThan(0)
   const junk: unknown[] = []
   const collections = async () => {
     for (let i = 0; i < 100_000; i++) junk[i % 1000] = { i }
     const { samples } = await scrape(onPrimary)
     return samples.get('holdfast_gc_pause_seconds_count{kind="minor"}')
   }
-  await expect.poll(collections, { timeout: 10_000 }).toBeGreaterThan(0)
+  await expect.poll(collections).toBeGreaterThan(0)
 })
 
 test('totals never fall between scrapes, and grow with what happens', async () => {

@@ -76,7 +76,7 @@ test('every line of a real redis-server and every line of ours has one form', as
   const socket = join(dir, 'redis.sock')
   const server = spawn(REDIS_SERVER, ['--port', '0', '--unixsocket', socket, '--save', '', '--logfile', real])
   const logged = () => (existsSync(real) ? readFileSync(real, 'utf8') : '')
-  await expect.poll(logged, { timeout: 10_000 }).toContain('Server initialized')
+  await expect.poll(logged).toContain('Server initialized')
   const gone = new Promise(resolve => server.once('exit', resolve))
   server.kill('SIGTERM')
   await gone
@@ -224,7 +224,7 @@ test('a reader that stalls does not stop the process; what is lost is counted', 
     }
     return text.endsWith('nobody was reading the log\n')
   }
-  await expect.poll(read, { interval: 5, timeout: 10_000 }).toBe(true)
+  await expect.poll(read, { interval: 5 }).toBe(true)
   const got = text.split('\n').slice(0, -1)
   for (const line of got) expect(line).toMatch(LINE)
   const whole = got.filter(line => line.endsWith(body)).length
