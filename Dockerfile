@@ -12,7 +12,10 @@
 # first and takes its signals itself: no shell and no init stands before it. test/integration/helm/image.test.ts
 # carries these steps out in an empty directory.
 
-FROM node:26-trixie-slim AS build
+# That of package.json. For a patched one: --build-arg NODE_VERSION=...
+ARG NODE_VERSION=26.15.1
+
+FROM node:${NODE_VERSION}-trixie-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier
@@ -24,7 +27,7 @@ COPY sentinel ./sentinel
 COPY LICENSE ./
 RUN node bundle/main.ts
 
-FROM node:26-trixie-slim
+FROM node:${NODE_VERSION}-trixie-slim
 LABEL org.opencontainers.image.title="Holdfast" \
       org.opencontainers.image.description="A Redis-compatible, sentinel-managed high-availability data server" \
       org.opencontainers.image.licenses="BSD-3-Clause"

@@ -9,6 +9,14 @@ holdfast_folder=${holdfast_folder%/dist/cli/?*}
 if [ -L "$holdfast_folder/../.bin/node" ]; then
   (cd "$holdfast_folder" && sh dist/cli/launch/hide-node.sh) >/dev/null 2>&1 </dev/null
 fi
+# The operator's choice is never passed over: it may be the one with a patch.
+if [ -n "${HOLDFAST_NODE-}" ]; then
+  case $HOLDFAST_NODE:$("$HOLDFAST_NODE" -v 2>/dev/null </dev/null) in
+    /*:v2[6-9].* | /*:v[3-9][0-9].*) exec "$HOLDFAST_NODE" "$0" "$@" ;;
+  esac
+  printf 'HOLDFAST_NODE must be the absolute path of a Node 26 or newer with node:ffi, and %s is not.\n' "$HOLDFAST_NODE" >&2
+  exit 1
+fi
 while :; do
   for holdfast_node in "$holdfast_folder"/node_modules/node-*64/bin/node; do
     case $("$holdfast_node" -v 2>/dev/null </dev/null) in

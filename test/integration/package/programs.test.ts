@@ -190,3 +190,29 @@ test('without a Node of its own, one on the PATH serves, or one sentence says wh
     stderr: expect.stringMatching(/^Holdfast needs Node 26 .* dependency node-\S+ is not installed: .*\.\n$/),
   })
 })
+
+test("HOLDFAST_NODE replaces the package's Node, and a wrong one is not passed over", async () => {
+  const script = (name, flags) => {
+    writeFileSync(join(top, name), `#!/bin/sh\necho >"$0.used"\nexec '${node}' ${flags} "$@"\n`, {
+      mode: 0o755,
+    })
+    return join(top, name)
+  }
+  const library = `require(${JSON.stringify(join(root, 'dist/library'))}).startServer().then(each => each.stop())`
+  const [patched, unfit] = [script('patched', ''), script('unfit', '--no-experimental-ffi')]
+  for (const [program, ...args] of [
+    [holdfast, '-v'],
+    [...unfitNode({ execve: true }), holdfast, '-v'],
+    [node, '-e', library],
+  ]) {
+    const using = HOLDFAST_NODE => run(program, args, { env: { ...process.env, HOLDFAST_NODE } })
+    rmSync(`${patched}.used`, { force: true })
+    expect(await using(patched)).toMatchObject({ code: 0, stderr: '' })
+    expect(existsSync(`${patched}.used`)).toBe(true)
+    for (const wrong of [unfit, join(top, 'absent'), top, 'node', '/usr/bin/true'])
+      expect(await using(wrong), wrong).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('HOLDFAST_NODE must'),
+      })
+  }
+})
