@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readBuild } from '../shared/io/build.ts'
+import { licensesOf } from './licenses.ts'
 
 const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
@@ -32,8 +33,8 @@ export async function bundle(): Promise<boolean> {
   ])
   const fresh = join(root, `dist.${process.pid}.tmp`)
   try {
-    await bundlePrograms(root, fresh)
-    await bundlePage(root, fresh)
+    const modules = [...(await bundlePrograms(root, fresh)), ...(await bundlePage(root, fresh))]
+    writeFileSync(join(fresh, 'THIRD-PARTY-LICENSES'), licensesOf(modules))
     const files = filesBelow(fresh)
     put(fresh, 'package.json', labelOf('several builds, until this one is complete'))
     for (const file of files) {

@@ -2,10 +2,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { rolldown } from 'rolldown'
+import { licensesOf } from './licenses.ts'
 
 const SOURCES = 'sentinel/control/page'
 
-const PACKAGES = ['preact', 'uplot']
 /** The paths of styles begin at the root. */
 const STYLES = ['node_modules/uplot/dist/uPlot.min.css', `${SOURCES}/page.css`]
 
@@ -15,8 +15,12 @@ const PAGES = {
   server: { input: 'cluster-page.tsx', styles: [...STYLES, `${SOURCES}/cluster-page.css`], json: 'cluster' },
 }
 
-/** @param dist the directory that becomes dist/ */
-export async function bundlePage(root: string, dist: string): Promise<void> {
+/**
+ * @param dist the directory that becomes dist/
+ * @returns the paths of all bundled files
+ */
+export async function bundlePage(root: string, dist: string): Promise<string[]> {
+  const modules: string[] = []
   const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8')
   for (const [program, { input, styles, json }] of Object.entries(PAGES)) {
     const built = join(dist, program, 'control/page/built')
@@ -28,11 +32,13 @@ export async function bundlePage(root: string, dist: string): Promise<void> {
     })
     const { output } = await build.generate({ format: 'esm', minify: true })
     await build.close()
-    const licences = PACKAGES.map(name => `${name}\n\n${read('node_modules', name, 'LICENSE')}`)
+    const own = [...output[0].moduleIds, ...styles.map(path => join(root, path))]
+    modules.push(...own)
     mkdirSync(built, { recursive: true })
-    writeFileSync(join(built, 'LICENSES'), licences.join('\n'))
+    writeFileSync(join(built, 'LICENSES'), licensesOf(own))
     writeFileSync(join(built, 'page.js'), output[0].code)
     writeFileSync(join(built, 'page.css'), styles.map(path => read(path)).join('\n'))
     writeFileSync(join(built, 'index.html'), read(SOURCES, 'index.html').replace('v1/topology', `v1/${json}`))
   }
+  return modules
 }

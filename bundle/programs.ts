@@ -7,7 +7,7 @@
  * of a worker thread, and becomes a bundle of its own. `createRequire(import.meta.url)('./name.ts')` becomes
  * a part like `import('./name.ts')`, which shares the program's modules, but is loaded synchronously.
  */
-import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 
@@ -52,31 +52,26 @@ const AT_ONCE = '__atOnce'
 
 const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
 
-/** @param directory the directory for server/main.js and the others */
-export async function bundlePrograms(root: string, directory: string): Promise<void> {
-  const packages = new Set<string>()
-  for (const [source, target] of Object.entries(BUNDLES)) {
-    const chunks = await bundle(
-      { root, directory: join(directory, dirname(target)) },
-      source,
-      basename(target),
-    )
-    for (const id of chunks.flatMap(({ moduleIds }) => moduleIds)) {
-      const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(id)?.[1]
-      if (name !== undefined) packages.add(name)
-    }
-  }
+/**
+ * @param directory the directory for server/main.js and the others
+ * @returns the paths of all bundled files
+ */
+export async function bundlePrograms(root: string, directory: string): Promise<string[]> {
+  const modules: string[] = []
+  for (const [source, target] of Object.entries(BUNDLES))
+    await bundle({ root, directory: join(directory, dirname(target)), modules }, source, basename(target))
   for (const source of COMMANDS) chmodSync(join(directory, BUNDLES[source]!), 0o755)
   cpSync(join(root, 'cli/library/api.d.ts'), join(directory, 'library/index.d.ts'))
   for (const path of READ) cpSync(join(root, path), join(directory, path), { recursive: true })
-  const texts = licences(root, [...packages].sort())
-  writeFileSync(join(directory, 'THIRD-PARTY-LICENSES'), texts.join(`\n${'-'.repeat(80)}\n\n`))
+  return modules
 }
 
 interface Place {
   readonly root: string
   /** The directory of the bundle, one level below dist/. */
   readonly directory: string
+  /** Receives the paths of the bundled files, also those of threads. */
+  readonly modules: string[]
 }
 
 async function bundle(place: Place, source: string, fileName: string): Promise<OutputChunk[]> {
@@ -104,7 +99,9 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     minify: { compress: true, mangle: { keepNames: true }, codegen: { asciiOnly: true } },
   })
   await build.close()
-  return output.filter(each => each.type === 'chunk')
+  const chunks = output.filter(each => each.type === 'chunk')
+  place.modules.push(...chunks.flatMap(chunk => chunk.moduleIds))
+  return chunks
 }
 
 /** For a shell, the second line does nothing; for JavaScript, it begins a comment that hides the script. */
@@ -211,15 +208,4 @@ const usedParts: Plugin = {
       return parts.map(([part, file]) => `exports.${part} = require('${name}/lib/${file}')`).join('\n')
     },
   },
-}
-
-/** The licences of the packages in the bundles. */
-function licences(root: string, packages: readonly string[]): string[] {
-  return packages.map(name => {
-    const directory = join(root, 'node_modules', name)
-    const { version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))
-    const file = readdirSync(directory).find(each => /^licen[cs]e/i.test(each))
-    const text = file === undefined ? '' : readFileSync(join(directory, file), 'utf8').trim()
-    return `${name} ${version} (${license})\n\n${text}\n`
-  })
 }
