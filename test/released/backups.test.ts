@@ -1,8 +1,4 @@
-/*
- * Each version of the backups' format still opens, and so do the files of `shared-config`. A folder was written by a
- * cluster of one node with both features and a key, which was sent: HSET h f v, ACL SETUSER shop on >pw ~shop:* +get,
- * CONFIG SET timeout 500, SCRIPT LOAD "return 7", SET a 1, FLUSHALL, SET b 2, SHUTDOWN SAVE.
- */
+/* The backups that releases wrote (record-backup.ts) still open, and so do the files of `shared-config`. */
 import { hash } from 'node:crypto'
 import { copyFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -167,7 +167,7 @@ async function writeSentinels() {
   }
   await until('a failover begins', () => sentinels.sentinel.ask('SENTINEL FAILOVER m'))
   for (const { ask } of Object.values(sentinels)) {
-    await until('the failover ends', async () => (await memoryOf(ask)).port === '17002')
+    await until('the failover ends', async () => (await memoryOf(ask)).replicas[0] === '17001')
   }
   for (const [place, { ask, stop }] of Object.entries(sentinels)) {
     await ask('SENTINEL SET m auth-user watcher auth-pass pw rename-command CONFIG C')
