@@ -57,11 +57,17 @@ function fields(reply: unknown): Map<string, string> {
   return new Map(reply.flatMap((name, at) => (at % 2 === 0 ? [[String(name), String(reply[at + 1])]] : [])))
 }
 
-/** @param directives further lines for the servers' configuration */
-export async function startAppliance(directives = ''): Promise<Appliance> {
+/**
+ * @param directives further lines for the servers' configuration
+ * @param programs those of another release
+ */
+export async function startAppliance(
+  directives = '',
+  programs?: { server: string; sentinel: string },
+): Promise<Appliance> {
   const conf = `repl-diskless-sync-delay 0\n${directives}\n`
-  const primary = await startHoldfast({ config: conf })
-  const follow = { config: `${conf}replicaof ${host} ${primary.port}\n` }
+  const primary = await startHoldfast({ config: conf, program: programs?.server })
+  const follow = { config: `${conf}replicaof ${host} ${primary.port}\n`, program: programs?.server }
   const servers = [primary, ...(await Promise.all([startHoldfast(follow), startHoldfast(follow)]))]
   // Otherwise the sentinels learn of the replicas only with their second INFO, after 10 s.
   await until(
@@ -75,7 +81,7 @@ export async function startAppliance(directives = ''): Promise<Appliance> {
     `sentinel refused-after-milliseconds ${masterName} 1000`,
     `sentinel failover-timeout ${masterName} 10000`,
   ].join('\n')
-  const watch = () => startSentinel({ config })
+  const watch = () => startSentinel({ config, program: programs?.sentinel })
   const appliance = { servers, sentinels: await Promise.all([watch(), watch(), watch()]) }
   await untilSettled(appliance)
   return appliance

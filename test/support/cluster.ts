@@ -4,7 +4,7 @@ import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { freePort } from './free-port.ts'
 import type { Arg, RawClient } from './raw-client.ts'
 import { plain } from './reply.ts'
-import type { Maker } from './server-process.ts'
+import type { Maker, ProcessOptions } from './server-process.ts'
 import { type ServerProcess, startServer } from './servers.ts'
 
 const PATIENCE_MS = 60_000
@@ -28,7 +28,11 @@ export class ClusterServer {
   }
 
   /** No node times out unless a test asks for that, however busy the machine is. */
-  static async start(maker: Maker, args: readonly string[] = []): Promise<ClusterServer> {
+  static async start(
+    maker: Maker,
+    args: readonly string[] = [],
+    options: ProcessOptions = {},
+  ): Promise<ClusterServer> {
     const busPort = await freePort()
     const own = [
       '--cluster-enabled',
@@ -39,6 +43,7 @@ export class ClusterServer {
       '60000',
     ]
     const process = await startServer(maker, {
+      ...options,
       args: [...own, '--repl-diskless-sync-delay', '0', ...args],
       readyWithinMs: PATIENCE_MS,
     })

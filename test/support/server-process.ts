@@ -61,7 +61,8 @@ export class ServerProcess {
   private readonly args: readonly string[]
   private readonly openFiles: number | undefined
   private readonly env: Readonly<Record<string, string>>
-  private readonly program: string | undefined
+  /** As in the options; a change counts from the next start. */
+  program: string | undefined
   private readonly ownsDirectory: boolean
   private child: ChildProcess | undefined
   private exit: Promise<void> = Promise.resolve()

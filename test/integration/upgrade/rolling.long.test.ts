@@ -1,0 +1,184 @@
+/*
+ * The steps of docs/upgrading.md, from the last release to this checkout, while an application writes. No
+ * acknowledged write is lost, shared users stay, and moments of the backup from each stage can be restored.
+ */
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Cluster, Redis } from 'ioredis'
+import { expect, onTestFinished, test } from 'vitest'
+import { here, programOf } from '../../released/tree.ts'
+import {
+  agreedPrimary,
+  expectEqual,
+  handOver,
+  masterName,
+  sentinelAddresses,
+  startAppliance,
+  untilSettled,
+} from '../../support/appliance.ts'
+import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
+import { stopAll } from '../../support/server-process.ts'
+import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { ask, at, directory, holdfast } from '../cli/tool.ts'
+import { untilHealthy } from '../deploy/running-up.ts'
+import { expectMoment, type Moment, Writer } from './writer.ts'
+
+const released = execFileSync(join(here, 'test/released/build-last.sh'), { encoding: 'utf8' }).trim()
+const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
+const LOGIN = { username: 'app', password: 'pw' }
+
+const directives = (store: string) => [
+  'appendonly yes',
+  'shared-config yes',
+  `backup-to ${join(directory, store)}`,
+]
+const untilInfo = (server: ServerProcess, wanted: RegExp) =>
+  expect.poll(() => ask(server, 'INFO everything')).toMatch(wanted)
+const addUser = (server: ServerProcess, name: string) =>
+  expect.poll(() => ask(server, `ACL SETUSER ${name} on >pw ~app:* +@all`)).toBe('OK')
+
+async function succeed(...args: string[]): Promise<void> {
+  const { code, out, err } = await holdfast(...args)
+  expect(code, `holdfast ${args.join(' ')}\n${out}${err}`).toBe(0)
+}
+
+async function expectRelease(node: ServerProcess, root: string): Promise<void> {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  expect(await ask(node, 'INFO server')).toContain(`holdfast_version:${version}\r`)
+}
+
+async function upgrade(node: ServerProcess, writer: Writer): Promise<void> {
+  await expectRelease(node, released)
+  process.kill(node.pid, 'SIGTERM')
+  await node.exited()
+  expect(node.exitCode).toBe(0)
+  node.program = undefined
+  await node.start()
+  await expectRelease(node, here)
+  // On a busy machine, a sync set may have had an election of its own.
+  if (!node.sentinel) await untilInfo(node, /master_link_status:up|role:master/)
+  await writer.advance()
+}
+
+async function expectUsers(servers: ServerProcess[], ...names: string[]): Promise<void> {
+  for (const server of servers)
+    for (const name of names) await expect.poll(() => ask(server, `AUTH ${name} pw`)).toBe('OK')
+}
+
+/** Waits until the store has everything up to now. */
+async function untilArchived(primaries: ServerProcess[]): Promise<void> {
+  const now = Date.now()
+  for (const primary of primaries) {
+    const restorable = async () =>
+      Number(/backup_restorable_time_ms:(\d+)/.exec(String(await ask(primary, 'INFO everything')))![1])
+    await expect.poll(restorable).toBeGreaterThan(now)
+  }
+}
+
+/** The first moment goes to a new server, as after a disaster; then each goes into the deployment itself. */
+async function restoreAll(
+  store: string,
+  target: ServerProcess,
+  client: Redis | Cluster,
+  moments: Moment[],
+): Promise<void> {
+  const fresh = await startHoldfast({ config: 'shared-config yes' })
+  await succeed('restore', at(fresh), '--from', join(directory, store), '--at', moments[0].at, '--with-users')
+  const reader = new Redis({ host: '127.0.0.1', port: fresh.port, ...LOGIN })
+  await expectMoment(reader, moments[0]).finally(() => reader.disconnect())
+  for (const moment of moments) {
+    await succeed('restore', at(target), '--at', moment.at, '--replace')
+    await expectMoment(client, moment)
+  }
+}
+
+test('sentinels with quorum writes', async () => {
+  onTestFinished(stopAll)
+  const appliance = await startAppliance(
+    [...directives('sentinels'), 'quorum-writes receipt'].join('\n'),
+    old,
+  )
+  const { servers, sentinels } = appliance
+  const settle = async () => {
+    await untilSettled(appliance)
+    await untilHealthy(at(sentinels[0]))
+    return agreedPrimary(appliance)
+  }
+  const first = await settle()
+  await untilInfo(first, /quorum_mode:receipt/)
+  await addUser(first, 'app')
+  const client = new Redis({ sentinels: sentinelAddresses(appliance), name: masterName, ...LOGIN })
+  const writer = new Writer(client)
+  await untilArchived([first])
+  const moments = [await writer.moment()]
+
+  for (const replica of servers.filter(server => server !== first)) {
+    await upgrade(replica, writer)
+    await settle()
+    moments.push(await writer.moment())
+  }
+  await addUser(await settle(), 'by-old')
+  if ((await settle()) === first) await handOver(appliance)
+  await addUser(await settle(), 'by-new')
+  await expectUsers(servers, 'by-old', 'by-new')
+  moments.push(await writer.moment())
+  for (const node of [first, ...sentinels]) {
+    await upgrade(node, writer)
+    await settle()
+  }
+
+  await handOver(appliance)
+  const primary = await settle()
+  moments.push(await writer.moment())
+  await writer.finish()
+  await expectEqual(appliance, primary)
+  await expectUsers(servers, 'app', 'by-old', 'by-new')
+  await untilArchived([primary])
+  await restoreAll('sentinels', sentinels[0], client, moments)
+})
+
+test('a cluster', async () => {
+  onTestFinished(stopAll)
+  const options = { program: old.server, config: directives('cluster').join('\n') }
+  const three = () => Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast', [], options)))
+  const [primaries, replicas] = [await three(), await three()]
+  const nodes = [...primaries, ...replicas]
+  const processes = nodes.map(node => node.process)
+  await formCluster(primaries, 3)
+  for (const [shard, replica] of replicas.entries()) {
+    for (const other of nodes.slice(0, 3 + shard)) await replica.meet(other)
+    await replica.follow(primaries[shard])
+  }
+  await addUser(processes[0], 'app')
+  await expectUsers(processes, 'app')
+  const client = new Cluster(
+    nodes.map(({ port }) => ({ host: '127.0.0.1', port })),
+    { redisOptions: LOGIN },
+  )
+  const writer = new Writer(client)
+  await untilArchived(processes.slice(0, 3))
+  const moments = [await writer.moment()]
+
+  for (const [shard, replica] of replicas.entries()) {
+    const primary = primaries[shard]
+    await upgrade(replica.process, writer)
+    await untilAgreed(nodes, primary, replica)
+    await addUser(primary.process, `by-old-${shard}`)
+    await succeed('cluster', 'failover', at(replica))
+    await untilAgreed(nodes, replica, primary)
+    await primary.untilFollows(replica)
+    await addUser(replica.process, `by-new-${shard}`)
+    moments.push(await writer.moment())
+    await upgrade(primary.process, writer)
+    await expectUsers(processes, 'app', `by-old-${shard}`, `by-new-${shard}`)
+  }
+
+  moments.push(await writer.moment())
+  await writer.finish()
+  for (const [shard, { process }] of replicas.entries())
+    await expectEqual({ servers: [process, processes[shard]], sentinels: [] }, process)
+  await untilHealthy(at(processes[0]))
+  await untilArchived(processes.slice(3))
+  await restoreAll('cluster', processes[3], client, moments)
+})
