@@ -1,28 +1,17 @@
-/** `holdfast backups list`, `verify` and `export`. */
-import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
 import { spelled } from '../hints.ts'
-import { readTarget, type Target } from '../tools/connect/target.ts'
+import { readTarget } from '../tools/connect/target.ts'
 import { exitCodes } from '../tools/failure.ts'
-import type { TargetFlags } from '../tools/flags.ts'
 import { writeNewFiles } from '../tools/new-file.ts'
 import { count, print, printJson, size, table, warn } from '../tools/output.ts'
-import { keyFilter } from '../tools/restore/key-filter.ts'
-import type { MomentFlags, StoreFlags } from './flags.ts'
+import type { BackupsFlags } from './flags.ts'
 import { flushText } from './moment.ts'
-import { type Rebuilt, rebuild } from './rebuild.ts'
 import type { ShardHistory } from './shard-history.ts'
-import { chooseMoment, momentText, withSource } from './source.ts'
+import { withSource } from './source.ts'
 import { timeText } from './times.ts'
+import { writeMoment } from './write-moment.ts'
 
 /** Of the snapshots and of the flushes, without --json. */
 const SHOWN_MAX = 10
-
-export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {
-  readonly match?: readonly string[]
-  readonly json?: boolean
-  readonly force?: boolean
-  readonly quiet?: boolean
-}
 
 async function describe(history: ShardHistory) {
   const flushes = await history.flushes()
@@ -75,24 +64,6 @@ export function list(argument: string | undefined, flags: BackupsFlags): Promise
       return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
     },
   )
-}
-
-/** Writes the moment that the flags name as RDB. `text` says what that is: `3 keys as of ...`. */
-export function writeMoment(
-  flags: BackupsFlags,
-  target: () => Target,
-  sink: RdbSink,
-  mayBypass = false,
-): Promise<Rebuilt & { text: string }> {
-  return withSource(flags, target, async source => {
-    const moment = await chooseMoment(source, flags)
-    const { match, partial: isPartial = false, quiet = false } = flags
-    const rebuilt = await rebuild(moment, { sink, filter: keyFilter(match), isPartial, mayBypass, quiet })
-    for (const line of rebuilt.warnings) warn(line)
-    const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
-    const shards = rebuilt.points.length > 1 ? ` of ${rebuilt.points.length} shards` : ''
-    return { ...rebuilt, text: `${keys}${shards} ${momentText(moment)}` }
-  })
 }
 
 export async function verify(argument: string | undefined, flags: BackupsFlags): Promise<number> {

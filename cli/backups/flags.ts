@@ -1,5 +1,6 @@
 /** The flags that name backups, and a moment in them. */
 import { type Command, Option } from 'commander'
+import type { TargetFlags } from '../tools/flags.ts'
 
 export interface StoreFlags {
   readonly from?: string
@@ -17,6 +18,13 @@ export interface MomentFlags {
   /** These two only of `restore`. */
   readonly onlyDb?: number
   readonly replace?: boolean
+}
+
+export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {
+  readonly match?: readonly string[]
+  readonly json?: boolean
+  readonly force?: boolean
+  readonly quiet?: boolean
 }
 
 export function addStoreFlags(command: Command): Command {

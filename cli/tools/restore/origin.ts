@@ -1,7 +1,7 @@
 /** What `holdfast restore` reads: an RDB file, or something that it first makes one of. */
 import { statSync } from 'node:fs'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
-import type { BackupsFlags } from '../../backups/commands.ts'
+import type { BackupsFlags } from '../../backups/flags.ts'
 import { LATEST, readTime, timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
 import { findAof } from '../aof-files.ts'
@@ -79,7 +79,7 @@ function momentOrigin(targetArgument: string | undefined, flags: OriginFlags): O
   const again: string[] = []
   const metadata: Entry[] = []
   const open = async (target: Target): Promise<OpenFile> => {
-    const { writeMoment } = await import('../../backups/commands.ts')
+    const { writeMoment } = await import('../../backups/write-moment.ts')
     return temporaryFile('the backup', async sink => {
       const { text, points, metadata: entries } = await writeMoment(flags, () => target, sink, true)
       for (const entry of entries) metadata.push(entry)
