@@ -7,6 +7,7 @@ import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
+import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
@@ -24,7 +25,10 @@ export interface Subsystems {
   readonly quorum: Quorum
   readonly persistence: Persistence
   /** Null without `backup-to`. */
-  readonly backups: { status(): BackupStatus } | null
+  readonly backups: {
+    status(): BackupStatus
+    noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number
+  } | null
   readonly scripting: Scripting
   readonly patterns: Patterns
   readonly search: Search

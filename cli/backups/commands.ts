@@ -1,3 +1,4 @@
+/** `holdfast backups list`, `verify` and `export`. */
 import { spelled } from '../hints.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { exitCodes } from '../tools/failure.ts'

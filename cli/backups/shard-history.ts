@@ -2,9 +2,11 @@
 import {
   flushesIn,
   isShardFolder,
+  restoresIn,
   type Segment,
   type SegmentIndex,
   type StoredFlush,
+  type StoredRestore,
   type StoredSnapshot,
   segmentName,
   segmentsIn,
@@ -90,6 +92,10 @@ export class ShardHistory {
   async flushes(): Promise<StoredFlush[]> {
     const all = flushesIn(await this.store.list(`${this.shard}/flushes/`))
     return all.sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
+  }
+
+  async restores(): Promise<StoredRestore[]> {
+    return restoresIn(await this.store.list(`${this.shard}/restores/`))
   }
 
   /** Lets a timeline count where there are several. Returns whether the shard has it around that time. */

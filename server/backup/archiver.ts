@@ -14,7 +14,6 @@ import type { HeldLog, HeldMark } from './held-log.ts'
 import { Lane } from './lane.ts'
 import {
   contentOf,
-  flushName,
   partName,
   type SnapshotContent,
   type StoredSnapshot,
@@ -140,7 +139,10 @@ export class Archiver {
       this.advance()
       yield* lane.until(() => {
         const bytes = this.safeUntil - this.uploaded
-        const isAwaited = this.isHurried || this.uploaded <= (this.taken?.offset ?? -1)
+        const isAwaited =
+          this.isHurried ||
+          this.parts.held.hasRestoreFrom(this.uploaded) ||
+          this.uploaded <= (this.taken?.offset ?? -1)
         return bytes >= EARLY_BYTES || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
       })
       const limit = this.safeUntil
@@ -154,9 +156,9 @@ export class Archiver {
   private *putSegment(limit: number): Task<number> {
     const { shard, lanes } = this
     const isFirst = this.segments === 0 && this.snapshot === null
-    const { segment, content, flushes } = this.parts.held.cut(this.uploaded, limit, isFirst)
+    const { segment, content, events } = this.parts.held.cut(this.uploaded, limit, isFirst)
     yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
-    for (const flush of flushes) yield* lanes.log.ask('put', `${shard}/${flushName(flush)}`, Buffer.alloc(0))
+    for (const name of events) yield* lanes.log.ask('put', `${shard}/${name}`, Buffer.alloc(0))
     return segment.end
   }
 

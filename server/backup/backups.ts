@@ -7,7 +7,14 @@ import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
-import { type Flush, type Mark, type Note, type Progress, textOfNote } from '../log/backup-notes.ts'
+import {
+  type Flush,
+  type Mark,
+  type Note,
+  type Progress,
+  type Restore,
+  textOfNote,
+} from '../log/backup-notes.ts'
 import { FileDisk } from '../node/disk/file-disk.ts'
 import type { NodePorts } from '../node/ports.ts'
 import type { Background } from '../node/scheduler/background.ts'
@@ -57,6 +64,8 @@ export class Backups {
   private readonly appointment: Appointment
   private readonly name: string
   private readonly location: string
+  /** The clients that have announced a restore. */
+  private readonly restorers = new WeakSet<object>()
   private archiver: Archiver | null = null
   private progress: Progress | null = null
   private restorableMs = 0
@@ -166,7 +175,7 @@ export class Backups {
   /** A note is in the log, and `end` is the offset after it. */
   private take(note: Note, end: number): void {
     const { held } = this
-    if (note.kind === 'flush') return held.addFlush(note)
+    if (note.kind !== 'mark') return held.addEvent(note)
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
     this.inertAtMark = this.server.replicationLog.inertBytes
@@ -326,17 +335,32 @@ export class Backups {
 
   private noteFlush(db: number, keys: number): void {
     const { loading, metadata, replicationLog } = this.server
+    if (this.restorers.has(this.server.clients.current!)) return
     // Even without keys, a shard with slots drops the indexes of the whole cluster.
     const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
     const dropsIndexes = hasSlots && db <= 0 && metadata.entries('index').length > 0
     if ((keys === 0 && !dropsIndexes) || loading || this.parts.replication.isReplica()) return
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
-    const flush: Flush = { kind: 'flush', timeMs, offset: replicationLog.committed, db, keys }
-    this.parts.engine.propagation.write(
-      Math.max(0, replicationLog.selected),
-      Args.of('PING', textOfNote(flush)),
-    )
-    this.held.addFlush(flush)
+    this.note({ kind: 'flush', timeMs, offset: replicationLog.committed, db, keys })
+  }
+
+  /** For the running client, outside a transaction. Returns its time; 0 if there can be no mark now. */
+  noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number {
+    const { held, server, tenure } = this
+    if (restore.isEnd) this.restorers.delete(server.clients.current!)
+    else this.restorers.add(server.clients.current!)
+    if (tenure === null || held.last === undefined || !this.mayMark()) return 0
+    if (this.parts.cluster !== null) this.claim(this.parts.cluster)
+    this.mark(tenure.timeline, held.last.archiver)
+    const { timeMs, offset } = held.last
+    this.note({ ...restore, kind: 'restore', timeMs, offset })
+    return timeMs
+  }
+
+  private note(event: Flush | Restore): void {
+    const db = Math.max(0, this.server.replicationLog.selected)
+    this.parts.engine.propagation.write(db, Args.of('PING', textOfNote(event)))
+    this.held.addEvent(event)
   }
 
   // A replica -----------------------------------------------------------------------------------------------

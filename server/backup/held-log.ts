@@ -2,9 +2,9 @@
  * The part of the log that may not be in the store yet, with its notes. Every server holds it, so that any of
  * them can go on where the archiver has stopped. It begins at the end of its first mark.
  */
-import type { Flush, Mark } from '../log/backup-notes.ts'
+import type { Flush, Mark, Restore } from '../log/backup-notes.ts'
 import type { CommandLog, LogReader } from '../log/command-log.ts'
-import { hourOf, type Segment, type SegmentIndex, type StoredFlush } from './layout.ts'
+import { flushName, hourOf, restoreName, type Segment, type SegmentIndex } from './layout.ts'
 
 /** A segment ends at the first mark after this many bytes. They are copied in one step. */
 const SEGMENT_BYTES = 8 * 2 ** 20
@@ -21,7 +21,8 @@ export interface HeldMark extends Mark {
 export interface Cut {
   readonly segment: Segment
   readonly content: Uint8Array
-  readonly flushes: readonly StoredFlush[]
+  /** The names of the objects for its flushes and restores. */
+  readonly events: readonly string[]
 }
 
 function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): boolean {
@@ -32,7 +33,7 @@ export class HeldLog implements LogReader {
   /** -1 while nothing is held. */
   offset = -1
   private readonly marks: HeldMark[] = []
-  private flushes: Flush[] = []
+  private events: (Flush | Restore)[] = []
   private readonly log: CommandLog
 
   constructor(log: CommandLog) {
@@ -45,7 +46,7 @@ export class HeldLog implements LogReader {
 
   get bytes(): number {
     if (this.offset < 0) return 0
-    return this.log.end - this.offset + NOTE_BYTES * (this.marks.length + this.flushes.length)
+    return this.log.end - this.offset + NOTE_BYTES * (this.marks.length + this.events.length)
   }
 
   /** `offset` must still be in the log. */
@@ -56,8 +57,13 @@ export class HeldLog implements LogReader {
     this.log.addReader(this)
   }
 
-  addFlush(flush: Flush): void {
-    if (this.offset >= 0) this.flushes.push(flush)
+  addEvent(event: Flush | Restore): void {
+    if (this.offset >= 0) this.events.push(event)
+  }
+
+  /** A restore waits until the store has the state before it. */
+  hasRestoreFrom(offset: number): boolean {
+    return this.events.some(event => event.kind === 'restore' && event.offset >= offset)
   }
 
   hasMarkAt(offset: number): boolean {
@@ -86,11 +92,17 @@ export class HeldLog implements LogReader {
     const index: SegmentIndex = marks.slice(from, to + 1).map(mark => [mark.timeMs, mark.offset])
     const pieces: Uint8Array[] = [Buffer.from(`${JSON.stringify(index)}\n`)]
     for (let at = start; at < end; at += pieces.at(-1)!.length) pieces.push(this.log.read(at, end - at))
-    const flushes = this.flushes.filter(({ offset }) => offset >= start && offset < end)
+    const events = this.events
+      .filter(({ offset }) => offset >= start && offset < end)
+      .map(event => ({ ...event, timeline }))
+    const flushes = events.filter(event => event.kind === 'flush').filter(isListed)
     return {
       segment: { firstMs, lastMs, timeline, start, end, parent: marks[from - 1]!.timeline, isFirst },
       content: Buffer.concat(pieces),
-      flushes: flushes.filter(isListed).map(flush => ({ ...flush, timeline })),
+      events: [
+        ...flushes.map(flushName),
+        ...events.filter(event => event.kind === 'restore').map(restoreName),
+      ],
     }
   }
 
@@ -102,7 +114,7 @@ export class HeldLog implements LogReader {
       0,
       this.marks.findIndex(mark => mark.offset === offset),
     )
-    this.flushes = this.flushes.filter(flush => flush.offset >= offset)
+    this.events = this.events.filter(event => event.offset >= offset)
     this.offset = offset
     this.log.readerStepped(this, step)
   }
@@ -111,6 +123,6 @@ export class HeldLog implements LogReader {
     if (this.offset >= 0) this.log.removeReader(this, this.offset)
     this.offset = -1
     this.marks.length = 0
-    this.flushes = []
+    this.events = []
   }
 }

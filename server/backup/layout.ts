@@ -6,8 +6,9 @@
  *   snapshots/<time>-<timeline>-<offset>-<keys>-<bytes>-<upload>
  *   parts/<upload>/<number>
  *   flushes/<time>-<timeline>-<offset>-<db|all>-<keys>
+ *   restores/<time>-<timeline>-<offset>-<time of its source>-<id>-<begin|end>
  */
-import type { Flush } from '../log/backup-notes.ts'
+import type { Flush, Restore } from '../log/backup-notes.ts'
 import type { Listed } from './store.ts'
 
 /** The folder of a deployment without cluster mode; a shard's has its ID. */
@@ -60,6 +61,16 @@ export interface StoredFlush extends Omit<Flush, 'kind'> {
   readonly timeline: string
 }
 
+interface RestoreNote extends Omit<Restore, 'kind'> {
+  readonly timeline: string
+}
+
+/** The beginning of a restore. Its own flush is not among the flushes. */
+export interface StoredRestore extends Omit<RestoreNote, 'isEnd'> {
+  /** Null unless this try or a later one has ended. */
+  readonly endMs: number | null
+}
+
 /** A segment's content is a line of JSON with the time and the end of each mark, and then the log. */
 export type SegmentIndex = readonly (readonly [timeMs: number, offset: number])[]
 
@@ -87,6 +98,10 @@ export function partName(upload: string, index: number): string {
 
 export function flushName({ timeMs, timeline, offset, db, keys }: StoredFlush): string {
   return `flushes/${[timeMs, timeline, offset, db < 0 ? 'all' : db, keys].join('-')}`
+}
+
+export function restoreName({ timeMs, timeline, offset, sourceMs, id, isEnd }: RestoreNote): string {
+  return `restores/${[timeMs, timeline, offset, sourceMs, id, isEnd ? 'end' : 'begin'].join('-')}`
 }
 
 /** The words of the names that have a form, in the order of their times. */
@@ -126,4 +141,19 @@ export function flushesIn(listed: readonly Listed[]): StoredFlush[] {
     db: words[3] === 'all' ? -1 : Number(words[3]),
     keys: Number(words[4]),
   }))
+}
+
+export function restoresIn(listed: readonly Listed[]): StoredRestore[] {
+  const all = wordsIn(listed, /^\d+-\w{16}-\d+-\d+-\w{8}-(begin|end)$/)
+  const ends = new Map(all.filter(words => words[5] === 'end').map(words => [words[4], Number(words[0])]))
+  return all
+    .filter(words => words[5] === 'begin')
+    .map(words => ({
+      timeMs: Number(words[0]),
+      timeline: words[1]!,
+      offset: Number(words[2]),
+      sourceMs: Number(words[3]),
+      id: words[4]!,
+      endMs: ends.get(words[4]) ?? null,
+    }))
 }

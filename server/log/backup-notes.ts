@@ -4,6 +4,7 @@
  *
  *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time"
  *   PING "holdfast-backup flush time offset db keys"
+ *   PING "holdfast-backup restore time offset source-time id begin|end"
  *
  * A reader ignores other notes, and further words.
  */
@@ -13,6 +14,7 @@ const PREFIX = 'holdfast-backup '
 const TEXT_MAX = 256
 const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})/
 const FLUSH = /^flush (\d{1,15}) (\d{1,16}) (-1|\d{1,10}) (\d{1,15})/
+const RESTORE = /^restore (\d{1,15}) (\d{1,16}) (\d{1,15}) (\w{8}) (begin|end)/
 
 /** How far a shard can be restored. */
 export interface Progress {
@@ -45,21 +47,36 @@ export interface Flush {
   readonly keys: number
 }
 
-export type Note = Mark | Flush
+/** `holdfast restore` begins or has ended. Its time and offset are those of a mark just before it. */
+export interface Restore {
+  readonly kind: 'restore'
+  readonly timeMs: number
+  readonly offset: number
+  /** The moment that is restored; 0 for a file. */
+  readonly sourceMs: number
+  /** The same on all shards, and for all tries of an interrupted restore. */
+  readonly id: string
+  readonly isEnd: boolean
+}
+
+export type Note = Mark | Flush | Restore
+
+function wordsOf(note: Note): (string | number)[] {
+  if (note.kind === 'flush') return [note.offset, note.db, note.keys]
+  if (note.kind === 'restore') return [note.offset, note.sourceMs, note.id, note.isEnd ? 'end' : 'begin']
+  const { timeline, archiver, needsQuorum, progress } = note
+  return [
+    timeline,
+    archiver,
+    needsQuorum ? 'quorum' : 'async',
+    progress?.offset ?? 0,
+    progress?.snapshotMs ?? 0,
+  ]
+}
 
 /** The argument of its PING. */
 export function textOfNote(note: Note): string {
-  const words =
-    note.kind === 'flush'
-      ? [note.offset, note.db, note.keys]
-      : [
-          note.timeline,
-          note.archiver,
-          note.needsQuorum ? 'quorum' : 'async',
-          note.progress?.offset ?? 0,
-          note.progress?.snapshotMs ?? 0,
-        ]
-  return `${PREFIX}${note.kind} ${note.timeMs} ${words.join(' ')}`
+  return `${PREFIX}${note.kind} ${note.timeMs} ${wordsOf(note).join(' ')}`
 }
 
 export function isNote(args: Args): boolean {
@@ -71,6 +88,11 @@ export function readNote(args: Args): Note | null {
   const text = args.text(1, TEXT_MAX).slice(PREFIX.length)
   const flush = FLUSH.exec(text)?.map(Number)
   if (flush) return { kind: 'flush', timeMs: flush[1]!, offset: flush[2]!, db: flush[3]!, keys: flush[4]! }
+  const restore = RESTORE.exec(text)
+  if (restore) {
+    const [timeMs, offset, sourceMs] = restore.slice(1).map(Number) as [number, number, number]
+    return { kind: 'restore', timeMs, offset, sourceMs, id: restore[4]!, isEnd: restore[5] === 'end' }
+  }
   const [, time, timeline, archiver, mode, offset, snapshot] = MARK.exec(text) ?? []
   if (timeline === undefined || archiver === undefined) return null
   const progress = offset === '0' ? null : { offset: Number(offset), snapshotMs: Number(snapshot) }

@@ -13,6 +13,7 @@ import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { maySpeakAsMember, maySpeakAsReplica, notMember, warnOnce } from '../../replication/rights.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { answerRestore } from './replconf-restore.ts'
 import { answerSearch } from './replconf-search.ts'
 import { answerShared } from './replconf-shared.ts'
 
@@ -46,7 +47,8 @@ export const replconf = command<NodeContext>({
         if (ctx.client.has(clientState.master)) replication.link.wantAck()
         return
       }
-      if (args.argc === 3 && (answerShared(ctx, args) || answerSearch(ctx, args))) return
+      if (args.argc === 3 && (answerShared(ctx, args) || answerSearch(ctx, args) || answerRestore(ctx, args)))
+        return
       const wrong = announce(ctx, args, i)
       if (wrong !== null) {
         ctx.reply.error(wrong)

@@ -14,6 +14,7 @@ export type Kind =
   | 'migration'
   | 'slots'
   | 'backup-slots'
+  | 'restore'
   | 'marker-names'
   | 'user'
   | 'setting'
@@ -29,6 +30,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   slots: { version: 1, isOfShard: true },
   /** server/backup/slot-claim.ts */
   'backup-slots': { version: 1, isOfShard: true },
+  /** server/commands/replication/replconf-restore.ts */
+  restore: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
   /** These three: server/sharing/entry.ts */

@@ -1,8 +1,9 @@
 /* `holdfast backups` and `holdfast restore` with a directory, and with append only files. */
-import { globSync, truncateSync } from 'node:fs'
+import { globSync, readdirSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { restoresIn } from '../../../server/backup/layout.ts'
 import { ClusterServer, formCluster } from '../../support/cluster.ts'
 import { startHoldfast, startRedis } from '../../support/servers.ts'
 import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
@@ -55,6 +56,20 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
     /^2020-01-01T00:00:00.000Z is outside the history/,
   )
   expect(await keys()).toHaveLength(7)
+})
+
+test('an announced restore is an object in the store, and its flush is none', async () => {
+  const store = join(directory, 'announced')
+  const server = await startHoldfast({ args: ['--backup-to', store] })
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  const begin = ['REPLCONF', 'RESTORE-BEGIN', '0123abcd 77 plan']
+  expect(String(await ask(server, 'MULTI', begin, 'EXEC'))).toContain('in a transaction')
+  const pending = await ask(server, 'SET a 1', begin, 'FLUSHALL', 'REPLCONF RESTORE-PENDING -')
+  expect(await ask(server, begin.with(1, 'RESTORE-END'), 'REPLCONF RESTORE-PENDING -')).toBe('')
+  await expect
+    .poll(() => restoresIn(readdirSync(`${store}/main/restores`).map(name => ({ name, bytes: 0 }))))
+    .toMatchObject([{ timeMs: Number.parseInt(pending, 10), sourceMs: 77, endMs: expect.any(Number) }])
+  expect(globSync(`${store}/main/flushes/*`)).toEqual([])
 })
 
 test('Redis follows a log with notes, and as a primary ignores the reports of a replica', async () => {

@@ -1,0 +1,53 @@
+/**
+ * What `holdfast restore` tells a primary (docs/internals/backups.md):
+ *
+ *   REPLCONF RESTORE-BEGIN "id source-time plan"   the time that undoes it; 0 without backups
+ *   REPLCONF RESTORE-END "id source-time"
+ *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
+ *
+ * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
+ */
+import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const TEXT_MAX = 1024
+const FORM = /^(\w{8}) (\d{1,15})(?: [ -~]*)?$/
+
+/** Returns false, without a reply, for another request. */
+export function answerRestore(ctx: NodeContext, args: Args): boolean {
+  const isEnd = args.is(1, 'RESTORE-END')
+  if (args.is(1, 'RESTORE-PENDING')) ctx.reply.bulkText(ctx.server.metadata.get('restore', 'pending') ?? '')
+  else if (isEnd || args.is(1, 'RESTORE-BEGIN'))
+    announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
+  else return false
+  return true
+}
+
+function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
+  const { metadata } = ctx.server
+  const [, id, source] = FORM.exec(text) ?? []
+  if (id === undefined) return ctx.reply.error(errors.syntax)
+  const error = refusal(ctx)
+  if (error !== null) return ctx.reply.error(error)
+  const timeMs = ctx.node.backups?.noteRestore({ id, sourceMs: Number(source), isEnd }) ?? 0
+  const [firstMs, pendingId] = metadata.get('restore', 'pending')?.split(' ') ?? []
+  const undoMs = pendingId === id ? Number(firstMs) : timeMs
+  if (!isEnd) metadata.set('restore', 'pending', `${undoMs} ${text}`)
+  else if (pendingId === id) metadata.delete('restore', 'pending')
+  ctx.reply.integer(undoMs)
+}
+
+function refusal({ client, node: { quorum, replication }, server }: NodeContext): string | null {
+  const { host, pauses } = server
+  if (!host.users.get(client.user)?.mayRun('restore'))
+    return 'NOPERM Only a user who may run RESTORE announces a restore'
+  if (replication.wiring.engine.propagation.inTransaction)
+    return 'ERR A restore cannot be announced in a transaction'
+  if (server.loading) return errors.loading
+  if (replication.isReplica()) return errors.readOnly
+  const isPaused = pauses.frozen || pauses.until !== 0
+  if (isPaused || (quorum.enforced && quorum.state !== 'leader'))
+    return 'TRYAGAIN This server takes no writes now'
+  return server.busy
+}
