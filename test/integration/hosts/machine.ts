@@ -13,7 +13,10 @@ import { DatagramListener } from '../../support/datagrams.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 const OWN = ['etc', 'run', 'var/lib', 'usr/local/bin']
-const MOUNT = `set -e; mount --bind "$2" /opt; for d in ${OWN.join(' ')}; do mount --bind "$1/$d" "/$d"; done`
+/** Not the checkout itself, which may be closed to the units' user. */
+const MOUNT = `set -e
+  for d in dist node_modules; do mkdir -p "$1/opt/$d"; mount --bind "$2/$d" "$1/opt/$d"; done
+  for d in opt ${OWN.join(' ')}; do mount --rbind "$1/$d" "/$d"; done`
 /** A user namespace has only one user. */
 const uid = / 1\n$/.test(readFileSync('/proc/self/uid_map', 'utf8')) ? 0 : 999
 
