@@ -3,7 +3,16 @@
  * pool of threads, which syncs the append only file.
  */
 import { randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { systemReason } from '../../../shared/io/disk/config-files.ts'
@@ -11,28 +20,70 @@ import { SystemFiles } from '../../../shared/io/disk/files.ts'
 import { type Listed, StoreError } from '../../backup/store.ts'
 import type { ObjectStore } from './object-store.ts'
 
+/** The disk may be that of the data, so the lesser of these stays free. */
+const RESERVE = { share: 0.05, bytes: 2 ** 30 }
+/** All stand in the root, where one listing finds those of writers that were killed. */
+const TEMPORARY = /^\.upload-[\da-f-]{36}\.tmp$/
+const ABANDONED_MS = 300_000
+const SWEEP_MS = 60_000
+
 function isMissing(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
+}
+
+function ifPossible<T>(call: () => T): T | null {
+  try {
+    return call()
+  } catch {
+    return null
+  }
 }
 
 export class DirectoryStore implements ObjectStore {
   private readonly root: string
   private readonly files = new SystemFiles()
+  private sweepAt = 0
 
   constructor(root: string) {
     this.root = root
   }
 
   async put(name: string, bytes: Uint8Array): Promise<void> {
-    const path = join(this.root, name)
     let failure: string | null
     try {
-      this.makeDirectory(dirname(path))
-      failure = replaceFile(this.files, `${path}.${randomUUID()}.tmp`, path, bytes, { bits: 0o640 })
+      this.makeDirectory(this.root)
+      this.sweep()
+      failure = this.lackOfRoom(bytes.length) ?? this.write(join(this.root, name), bytes)
     } catch (error) {
       failure = systemReason(error)
     }
     if (failure !== null) throw new StoreError(`Cannot write to ${this.root}: ${failure}`)
+  }
+
+  private write(path: string, bytes: Uint8Array): string | null {
+    this.makeDirectory(dirname(path))
+    return replaceFile(this.files, join(this.root, `.upload-${randomUUID()}.tmp`), path, bytes, {
+      bits: 0o640,
+    })
+  }
+
+  private lackOfRoom(bytes: number): string | null {
+    const disk = ifPossible(() => statfsSync(this.root))
+    // Not every file system tells its size.
+    if (!disk?.blocks) return null
+    const reserve = Math.min(RESERVE.share * disk.blocks * disk.frsize, RESERVE.bytes)
+    if (disk.bavail * disk.frsize - bytes >= reserve) return null
+    return `the disk is nearly full, and backups leave its last ${Math.ceil(reserve / 2 ** 20)} MiB free`
+  }
+
+  /** A writer that was only stopped fails at its rename, and tries again. */
+  private sweep(): void {
+    if (performance.now() < this.sweepAt) return
+    this.sweepAt = performance.now() + SWEEP_MS
+    for (const name of readdirSync(this.root).filter(name => TEMPORARY.test(name))) {
+      const path = join(this.root, name)
+      ifPossible(() => Date.now() - statSync(path).mtimeMs > ABANDONED_MS && rmSync(path))
+    }
   }
 
   /**
@@ -66,7 +117,9 @@ export class DirectoryStore implements ObjectStore {
     const path = join(this.root, folder)
     const sizeOf = (name: string): number => statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0
     try {
-      return readdirSync(path).map(name => ({ name, bytes: sizeOf(name) }))
+      return readdirSync(path)
+        .filter(name => !TEMPORARY.test(name))
+        .map(name => ({ name, bytes: sizeOf(name) }))
     } catch (error) {
       if (isMissing(error)) return []
       throw new StoreError(`Cannot read ${path}: ${systemReason(error)}`)
