@@ -1,13 +1,17 @@
 /** The flags that name backups, and a moment in them. */
 import { type Command, Option } from 'commander'
+import { S3_ADDRESSINGS, S3_AUTHS } from '../../server/config/directives/backup.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 
 export interface StoreFlags {
   readonly from?: string
   readonly s3Endpoint?: string
   readonly s3Region?: string
+  readonly s3Addressing?: string
+  readonly s3Auth?: string
   readonly credentialsFile?: string
   readonly keyFile?: string
+  readonly quiet?: boolean
 }
 
 export interface MomentFlags {
@@ -34,7 +38,17 @@ export function addStoreFlags(command: Command): Command {
     .addOption(new Option('--s3-endpoint <url>', 'the URL of the store').env('HOLDFAST_BACKUP_S3_ENDPOINT'))
     .addOption(new Option('--s3-region <name>', 'the region of the bucket').env('HOLDFAST_BACKUP_S3_REGION'))
     .addOption(
-      new Option('--credentials-file <file>', 'the credentials for it').env(
+      new Option('--s3-addressing <style>', "where a URL has the bucket's name")
+        .choices(S3_ADDRESSINGS)
+        .env('HOLDFAST_BACKUP_S3_ADDRESSING'),
+    )
+    .addOption(
+      new Option('--s3-auth <source>', 'where the credentials come from')
+        .choices(S3_AUTHS)
+        .env('HOLDFAST_BACKUP_S3_AUTH'),
+    )
+    .addOption(
+      new Option('--credentials-file <file>', 'the credentials for the bucket').env(
         'HOLDFAST_BACKUP_CREDENTIALS_FILE',
       ),
     )

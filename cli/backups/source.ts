@@ -3,15 +3,8 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { StoreError } from '../../server/backup/store.ts'
-import {
-  checkEndpoint,
-  checkLocation,
-  checkRegion,
-  DEFAULT_REGION,
-} from '../../server/config/directives/backup.ts'
+import { DEFAULT_REGION } from '../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
-import { openStore } from '../../server/io/backup/open-store.ts'
-import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { primariesWith } from '../cluster/primaries.ts'
 import { shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
@@ -22,6 +15,7 @@ import type { Target } from '../tools/connect/target.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import type { MomentFlags, StoreFlags } from './flags.ts'
 import { ShardHistory } from './shard-history.ts'
+import { openForTool, storeOptions } from './store-access.ts'
 
 /** How long a tool waits for the last writes to reach the store. */
 const CATCH_UP_MS = 5000
@@ -46,19 +40,14 @@ export async function withSource<T>(
   target: () => Target,
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
-  const told: Told = flags.from ? { location: flags.from, lag: null } : await askOrLook(target())
-  const options = {
-    location: checked('--from', told.location, checkLocation),
-    endpoint: checked('--s3-endpoint', flags.s3Endpoint ?? told.endpoint ?? '', checkEndpoint),
-    region: checked('--s3-region', flags.s3Region ?? told.region ?? DEFAULT_REGION, checkRegion),
-    credentialsFile: flags.credentialsFile ?? told.credentialsFile ?? '',
-    keyFile: flags.keyFile ?? told.keyFile ?? '',
-  }
-  const { location, keyFile } = options
-  if (!location.startsWith('s3://') && !existsSync(location))
+  const asked = flags.from ? null : target()
+  const told: Told = asked ? await askOrLook(asked) : { location: flags.from!, lag: null }
+  const { location } = told
+  if (!/^\w+:\//.test(location) && !existsSync(location))
     throw new Mistake(told.lag ?? `There is no directory ${location} on this machine.`)
   try {
-    const histories = await ShardHistory.allIn(openStore(options, keyFile === '' ? [] : readKeys(keyFile)))
+    using store = openForTool(storeOptions(flags, told, asked?.appliance !== undefined), flags.quiet)
+    const histories = await ShardHistory.allIn(store)
     if (histories.length === 0)
       throw new Mistake(
         told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
@@ -76,11 +65,13 @@ export async function withSource<T>(
 }
 
 /** The command that lists the same backups. */
-function listing({ from, s3Endpoint, s3Region, credentialsFile }: StoreFlags): string {
+function listing({ from, s3Endpoint, s3Region, s3Addressing, s3Auth, credentialsFile }: StoreFlags): string {
   const given = Object.entries({
     from,
     's3-endpoint': s3Endpoint,
     's3-region': s3Region,
+    's3-addressing': s3Addressing,
+    's3-auth': s3Auth,
     'credentials-file': credentialsFile,
   })
   const words = given.flatMap(([flag, value]) => (value ? [`--${flag}`, shellWord(value)] : []))
@@ -93,12 +84,6 @@ export async function prefer(
   timeMs: number,
 ): Promise<boolean> {
   return (await Promise.all(histories.map(history => history.prefer(timeline, timeMs)))).includes(true)
-}
-
-function checked(flag: string, value: string, check: (value: string) => string | null): string {
-  const reason = check(value)
-  if (reason !== null) throw new Mistake(`${flag} is invalid: ${reason}.`)
-  return value
 }
 
 /** The history of an appliance can be read while that is stopped. */
@@ -146,6 +131,8 @@ function optionsIn(directive: (name: string) => string, directory: string): Stor
     location: place(directive('backup-to')),
     endpoint: directive('backup-s3-endpoint'),
     region: directive('backup-s3-region') || DEFAULT_REGION,
+    addressing: directive('backup-s3-addressing'),
+    auth: directive('backup-s3-auth'),
     credentialsFile: place(directive('backup-credentials-file')),
     keyFile: place(directive('backup-key-file')),
   }

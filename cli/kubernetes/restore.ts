@@ -55,6 +55,8 @@ export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string)
     at: required(env, 'HOLDFAST_RESTORE_AT'),
     s3Endpoint: env.HOLDFAST_BACKUP_S3_ENDPOINT ?? '',
     s3Region: required(env, 'HOLDFAST_BACKUP_S3_REGION'),
+    s3Addressing: env.HOLDFAST_BACKUP_S3_ADDRESSING ?? 'auto',
+    s3Auth: env.HOLDFAST_BACKUP_S3_AUTH ?? 'file',
     credentialsFile: env.HOLDFAST_BACKUP_CREDENTIALS_FILE ?? '',
     keyFile: env.HOLDFAST_BACKUP_KEY_FILE ?? '',
     withUsers: env.HOLDFAST_SHARED_CONFIG !== 'no',

@@ -390,6 +390,10 @@ backup:
     endpoint: ""
     # -- The region of the bucket.
     region: us-east-1
+    # -- `path` for `host/bucket`, `virtual` for `bucket.host`. `auto` is `path` with an endpoint.
+    addressing: auto
+    # -- `file` takes the credentials from `credentialsSecret`; `web-identity` and `pod-identity` use the role of the servers' account.
+    auth: file
   # -- A Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, if needed, `AWS_SESSION_TOKEN`. A change needs no restart.
   credentialsSecret: ""
   # -- A Secret whose `key`, of 32 characters or more, encrypts the backups. Keep a copy outside the cluster.

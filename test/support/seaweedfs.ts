@@ -41,7 +41,7 @@ export class SeaweedFs implements AsyncDisposable {
     ]
     const identities = [{ name: 'test', credentials: [{ accessKey, secretKey }], actions: ['Admin'] }]
     writeFileSync(join(directory, 's3.json'), JSON.stringify({ identities }))
-    const args = `server -s3 ${confined} ${files} ${volumes}`.split(' ')
+    const args = `server -s3 -s3.domainName=127.0.0.1 ${confined} ${files} ${volumes}`.split(' ')
     this.child = spawn(weed, ['-logtostderr', ...args, ...ports], {
       cwd: directory,
       stdio: 'ignore',

@@ -12,6 +12,12 @@ backup-to {{ .to | quote }}
 backup-s3-endpoint {{ . }}
 {{- end }}
 backup-s3-region {{ dig "s3" "region" "us-east-1" . }}
+{{- if ne (dig "s3" "addressing" "auto" .) "auto" }}
+backup-s3-addressing {{ .s3.addressing }}
+{{- end }}
+{{- with include "holdfast.backupIdentity" $ }}
+backup-s3-auth {{ . }}
+{{- end }}
 backup-snapshot-interval {{ default "6h" .snapshotInterval }}
 backup-retention {{ default "7d" .retention }}
 {{- /* It is outside maxmemory, and must fit into the pod's limit. */}}
@@ -19,8 +25,21 @@ backup-buffer-size {{ div (default 1073741824 $maxmemory) 8 | max 8388608 | min 
 {{- end -}}
 {{- end -}}
 
+{{- /* web-identity, pod-identity, or nothing. */ -}}
+{{- define "holdfast.backupIdentity" -}}
+{{- $auth := dig "s3" "auth" "file" .Values.backup -}}
+{{- if ne $auth "file" -}}
+{{- if .Values.backup.credentialsSecret }}{{ include "holdfast.refuse" (printf "backup.s3.auth: %s does not use backup.credentialsSecret; remove one of them" $auth) }}{{ end -}}
+{{- $auth -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "holdfast.backupEnvironment" -}}
 {{- with .Values.backup }}
+{{- with include "holdfast.backupIdentity" $ }}
+- name: HOLDFAST_BACKUP_S3_AUTH
+  value: {{ . }}
+{{- end }}
 {{- if .credentialsSecret }}
 - name: HOLDFAST_BACKUP_CREDENTIALS_FILE
   value: /etc/holdfast/backup-credentials

@@ -122,6 +122,20 @@ spec:
     - ports:
         - protocol: TCP
           port: {{ regexFind ":[0-9]+$" $store.host | trimPrefix ":" | default (eq $store.scheme "http" | ternary 80 443) }}
+    {{- if eq (include "holdfast.backupIdentity" $) "web-identity" }}
+    # STS.
+    - ports:
+        - protocol: TCP
+          port: 443
+    {{- else if include "holdfast.backupIdentity" $ }}
+    # The node's agent of EKS Pod Identity.
+    - to:
+        - ipBlock: { cidr: 169.254.170.23/32 }
+        - ipBlock: { cidr: "fd00:ec2::23/128" }
+      ports:
+        - protocol: TCP
+          port: 80
+    {{- end }}
     {{- end }}
     {{- with $.Values.networkPolicy.extraEgress }}
     {{- toYaml . | nindent 4 }}

@@ -21,7 +21,8 @@ metadata:
     helm.sh/hook: post-install
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  {{- with $reader }}
+  {{- /* The role for the store belongs to the servers' account. */}}
+  {{- with include "holdfast.backupIdentity" . | empty | ternary $reader (include "holdfast.serviceAccount" .) }}
   serviceAccountName: {{ quote . }}
   {{- end }}
   {{- include "holdfast.taskPod" . | nindent 2 }}
@@ -46,6 +47,8 @@ spec:
           value: {{ dig "s3" "endpoint" "" $backup | quote }}
         - name: HOLDFAST_BACKUP_S3_REGION
           value: {{ dig "s3" "region" "us-east-1" $backup | quote }}
+        - name: HOLDFAST_BACKUP_S3_ADDRESSING
+          value: {{ dig "s3" "addressing" "auto" $backup | quote }}
         {{- include "holdfast.backupEnvironment" . | trim | nindent 8 }}
         {{- if $reader }}
         {{- include "holdfast.apiEnvironment" . | nindent 8 }}

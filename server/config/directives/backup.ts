@@ -1,12 +1,14 @@
 /** Continuous backups. Secrets are in files, so that no command can show them. */
 import { type DirectiveFlag, directive, type Kind, Refusal } from '../../../shared/config/directive.ts'
-import { memory, oneLine, text } from '../../../shared/config/kinds.ts'
+import { memory, oneLine, oneOf, text } from '../../../shared/config/kinds.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 
 const SECONDS: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 }
 const flags: DirectiveFlag[] = ['immutable']
 
 export const DEFAULT_REGION = 'us-east-1'
+export const S3_ADDRESSINGS: readonly string[] = ['auto', 'path', 'virtual']
+export const S3_AUTHS: readonly string[] = ['file', 'web-identity', 'pod-identity']
 
 /** Of `90`, `90s`, `15m`, `6h` or `7d`; NaN for any other text. */
 export function secondsIn(duration: string): number {
@@ -63,6 +65,20 @@ export const backup = [
     about: 'the region of the bucket',
   }),
   directive({
+    name: 'backup-s3-addressing',
+    kind: oneOf(S3_ADDRESSINGS),
+    default: 'auto',
+    flags,
+    about: '`path` for `host/bucket`, `virtual` for `bucket.host`; `auto` is `path` with an endpoint',
+  }),
+  directive({
+    name: 'backup-s3-auth',
+    kind: oneOf(S3_AUTHS),
+    default: 'file',
+    flags,
+    about: 'where [credentials](backups.md#credentials) come from: `file`, `web-identity` or `pod-identity`',
+  }),
+  directive({
     name: 'backup-credentials-file',
     kind: text(),
     default: '',
@@ -109,6 +125,8 @@ export function idleBackupDirectives(store: ConfigStore): [name: string, reason:
   const to = store.text('backup-to')
   const set = backup.filter(({ name, initial }) => store.text(name) !== initial[0]).map(({ name }) => name)
   if (to === '') return set.map(name => [name, 'backup-to is not set'])
-  const ofBucket = to.startsWith('s3://') ? [] : set.filter(name => /-s3-|-credentials-/.test(name))
-  return ofBucket.map(name => [name, 'backup-to is a directory'])
+  if (!to.startsWith('s3://'))
+    return set.filter(name => /-s3-|-credentials-/.test(name)).map(name => [name, 'backup-to is a directory'])
+  const hasBoth = set.includes('backup-s3-auth') && set.includes('backup-credentials-file')
+  return hasBoth ? [['backup-credentials-file', 'backup-s3-auth is not file']] : []
 }

@@ -10,7 +10,7 @@ const FILE_BYTES_MAX = 64 * 1024
 const KEY_LENGTH_MIN = 32
 const NAMES = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'] as const
 
-interface Credentials {
+export interface Credentials {
   readonly accessKey: string
   readonly secretKey: string
   readonly sessionToken: string
@@ -41,6 +41,17 @@ export function readKeys(path: string): string[] {
     `${path} must have a key of at least ${KEY_LENGTH_MIN} ASCII characters on each line; ` +
       'make one with: openssl rand -hex 32',
   )
+}
+
+/** Whether it can stand in a header. */
+export function isToken(value: unknown): value is string {
+  return typeof value === 'string' && /^[ -~]+$/.test(value)
+}
+
+export function readToken(path: string): string {
+  const [token, ...more] = linesOf(path).filter(Boolean)
+  if (isToken(token) && more.length === 0) return token
+  throw new StoreError(`${path} must have a token, as one line of ASCII`)
 }
 
 /** From lines `name = value`, or from a directory with a file for each name, such as a mounted Secret. */

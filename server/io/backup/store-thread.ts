@@ -1,7 +1,7 @@
 /** The program of the thread that `threaded-store.ts` starts. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { StoreError, type Verb } from '../../backup/store.ts'
-import { openStore } from './open-store.ts'
+import { type Failure, openStore } from './open-store.ts'
 
 export interface StoreRequest {
   readonly id: number
@@ -15,7 +15,14 @@ export type StoreAnswer = { readonly id: number } & (
   | { readonly failure: string; readonly isUnreadable: boolean }
 )
 
-const store = openStore(workerData.options, workerData.keys)
+/** A hiccup is not worth a report. Whatever lasts longer is the archiver's to show, and to repeat. */
+const HICCUP_MS = 250
+
+function isHiccup({ verb, error, failingMs }: Failure): boolean {
+  return failingMs < HICCUP_MS && !(verb === 'put' && error.kind === 'silent')
+}
+
+const store = openStore(workerData.options, workerData.keys, isHiccup)
 
 async function answer({ id, verb, name, bytes }: StoreRequest): Promise<StoreAnswer> {
   try {
@@ -30,3 +37,4 @@ async function answer({ id, verb, name, bytes }: StoreRequest): Promise<StoreAns
 }
 
 parentPort!.on('message', async request => parentPort!.postMessage(await answer(request)))
+parentPort!.postMessage('ready')

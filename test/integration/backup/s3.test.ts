@@ -1,11 +1,13 @@
 /* Backups in a real S3 store. */
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { readAhead } from '../../../cli/backups/read-ahead.ts'
-import { S3Store } from '../../../server/io/backup/s3-store.ts'
+import { openForTool } from '../../../cli/backups/store-access.ts'
+import { S3Store } from '../../../server/io/backup/s3/s3-store.ts'
 import { hasSeaweedFs, SeaweedFs } from '../../support/seaweedfs.ts'
 import { startHoldfast } from '../../support/servers.ts'
 import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
@@ -19,9 +21,11 @@ function useCredentials(id: string, secret: string) {
   writeFileSync(credentialsFile, `[default]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`)
 }
 
-function storeAt(location: string, endpoint = weed.endpoint) {
-  return new S3Store({ location, endpoint, region: 'us-east-1', credentialsFile, keyFile: '' })
+function optionsOf(location: string, endpoint = weed.endpoint, addressing = 'auto') {
+  return { location, endpoint, addressing, auth: 'file', region: 'us-east-1', credentialsFile, keyFile: '' }
 }
+
+const storeAt = (...place: Parameters<typeof optionsOf>) => openForTool(optionsOf(...place))
 
 describe.skipIf(!hasSeaweedFs)('with SeaweedFS', () => {
   beforeAll(() => {
@@ -32,13 +36,21 @@ describe.skipIf(!hasSeaweedFs)('with SeaweedFS', () => {
   afterAll(() => weed[Symbol.asyncDispose]())
 
   test('a listing has more than one page', async () => {
-    const store = storeAt('s3://shop/pages')
+    const store = new S3Store(optionsOf('s3://shop/pages'))
     const names = Array.from({ length: 1010 }, (_, n) => String(10_000 + n))
     await Array.fromAsync(readAhead(names, name => store.put(`folder/${name}`, Buffer.alloc(0))))
     await store.remove(`folder/${names.shift()}`)
     expect((await store.list('folder/')).map(({ name }) => name)).toEqual(names)
     expect(await store.list('')).toEqual([{ name: 'folder', bytes: 0 }])
     await expect(store.get('folder/10000')).rejects.toThrow('s3://shop/pages/folder/10000 is missing')
+  })
+
+  test('a large object with an odd name is signed for either style of address', async () => {
+    const [name, content] = ["a b+c&d'(é)=%", randomBytes(9 * 2 ** 20)]
+    const virtual = storeAt('s3://shop/a=b', weed.endpoint, 'virtual')
+    await virtual.put(`${name}/${name}`, content)
+    expect(await virtual.list(`${name}/`)).toMatchObject([{ name }])
+    expect(content.equals(await storeAt('s3://shop/a=b').get(`${name}/${name}`))).toBe(true)
   })
 
   test('a request is repeated after a broken connection and after status 503', async () => {
@@ -98,6 +110,8 @@ describe.skipIf(!hasSeaweedFs)('with SeaweedFS', () => {
     expect(await holdfast(...restore('s3://shop/one'))).toEqual({ code: 0, out: '', err: '' })
     expect(await ask(fresh, 'GET served')).toBe(served)
     await weed[Symbol.asyncDispose]()
-    await expect(storeAt('s3://shop').list('')).rejects.toThrow(`Cannot reach ${weed.endpoint}: ECONNREFUSED`)
+    await expect(new S3Store(optionsOf('s3://shop')).list('')).rejects.toThrow(
+      `Cannot reach ${weed.endpoint}: ECONNREFUSED`,
+    )
   })
 })

@@ -257,6 +257,31 @@ test('with TLS the control ports are asked by HTTPS, for a name that the certifi
   expect(rules).not.toContain('docs/runbook.md')
 })
 
+test.each([
+  ['web-identity', '{"ports":[{"protocol":"TCP","port":443}]}'],
+  ['pod-identity', '169.254.170.23/32'],
+])('with %s, the servers and the restore have one account, and a way to the issuer', (auth, egress) => {
+  const manifest = render({
+    ...knownSecrets,
+    'networkPolicy.enabled': true,
+    'backup.to': 's3://shop/new',
+    'backup.restore.from': 's3://shop/old',
+    'backup.s3.endpoint': 'http://store:9000',
+    'backup.s3.addressing': 'virtual',
+    'backup.s3.auth': auth,
+  })
+  expect(JSON.stringify(manifest)).toContain(`backup-s3-addressing virtual\\nbackup-s3-auth ${auth}\\n`)
+  expect(JSON.stringify(find(manifest, 'NetworkPolicy', 'holdfast-server'))).toContain(egress)
+  const env = expect.arrayContaining([
+    { name: 'HOLDFAST_BACKUP_S3_AUTH', value: auth },
+    { name: 'HOLDFAST_BACKUP_S3_ADDRESSING', value: 'virtual' },
+  ])
+  expect(find(manifest, 'Pod', 'holdfast-restore').spec).toMatchObject({
+    serviceAccountName: 'holdfast',
+    containers: [{ env }],
+  })
+})
+
 test('the notes name what there is', () => {
   const { code, text } = helm(
     'install',

@@ -1,0 +1,63 @@
+/**
+ * How long a request to the store may make no progress. The limit is short at first, because the log piles up
+ * behind an upload that hangs. It doubles with each timeout, and follows the pauses of the requests that
+ * succeed, so a store that is only slow gets its time.
+ */
+const TICK_MS = 100
+const FIRST_MS = 2500
+/** A store needs time for the bytes that it has taken: 1 s for 32 MiB, and at worst as for 100 KB/s. */
+const BYTES_PER_MS = { first: 32 * 1024, least: 100 }
+const LARGE_BYTES = 2 ** 20
+/** What each success leaves of the memory of a long pause. */
+const FADING = 0.75
+const RAISED_MAX = 64
+
+export interface Watch {
+  advance(): void
+  end(isAnswered: boolean): void
+}
+
+export class Patience {
+  private readonly limitMsMax: number
+  /** By kind of request. */
+  private readonly learnedMs = new Map<string, number>()
+  /** By kind, and by request too: the successes of others must not keep a slow one from its time. */
+  private readonly raisedMs = new Map<string, number>()
+
+  constructor(limitMsMax: number) {
+    this.limitMsMax = limitMsMax
+  }
+
+  /** Time is counted in ticks, so that a busy or stopped thread does not blame the store. */
+  watch(verb: string, name: string, bytes: number, giveUp: (why: string) => void): Watch {
+    const { learnedMs, raisedMs } = this
+    const kind = bytes < LARGE_BYTES ? verb : `large ${verb}`
+    const keys = [kind, `${kind} ${name}`]
+    const knownMs = Math.max(learnedMs.get(kind) ?? 0, ...keys.map(key => raisedMs.get(key) ?? 0))
+    const limitMs = Math.min(
+      Math.max(knownMs, FIRST_MS + Math.floor(bytes / BYTES_PER_MS.first)),
+      this.limitMsMax + bytes / BYTES_PER_MS.least,
+    )
+    let [silentMs, longestMs] = [0, 0]
+    const timer = setInterval(() => {
+      silentMs += TICK_MS
+      longestMs = Math.max(longestMs, silentMs)
+      if (silentMs < limitMs) return
+      clearInterval(timer)
+      if (raisedMs.size >= RAISED_MAX) raisedMs.clear()
+      for (const key of keys) raisedMs.set(key, 2 * limitMs)
+      giveUp(`no answer within ${silentMs / 1000} s`)
+    }, TICK_MS).unref()
+    return {
+      advance: () => {
+        silentMs = 0
+      },
+      end: isAnswered => {
+        clearInterval(timer)
+        if (!isAnswered || silentMs >= limitMs) return
+        for (const key of keys) raisedMs.delete(key)
+        learnedMs.set(kind, Math.max(2 * longestMs, FADING * (learnedMs.get(kind) ?? 0)))
+      },
+    }
+  }
+}
