@@ -96,7 +96,7 @@ export function runOperations(ctx: ServerContext, args: Args, operations: readon
   const length = !writes && found === 0 ? 0 : records.valueLength
   // A failing SET makes the string longer all the same, as in Redis; here that counts as a change, so that
   // replicas do the same.
-  let changed = writes && found > 0
+  let changed = writes && found !== 0
   reply.array(operations.length)
   for (const { kind, type, offset, operand, overflow } of operations) {
     const { valueBytes, valueAt } = records

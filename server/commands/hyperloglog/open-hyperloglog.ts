@@ -16,7 +16,7 @@ export const CORRUPTED = 'INVALIDOBJ Corrupted HLL object detected'
  * it is not a HyperLogLog.
  */
 function checkHyperLogLog(ctx: ServerContext, ref: number): number {
-  if (ref <= 0) return ref
+  if (ref === 0 || ref === -1) return ref
   const { valueBytes, valueAt, valueLength } = ctx.db.records
   if (isHyperLogLog(valueBytes, valueAt, valueLength)) return ref
   ctx.reply.error('WRONGTYPE Key is not a valid HyperLogLog string value.')
@@ -29,7 +29,7 @@ function checkHyperLogLog(ctx: ServerContext, ref: number): number {
  */
 export function openHyperLogLog(ctx: ServerContext, found: number): number {
   const ref = checkHyperLogLog(ctx, found)
-  if (ref > 0) ctx.db.resize(ctx.db.records.valueLength)
+  if (ref !== 0 && ref !== -1) ctx.db.resize(ctx.db.records.valueLength)
   return ref
 }
 

@@ -8,10 +8,11 @@ import type { Arena } from '../../memory/arena.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Mover } from '../../memory/mover.ts'
 import { hasPassed } from '../has-passed.ts'
+import { word } from '../packed/listpack-entry.ts'
 import { expiryAt } from '../table/member-entry.ts'
 import { ROOT_BYTES } from '../table/member-segments.ts'
 import type { MemberTable } from '../table/member-table.ts'
-import { readRoot, writeRoot } from '../value-owner.ts'
+import { writeRoot } from '../value-owner.ts'
 
 /** Bytes that the heap needs after the root. */
 export const HEAP_BYTES = 12
@@ -55,7 +56,7 @@ export class FieldHeap {
   time(ref: number): number {
     const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
     const at = expiryAt(bytes, (ref & SEGMENT_MASK) << 3)
-    return (readRoot(bytes, at) >>> 0) + readRoot(bytes, at + 4) * TWO32
+    return (word(bytes, at) >>> 0) + word(bytes, at + 4) * TWO32
   }
 
   private setTime(ref: number, time: number): void {
@@ -67,7 +68,7 @@ export class FieldHeap {
 
   private slot(ref: number): number {
     const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    return readRoot(bytes, expiryAt(bytes, (ref & SEGMENT_MASK) << 3) + 8)
+    return word(bytes, expiryAt(bytes, (ref & SEGMENT_MASK) << 3) + 8)
   }
 
   private put(slot: number, ref: number): void {
