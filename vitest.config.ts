@@ -37,6 +37,15 @@ const sharing = [
 ]
 const ofServer = `test/unit/{${sharing}}/**/*.test.ts`
 
+/** The tests that run again as on a server with more than 16 GiB, where references are negative. */
+const ofArena = [
+  'test/unit/{commands,rdb}/**/*.test.ts',
+  'test/unit/keyspace/{collection-claim,eviction,expire-cycle,freeing,snapshot}.test.ts',
+  'test/unit/persistence/{rdb-loader,worker-image}.test.ts',
+  'test/property/{memory/compaction,keyspace/slot-table}.test.ts',
+  'test/property/values/{hash,set,sorted-set,rdb-values}.test.ts',
+]
+
 /** The tests that only render the chart. */
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
@@ -146,6 +155,11 @@ export const suites = {
       computing('unit', { exclude: [ofServer] }),
       computing('unit-server', { include: [ofServer], isolate: false }),
       computing('property', { setupFiles: ['test/support/property-seed.ts'], isolate: false }),
+      computing('high-references', {
+        include: ofArena,
+        setupFiles: ['test/support/property-seed.ts', 'test/support/high-references.ts'],
+        isolate: false,
+      }),
       computing('simulation', { isolate: false }),
       computing('chart', { include: [ofChart] }),
     ],
