@@ -29,6 +29,7 @@ import {
   replyItemError,
   type SketchCommand,
 } from '../sketch/sketch-command.ts'
+import { beginWork, isOverworked, TOO_MUCH_WORK } from '../work-limit.ts'
 
 export const bloomCommand: SketchCommand = commandsOf('bf')
 
@@ -58,8 +59,10 @@ export function readFilter(ctx: ServerContext, args: Args): Blocks {
 /** Replies whether the filter has each item. As in Redis, a key of another type has none. */
 export function replyPresence(ctx: ServerContext, args: Args): void {
   const isFilter = ctx.db.read(args, 1) !== 0 && ctx.holds(bloomType)
+  beginWork()
   for (let i = 2; i < args.argc; i++)
-    ctx.reply.boolean(isFilter && hasItem(ctx.values.blocks, args.buf, args.off[i]!, args.len[i]!))
+    if (isOverworked(ctx, args)) ctx.reply.error(TOO_MUCH_WORK)
+    else ctx.reply.boolean(isFilter && hasItem(ctx.values.blocks, args.buf, args.off[i]!, args.len[i]!))
 }
 
 /** Creates a filter under the key looked up last, a missing one. */
@@ -85,8 +88,13 @@ export function addItems(ctx: ServerContext, args: Args, first: number, wanted?:
   ctx.brief = args.argc < BRIEF_COUNT
   if (created !== null) createFilter(ctx, args, created)
   const blocks = created !== null ? ctx.values.blocks : opened(ctx, ref, bloomType, NOT_FOUND)
+  beginWork()
   outcomes.begin(args.argc - first)
   for (let i = first; i < args.argc && outcomes.error === null; i++) {
+    if (isOverworked(ctx, args)) {
+      outcomes.refuse(TOO_MUCH_WORK)
+      break
+    }
     const isNew = !hasItem(blocks, args.buf, args.off[i]!, args.len[i]!)
     const error = !isNew || addMissedItem(blocks) ? null : addInNewLayer(ctx, blocks)
     if (error === null) outcomes.note(isNew)

@@ -4,6 +4,7 @@ import { field } from '../../values/paged/fields.ts'
 import { BRIEF_CELLS } from '../brief.ts'
 import { badArity, integerAt } from '../sketch/arguments.ts'
 import { Refusal, replyItemError } from '../sketch/sketch-command.ts'
+import { checkWork, hashingSteps } from '../work-limit.ts'
 import { countMinCommand, sketchOf } from './sketch.ts'
 
 const BAD_NUMBER = 'CMS: Cannot parse number'
@@ -21,6 +22,7 @@ export const cmsIncrby = countMinCommand({
     const blocks = sketchOf(ctx, ctx.db.write(args, 1))
     for (let i = 3; i < args.argc; i += 2)
       if (integerAt(args, i, BAD_NUMBER) < 0) throw new Refusal('CMS: Number cannot be negative')
+    checkWork(ctx, args, hashingSteps(args, field(blocks, DEPTH)))
     ctx.brief = args.argc * field(blocks, DEPTH) < BRIEF_CELLS
     ctx.reply.array((args.argc - 2) / 2)
     for (let i = 2; i < args.argc; i += 2) {

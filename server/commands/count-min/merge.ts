@@ -5,9 +5,11 @@ import { merge, type Term } from '../../values/count-min/merge.ts'
 import { field } from '../../values/paged/fields.ts'
 import { integerAt } from '../sketch/arguments.ts'
 import { Refusal } from '../sketch/sketch-command.ts'
+import { checkWork } from '../work-limit.ts'
 import { countMinCommand, sketchOf } from './sketch.ts'
 
 const FIRST_SOURCE = 3
+const COUNTERS_PER_STEP = 8
 
 export const cmsMerge = countMinCommand({
   name: 'CMS.MERGE',
@@ -32,6 +34,8 @@ export const cmsMerge = countMinCommand({
         throw new Refusal('CMS: width/depth is not equal')
       terms.push({ root: blocks.root, weight })
     }
+    const repeats = count - new Set(terms.map(term => term.root)).size
+    checkWork(ctx, args, (repeats * width * depth) / COUNTERS_PER_STEP)
     if (!merge(blocks, root, terms)) throw new Refusal('CMS: MERGE overflow')
     ctx.changedSilently(args, 1)
     ctx.reply.ok()

@@ -2,6 +2,7 @@ import { oneKey } from '../../../shared/command/command.ts'
 import { countOf, DEPTH } from '../../values/count-min/count-min.ts'
 import { field } from '../../values/paged/fields.ts'
 import { BRIEF_CELLS } from '../brief.ts'
+import { checkWork, hashingSteps } from '../work-limit.ts'
 import { countMinCommand, sketchOf } from './sketch.ts'
 
 export const cmsQuery = countMinCommand({
@@ -14,6 +15,7 @@ export const cmsQuery = countMinCommand({
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     const blocks = sketchOf(ctx, ctx.db.read(args, 1))
+    checkWork(ctx, args, hashingSteps(args, field(blocks, DEPTH)))
     ctx.brief = args.argc * field(blocks, DEPTH) < BRIEF_CELLS
     ctx.reply.array(args.argc - 2)
     for (let i = 2; i < args.argc; i++)

@@ -22,10 +22,13 @@ import { badArity, integerAt, letterAt, valueAfter, within } from '../sketch/arg
 import { ADDED, Outcomes } from '../sketch/outcomes.ts'
 import { lackOfRoom } from '../sketch/room.ts'
 import { opened, Refusal } from '../sketch/sketch-command.ts'
+import { beginWork, isOverworked, TOO_MUCH_WORK } from '../work-limit.ts'
 import { itemAt, NOT_FOUND, reserveFilter } from './filter.ts'
 
 const TOO_MANY_LAYERS = 'Maximum expansions reached'
 const CAPACITY_RANGE = `Capacity must be in the range [cf-bucket-size * 2, ${CAPACITY_MAX}]`
+/** Distinct items fill more of a filter's bytes than this before it grows. */
+const FULL_SHARE = 1 / 16
 
 const outcomes = new Outcomes()
 
@@ -70,8 +73,13 @@ function addItems(ctx: ServerContext, args: Args, first: number, isUnique: boole
   if (ref !== 0) opened(ctx, ref, cuckooType, NOT_FOUND)
   if (!mayHaveMore(ctx, ref === 0 ? 1 : layerCountOf(blocks))) throw new Refusal(TOO_MANY_LAYERS)
   if (ref === 0) reserveFilter(ctx, args, capacity, defaultShape(ctx.server.settings, capacity))
+  beginWork()
   outcomes.begin(args.argc - first)
   for (let i = first; i < args.argc; i++) {
+    if (isOverworked(ctx, args)) {
+      outcomes.refuse(TOO_MUCH_WORK)
+      continue
+    }
     const item = itemAt(args, i)
     const isNew = !isUnique || !hasItem(blocks, item)
     const error = !isNew || addItem(blocks, item) ? null : addInNewLayer(ctx, blocks, item)
@@ -102,6 +110,10 @@ function addInNewLayer(ctx: ServerContext, blocks: Blocks, item: Item): string |
   if (shape.growth === 0) return 'Filter is full'
   if (shape.layerCount === LAYERS_MAX) return TOO_MANY_LAYERS
   const bytes = layerBytes(shape, shape.layerCount)
+  // As in Redis, a request that has begun may pass cf-max-expansions. But not with equal items, which would
+  // take a layer for every few of them.
+  const isSparse = shape.items < FULL_SHARE * blocks.footprint
+  if (isSparse && !mayHaveMore(ctx, shape.layerCount)) return TOO_MANY_LAYERS
   const error = lackOfRoom(ctx, bytes, blocks.footprint)
   if (error !== null) return error
   ctx.brief = false

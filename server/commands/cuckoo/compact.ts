@@ -1,7 +1,12 @@
 import { oneKey } from '../../../shared/command/command.ts'
 import { compact } from '../../values/cuckoo/cuckoo.ts'
+import { layerCountOf } from '../../values/cuckoo/layers.ts'
 import { Refusal } from '../sketch/sketch-command.ts'
+import { checkWork } from '../work-limit.ts'
 import { cuckooCommand, isFilter } from './filter.ts'
+
+/** A filter of so many layers is compacted whatever its size. */
+const USUAL_LAYERS = 64
 
 export const cfCompact = cuckooCommand({
   name: 'CF.COMPACT',
@@ -13,7 +18,9 @@ export const cfCompact = cuckooCommand({
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     if (!isFilter(ctx, ctx.db.write(args, 1))) throw new Refusal('Cuckoo filter was not found')
-    compact(ctx.values.blocks, true)
+    const { blocks } = ctx.values
+    checkWork(ctx, args, blocks.footprint * (layerCountOf(blocks) - USUAL_LAYERS))
+    compact(blocks, true)
     ctx.changedSilently(args, 1)
     ctx.reply.ok()
   },

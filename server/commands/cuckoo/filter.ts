@@ -1,4 +1,5 @@
 /** What the commands on Cuckoo filters share: finding and creating a filter. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { hasItem, Item } from '../../values/cuckoo/cuckoo.ts'
@@ -8,6 +9,7 @@ import type { Blocks } from '../../values/paged/blocks.ts'
 import { bytesIn } from '../sketch/chunks.ts'
 import { checkRoom } from '../sketch/room.ts'
 import { commandsOf, createValue, opened, type SketchCommand } from '../sketch/sketch-command.ts'
+import { beginWork, isOverworked, TOO_MUCH_WORK } from '../work-limit.ts'
 
 export const cuckooCommand: SketchCommand = commandsOf('cf')
 
@@ -33,7 +35,10 @@ export function isFilter(ctx: ServerContext, ref: number): boolean {
 /** Replies whether the filter has each item. */
 export function replyPresence(ctx: ServerContext, args: Args): void {
   const exists = isFilter(ctx, ctx.db.read(args, 1))
-  for (let i = 2; i < args.argc; i++) ctx.reply.boolean(exists && hasItem(ctx.values.blocks, itemAt(args, i)))
+  beginWork()
+  for (let i = 2; i < args.argc; i++)
+    if (isOverworked(ctx, args)) ctx.reply.error(TOO_MUCH_WORK)
+    else ctx.reply.boolean(exists && hasItem(ctx.values.blocks, itemAt(args, i)))
 }
 
 /** Creates a filter with empty layers under the key looked up last, a missing one. */

@@ -1,4 +1,5 @@
 /** What the commands on t-digests share: finding a digest, and reading their numbers. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
@@ -10,6 +11,7 @@ import { BRIEF_COUNT } from '../brief.ts'
 import { hasLimits } from '../has-limits.ts'
 import { integerAt } from '../sketch/arguments.ts'
 import { commandsOf, opened, Refusal, type SketchCommand } from '../sketch/sketch-command.ts'
+import { checkWork } from '../work-limit.ts'
 
 export const tDigestCommand: SketchCommand = commandsOf('tdigest')
 
@@ -37,7 +39,9 @@ export function noteWork(ctx: ServerContext, args: Args, blocks: Blocks): void {
 export function readList(ctx: ServerContext, args: Args): Centroids {
   const blocks = digestOf(ctx, ctx.db.read(args, 1))
   noteWork(ctx, args, blocks)
-  return compressedList(blocks)
+  const list = compressedList(blocks)
+  checkWork(ctx, args, (args.argc - 2) * (list.count >> 3))
+  return list
 }
 
 export function compressionAt(ctx: ServerContext, args: Args, i: number): number {

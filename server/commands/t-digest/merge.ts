@@ -3,11 +3,12 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { field } from '../../values/paged/fields.ts'
 import { unite } from '../../values/t-digest/merge.ts'
-import { COMPRESSION, createDigest, fillDigest, TOTAL } from '../../values/t-digest/t-digest.ts'
+import { COMPRESSION, COUNT, createDigest, fillDigest, TOTAL } from '../../values/t-digest/t-digest.ts'
 import { tDigestType } from '../../values/t-digest/t-digest-type.ts'
 import { hasLimits } from '../has-limits.ts'
 import { badArity, integerAt, valueAfter } from '../sketch/arguments.ts'
 import { createValue, Refusal } from '../sketch/sketch-command.ts'
+import { checkWork } from '../work-limit.ts'
 import { compressionAt, digestOf, OVERFLOW, tDigestCommand, WRONG_KEYWORD } from './digest.ts'
 
 const FIRST_SOURCE = 3
@@ -37,6 +38,9 @@ export const tdigestMerge = tDigestCommand({
     const each = (which: number): number[] => roots.map(root => field(blocks.open(root), which))
     if (each(TOTAL).reduce((a, b) => a + b) > Number.MAX_SAFE_INTEGER) throw new Refusal(OVERFLOW)
     const compression = options.compression ?? own ?? each(COMPRESSION).reduce((a, b) => Math.max(a, b))
+    // Each source is read, and the union so far is compressed for it.
+    const centroids = each(COUNT).reduce((a, b) => a + b)
+    checkWork(ctx, args, (centroids + count * Math.min(centroids, compression)) / 2)
     const { list, compressions } = unite(blocks, roots, compression)
     // As in Redis, the destination is a new key, without an expiry.
     if (db.writeAgain(args, 1) !== 0) db.remove()

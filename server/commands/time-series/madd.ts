@@ -3,6 +3,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { CommandBuffer } from '../../log/command-buffer.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { seriesType } from '../../values/time-series/series-type.ts'
+import { beginWork, isOverworked, TOO_MUCH_WORK } from '../work-limit.ts'
 import { addSample, isNow, NOT_A_SERIES, nowOf, readSample, refuse, sample } from './add-sample.ts'
 import { seriesCommand, wrongArity } from './series-command.ts'
 
@@ -18,6 +19,7 @@ export const tsMadd = seriesCommand({
     const { argc } = args
     if (argc % 3 !== 1) throw wrongArity(args)
     ctx.reply.array((argc - 1) / 3)
+    beginWork()
     let now = 0
     // The request is logged as it is, unless a sample has the time `*` or was not stored.
     let isVerbatim = true
@@ -42,7 +44,7 @@ export const tsMadd = seriesCommand({
 })
 
 function add(ctx: NodeContext, args: Args, at: number, now: number): boolean {
-  const error = readSample(args, at, now)
+  const error = isOverworked(ctx, args) ? TOO_MUCH_WORK : readSample(args, at, now)
   if (error !== null) return refuse(ctx, error)
   if (ctx.db.write(args, at) === 0 || !ctx.holds(seriesType)) return refuse(ctx, NOT_A_SERIES)
   return addSample(ctx, args, at, ctx.values.series.open(), null)

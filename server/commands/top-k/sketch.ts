@@ -11,6 +11,7 @@ import { addItem } from '../../values/top-k/top-k.ts'
 import { topKType } from '../../values/top-k/top-k-type.ts'
 import { BRIEF_CELLS } from '../brief.ts'
 import { commandsOf, opened, type SketchCommand } from '../sketch/sketch-command.ts'
+import { checkWork, hashingSteps } from '../work-limit.ts'
 
 export const topKCommand: SketchCommand = commandsOf('topk')
 
@@ -20,6 +21,7 @@ const heap = new Heap()
 export function heapOf(ctx: ServerContext, args: Args, ref: number): Heap {
   const blocks = opened(ctx, ref, topKType, 'TopK: key does not exist')
   heap.open(blocks)
+  checkWork(ctx, args, hashingSteps(args, field(blocks, DEPTH)) + (args.argc - 2) * (heap.k >> 6))
   ctx.brief = args.argc * (field(blocks, DEPTH) + (heap.k >> 4)) < BRIEF_CELLS
   return heap
 }

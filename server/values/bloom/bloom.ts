@@ -2,10 +2,12 @@
  * The items of a Bloom filter. An item has two hashes, a and b, and in each layer the bits
  * (a + i * b mod 2^64) mod the layer's bits, for i below its number of hashes. They are RedisBloom's bits.
  */
+
 import { Murmur, murmur32 } from '../../../shared/bytes/murmur.ts'
 import type { Blocks } from '../paged/blocks.ts'
 import { addToField, field, fieldCount } from '../paged/fields.ts'
 import { editByte, gatherBytes } from '../paged/flat-array.ts'
+import { work } from '../work.ts'
 import { FIRST_LAYER, HASHES_MAX, LAYER_FIELDS, layerField, OPTIONS, option } from './layers.ts'
 
 const SEED_HIGH = 0xc6a4a793 | 0
@@ -57,6 +59,7 @@ function probe(blocks: Blocks, layer: number, most: number): boolean {
   const count = Math.min(field(blocks, layer + layerField.hashes) | 0, most)
   const log2 = field(blocks, layer + layerField.log2)
   const bytes = log2 === 0 ? field(blocks, layer + layerField.bytes) : 2 ** (log2 - 3)
+  work.steps += count
   let { high, low } = a
   for (let i = 0; i < count; i++) {
     // The 61 bits that choose the byte are divided in two steps, each of which is exact in a double.

@@ -4,10 +4,12 @@
  * name the other. Nothing is random, and every choice of a slot is RedisBloom's, so the same commands leave
  * the same bytes in both. A `layer` here is the place of its fields.
  */
+
 import { Murmur } from '../../../shared/bytes/murmur.ts'
 import type { Blocks } from '../paged/blocks.ts'
 import { addToField, field, fieldCount, setField } from '../paged/fields.ts'
 import { byteAt, editByte, findByte, findUsedByte } from '../paged/flat-array.ts'
+import { work } from '../work.ts'
 import {
   BUCKET_SIZE,
   BUCKETS,
@@ -127,6 +129,7 @@ function kickIn(blocks: Blocks, layer: number, hash: number, fingerprint: number
     swap(blocks, layer, slot, homeless)
     return true
   }
+  work.steps += 2 * kicks
   for (let kick = kicks - 1; kick >= 0; kick--) {
     bucket = otherHash(bucket, homeless)
     homeless = swap(blocks, layer, bucketStart(blocks, layer, bucket) + (kick % size), homeless)
@@ -149,7 +152,9 @@ function findSlot(blocks: Blocks, layer: number, hash: number, fingerprint: numb
 
 function findIn(blocks: Blocks, layer: number, hash: number, wanted: number): number {
   const start = bucketStart(blocks, layer, hash)
-  return findByte(blocks, firstPage(blocks, layer), start, start + field(blocks, BUCKET_SIZE), wanted)
+  const size = field(blocks, BUCKET_SIZE)
+  work.steps += 1 + (size >> 4)
+  return findByte(blocks, firstPage(blocks, layer), start, start + size, wanted)
 }
 
 function countIn(blocks: Blocks, layer: number, hash: number, fingerprint: number): number {

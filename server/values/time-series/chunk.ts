@@ -6,7 +6,9 @@
  * same chunks, and retention, which removes whole chunks, leaves the same samples. The block of data only
  * grows to that size as samples arrive.
  */
+
 import type { Blocks } from '../paged/blocks.ts'
+import { work } from '../work.ts'
 import { Gorilla, SAMPLE_BYTES_MAX } from './gorilla.ts'
 import { Samples } from './samples.ts'
 
@@ -186,6 +188,7 @@ export class Chunk {
       out.halves[1] = this.firstHigh
     }
     cursor.read(blocks.words, base, end.count, to, out)
+    work.steps += cursor.count >> 2
   }
 
   /** Removes the samples from the `from` of the last `read` on. */
@@ -252,6 +255,7 @@ export class Chunk {
       values[n] = doubles[at + 1]!
     }
     out.count = n
+    work.steps += n >> 2
   }
 
   /** Edits the data, with room for `more` bytes as far as the size allows. */

@@ -7,17 +7,20 @@
  * state is part of the value and of its stored form, and are computed by multiplication alone: the same
  * commands give the same sketch on every server.
  */
+
 import { murmur32 } from '../../../shared/bytes/murmur.ts'
 import { Rows } from '../count-min/rows.ts'
 import type { Blocks } from '../paged/blocks.ts'
 import { field, setField } from '../paged/fields.ts'
 import { editWord, wordAt } from '../paged/flat-array.ts'
+import { work } from '../work.ts'
 import { addName, type Heap, NO_NAME } from './heap.ts'
 import { BUCKETS, DECAY, DEPTH, DRAWS, WIDTH } from './layout.ts'
 
 const FINGERPRINT_SEED = 1919
 const COUNT_MAX = 2 ** 32 - 1
 const DRAW_RANGE = 2 ** 30
+export const DRAWS_PER_STEP = 8
 
 const rows = new Rows(BUCKETS, 2)
 
@@ -76,8 +79,10 @@ function addToBucket(blocks: Blocks, bucket: number, fingerprint: number, amount
       draws = (draws + 0x9e3779b9) | 0
       if (drawOf(draws ^ fingerprint) >= chance) continue
       if (--count === 0) break
+      work.steps++
       chance = chanceOf(decay, count)
     }
+    work.steps += (amount - left) / DRAWS_PER_STEP
     setField(blocks, DRAWS, draws)
     words[at + 1] = count
     if (count > 0) return 0
