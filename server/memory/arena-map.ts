@@ -1,7 +1,6 @@
 /**
  * Lets another thread of the process find the arena's segments: the chunks that contain them, and where
- * each segment begins there. Segments of blocks with memory of their own are left out, because the other
- * thread reads small blocks only.
+ * each segment begins there. Slabs are left out, because the other thread reads small blocks only.
  */
 import { CHUNK_PAGES, PAGE_BYTES, SEGMENT_BYTES } from './size-classes.ts'
 

@@ -1,13 +1,14 @@
 /**
  * The arena's address space. A reference is an int32, the number of an 8-byte granule (32 GiB in all);
- * segment = ref >>> SEGMENT_SHIFT. A segment of 1 MiB is divided into runs of 4 KiB units (`runs.ts`). A
- * block over 512 KiB gets a segment number and memory of its own, so all blocks are accessed in the same way.
+ * segment = ref >>> SEGMENT_SHIFT. A segment of 1 MiB is divided into runs of 4 KiB units (`runs.ts`). Blocks
+ * over 128 KiB lie in longer segments (`slabs.ts`), so all blocks are accessed in the same way.
  */
-import { assert } from '../../shared/bytes/assert.ts'
+
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
 import { ChunkPool } from './chunk-pool.ts'
 import { Runs } from './runs.ts'
 import { RUN_MAX, SEGMENT_BYTES, SEGMENT_UNITS, UNIT_BYTES } from './size-classes.ts'
+import { Slabs, slabBytes } from './slabs.ts'
 
 export const SEGMENT_SHIFT = 17
 export const SEGMENT_MASK = (1 << SEGMENT_SHIFT) - 1
@@ -38,6 +39,7 @@ export class Segments {
   onGrowth: () => void
   growthMark: number
   private readonly runs: Runs
+  private readonly slabs: Slabs
   private readonly emptyNumbers: number[]
 
   constructor() {
@@ -51,6 +53,7 @@ export class Segments {
     this.onGrowth = () => {}
     this.growthMark = Number.POSITIVE_INFINITY
     this.runs = new Runs()
+    this.slabs = new Slabs()
     this.emptyNumbers = []
   }
 
@@ -73,8 +76,9 @@ export class Segments {
   /** Allocates a large block; `size` is a result of `largeSize`. */
   protected takeLarge(size: number): number {
     const units = size / UNIT_BYTES
-    if (size > RUN_MAX) return this.occupy(this.install(size, false) * SEGMENT_UNITS, units)
-    return this.occupy(this.runs.take(units) || this.grown().take(units), units)
+    const { runs, slabs } = this
+    if (size <= RUN_MAX) return this.occupy(runs.take(units) || this.grown().take(units), units)
+    return this.occupy(slabs.take(units) || slabs.add(this.install(slabBytes(units), false), units), units)
   }
 
   protected giveLarge(ref: number, size: number): void {
@@ -83,9 +87,10 @@ export class Segments {
       return
     }
     const segment = ref >>> SEGMENT_SHIFT
-    assert(this.bytes[segment]!.length === size, 'a segment is freed with its own size')
-    this.pool.vacate(this.bytes[segment]!, 0, size / UNIT_BYTES)
-    this.uninstall(segment)
+    const first = ref >>> UNIT_SHIFT
+    const isEmpty = this.slabs.give(first, size / UNIT_BYTES)
+    this.pool.vacate(this.bytes[segment]!, first % SEGMENT_UNITS, size / UNIT_BYTES)
+    if (isEmpty) this.uninstall(segment)
   }
 
   /** Allocates a run for a page. */

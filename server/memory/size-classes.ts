@@ -16,8 +16,8 @@ export const SEGMENT_UNITS: number = SEGMENT_BYTES / UNIT_BYTES
 export const CHUNK_PAGES: number = 33 * 16
 /** A block of more bytes than this is a run of units. */
 export const SMALL_MAX = 15360
-/** A block of more bytes than this has a segment of its own size, in whole pages. */
-export const RUN_MAX: number = SEGMENT_BYTES / 2
+/** A block of more bytes than this lies in a slab. Smaller ones fill at least 7/8 of a segment. */
+export const RUN_MAX: number = SEGMENT_BYTES / 8
 /** The most of a page that may be left over after its last block. */
 const TAIL_SHARE = 0.02
 
@@ -63,6 +63,6 @@ export function blockSize(size: number): number {
 
 /** The block size that serves more than SMALL_MAX bytes. */
 export function largeSize(size: number): number {
-  const step = size > RUN_MAX ? PAGE_BYTES : UNIT_BYTES
+  const step = size > SEGMENT_BYTES / 2 ? PAGE_BYTES : UNIT_BYTES
   return Math.ceil(size / step) * step
 }

@@ -52,6 +52,15 @@ describe('the arena', () => {
     expect(arena.alloc(36)).toBe(a)
   })
 
+  it.each([135_000, 270_000, 350_000, 530_000, 900_000])(
+    'fills its addresses with blocks of %i bytes',
+    size => {
+      const arena = new Arena()
+      const segments = new Set(Array.from({ length: 24 }, () => arena.alloc(size) >>> SEGMENT_SHIFT))
+      expect(segments.size * MIB).toBeLessThanOrEqual(arena.used)
+    },
+  )
+
   it('gives huge blocks back to the system at once', () => {
     const arena = new Arena()
     const before = arena.reserved
