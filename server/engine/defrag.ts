@@ -6,6 +6,7 @@
  * `maxmemory`: when the pages in use outgrow the limit, a pass begins whatever the thresholds are, and takes
  * as much time as it needs to keep up with the writes.
  */
+import { leaves } from '../memory/reserve.ts'
 import type { Server } from './server.ts'
 
 /** Idle memory returns to the system after this long to twice as long. */
@@ -20,6 +21,8 @@ const RESIDENT_MAX = 1.06
 /** Under pressure, a pass begins if it gains this share of maxmemory, and this many bytes. */
 const GAIN_SHARE = 0.04
 const GAIN_MIN = 512 * 1024
+/** The same as a share of the reserve, once the pages reach into it. */
+const RESERVE_GAIN_SHARE = 1 / 8
 /** Under pressure, the arena reports each growth by this share of maxmemory. */
 const GROWTH_SHARE = 1 / 128
 /** At full pressure: the share of the time in percent, and the fewest steps of a slice, some milliseconds. */
@@ -147,6 +150,7 @@ export class Defrag {
     const { arena, compaction } = keyspace
     const gain = arena.sparse() - compaction.stuck
     if (gain <= 0 || !this.isOn) return false
+    if (this.crowding() > 0 && gain >= arena.reserve * RESERVE_GAIN_SHARE) return true
     if (this.pressure() > 0 && gain >= Math.max(GAIN_MIN, this.room() * GAIN_SHARE)) return true
     const least = (arena.used * store.number('active-defrag-threshold-lower')) / 100
     return gain >= Math.max(least, store.number('active-defrag-ignore-bytes'))
@@ -163,7 +167,16 @@ export class Defrag {
   /** How close the pages in use are to the bound that maxmemory promises, 0 to 1. */
   private pressure(): number {
     const share = this.server.keyspace.arena.active() / Math.max(1, this.room())
-    return Math.min(1, Math.max(0, (share - PRESSURE_FROM) / (PRESSURE_FULL - PRESSURE_FROM)))
+    return Math.min(
+      1,
+      Math.max(0, this.crowding(), (share - PRESSURE_FROM) / (PRESSURE_FULL - PRESSURE_FROM)),
+    )
+  }
+
+  /** How far the pages reach into the arena's reserve: 1 where requests are refused. */
+  private crowding(): number {
+    const { arena } = this.server.keyspace
+    return arena.crowded ? (1 - arena.room() / arena.reserve) / (1 - leaves.request) : 0
   }
 
   private setMarks(): void {

@@ -19,6 +19,7 @@ import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
+import { demandRoom } from './admission/arena-room.ts'
 import type { Gates } from './admission/gates.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
@@ -26,6 +27,7 @@ import { CallTimer } from './call-timer.ts'
 import { ClientEviction } from './client-eviction.ts'
 import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
+import { refuseExhausted } from './exhaustion.ts'
 import { ServerHost } from './host.ts'
 import { Lookahead } from './lookahead.ts'
 import { connectMetadata } from './metadata/host.ts'
@@ -34,7 +36,6 @@ import { Propagation } from './propagation.ts'
 import { LargeReplies } from './replies/large-replies.ts'
 import { nextRequest, type Router } from './router.ts'
 import type { Server } from './server.ts'
-import { refuseTooLong } from './too-long.ts'
 import { enqueue } from './transaction.ts'
 import { TurnTime } from './turn-time.ts'
 import { KeyWaits } from './waiting/key-waits.ts'
@@ -305,20 +306,21 @@ export class Engine<Parts extends object = object> {
   call(client: Client, entry: CommandEntry, args: Args): void {
     const ctx = this.ctx
     const reply = this.reply
+    const { clients, keyspace } = this.server
     ctx.client = client
-    ctx.db = this.server.keyspace.databases[client.db]!
+    ctx.db = keyspace.databases[client.db]!
     ctx.dirty = 0
     ctx.logged = null
     ctx.brief = (entry.flags & flagBit.fast) !== 0
     const before = reply.errors
-    const { clients } = this.server
     const made = reply.made + reply.pos + clients.delivered
     client.lastCommand = entry
     this.timer.begin(entry)
     try {
+      if (keyspace.arena.crowded) demandRoom(keyspace, client, entry, args)
       entry.run!(ctx, args)
     } catch (error) {
-      refuseTooLong(ctx, error, reply.made + reply.pos + clients.delivered === made)
+      refuseExhausted(ctx, entry.flags, error, reply.made + reply.pos + clients.delivered === made)
     }
     if ((client.state & (blocked | replying | tracking)) !== 0) {
       if ((client.state & tracking) !== 0) this.server.tracking.read(client, entry, args)
@@ -362,7 +364,7 @@ export class Engine<Parts extends object = object> {
     client.logged = replicationLog.end
   }
 
-  /** Runs a command from a file: it is neither timed, counted nor logged. */
+  /** Runs a command from a file: it is neither timed, counted nor logged. @throws NoRoom */
   apply(client: Client, entry: CommandEntry, args: Args): void {
     const { ctx, server } = this
     client.lastCommand = entry
@@ -370,6 +372,7 @@ export class Engine<Parts extends object = object> {
     ctx.db = server.keyspace.databases[client.db]!
     ctx.dirty = 0
     ctx.logged = null
+    if (server.keyspace.arena.crowded) demandRoom(server.keyspace, client, entry, args)
     entry.run!(ctx, args)
     server.dirty += ctx.dirty
   }

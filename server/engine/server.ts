@@ -17,12 +17,14 @@ import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { errors } from '../../shared/resp/errors.ts'
 import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
 import { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
 import { Confirmation } from '../log/confirmation.ts'
+import { ARENA_FULL } from '../memory/reserve.ts'
 import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
@@ -349,6 +351,21 @@ export class Server implements ReplySink {
   /** used_memory: `usedMemory` plus the memory of connections. */
   totalMemory(): number {
     return this.usedMemory() + this.buffers.total
+  }
+
+  /** What `countedMemory` may reach: maxmemory, or less if the arena ends before that; 0 for no limit. */
+  memoryLimit(): number {
+    const { keyspace, settings } = this
+    if (!keyspace.arena.crowded) return settings.maxmemoryBytes
+    const most = Math.max(1, this.countedMemory() + keyspace.arena.vacant() + keyspace.held())
+    return Math.min(most, settings.maxmemoryBytes || most)
+  }
+
+  /** The error for a write while memory is over that limit, else null. */
+  memoryError(): string | null {
+    const limit = this.memoryLimit()
+    if (limit === 0 || this.countedMemory() <= limit) return null
+    return limit === this.settings.maxmemoryBytes ? errors.oom : ARENA_FULL
   }
 
   /** The memory that is compared with maxmemory. */

@@ -54,7 +54,7 @@ export class Upkeep {
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes } = settings
     applyPolicy(keyspace, maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes)
     // A lower limit or another policy may evict keys now.
-    if (settings.maxmemoryBytes > 0) keyspace.onPending()
+    if (this.server.memoryLimit() > 0) keyspace.onPending()
   }
 
   /** Begins a new expire cycle; called every 1000 / hz ms, in a turn. */
@@ -124,7 +124,7 @@ export class Upkeep {
 function evictionHost(server: Server): EvictionHost {
   const { settings, keyspace } = server
   return {
-    limit: () => settings.maxmemoryBytes,
+    limit: () => server.memoryLimit(),
     used: () => server.countedMemory(),
     policy: () => evictionPolicy(server),
     samples: () => settings.maxmemorySamples,

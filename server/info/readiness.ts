@@ -111,14 +111,13 @@ function wasInSync({ replication }: Subject): boolean {
 
 /** The error that a client's write would get now, also if the eviction policy finds no key to evict. */
 function writeError({ context, server }: Subject): string | null {
-  const { maxmemoryBytes, maxmemoryPolicy } = server.settings
-  const volatile = maxmemoryPolicy.startsWith('volatile-')
+  const error = server.memoryError()
+  const volatile = server.settings.maxmemoryPolicy.startsWith('volatile-')
   const stuck =
-    maxmemoryBytes > 0 &&
+    error !== null &&
     !server.keyspace.state.isReplica &&
-    server.countedMemory() > maxmemoryBytes &&
     server.keyspace.databases.every(db => (volatile ? shownExpiring(db) : db.table.shown) === 0)
-  return stuck ? errors.oom : context.engine.writesRefused()
+  return stuck ? error : context.engine.writesRefused()
 }
 
 export const READINESS: readonly InfoField<Subject>[] = [

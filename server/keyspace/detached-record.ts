@@ -16,7 +16,8 @@ export class DetachedRecord implements ValueOwner {
   /** Has its own views, because the databases' views hold the values that are read meanwhile. */
   readonly records: Records
   private readonly state: KeyspaceState
-  private held: boolean
+  /** Whether a value is under construction. */
+  held: boolean
 
   constructor(arena: Arena, state: KeyspaceState) {
     this.records = new Records(arena)

@@ -77,6 +77,7 @@ export class Keyspace {
     this.arena = new Arena()
     this.records = new Records(this.arena)
     this.state = new KeyspaceState(random, bySlot)
+    this.arena.isAccepted = () => this.state.applying
     this.snapshotRunning = false
     this.lazyFreed = 0
     this.discarded = []

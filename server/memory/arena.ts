@@ -8,8 +8,10 @@
  * A page with few blocks is evacuated: it serves no allocations, while the owners of its blocks move them to
  * other pages (`mover.ts`). Departs from jemalloc, which Redis uses: no threads, exact accounting.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
 import type { ArenaMap } from './arena-map.ts'
+import { leaves } from './reserve.ts'
 import { SEGMENT_MASK, SEGMENT_SHIFT, SEGMENTS_MAX, Segments, UNIT_SHIFT } from './segments.ts'
 import {
   blockSize,
@@ -46,6 +48,8 @@ export class Arena extends Segments {
    * Freed blocks that another thread may still read, reference and size in turn; null while no thread does.
    */
   private retired: number[] | null
+  /** Bytes of the large blocks, and of all blocks of the pages, free or not. */
+  private laidOut: number
   private pageClass: Uint8Array
   private pageUsed: Uint16Array
   private pageFree: Int32Array
@@ -69,6 +73,7 @@ export class Arena extends Segments {
     this.evacuating = 0
     this.walks = new Walks()
     this.retired = null
+    this.laidOut = 0
     const pages = 1024
     this.pageClass = new Uint8Array(pages)
     this.pageUsed = new Uint16Array(pages)
@@ -145,6 +150,11 @@ export class Arena extends Segments {
   /** The real size in bytes of a block of `size` bytes: how far its content can grow in place. */
   goodSize(size: number): number {
     return size <= SMALL_MAX ? blockSize(size) : largeSize(size)
+  }
+
+  /** Bytes that blocks of the present sizes can take before the reserve; negative inside it. */
+  vacant(): number {
+    return this.room() + this.laidOut - this.used + this.slabs.freeUnits * UNIT_BYTES - this.reserve
   }
 
   /** Frees the empty pages and segments that are kept in reserve; useful after much was freed. */
@@ -246,6 +256,9 @@ export class Arena extends Segments {
   // ---------------------------------------------------------------------------------------------------------
 
   private newPage(c: number): number {
+    // Writes have taken the free blocks that the evacuation counted on.
+    if (this.crowded && this.evacuating > 0 && !this.fits(leaves.begun, 0)) this.endEvacuation()
+    if (this.heads[c]! >= 0) return this.heads[c]!
     const page = this.takePage(classUnits[c]!) >>> PAGE_SHIFT
     this.widen(page + 1)
     this.pageClass[page] = c
@@ -254,6 +267,7 @@ export class Arena extends Segments {
     this.pageFree[page] = 0
     this.pageFresh[page] = classBlocks[c]!
     this.holes[c]! += classBlocks[c]!
+    this.laidOut += classBlocks[c]! * classSize[c]!
     this.link(page, c)
     return page
   }
@@ -271,6 +285,7 @@ export class Arena extends Segments {
   private freePage(page: number, c: number): void {
     this.pageClass[page] = NO_CLASS
     this.holes[c]! -= classBlocks[c]!
+    this.laidOut -= classBlocks[c]! * classSize[c]!
     this.giveRun(page << PAGE_SHIFT, classUnits[c]!)
   }
 
@@ -295,11 +310,13 @@ export class Arena extends Segments {
     const ref = this.takeLarge(size)
     this.widen((ref >>> PAGE_SHIFT) + 1)
     this.used += size
+    this.laidOut += size
     return ref
   }
 
   private freeLarge(ref: number, size: number): void {
     this.used -= size
+    this.laidOut -= size
     this.giveLarge(ref, size)
   }
 

@@ -20,7 +20,13 @@ function listOf(first: number, length: number): number {
   return 2 * length + (pageFrom(first) + PAGE_UNITS <= first + length ? 1 : 0)
 }
 
+function wholePages(first: number, length: number): number {
+  return Math.max(0, Math.floor((first + length - pageFrom(first)) / PAGE_UNITS))
+}
+
 export class Runs {
+  /** Number of whole pages in all free runs. */
+  freePages: number
   /** Number of segments that are completely free. */
   emptySegments: number
   /** A free run's length at its first and its last unit; a taken run's, negated, at its first; else 0. */
@@ -31,6 +37,7 @@ export class Runs {
   private readonly heads: Int32Array
 
   constructor() {
+    this.freePages = 0
     this.emptySegments = 0
     this.lengths = new Int16Array(0)
     this.next = new Int32Array(0)
@@ -105,6 +112,7 @@ export class Runs {
     this.previous[first] = 0
     if (head !== 0) this.previous[head] = first
     this.heads[list] = first
+    this.freePages += wholePages(first, length)
     if (list === EMPTY) this.emptySegments++
   }
 
@@ -119,6 +127,7 @@ export class Runs {
     if (previous !== 0) this.next[previous] = next
     else this.heads[list] = next
     if (next !== 0) this.previous[next] = previous
+    this.freePages -= wholePages(first, length)
     if (list === EMPTY) this.emptySegments--
     return length
   }

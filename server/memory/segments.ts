@@ -6,8 +6,9 @@
 
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
 import { ChunkPool } from './chunk-pool.ts'
+import { ARENA_FULL, leaves, NoRoom } from './reserve.ts'
 import { Runs } from './runs.ts'
-import { RUN_MAX, SEGMENT_BYTES, SEGMENT_UNITS, UNIT_BYTES } from './size-classes.ts'
+import { PAGE_BYTES, RUN_MAX, SEGMENT_BYTES, SEGMENT_UNITS, UNIT_BYTES } from './size-classes.ts'
 import { Slabs, slabBytes } from './slabs.ts'
 
 export const SEGMENT_SHIFT = 17
@@ -18,6 +19,11 @@ export const UNIT_SHIFT = 9
 export const SEGMENTS_MAX: number = (1 << (32 - SEGMENT_SHIFT)) - 1
 /** Empty segments that are kept in reserve before further ones go back to the pool. */
 const SPARE_SEGMENTS = 2
+/** The reserve is this share of the segments, 256 MiB, but enough for a page of each class several times. */
+const RESERVE_SHARE = 1 / 128
+const RESERVE_SEGMENTS_MIN = 32
+/** With more free segments than this, no request of 1 GB can exhaust them by its arguments. */
+const CROWDED_SEGMENTS = 4096
 
 const NO_BYTES = withView(Buffer.alloc(0))
 const NO_WORDS = new Int32Array(0)
@@ -38,8 +44,16 @@ export class Segments {
   /** Called during an allocation that makes `active` exceed `growthMark`; it may not use the arena. */
   onGrowth: () => void
   growthMark: number
+  /** Whether the end of the addresses is so near that writes must ask for room. */
+  crowded: boolean
+  /** Called when that changes, during an allocation; it may not use the arena. */
+  onCrowded: () => void
+  /** Whether the running work comes from a primary or a file. */
+  isAccepted: () => boolean
+  /** The first segment number that is not available. */
+  private end: number
   private readonly runs: Runs
-  private readonly slabs: Slabs
+  protected readonly slabs: Slabs
   private readonly emptyNumbers: number[]
 
   constructor() {
@@ -52,6 +66,10 @@ export class Segments {
     this.pool = new ChunkPool()
     this.onGrowth = () => {}
     this.growthMark = Number.POSITIVE_INFINITY
+    this.crowded = false
+    this.onCrowded = () => {}
+    this.isAccepted = () => false
+    this.end = SEGMENTS_MAX
     this.runs = new Runs()
     this.slabs = new Slabs()
     this.emptyNumbers = []
@@ -65,6 +83,59 @@ export class Segments {
   /** These bytes, and those that are free but have not returned to the system. */
   resident(): number {
     return this.pool.active + this.pool.idle
+  }
+
+  /** Makes the arena smaller: it can grow by so many bytes from now on. */
+  confine(bytes: number): void {
+    this.end = Math.min(SEGMENTS_MAX, this.end - this.freeNumbers() + Math.floor(bytes / SEGMENT_BYTES))
+    this.recount()
+  }
+
+  /** Bytes of the reserve (`reserve.ts`). */
+  get reserve(): number {
+    return Math.max(RESERVE_SEGMENTS_MIN, Math.ceil(this.end * RESERVE_SHARE)) * SEGMENT_BYTES
+  }
+
+  /** Bytes of the free addresses that can hold pages. */
+  room(): number {
+    return this.freeNumbers() * SEGMENT_BYTES + this.runs.freePages * PAGE_BYTES
+  }
+
+  /**
+   * Whether a share of the reserve is left after `bytes` more, of which `whole` need segments of their own.
+   * Any write may need a few of these, so those that are known to are refused first.
+   */
+  fits(share: number, bytes: number, whole = 0): boolean {
+    const left = this.reserve * share
+    const segmentBytes = this.freeNumbers() * SEGMENT_BYTES
+    return this.room() >= left + bytes && segmentBytes >= (whole > 0 ? left + whole : left / 2)
+  }
+
+  /** Whether the running work may go on, and take so many bytes. */
+  allows(bytes: number): boolean {
+    if (bytes < SEGMENT_BYTES && !this.crowded) return true
+    const share = this.isAccepted() ? leaves.accepted : leaves.begun
+    // The sizes of the blocks are unknown. Much of them may need segments, and leave an eighth of each unused.
+    const addresses = (bytes * 8) / 7
+    return this.fits(share, addresses, bytes < SEGMENT_BYTES ? 0 : addresses)
+  }
+
+  /**
+   * Called before a large change, and before each element of a detached value.
+   * @throws NoRoom unless the arena `allows` it
+   */
+  demand(bytes = 0): void {
+    if (!this.allows(bytes)) throw new NoRoom(ARENA_FULL)
+  }
+
+  private freeNumbers(): number {
+    return this.end - this.bytes.length + this.emptyNumbers.length
+  }
+
+  private recount(): void {
+    if (this.crowded === this.freeNumbers() < CROWDED_SEGMENTS) return
+    this.crowded = !this.crowded
+    this.onCrowded()
   }
 
   /** Maps the memory of a segment of another thread's arena to the same segment here, read-only. */
@@ -126,7 +197,6 @@ export class Segments {
 
   private newNumber(): number {
     const segment = this.bytes.length
-    if (segment >= SEGMENTS_MAX) throw new RangeError('the arena is full: 32 GiB of references are in use')
     this.bytes.push(NO_BYTES)
     this.views.push(NO_BYTES.view)
     this.words.push(NO_WORDS)
@@ -136,11 +206,14 @@ export class Segments {
 
   /** Creates a segment and returns its number; `shown`: another thread may read it. */
   private install(size: number, shown: boolean): number {
+    if (this.freeNumbers() === 0)
+      throw new RangeError('the arena is full: the server has no room for this data')
     const segment = this.emptyNumbers.pop() ?? this.newNumber()
     // Buffers instead of plain Uint8Arrays: all byte sources then have one hidden class, and Buffer's fast
     // copies.
     this.lay(segment, withView(this.pool.take(size, shown ? segment : 0)))
     this.reserved += size
+    this.recount()
     return segment
   }
 
@@ -160,5 +233,6 @@ export class Segments {
     this.doubles[segment] = NO_DOUBLES
     this.emptyNumbers.push(segment)
     this.pool.give(bytes)
+    this.recount()
   }
 }

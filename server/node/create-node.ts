@@ -184,6 +184,7 @@ function createGates(server: Server, replication: Replication, { eviction }: Upk
       if (eviction.unfinished) server.keyspace.onPending()
       return room
     },
+    evictUntil: (isEnough, bytes) => eviction.evictUntil(isEnough, bytes),
     // Set by `createPersistence`.
     diskError: () => null,
   })

@@ -78,7 +78,7 @@ function warnOfArena(maxmemory: number, logger: Log): void {
   if (maxmemory <= ARENA_BYTES_MAX) return
   logger.warning(
     `WARNING: maxmemory is ${maxmemory} bytes, but data can take ${ARENA_BYTES_MAX} bytes at most ` +
-      '(32 GiB): this limit is never reached, so nothing is ever evicted. Set it below that.',
+      '(32 GiB): keys are evicted, or writes refused, from there on.',
   )
 }
 

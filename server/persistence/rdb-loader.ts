@@ -2,6 +2,7 @@
  * Loads an RDB stream into databases, from a file or a primary. Each value is built in a detached record and
  * put under its key when it is complete.
  */
+
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { FunctionLibraries } from '../engine/function-libraries.ts'
@@ -11,6 +12,7 @@ import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { DetachedRecord } from '../keyspace/detached-record.ts'
 import { CLOCK_MASK } from '../keyspace/records.ts'
+import { DOES_NOT_FIT, NoRoom } from '../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../rdb/rdb-error.ts'
 import { ValueBuilder } from '../rdb/read/build-value.ts'
 import type { RdbEntry } from '../rdb/read/rdb-codec.ts'
@@ -161,6 +163,8 @@ export class RdbLoader implements RdbHandler {
     state.applying = true
     try {
       return this.reader.push(chunk, off, len, sum)
+    } catch (error) {
+      throw error instanceof NoRoom ? new RdbError(DOES_NOT_FIT, this.offset, 'unsupported') : error
     } finally {
       state.applying = false
     }
@@ -216,12 +220,13 @@ export class RdbLoader implements RdbHandler {
   }
 
   resizeDb(keys: number): void {
-    this.db.table.reserve(keys)
+    if (!this.server.keyspace.arena.crowded) this.db.table.reserve(keys)
   }
 
   string(key: ByteSlice, value: ByteSlice, expireAtMs: number, idleSeconds: number, freq: number): void {
     if (this.isExpired(expireAtMs)) return
     const { db } = this
+    this.server.keyspace.arena.demand()
     db.writeKey(key.bytes, key.off, key.len)
     db.set(value.bytes, value.off, value.len, expireAtMs)
     this.keys++

@@ -91,7 +91,7 @@ export class SyncLoader {
     if (this.flushed) this.server.setLoading(false)
   }
 
-  /** Above maxmemory: frees what was removed before, and then the old data. */
+  /** Above maxmemory, or near the end of the arena: frees what was removed before, and then the old data. */
   private makeRoom(): void {
     if (this.mode === 'swapdb' || this.fits()) return
     const { keyspace, logger } = this.server
@@ -100,8 +100,8 @@ export class SyncLoader {
     while (keyspace.reclaim());
     if (this.fits() || keyspace.keys() === 0) return
     logger.warning(
-      'MASTER <-> REPLICA sync: The old and the new data together exceed maxmemory, so the old data is ' +
-        'removed now. repl-diskless-load swapdb would keep it.',
+      'MASTER <-> REPLICA sync: The old and the new data together exceed maxmemory or 32 GiB, so the old ' +
+        'data is removed now. repl-diskless-load swapdb would keep it.',
     )
     this.flush()
     while (keyspace.reclaim());
@@ -109,6 +109,9 @@ export class SyncLoader {
 
   private fits(): boolean {
     const { maxmemoryBytes } = this.server.settings
+    const { arena } = this.server.keyspace
+    // A piece of the payload can become much larger when it is unpacked.
+    if (arena.crowded && !arena.fits(1, 0, arena.reserve)) return false
     return maxmemoryBytes === 0 || this.server.usedMemory() <= maxmemoryBytes
   }
 

@@ -13,6 +13,7 @@
  * The commands run as those of a file do, so nothing expires, and are logged as they came. Before COMMIT any
  * error, and the loss of the connection, deletes what was imported.
  */
+
 import { withView } from '../../../shared/bytes/view.ts'
 import { Client, clientState } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
@@ -23,6 +24,7 @@ import { arityError } from '../../engine/admission/unknown-command.ts'
 import { slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
+import { NoRoom } from '../../memory/reserve.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { SlotAcceptance } from './acceptance.ts'
 import type { MigrationParts } from './job.ts'
@@ -72,7 +74,9 @@ export class SlotImport extends SlotAcceptance {
     const { ctx, server } = engine
     this.heard()
     if (!this.checkData()) return
-    const refusal = gates.checks.memory(client, client.lastCommand!, flagBit.denyoom) ?? gates.writesRefused()
+    const refusal =
+      gates.checks.memory(client, client.lastCommand!, client.parser.args, flagBit.denyoom) ??
+      gates.writesRefused()
     if (refusal !== null) return this.end('failed', refusal)
     const { reply, keyspace } = server
     const { errors, muted } = reply
@@ -121,7 +125,13 @@ export class SlotImport extends SlotAcceptance {
     if (slot < 0 || !this.has(slot)) return `'${entry.name}' is no write to the slots that are imported`
     keyspace.slots.expected = slot
     const before = reply.errors
-    engine.apply(this.applier, entry, args)
+    try {
+      engine.apply(this.applier, entry, args)
+    } catch (error) {
+      if (!(error instanceof NoRoom)) throw error
+      if (keyspace.detached.held) keyspace.detached.discard()
+      return `'${entry.name}' has failed: ${error.message}`
+    }
     if (reply.errors !== before) return `'${entry.name}' has failed: ${reply.lastError}`
     engine.server.confirmation.commit.changes?.add(entry, args)
     engine.propagation.write(0, logged)

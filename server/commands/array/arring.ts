@@ -24,6 +24,7 @@ export const arring = arrayCommand({
     const arrays = writeOrCreateArray(ctx, args)
     if (arrays === undefined) return
     if (needsResize(size, arrays.readLength(length), arrays.readNext(next))) {
+      arrays.blocks.arena.demand(arrays.blocks.footprint)
       const blocks = resized(arrays, size)
       ctx.db.renew(4)
       blocks.giveTo(ctx.db)

@@ -59,6 +59,7 @@ function store(ctx: ServerContext, args: Args, search: Search, found: FoundMembe
     const score = storeDistance ? found.distance[i]! / metres : found.score[i]!
     const off = found.off[i]!
     const len = found.len[i]!
+    others.zsets.arena.demand()
     others.zsets.add(found.bytes, off, len, score)
     log?.number(score).bytes(found.bytes, off, len)
   }

@@ -2,6 +2,7 @@
 
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { ARENA_FULL } from '../../memory/reserve.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type Edit, growthOf, outermost } from '../../values/json/documents.ts'
 import { jsonType } from '../../values/json/json-type.ts'
@@ -86,6 +87,8 @@ export function checkDepth(ctx: NodeContext, depth: number, value: Pick<JsonValu
 
 export function checkGrowth(ctx: NodeContext, text: JsonText, growth: number): void {
   if (growth > 0 && text.length + growth > DOCUMENT_BYTES_MAX && hasLimits(ctx)) throw tooLarge()
+  // Pages that have split are half full.
+  if (growth > 0 && !ctx.server.keyspace.arena.allows(2 * growth)) throw new JsonError(ARENA_FULL)
 }
 
 /** Makes the edits in the open document; false if there are none. */

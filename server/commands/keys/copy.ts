@@ -43,17 +43,18 @@ export const copy = command<ServerContext>({
     if (target === db && args.same(1, 2)) {
       return reply.error(errors.sameObject)
     }
-    if (db.read(args, 1) === 0) return reply.integer(0)
+    const { keyspace } = ctx.server
+    const source = db.read(args, 1)
+    if (source === 0) return reply.integer(0)
+    const bytes = db.records.isLarge(source) ? db.records.footprint(source, ctx.values) : 0
     const old = target.write(args, 2)
     const was = old === 0 ? null : target.records.type(old)
-    if (was !== null) {
-      if (!replace) return reply.integer(0)
-      target.remove()
-    }
+    if (was !== null && !replace) return reply.integer(0)
+    keyspace.arena.demand(bytes)
+    if (was !== null) target.remove()
     const is = db.records.type(db.peek(args, 1))
     if ((db.records.meta & TYPE_BITS) === 0) copyString(db, target, args)
     else {
-      const { keyspace } = ctx.server
       copyCollection(keyspace, db, buf, off[2]!, len[2]!)
       target.write(args, 2)
       target.adoptDetached(keyspace.detached)

@@ -175,7 +175,7 @@ function buildList(
   gets: SortPattern[],
   store: number,
 ): void {
-  const { detached, others } = ctx.server.keyspace
+  const { arena, detached, others } = ctx.server.keyspace
   const { lists } = others
   const { elements } = items
   detached.begin(type.list, args.buf, args.off[store]!, args.len[store]!, -1, EMPTY_LIST)
@@ -183,8 +183,10 @@ function buildList(
   for (let n = 0; n < order.length; n++) {
     const off = elements.off[order[n]!]!
     const len = elements.len[order[n]!]!
+    arena.demand()
     if (gets.length === 0) lists.append(elements.bytes, off, len)
     for (const get of gets) {
+      arena.demand()
       if (get.find(ctx, elements.bytes, off, len)) lists.append(get.bytes, get.off, get.len)
       else lists.append(elements.bytes, off, 0)
     }

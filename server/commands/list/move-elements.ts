@@ -124,6 +124,9 @@ function replyBlock({ reply }: ServerContext, block: Args, toFirst: boolean): vo
   }
 }
 
+/** The most bytes that a list adds to an element. */
+const ENTRY_OVERHEAD = 10
+
 /** Moves elements within the open list. */
 function moveWithin(ctx: ServerContext, args: Args, block: Args, { fromFirst, toFirst }: Move): void {
   const { lists } = ctx.values
@@ -142,6 +145,8 @@ function moveBetween(ctx: ServerContext, args: Args, block: Args, { fromFirst, t
   const { lists } = ctx.values
   const target = ctx.write(args, 2, type.list)
   if (target === -1) return false
+  // The elements are in both lists for a moment.
+  ctx.server.keyspace.arena.demand(block.extent() + ENTRY_OVERHEAD * block.argc)
   if (target === 0) {
     db.create(type.list, lists.sizeOf(block, 0), -1)
     lists.beginWith(db, block, 0, toFirst)

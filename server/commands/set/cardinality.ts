@@ -97,6 +97,7 @@ function countInto(
     const { element } = sets
     for (let p = sets.walk(0); p !== -1 && seen.length() < limit; p = sets.walk(p)) {
       const { bytes, off, len } = element
+      seen.arena.demand()
       if (set.sets.contains(bytes, off, len) === inside) seen.add(bytes, off, len)
     }
   }

@@ -55,6 +55,7 @@ export function addDifference(sources: readonly (Source | null)[], target: Sets)
   const { sets } = first
   const { element } = sets
   for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) {
+    target.arena.demand()
     if (!inAnyOther(sources)) target.add(element.bytes, element.off, element.len)
   }
 }

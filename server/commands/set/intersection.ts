@@ -41,6 +41,7 @@ export function addCommon(sources: readonly Source[], target: Sets): void {
   for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) {
     if (!inAllOthers(sources)) continue
     integers &&= isInt64Text(element.bytes, element.off, element.len)
+    target.arena.demand()
     target.add(element.bytes, element.off, element.len)
   }
   if (integers) target.toIntset()

@@ -9,5 +9,8 @@ export function addAll(sources: readonly (Source | null)[], target: Sets): void 
 
 export function addMembers({ sets }: Source, target: Sets): void {
   const { element } = sets
-  for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) target.add(element.bytes, element.off, element.len)
+  for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) {
+    target.arena.demand()
+    target.add(element.bytes, element.off, element.len)
+  }
 }

@@ -3,7 +3,7 @@
  */
 import type { ServerContext } from '../../engine/context.ts'
 import { evictionPolicy } from '../../engine/import-mode.ts'
-import { ARENA_BYTES_MAX } from '../../memory/arena.ts'
+import { ARENA_FULL } from '../../memory/reserve.ts'
 import { ARRAY_BYTES_MAX } from '../../values/paged/flat-array.ts'
 import { hasLimits } from '../has-limits.ts'
 import { Refusal } from './sketch-command.ts'
@@ -14,7 +14,6 @@ const VALUE_BYTES_MAX = 2_000_000_000
 const USUAL_BYTES = 64 * 1024
 
 const TOO_LARGE = `ERR Insufficient memory: a filter or sketch may have at most ${VALUE_BYTES_MAX} bytes`
-const ARENA_FULL = `OOM command not allowed when data would exceed ${ARENA_BYTES_MAX} bytes`
 const OVER_MAXMEMORY = "OOM command not allowed when used memory would exceed 'maxmemory'."
 
 /** The error for `bytes` more in a value that has `present`; null if there is room. */
@@ -22,8 +21,8 @@ export function lackOfRoom(ctx: ServerContext, bytes: number, present: number): 
   const { server } = ctx
   const isLimited = hasLimits(ctx)
   if (!(isLimited ? present + bytes <= VALUE_BYTES_MAX : bytes <= ARRAY_BYTES_MAX)) return TOO_LARGE
+  if (!server.keyspace.arena.allows(bytes)) return ARENA_FULL
   if (bytes <= USUAL_BYTES) return null
-  if (server.keyspace.arena.used + bytes > ARENA_BYTES_MAX) return ARENA_FULL
   const { maxmemoryBytes } = server.settings
   if (!isLimited || maxmemoryBytes === 0) return null
   const staying = evictionPolicy(server) === 'noeviction' ? server.countedMemory() : present

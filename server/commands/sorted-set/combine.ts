@@ -180,6 +180,7 @@ function unite(from: Source[], aggregate: number, result: SortedSets): void {
       const { bytes, off, len } = source.element
       const score = weighed(source, aggregate)
       if (!result.find(bytes, off, len)) {
+        result.arena.demand()
         result.insert(score, bytes, off, len)
         if (len > longest) longest = len
         continue
@@ -217,6 +218,7 @@ function subtract(from: Source[], result: SortedSets): void {
 /** Adds the current member of a source, which no source contains twice. */
 function put(source: Source, score: number, result: SortedSets): void {
   const { bytes, off, len } = source.element
+  result.arena.demand()
   result.find(bytes, off, len)
   result.insert(score, bytes, off, len)
   if (len > longest) longest = len

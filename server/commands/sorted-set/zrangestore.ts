@@ -56,6 +56,7 @@ function copyRange(
   source.at(reverse ? from + count - 1 : from)
   for (let left = count; ; reverse ? source.backward() : source.forward()) {
     const { bytes, off, len } = source.element
+    target.arena.demand()
     target.add(bytes, off, len, source.score)
     if (--left === 0) return
   }

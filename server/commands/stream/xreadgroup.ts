@@ -1,6 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { PENDING_BYTES } from '../../values/stream/pending-entry.ts'
 import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
@@ -61,6 +62,7 @@ function readIds(ctx: ServerContext, args: Args, request: ReadRequest): Wanted |
   const { keyAt, keyCount, groupAt } = request
   const { streams } = ctx.values
   const wanted: Wanted = []
+  let pending = 0
   for (let i = keyAt; i < keyAt + keyCount; i++) {
     const idAt = i + keyCount
     const ref = ctx.read(args, i, type.stream)
@@ -83,8 +85,19 @@ function readIds(ctx: ServerContext, args: Args, request: ReadRequest): Wanted |
       if (!readStrictId(ctx, args, idAt, id)) return null
       wanted.push(id.isMax ? null : id)
     }
+    if (!request.noAck && wanted.at(-1) === null) pending += mostDelivered(streams, request)
   }
+  // With their places in the indexes of the group and the consumer.
+  ctx.server.keyspace.arena.demand(2 * PENDING_BYTES * pending)
   return wanted
+}
+
+/** A bound on the new entries that the open group gets. They are counted only if it matters. */
+function mostDelivered(streams: Streams, { most }: ReadRequest): number {
+  const bound = Math.min(most, streams.length)
+  if (streams.arena.allows(2 * PENDING_BYTES * bound)) return bound
+  streams.readDelivered(at)
+  return at.increment() ? streams.cursor.count(at, LAST, most) : 0
 }
 
 function meaningless(id: string): string {

@@ -113,6 +113,7 @@ function createSet({ db, values }: ServerContext, form: Form): VectorSet {
     throw new VectorSetError(
       `ERR REDUCE: input times output dimensions may be at most ${PROJECTION_CELLS_MAX}`,
     )
+  values.blocks.arena.demand(form.inputs * form.dimensions * Float32Array.BYTES_PER_ELEMENT)
   db.create(vectorSetType.number, 4, -1)
   const set = values.vectorSets.create(db, form)
   set.projection?.generate(form.dimensions)

@@ -12,6 +12,8 @@ export interface AdmissionState {
   goodReplicas(): number
   /** Evicts keys by the configured policy; true when memory is below the limit afterwards. */
   makeRoom(): boolean
+  /** See `Eviction.evictUntil`. */
+  evictUntil(isEnough: () => boolean, bytes: number): void
   /** The error that refuses writes while saves or appends fail, or null. */
   diskError(): string | null
 }

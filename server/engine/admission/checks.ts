@@ -13,8 +13,10 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { ARENA_FULL, leaves } from '../../memory/reserve.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
+import { needOf } from './arena-room.ts'
 
 export class Checks {
   /**
@@ -76,20 +78,31 @@ export class Checks {
   }
 
   /**
-   * Memory is below maxmemory, after eviction if necessary, or the command uses none. Inside MULTI every
+   * Memory is below its limit, after eviction if necessary, or the command uses none. Inside MULTI every
    * command uses memory, since it is queued.
    */
-  memory(client: Client, entry: CommandEntry, flags: number): string | null {
+  memory(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
     const { server } = this
-    const { maxmemoryBytes } = server.settings
     // Nothing is evicted inside a suspended script.
     if (server.busy !== null) return null
     this.full = false
-    if (maxmemoryBytes === 0 || server.loading) return null
-    if (this.admission.makeRoom() || client.has(clientState.master)) return null
+    if (server.memoryLimit() === 0 || server.loading) return null
+    const isBelow = this.admission.makeRoom()
+    if (client.has(clientState.master) || (isBelow && this.fitsArena(client, entry, args, flags))) return null
     this.full = true
     const uses = (flags & flagBit.denyoom) !== 0
-    return uses || (client.has(clientState.multi) && !ENDS_MULTI.has(entry.name)) ? errors.oom : null
+    if (!uses && (!client.has(clientState.multi) || ENDS_MULTI.has(entry.name))) return null
+    return isBelow ? ARENA_FULL : (server.memoryError() ?? errors.oom)
+  }
+
+  /** Free memory may lie in pieces that are too small for a request; it then evicts as much as it needs. */
+  private fitsArena(client: Client, entry: CommandEntry, args: Args, flags: number): boolean {
+    const { keyspace } = this.server
+    if (!keyspace.arena.crowded || (flags & (flagBit.denyoom | flagBit.no_mandatory_keys)) === 0) return true
+    const { bytes, whole } = needOf(keyspace, client, entry, args)
+    const fits = (): boolean => keyspace.arena.fits(leaves.unhindered, bytes, whole)
+    if (!fits()) this.admission.evictUntil(fits, bytes)
+    return keyspace.arena.fits(leaves.request, bytes, whole)
   }
 
   /**

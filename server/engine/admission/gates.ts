@@ -7,7 +7,6 @@
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { errors } from '../../../shared/resp/errors.ts'
 import { evictionPolicy } from '../import-mode.ts'
 import type { Server } from '../server.ts'
 import { endTransaction } from '../transaction.ts'
@@ -66,6 +65,7 @@ export class Gates {
     this.server = server
     this.admission = admission
     this.quorum = null
+    server.keyspace.arena.onCrowded = () => this.refresh()
     server.pauses.changed = () => this.refresh()
     if (server.router !== null) server.router.stats.onSwitched = () => this.refresh()
   }
@@ -75,13 +75,14 @@ export class Gates {
     const { server, admission } = this
     const { settings } = server
     let closed: number = flagBit.protected
-    if (settings.maxmemoryBytes === 0) this.checks.full = false
+    if (server.memoryLimit() === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
     this.nearLimit = server.keyspace.arena.used >= this.memoryMark
     if (admission.diskError() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
+    if (server.keyspace.arena.crowded) closed |= writes
     if (admission.isReplica() || server.pauses.deferring) closed |= -1
     if (this.quorum !== null) closed |= this.quorum.flags
     if (server.busy !== null || server.router?.stats.enabled) closed |= -1
@@ -139,7 +140,7 @@ export class Gates {
       checks.permission(client, entry, args) ??
       checks.slot(client, entry, args, flags) ??
       (pauses ? null : redirect) ??
-      checks.memory(client, entry, flags) ??
+      checks.memory(client, entry, args, flags) ??
       checks.disk(client, entry, flags) ??
       checks.replicas(client, flags) ??
       // A write may wait while a primary is stepping down: its clients are about to be disconnected.
@@ -160,11 +161,8 @@ export class Gates {
   /** The error that a client's write would get now, or null. Nothing is evicted to find out. */
   writesRefused(): string | null {
     const { server, admission, checks } = this
-    const { maxmemoryBytes } = server.settings
-    const full =
-      maxmemoryBytes > 0 && evictionPolicy(server) === 'noeviction' && server.countedMemory() > maxmemoryBytes
-    if (full) return errors.oom
     return (
+      (evictionPolicy(server) === 'noeviction' ? server.memoryError() : null) ??
       admission.diskError() ??
       checks.noReplicas() ??
       checks.noWrites() ??

@@ -83,7 +83,8 @@ export class Eviction {
     if (state.exceededSince === 0) state.exceededSince = state.now
     for (let steps = 0; this.goesOn(steps < RECLAIM_SLICES, ceiling) && keyspace.reclaim(); steps++);
     // What is already being freed may be enough: until that is known, no key is evicted.
-    const more = keyspace.reclaimable() || this.evict(ceiling)
+    const most = host.tenacity() >= 100 ? Infinity : Math.max(1, host.tenacity() * KEYS_PER_TENACITY)
+    const more = keyspace.reclaimable() || this.evict(steps => this.goesOn(steps < most, ceiling))
     if (!this.over()) {
       this.within()
       return true
@@ -93,18 +94,26 @@ export class Eviction {
     return more
   }
 
+  /** Evicts below the limit too, for a request that finds no place, but little more than its `bytes`. */
+  evictUntil(isEnough: () => boolean, bytes: number): void {
+    const { host, keyspace } = this
+    if (host.suspended() || keyspace.state.paused) return
+    const live = (): number => keyspace.arena.used - keyspace.held()
+    const least = live() - bytes
+    if (least > 0) this.evict(() => !isEnough() && live() > least)
+  }
+
   private goesOn(withinBound: boolean, ceiling: number): boolean {
     return this.over() && (withinBound || this.host.used() > ceiling)
   }
 
-  /** Evicts a batch of keys, and on down to `ceiling` bytes; false when nothing is left to evict or free. */
-  private evict(ceiling: number): boolean {
+  /** Evicts a batch of keys; false when nothing is left to evict or free. */
+  private evict(goesOn: (steps: number) => boolean): boolean {
     const { host, keyspace } = this
     const policy = host.policy()
-    const most = host.tenacity() >= 100 ? Infinity : Math.max(1, host.tenacity() * KEYS_PER_TENACITY)
     let evicted = 0
     let found = policy !== 'noeviction'
-    for (let steps = 0; found && this.goesOn(steps < most, ceiling); steps++) {
+    for (let steps = 0; found && goesOn(steps); steps++) {
       // An evicted collection is freed in pieces, and may be enough.
       if (keyspace.reclaimable()) {
         keyspace.reclaim()

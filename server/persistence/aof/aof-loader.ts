@@ -17,6 +17,7 @@ import type { Engine } from '../../engine/engine.ts'
 import { type Change, isMetadata, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
+import { DOES_NOT_FIT, NoRoom } from '../../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
 import { RdbLoader } from '../rdb-loader.ts'
@@ -313,8 +314,14 @@ export class AofLoader implements EntryTaker {
     const { databases } = engine.server.keyspace
     const before = reply.errors
     reply.mute()
-    engine.apply(client, entry, args)
-    reply.unmute()
+    try {
+      engine.apply(client, entry, args)
+    } catch (error) {
+      if (error instanceof NoRoom) this.refuse(DOES_NOT_FIT, () => DOES_NOT_FIT)
+      throw error
+    } finally {
+      reply.unmute()
+    }
     if (reply.errors === before) return
     // The following commands would go to the wrong database.
     if (entry.name === 'select') this.refuse(reply.lastError, () => tooManyDatabases(databases.length))

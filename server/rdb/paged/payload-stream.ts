@@ -1,5 +1,7 @@
 /** Builds a paged value from a payload of DUMP that arrives in chunks, which may end anywhere. */
+
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { ARENA_FULL, NoRoom } from '../../memory/reserve.ts'
 import { LARGE } from '../../values/value-owner.ts'
 import { dumpVersion, FOOTER, verifyDumpPayload, WRONG_FOOTER } from '../dump-payload.ts'
 import { RdbError } from '../rdb-error.ts'
@@ -41,7 +43,7 @@ export class PayloadStream {
       this.isComplete = (this.run ??= this.open()).advance(this.cursor)
     } catch (error) {
       if (error === SHORT) this.cursor.rewind()
-      else if (error instanceof RdbError) this.damage = error.message
+      else if (error instanceof RdbError || error instanceof NoRoom) this.damage = error.message
       else throw error
     }
     if (this.damage !== null) this.builder.discard()
@@ -56,6 +58,7 @@ export class PayloadStream {
     if (checksum && !crc.matches(tail, 2)) return WRONG_FOOTER
     const isKnown = isKnownForm(this.typeByte, dumpVersion(tail, 0, FOOTER))
     if (this.isComplete && isKnown) return null
+    if (this.damage === ARENA_FULL) return ARENA_FULL
     return `ERR Bad data format: ${this.damage ?? (this.isComplete ? NOT_PAGED : 'the value is cut short')}`
   }
 

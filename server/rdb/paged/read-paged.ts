@@ -43,6 +43,7 @@ class PagedSource implements Source, ItemReader {
   }
 
   *take<T>(read: (items: ItemReader) => T): Generator<void, T> {
+    this.values.blocks.arena.demand()
     for (;;) {
       try {
         const result = read(this)
@@ -68,6 +69,7 @@ class PagedSource implements Source, ItemReader {
   *piece(length: number): Generator<void, Uint8Array> {
     const { cursor, decoded } = this
     if (decoded !== null) {
+      this.values.blocks.arena.demand()
       this.decoded = decoded.subarray(length)
       return decoded.subarray(0, length)
     }

@@ -51,6 +51,7 @@ export class ValueBuilder {
    */
   begin(type: ValueType, buf: Uint8Array, off: number, len: number, expireAt: number, count: number): void {
     assert(this.collection === null, 'one value at a time is built')
+    this.values.blocks.arena.demand()
     this.collection = type.collection!
     const { bench, values, limits } = this
     bench.begin(type.number, buf, off, len, expireAt, LP_EMPTY)

@@ -106,6 +106,7 @@ class ElementsRun implements RdbValueRun {
     }
     const { element } = form
     while (reading.left > 0) {
+      builder.values.blocks.arena.demand()
       element!(cursor, reading)
       reading.left--
       cursor.commit()

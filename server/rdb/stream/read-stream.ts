@@ -89,6 +89,7 @@ export class StreamRun implements RdbValueRun {
       if (this.consumer !== 0) streams.openOwn(this.consumer)
     }
     while (this.stage !== 'done') {
+      builder.values.blocks.arena.demand()
       this.stage = this.step(cursor, streams)
       cursor.commit()
     }

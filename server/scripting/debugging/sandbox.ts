@@ -36,6 +36,7 @@ function privateEngine(real: Engine): Engine {
     awaitsData: () => false,
     goodReplicas: () => 0,
     makeRoom: () => true,
+    evictUntil() {},
     diskError: () => null,
   })
   const engine = new Engine(server, real.commands, gates, new Users(real.commands))

@@ -11,6 +11,8 @@ import type { Source } from './source.ts'
 
 /** Of the indexed values of one document, which is indexed at once. */
 const INDEXED_BYTES_MAX = 16 * 2 ** 20
+/** A text of short, distinct words grows most: each becomes a term with a list of its own. */
+const GROWTH_MAX = 32
 
 /** The JSON values that a type takes, alone or in arrays. */
 const KINDS: Readonly<Partial<Record<FieldType, readonly Kind[]>>> = {
@@ -30,6 +32,8 @@ export type Value =
 export interface Content {
   readonly score: number
   readonly due: number
+  /** A generous estimate of the bytes that it takes in an index. */
+  readonly footprint: number
   /** For each field. */
   readonly values: readonly Value[]
 }
@@ -53,7 +57,12 @@ export function contentOf(source: Source, definition: Definition): Content {
   })
   const { scoreField } = definition
   const score = scoreField === null ? Number.NaN : numberOf(source.valueAt(scoreField) ?? '')
-  return { values, score: Number.isFinite(score) ? score : definition.score, due: source.due }
+  return {
+    values,
+    footprint: bytes * GROWTH_MAX,
+    score: Number.isFinite(score) ? score : definition.score,
+    due: source.due,
+  }
 }
 
 function tooLarge(): SearchError {

@@ -2,8 +2,10 @@
  * One index: which keys belong to it, and how it catches up with them. It is built by a scan of the database
  * while writes go on. Both only say "look at this key again", so their order does not matter.
  */
+
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { JITTER_MS } from '../../keyspace/keyspace-state.ts'
+import { ARENA_FULL } from '../../memory/reserve.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
@@ -114,7 +116,7 @@ export class Index {
   refresh(key: string): void {
     const { definition, source, store } = this
     try {
-      if (source.open(key, definition)) store.put(key, contentOf(source, definition))
+      if (source.open(key, definition)) this.put(key)
       else store.remove(key)
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
@@ -123,6 +125,12 @@ export class Index {
       store.remove(key)
     }
     this.lapsed = Math.max(this.lapsed, source.lapsed)
+  }
+
+  private put(key: string): void {
+    const content = contentOf(this.source, this.definition)
+    if (!this.surroundings.keyspace.arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
+    this.store.put(key, content)
   }
 
   /** One step of the scan, with at most one document. */

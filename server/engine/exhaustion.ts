@@ -1,0 +1,38 @@
+/**
+ * A command that runs into a limit of the arena or of JavaScript. That is no broken invariant: it becomes an
+ * error reply, unless data may be half changed.
+ */
+import { flagBit } from '../../shared/command/entry.ts'
+import { NoRoom } from '../memory/reserve.ts'
+import type { ServerContext } from './context.ts'
+
+const TOO_LONG = 'ERR the reply to this request would be a text of more than 512 MB'
+const TOO_LARGE = 'OOM command not allowed when it needs more memory than the server can allocate.'
+/** How V8 says that an allocation has failed or is beyond its limits. */
+const FAILED_ALLOCATION = /allocation failed|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
+
+/**
+ * Ends a command that has thrown. A client that has got a part of its reply is disconnected.
+ * @param silent whether the command has not written any reply or message
+ * @throws any exception that is not about a limit, and any after a change
+ */
+export function refuseExhausted(ctx: ServerContext, flags: number, error: unknown, silent: boolean): void {
+  // Commands that run scripts have `no_mandatory_keys`.
+  const onlyReads = (flags & (flagBit.readonly | flagBit.no_mandatory_keys)) === flagBit.readonly
+  const refusal = refusalFor(error, onlyReads)
+  if (refusal === null || ctx.dirty > 0 || !(silent || (onlyReads && !ctx.inScript))) throw error
+  const { client, server } = ctx
+  if (server.keyspace.detached.held) server.keyspace.detached.discard()
+  if (silent) return ctx.reply.error(refusal)
+  server.logger.warning(
+    `Closing client id=${client.id} addr=${client.addr}: no memory for the rest of its reply`,
+  )
+  server.close(client, true)
+}
+
+function refusalFor(error: unknown, onlyReads: boolean): string | null {
+  if (error instanceof NoRoom) return error.message
+  if (!(error instanceof Error)) return null
+  if (/^(Invalid string length|Cannot create a string longer)/.test(error.message)) return TOO_LONG
+  return onlyReads && error instanceof RangeError && FAILED_ALLOCATION.test(error.message) ? TOO_LARGE : null
+}
