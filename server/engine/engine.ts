@@ -27,7 +27,7 @@ import { CallTimer } from './call-timer.ts'
 import { ClientEviction } from './client-eviction.ts'
 import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
-import { refuseExhausted } from './exhaustion.ts'
+import { closeExhausted, refuseExhausted } from './exhaustion.ts'
 import { ServerHost } from './host.ts'
 import { Lookahead } from './lookahead.ts'
 import { connectMetadata } from './metadata/host.ts'
@@ -116,7 +116,11 @@ export class Engine<Parts extends object = object> {
     server.stats.netIn += n
     server.stats.reads++
     const heldBefore = client.parser.heldBytes()
-    client.parser.feed(chunk, n)
+    try {
+      client.parser.feed(chunk, n)
+    } catch (error) {
+      return closeExhausted(server, client, error)
+    }
     // A long request is largest just before it runs.
     if (heldBefore > 0) this.clientEviction.grown(client)
     // Messages that other clients caused earlier in the turn must leave before the replies that follow.
@@ -318,6 +322,7 @@ export class Engine<Parts extends object = object> {
     this.timer.begin(entry)
     try {
       if (keyspace.arena.crowded) demandRoom(keyspace, client, entry, args)
+      if (entry.usesHeap) this.server.heapRoom.demand(client, args)
       entry.run!(ctx, args)
     } catch (error) {
       refuseExhausted(ctx, entry.flags, error, reply.made + reply.pos + clients.delivered === made)

@@ -2,9 +2,11 @@
  * A command that runs into a limit of the arena or of JavaScript. That is no broken invariant: it becomes an
  * error reply, unless data may be half changed.
  */
+import type { Client } from '../../shared/client/client.ts'
 import { flagBit } from '../../shared/command/entry.ts'
 import { NoRoom } from '../memory/reserve.ts'
 import type { ServerContext } from './context.ts'
+import type { Server } from './server.ts'
 
 const TOO_LONG = 'ERR the reply to this request would be a text of more than 512 MB'
 const TOO_LARGE = 'OOM command not allowed when it needs more memory than the server can allocate.'
@@ -23,10 +25,17 @@ export function refuseExhausted(ctx: ServerContext, flags: number, error: unknow
   if (refusal === null || ctx.dirty > 0 || !(silent || (onlyReads && !ctx.inScript))) throw error
   const { client, server } = ctx
   if (server.keyspace.detached.held) server.keyspace.detached.discard()
-  if (silent) return ctx.reply.error(refusal)
-  server.logger.warning(
-    `Closing client id=${client.id} addr=${client.addr}: no memory for the rest of its reply`,
-  )
+  if (silent) ctx.reply.error(refusal)
+  else closeExhausted(server, client, error)
+}
+
+/**
+ * Disconnects a client for whose request or reply there is no memory.
+ * @throws any other exception
+ */
+export function closeExhausted(server: Server, client: Client, error: unknown): void {
+  if (refusalFor(error, true) === null) throw error
+  server.logger.warning(`Closing client id=${client.id} addr=${client.addr}: no memory for its buffers`)
   server.close(client, true)
 }
 

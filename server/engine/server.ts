@@ -29,6 +29,7 @@ import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
 import { Monitors } from '../observability/monitors.ts'
+import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Divergence } from './divergence.ts'
@@ -92,6 +93,7 @@ export class Server implements ReplySink {
   readonly batch: SendBatch = new SendBatch()
   readonly clients: Clients
   readonly buffers: ClientBuffers
+  readonly heapRoom: HeapRoom
   readonly pubsub: PubSub
   readonly slowWork: SlowWork
   readonly watches: Watches
@@ -186,6 +188,7 @@ export class Server implements ReplySink {
     this.reply = new ReplyWriter(this)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
+    this.heapRoom = new HeapRoom(parts.clock)
     this.pubsub = new PubSub(this.clients)
     const { keyspace } = this
     const { state } = keyspace
@@ -194,6 +197,7 @@ export class Server implements ReplySink {
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)
+    this.tracking.hasRoom = args => this.heapRoom.holds(args)
     state.events.tracking = this.tracking
     this.migratingKeys = new MigratingKeys(inCluster)
     this.divergence = new Divergence(this)

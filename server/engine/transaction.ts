@@ -1,8 +1,10 @@
 /** The queue of a transaction. */
+
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { type Client, clientState, type Queued } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { Args } from '../../shared/resp/args.ts'
+import { pushCopy } from './queued-copy.ts'
 import type { Server } from './server.ts'
 
 /**
@@ -20,7 +22,8 @@ export function enqueue(client: Client, entry: CommandEntry, args: Args): void {
   const queue = client.queue!
   const isShort = args.end > args.start && args.end - args.start <= SPARE_BYTES
   const isSpare = isShort && queue.length < SPARES_PER_QUEUE
-  queue.push({ entry, args: isSpare ? args.copyTo(spares.pop() ?? newSpare()) : args.clone() })
+  if (isSpare) queue.push({ entry, args: args.copyTo(spares.pop() ?? newSpare()) })
+  else pushCopy(queue, entry, args)
   if (!client.has(clientState.master)) client.parser.queued += args.extent()
 }
 

@@ -22,8 +22,8 @@ const SPARE_SEGMENTS = 2
 /** The reserve is this share of the segments, 256 MiB, but enough for a page of each class several times. */
 const RESERVE_SHARE = 1 / 128
 const RESERVE_SEGMENTS_MIN = 32
-/** With more free segments than this, no request of 1 GB can exhaust them by its arguments. */
-const CROWDED_SEGMENTS = 4096
+/** With more room than this, no request of 1 GB can exhaust it by its arguments. */
+const CROWDED_BYTES = 4 * 2 ** 30
 
 const NO_BYTES = withView(Buffer.alloc(0))
 const NO_WORDS = new Int32Array(0)
@@ -52,6 +52,8 @@ export class Segments {
   isAccepted: () => boolean
   /** The first segment number that is not available. */
   private end: number
+  /** What `reserved` should not exceed. */
+  private reservedMax: number
   private readonly runs: Runs
   protected readonly slabs: Slabs
   private readonly emptyNumbers: number[]
@@ -70,6 +72,7 @@ export class Segments {
     this.onCrowded = () => {}
     this.isAccepted = () => false
     this.end = SEGMENTS_MAX
+    this.reservedMax = Number.POSITIVE_INFINITY
     this.runs = new Runs()
     this.slabs = new Slabs()
     this.emptyNumbers = []
@@ -91,6 +94,12 @@ export class Segments {
     this.recount()
   }
 
+  /** The system has only so many bytes for the arena. */
+  limitMemory(bytes: number): void {
+    this.reservedMax = bytes
+    this.confine(bytes)
+  }
+
   /** Bytes of the reserve (`reserve.ts`). */
   get reserve(): number {
     return Math.max(RESERVE_SEGMENTS_MIN, Math.ceil(this.end * RESERVE_SHARE)) * SEGMENT_BYTES
@@ -98,7 +107,7 @@ export class Segments {
 
   /** Bytes of the free addresses that can hold pages. */
   room(): number {
-    return this.freeNumbers() * SEGMENT_BYTES + this.runs.freePages * PAGE_BYTES
+    return this.growable() + this.runs.freePages * PAGE_BYTES
   }
 
   /**
@@ -107,15 +116,19 @@ export class Segments {
    */
   fits(share: number, bytes: number, whole = 0): boolean {
     const left = this.reserve * share
-    const segmentBytes = this.freeNumbers() * SEGMENT_BYTES
-    return this.room() >= left + bytes && segmentBytes >= (whole > 0 ? left + whole : left / 2)
+    return this.room() >= left + bytes && this.growable() >= (whole > 0 ? left + whole : left / 2)
+  }
+
+  /** The room that one block takes: a segment at most, unless memory ends before the addresses. */
+  roomFor(size: number): number {
+    return Number.isFinite(this.reservedMax) ? size : Math.min(size, SEGMENT_BYTES)
   }
 
   /** Whether the running work may go on, and take so many bytes. */
   allows(bytes: number): boolean {
     if (bytes < SEGMENT_BYTES && !this.crowded) return true
     const share = this.isAccepted() ? leaves.accepted : leaves.begun
-    // The sizes of the blocks are unknown. Much of them may need segments, and leave an eighth of each unused.
+    // The sizes of the blocks are unknown. They may need segments, and leave an eighth of each unused.
     const addresses = (bytes * 8) / 7
     return this.fits(share, addresses, bytes < SEGMENT_BYTES ? 0 : addresses)
   }
@@ -128,12 +141,17 @@ export class Segments {
     if (!this.allows(bytes)) throw new NoRoom(ARENA_FULL)
   }
 
+  /** Bytes of the segments that can be added. */
+  private growable(): number {
+    return Math.min(this.freeNumbers() * SEGMENT_BYTES, this.reservedMax - this.reserved)
+  }
+
   private freeNumbers(): number {
     return this.end - this.bytes.length + this.emptyNumbers.length
   }
 
   private recount(): void {
-    if (this.crowded === this.freeNumbers() < CROWDED_SEGMENTS) return
+    if (this.crowded === this.growable() < CROWDED_BYTES) return
     this.crowded = !this.crowded
     this.onCrowded()
   }

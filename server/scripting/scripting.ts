@@ -3,6 +3,7 @@
  * and what they know. Before that they cost neither memory nor time at the start.
  */
 
+import type { Heap } from '../../shared/ports/heap.ts'
 import { Args } from '../../shared/resp/args.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { ScriptClaims } from '../engine/admission/script-checks.ts'
@@ -16,7 +17,6 @@ import type { ScriptFunction } from './functions/library.ts'
 import { Job, type Runnable } from './job.ts'
 import type { DebuggedLua, Lua } from './lua/index.ts'
 import type { LuaHost } from './lua/redis/host.ts'
-import type { Heap } from './lua/runtime/memory.ts'
 import { ScriptRandom } from './random.ts'
 import { Runner } from './runner.ts'
 import { type Script, ScriptCache } from './script-cache.ts'

@@ -105,6 +105,8 @@ export type Command<C> = {
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */
   system?: true
+  /** It makes objects on JavaScript's heap for each argument, so it is refused when that is full. */
+  usesHeap?: true
   deprecated?: { since: string; replacedBy: string }
   keys?: KeySpec[]
   /** For keys that the specs cannot describe (SORT ... STORE), or whose use varies (SET ... GET). */

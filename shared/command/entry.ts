@@ -51,6 +51,8 @@ export class CommandEntry {
   readonly arity: number
   /** Sum of `flagBit`s, and `COMMAND_BIT`. */
   readonly flags: number
+  /** See `Command`; also true of commands that block. */
+  readonly usesHeap: boolean
   readonly run: Run | null
   readonly keys: KeyFinder
   // biome-ignore lint/suspicious/noExplicitAny: as above.
@@ -80,6 +82,7 @@ export class CommandEntry {
     let flags = COMMAND_BIT
     for (const flag of definition.flags) flags |= flagBit[flag]
     this.flags = flags
+    this.usesHeap = definition.usesHeap === true || (flags & flagBit.blocking) !== 0
     this.run = definition.run ?? null
     this.keys = new KeyFinder(definition.keys, definition.getKeys)
     this.definition = definition

@@ -27,6 +27,8 @@ const found = new FoundKeys()
 export class Tracking {
   /** Called with whether any client needs to know of changes. */
   onWanted: (any: boolean) => void
+  /** Whether the keys of a request can be remembered. If not, clients hear that all keys have changed. */
+  hasRoom: (args: Args) => boolean
   private keysMax: number
   /** IDs of the clients that read each key (latin1); some may be disconnected. */
   private readonly readers: Map<string, Set<number>>
@@ -42,6 +44,7 @@ export class Tracking {
   constructor(clients: Clients) {
     this.keysMax = 0
     this.onWanted = () => {}
+    this.hasRoom = () => true
     this.readers = new Map()
     this.oldest = []
     this.prefixes = new Map()
@@ -123,6 +126,7 @@ export class Tracking {
     if (mode.broadcast || (entry.flags & flagBit.readonly) === 0) return
     if (entry.definition.group === 'scripting') return
     if ((mode.choice === 'optin' && !mode.caching) || (mode.choice === 'optout' && mode.caching)) return
+    if (!this.hasRoom(args)) return this.flushed()
     entry.keys.find(args, found)
     for (let i = 0; i < found.count; i++) this.remember(client, args.text(found.at[i]!))
   }

@@ -1,7 +1,9 @@
 /** Grows the string of a bitmap command to the length that its bits need. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
+import { demandLength } from '../string/length-limit.ts'
 
 /**
  * Makes the string at argument 1 at least `length` bytes long, padded with zeros, and loads it for changes.
@@ -13,6 +15,7 @@ export function growString(ctx: ServerContext, args: Args, length: number): numb
   const { db } = ctx
   const { records } = db
   const before = ref === 0 ? 0 : records.valueLength
+  if (length > before) demandLength(ctx, length)
   if (ref === 0) db.create(type.string, length, -1)
   db.resize(Math.max(before, length))
   if (length <= before) return 0

@@ -1,4 +1,5 @@
 /** BITOP: DIFF, DIFF1, ANDOR and ONE as Redis 8.2 has them; the others are older. */
+
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -7,6 +8,7 @@ import { type BitOperation, type BitSource, combineBits } from '../../values/str
 import { RAW } from '../../values/string/string-forms.ts'
 import { type } from '../../values/type-numbers.ts'
 import { storeNothing, storeResult } from '../keys/store-result.ts'
+import { demandLength } from '../string/length-limit.ts'
 
 const OLD: readonly BitOperation[] = ['AND', 'OR', 'XOR', 'NOT']
 const OPERATIONS: readonly BitOperation[] = [...OLD, 'DIFF', 'DIFF1', 'ANDOR', 'ONE']
@@ -41,6 +43,7 @@ export const bitop = command<ServerContext>({
       return storeNothing(ctx, args, 2)
     }
     const { detached } = ctx.server.keyspace
+    demandLength(ctx, length)
     detached.begin(type.string, args.buf, args.off[2]!, args.len[2]!, -1, length)
     detached.setEncoding(RAW)
     const { valueBytes, valueAt } = detached.records

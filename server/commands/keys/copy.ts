@@ -46,7 +46,9 @@ export const copy = command<ServerContext>({
     const { keyspace } = ctx.server
     const source = db.read(args, 1)
     if (source === 0) return reply.integer(0)
-    const bytes = db.records.isLarge(source) ? db.records.footprint(source, ctx.values) : 0
+    const bytes = db.records.isLarge(source)
+      ? db.records.footprint(source, ctx.values)
+      : keyspace.arena.roomFor(db.records.valueLength)
     const old = target.write(args, 2)
     const was = old === 0 ? null : target.records.type(old)
     if (was !== null && !replace) return reply.integer(0)

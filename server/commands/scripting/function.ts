@@ -22,6 +22,7 @@ const load = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   syntax: '[REPLACE] function-code',
   flags: ['write', 'denyoom', 'noscript'],
+  usesHeap: true,
   tips: ALL_SHARDS,
   run(ctx, args) {
     const { reply, node } = ctx
@@ -205,6 +206,7 @@ const restore = command<NodeContext>({
     'FLUSH drops all present libraries. After an error nothing has changed.',
   ],
   flags: ['write', 'denyoom', 'noscript'],
+  usesHeap: true,
   tips: ALL_SHARDS,
   run(ctx, args) {
     const { reply } = ctx

@@ -13,6 +13,7 @@ const load = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   syntax: 'script',
   flags: ['noscript', 'stale'],
+  usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, node }, args) {
     const script = node.scripting.load(args.buf, args.off[2]!, args.len[2]!, true)

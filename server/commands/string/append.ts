@@ -1,7 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
-import { tooLong } from './length-limit.ts'
+import { demandLength, tooLong } from './length-limit.ts'
 
 export const append = command<ServerContext>({
   name: 'APPEND',
@@ -23,6 +23,7 @@ export const append = command<ServerContext>({
     if (ref === 0) db.set(args.buf, args.off[2]!, length, -1)
     else {
       if (tooLong(ctx, before, length)) return
+      demandLength(ctx, before + length)
       db.resize(before + length)
       records.valueBytes.set(args.view(2), records.valueAt + before)
     }

@@ -14,6 +14,12 @@ export function lengthLimit(ctx: ServerContext): number {
   return Math.min(ctx.server.settings.protoMaxBulkLen, MEASURABLE)
 }
 
+/** @throws NoRoom if a string cannot grow to this length */
+export function demandLength(ctx: ServerContext, length: number): void {
+  const { arena } = ctx.server.keyspace
+  if (arena.crowded) arena.demand(arena.roomFor(length))
+}
+
 /** Whether `at + length` bytes exceed the limit; if so, sends the error reply. */
 export function tooLong(ctx: ServerContext, at: number, length: number): boolean {
   if (at + length <= lengthLimit(ctx)) return false

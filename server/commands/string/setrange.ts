@@ -4,7 +4,7 @@ import { command, oneKey } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
-import { tooLong } from './length-limit.ts'
+import { demandLength, tooLong } from './length-limit.ts'
 
 export const setrange = command<ServerContext>({
   name: 'SETRANGE',
@@ -29,6 +29,7 @@ export const setrange = command<ServerContext>({
     if (length === 0) return reply.integer(before)
     const at = Number(offset)
     if (tooLong(ctx, at, length)) return
+    if (at + length > before) demandLength(ctx, at + length)
     if (ref === 0) db.create(type.string, at + length, -1)
     db.resize(Math.max(before, at + length))
     const { valueBytes, valueAt } = records

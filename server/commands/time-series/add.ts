@@ -15,6 +15,7 @@ export const tsAdd = seriesCommand({
     'O(R) for R rules. A sample that is not the latest rewrites its chunk and one bucket for each rule.',
   syntax: `key timestamp value:double [override=ON_DUPLICATE ${POLICY_SYNTAX}] ${CREATE_SYNTAX}`,
   flags: ['write', 'denyoom'],
+  usesHeap: true,
   keys: oneKey('RW', 'insert'),
   run(ctx, args) {
     // The module announces also a sample that it has not stored.

@@ -9,6 +9,7 @@ export const tsAlter = seriesCommand({
   complexity: 'O(L) for L labels.',
   syntax: `key ${ALTER_SYNTAX}`,
   flags: ['write', 'denyoom'],
+  usesHeap: true,
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const { settings, labels } = readOptions(args, 2)

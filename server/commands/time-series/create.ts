@@ -10,6 +10,7 @@ export const tsCreate = seriesCommand({
   complexity: 'O(L) for L labels.',
   syntax: `key ${CREATE_SYNTAX}`,
   flags: ['write', 'denyoom', 'fast'],
+  usesHeap: true,
   keys: oneKey('RW', 'insert'),
   run(ctx, args) {
     const options = readOptions(args, 2)

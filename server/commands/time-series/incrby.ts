@@ -9,6 +9,7 @@ export const tsIncrby = seriesCommand({
   complexity: COUNT_COMPLEXITY,
   syntax: COUNT_SYNTAX,
   flags: ['write', 'denyoom'],
+  usesHeap: true,
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
     countBy(ctx, args, 1)

@@ -18,7 +18,7 @@ const DELETES = new Set(['del', 'unlink', 'flushdb', 'flushall'])
 const found = new FoundKeys()
 
 /** Bytes of addresses, and how many of them must be whole segments. */
-export type Need = { bytes: number; whole: number }
+type Need = { bytes: number; whole: number }
 
 /** What a request may take; for EXEC, its whole transaction. */
 export function needOf(keyspace: Keyspace, client: Client, entry: CommandEntry, args: Args): Need {
@@ -26,7 +26,7 @@ export function needOf(keyspace: Keyspace, client: Client, entry: CommandEntry, 
   const requests = entry.name === 'exec' ? (client.queue ?? []) : [{ entry, args }]
   for (const request of requests) {
     if (!allocates(request.entry)) continue
-    addArguments(need, request)
+    addArguments(need, request, keyspace)
     if (request.entry.definition.group !== 'generic') addPagedValues(need, request, keyspace, client.db)
   }
   return need
@@ -45,15 +45,15 @@ function allocates({ flags, name }: CommandEntry): boolean {
   return (flags & flagBit.write) !== 0 && !DELETES.has(name)
 }
 
-function addArguments(need: Need, { entry, args }: Queued): void {
-  // A document is cut into pages. Any other argument is one block, which takes a segment at most.
+function addArguments(need: Need, { entry, args }: Queued, { arena }: Keyspace): void {
+  // A document is cut into pages. Any other argument is one block.
   const isCut = entry.definition.group === 'json'
   for (let i = 1; i < args.argc; i++) {
     const bytes = 2 * args.len[i]! + ELEMENT_BYTES
     if (isCut || args.len[i]! <= PAGE_BYTES) need.bytes += bytes
     else {
-      need.bytes += Math.min(bytes, SEGMENT_BYTES)
-      need.whole += Math.min(bytes, SEGMENT_BYTES)
+      need.bytes += arena.roomFor(bytes)
+      need.whole += arena.roomFor(bytes)
     }
   }
 }

@@ -4,6 +4,7 @@
  * might currently refuse; a request without them takes the short path and is not checked, unless memory is
  * over maxmemory.
  */
+
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -13,6 +14,7 @@ import { endTransaction } from '../transaction.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { Checks } from './checks.ts'
 import { demandsOf, type OwnDemands } from './demands.ts'
+import { HEAP_FULL } from './heap-room.ts'
 import { ScriptChecks } from './script-checks.ts'
 
 /**
@@ -154,7 +156,8 @@ export class Gates {
     if (pauses) return 'postpone'
     const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
     if (withoutQuorum !== null) return withoutQuorum
-    if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name)) return 'queue'
+    if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name))
+      return this.server.heapRoom.queues(client) ? 'queue' : { error: HEAP_FULL }
     return checks.awaitsKeys(client, entry, args) ? 'postpone' : 'run'
   }
 

@@ -15,6 +15,7 @@ import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { type Change, isMetadata, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
+import { pushCopy } from '../../engine/queued-copy.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { DOES_NOT_FIT, NoRoom } from '../../memory/reserve.ts'
@@ -271,7 +272,7 @@ export class AofLoader implements EntryTaker {
       if (queue === null) return this.complain(entry, args, 'ERR EXEC without MULTI')
       this.queue = null
       for (const queued of queue) this.apply(queued.entry, queued.args)
-    } else if (this.queue !== null) this.queue.push({ entry, args: args.clone() })
+    } else if (this.queue !== null) pushCopy(this.queue, entry, args)
     else this.apply(entry, args)
   }
 

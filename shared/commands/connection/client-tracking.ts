@@ -21,6 +21,7 @@ export const clientTracking = command<CommandContext>({
     'NOLOOP: not for its own writes.',
   ],
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  usesHeap: true,
   run(ctx, args) {
     const { client, reply, host } = ctx
     const options = readOptions(ctx, args)

@@ -12,6 +12,7 @@ export const psubscribe = command<CommandContext>({
   complexity: 'O(N) for N patterns given.',
   syntax: 'pattern=(pattern)...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
+  usesHeap: true,
   run(ctx, args) {
     const { client, pubsub } = ctx
     for (let i = 1; i < args.argc; i++) {

@@ -145,6 +145,15 @@ describe('a command that takes much more than it is sent', () => {
   )
 })
 
+test.each(['SETRANGE k 99000000 x', 'SETBIT k 800000000 1', 'BITFIELD k SET u8 800000000 1'])(
+  '%s is refused if the system has less memory',
+  request => {
+    const room = roomWith(64)
+    room.server.keyspace.arena.limitMemory(64 * MIB)
+    expect(room.pipeline(request, 'DBSIZE')).toBe(`${FULL} :0`)
+  },
+)
+
 test('MSET and a transaction are refused as a whole', () => {
   const room = roomWith(1)
   const pairs = Array.from({ length: 100 }, (_, n) => `${n} ${'x'.repeat(200_000)}`)
@@ -176,6 +185,7 @@ describe('a replica', () => {
     room.setReplica(true)
     const primary = room.connect()
     primary.set(clientState.master)
+    room.server.keyspace.state.applying = true
     for (let n = 0; n < 40; n++) room.say(`SETRANGE ${n} 1000000 x`, primary)
     expect(room.server.keyspace.keys()).toBeGreaterThan(28)
     expect(room.server.divergence.command).toBe('setrange')

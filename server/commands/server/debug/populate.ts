@@ -5,7 +5,7 @@
 import { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import { tooLong } from '../../string/length-limit.ts'
+import { demandLength, tooLong } from '../../string/length-limit.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
 function run(ctx: ServerContext, args: Args): void {
@@ -21,6 +21,7 @@ function run(ctx: ServerContext, args: Args): void {
   for (let n = 0; n < count; n++) {
     const key = Args.of(`${prefix}:${n}`)
     if (db.write(key, 0) !== 0) continue
+    demandLength(ctx, size)
     const text = Buffer.from(`value:${n}`, 'latin1')
     const value = Buffer.alloc(size === 0 ? text.length : size)
     text.copy(value)

@@ -1,7 +1,7 @@
 /** What an interpreter needs from the server. */
+import type { Heap } from '../../../../shared/ports/heap.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import type { Random } from '../library/math.ts'
-import type { Heap } from '../runtime/memory.ts'
 import type { LuaFunction } from '../runtime/values.ts'
 
 /** The reply to a command, as RESP; valid until the next command. */

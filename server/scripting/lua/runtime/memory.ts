@@ -2,18 +2,9 @@
  * Keeps scripts from exhausting the heap. Everything that allocates reports its size first. These sizes only
  * decide when to ask the heap how full it is, so garbage and shared strings never count against a script.
  */
+import type { Heap } from '../../../../shared/ports/heap.ts'
 import { outOfMemory, STRING_MAX } from './errors.ts'
 import { forgetHashes } from './hash.ts'
-
-/** The heap that holds Lua's values. */
-export interface Heap {
-  /** Bytes in use, garbage included. */
-  used(): number
-  /** Frees all garbage; with `shrinks`, which takes longer, also returns its memory to the system. */
-  collect(shrinks: boolean): void
-  /** A script gets an error if more bytes than this stay in use. A quarter more must be safe. */
-  readonly limit: number
-}
 
 /** Bytes between two questions to the heap. */
 const CREDIT = 4 * 1024 * 1024

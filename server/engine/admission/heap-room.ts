@@ -1,0 +1,69 @@
+/**
+ * Keeps clients from exhausting JavaScript's heap, for which V8 ends the process. Data lives in the arena,
+ * but subscriptions, watches, queues, scripts and labels do not. What adds to these reports an estimate
+ * first, which decides when the heap is asked how full it is.
+ */
+import { type Client, clientState } from '../../../shared/client/client.ts'
+import type { Clock } from '../../../shared/ports/clock.ts'
+import type { Heap } from '../../../shared/ports/heap.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { NoRoom } from '../../memory/reserve.ts'
+
+export const HEAP_FULL = "OOM command not allowed when the server's JavaScript heap has no room for it."
+
+/** Bytes between two questions to the heap. */
+const CREDIT = 1 << 20
+/** The objects for one argument, or for one queued request. */
+const OBJECT_BYTES = 512
+/** A collection helps if it leaves this share of the limit at most. */
+const COLLECTED_SHARE = 0.9
+/** Collections that do not help take at most one part in so many of the time. */
+const COLLECTION_SPACING = 10
+/** Transactions of up to so many requests are always queued: a client's, and our primary's. */
+const SHORT_QUEUE = 16
+const SHORT_QUEUE_OF_PRIMARY = 1 << 20
+
+export class HeapRoom {
+  /** Null for a server without a process of its own. */
+  heap: Heap | null = null
+  private credit = CREDIT
+  private collectsAtUs = 0
+  private readonly clock: Clock
+
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
+
+  /** Whether there is room to keep each argument. */
+  holds(args: Args): boolean {
+    return this.allows(args.extent() + args.argc * OBJECT_BYTES)
+  }
+
+  /** @throws NoRoom unless it `holds` them, or our primary has accepted them */
+  demand(client: Client, args: Args): void {
+    if (!client.has(clientState.master) && !this.holds(args)) throw new NoRoom(HEAP_FULL)
+  }
+
+  /** Whether the client's transaction may have one more request. */
+  queues(client: Client): boolean {
+    const short = client.has(clientState.master) ? SHORT_QUEUE_OF_PRIMARY : SHORT_QUEUE
+    return client.queue!.length < short || this.allows(OBJECT_BYTES)
+  }
+
+  private allows(bytes: number): boolean {
+    if (bytes <= this.credit) this.credit -= bytes
+    else this.credit = this.fits(bytes) ? CREDIT : -1
+    return this.credit >= 0
+  }
+
+  private fits(bytes: number): boolean {
+    const { clock, heap } = this
+    if (heap === null || heap.used() + bytes <= heap.limit) return true
+    const start = clock.monotonicUs()
+    if (bytes > heap.limit || start < this.collectsAtUs) return false
+    heap.collect(false)
+    const fits = heap.used() + bytes <= heap.limit * COLLECTED_SHARE
+    if (!fits) this.collectsAtUs = start + (clock.monotonicUs() - start) * COLLECTION_SPACING
+    return fits
+  }
+}
