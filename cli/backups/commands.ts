@@ -1,11 +1,13 @@
 /** `holdfast backups list`, `verify` and `export`. */
 import { spelled } from '../hints.ts'
+import { Mistake } from '../mistake.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { exitCodes } from '../tools/failure.ts'
 import { writeNewFiles } from '../tools/new-file.ts'
 import { count, print, printJson, size, table, warn } from '../tools/output.ts'
 import type { BackupsFlags } from './flags.ts'
 import { flushText } from './moment.ts'
+import { Undecided } from './owners.ts'
 import type { ShardHistory } from './shard-history.ts'
 import { withSource } from './source.ts'
 import { timeText } from './times.ts'
@@ -37,11 +39,24 @@ function lastOf(title: string, rows: readonly string[][]): string[] {
     : [`${title}${more}:`, ...table(rows.slice(-SHOWN_MAX).map(row => ['', ...row]))]
 }
 
-export function list(argument: string | undefined, flags: BackupsFlags): Promise<number> {
+export async function list(argument: string | undefined, flags: BackupsFlags): Promise<number> {
+  try {
+    return await listOne(argument, flags)
+  } catch (error) {
+    if (!(error instanceof Undecided) || flags.json) throw error
+    print(
+      'Several deployments have archived there; --history lists one:',
+      ...error.choices.map(each => `  ${each}`),
+    )
+    return exitCodes.ok
+  }
+}
+
+function listOne(argument: string | undefined, flags: BackupsFlags): Promise<number> {
   return withSource(
     flags,
     () => readTarget(argument, flags, 'server'),
-    async ({ location, histories, lag }) => {
+    async ({ location, histories, id, others, lag, problem }) => {
       const shards = await Promise.all(histories.map(describe))
       const lines = shards.flatMap(({ periods, snapshots, flushes, damage }, at) => [
         '',
@@ -57,22 +72,25 @@ export function list(argument: string | undefined, flags: BackupsFlags): Promise
         ),
         ...damage,
       ])
-      if (flags.from === undefined && shards.some(({ flushes }) => flushes.length > 0))
+      if (others.length > 0)
+        lines.push('', 'Histories of other deployments, for --history:', ...others.map(each => `  ${each}`))
+      if ((flags.from ?? flags.history) === undefined && shards.some(({ flushes }) => flushes.length > 0))
         lines.push('', spelled('"holdfast restore --before-flush" undoes the last flush.'))
-      if (flags.json) printJson({ location, shards })
+      if (flags.json) printJson({ location, history: id, shards, others })
       else print(`Backups in ${location}`, ...lines)
-      if (lag !== null) warn(lag)
+      if (lag ?? problem) warn(lag ?? problem!)
       return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
     },
   )
 }
 
 export async function verify(argument: string | undefined, flags: BackupsFlags): Promise<number> {
-  const { text } = await writeMoment(
+  const { text, failure } = await writeMoment(
     flags,
     () => readTarget(argument, flags, 'server'),
     () => {},
   )
+  if (failure !== undefined) throw new Mistake(`Loaded ${text}, but archiving does not work. ${failure}`)
   if (!flags.quiet) print(`The backup is sound: loaded ${text}.`)
   return exitCodes.ok
 }

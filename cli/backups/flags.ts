@@ -5,6 +5,7 @@ import type { TargetFlags } from '../tools/flags.ts'
 
 export interface StoreFlags {
   readonly from?: string
+  readonly history?: string
   readonly s3Endpoint?: string
   readonly s3Region?: string
   readonly s3Addressing?: string
@@ -35,6 +36,7 @@ export function addStoreFlags(command: Command): Command {
   return command
     .optionsGroup('Backups:')
     .option('--from <location>', "a directory or s3://bucket/prefix (default: the target's backup-to)")
+    .option('--history <id>', "which to take where several deployments have archived (default: the target's)")
     .addOption(new Option('--s3-endpoint <url>', 'the URL of the store').env('HOLDFAST_BACKUP_S3_ENDPOINT'))
     .addOption(new Option('--s3-region <name>', 'the region of the bucket').env('HOLDFAST_BACKUP_S3_REGION'))
     .addOption(

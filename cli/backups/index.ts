@@ -21,7 +21,7 @@ export function addBackups(program: Command): void {
     backups,
     'verify',
     'load a moment, by default the latest, and change nothing',
-    '0 it can be restored, 1 otherwise',
+    '0 it can be restored and archiving works, 1 otherwise',
   )
     .argument('[target]', TARGET)
     .option('-q, --quiet', 'print only errors')

@@ -1,8 +1,7 @@
 /** Turns what the operator has asked for into a point of each shard. */
-import type { StoredFlush } from '../../server/backup/layout.ts'
+import { QUIET_MS, type StoredFlush } from '../../server/backup/layout.ts'
 import { Mistake } from '../mistake.ts'
 import type { Point, ShardHistory } from './shard-history.ts'
-import { QUIET_MS } from './timelines.ts'
 import { LATEST, timeText } from './times.ts'
 
 /** A cluster is flushed shard by shard. Flushes of different shards that are this close count as one. */

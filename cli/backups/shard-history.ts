@@ -1,7 +1,9 @@
 /** The backups of one shard. A week of log has half a million segments, so hours are listed as needed. */
+import { type Fact, holesIn, type Interval } from '../../server/backup/facts.ts'
 import {
   flushesIn,
-  isShardFolder,
+  isUnsharded,
+  QUIET_MS,
   restoresIn,
   type Segment,
   type SegmentIndex,
@@ -14,12 +16,14 @@ import {
   timeIn,
   UNSHARDED,
 } from '../../server/backup/layout.ts'
+import type { Folder } from '../../server/backup/ownership.ts'
 import { StoreError } from '../../server/backup/store.ts'
-import type { ObjectStore } from '../../server/io/backup/object-store.ts'
 import { Mistake } from '../mistake.ts'
+import { joinFolders, type StoreReader } from './joined-folders.ts'
+import { Owners } from './owners.ts'
 import { readAhead } from './read-ahead.ts'
-import { needsPredecessor, type Period, QUIET_MS, snapshotsWithin, Timelines } from './timelines.ts'
-import { timeText } from './times.ts'
+import { bordersOn, needsPredecessor, type Period, snapshotsWithin, Timelines } from './timelines.ts'
+import { LATEST, timeText } from './times.ts'
 
 /** A state of the shard's data. */
 export interface Point {
@@ -45,43 +49,65 @@ export interface Route {
   readonly pieces: readonly Piece[]
 }
 
+interface Contents {
+  readonly snapshots: StoredSnapshot[]
+  readonly hours: number[]
+  readonly facts: Fact[]
+  /** Where retention deletes, which is also before the first snapshot of each folder. */
+  readonly holes: Interval[]
+}
+
+async function contentsOf(store: StoreReader, folders: readonly Folder[]): Promise<Contents> {
+  const all: Contents = { snapshots: [], hours: [], facts: [], holes: [] }
+  for (const { name, facts } of folders) {
+    const snapshots = snapshotsIn(await store.list(`${name}/snapshots/`))
+    const hours = (await store.list(`${name}/log/`)).map(hour => timeIn(hour.name))
+    const beganMs = name === UNSHARDED || folders.length === 1 ? 0 : (facts[0]?.timeMs ?? 0)
+    all.snapshots.push(...snapshots)
+    all.hours.push(...hours.filter(hour => Number.isFinite(hour) && !all.hours.includes(hour)))
+    all.facts.push(...facts)
+    all.holes.push(...holesIn(facts).filter(({ fromMs }) => fromMs > 0))
+    if (snapshots.length > 0) all.holes.push({ fromMs: beganMs, untilMs: snapshots[0]!.timeMs })
+  }
+  all.snapshots.sort((a, b) => a.timeMs - b.timeMs)
+  all.hours.sort((a, b) => a - b)
+  return all
+}
+
 export class ShardHistory {
-  readonly store: ObjectStore
+  readonly store: StoreReader
+  /** `UNSHARDED` stands for all folders of a deployment without cluster mode. */
   readonly shard: string
   readonly snapshots: readonly StoredSnapshot[]
   private readonly timelines = new Timelines()
   private readonly hours: readonly number[]
+  private readonly facts: readonly Fact[]
+  private readonly holes: readonly Interval[]
   private readonly listed = new Set<number>()
 
-  private constructor(store: ObjectStore, shard: string, snapshots: StoredSnapshot[], hours: number[]) {
+  private constructor(store: StoreReader, shard: string, { snapshots, hours, facts, holes }: Contents) {
     this.store = store
     this.shard = shard
     this.snapshots = snapshots
     this.hours = hours
+    this.facts = facts
+    this.holes = holes
   }
 
-  /** Those that have a snapshot. */
-  static async allIn(store: ObjectStore): Promise<ShardHistory[]> {
+  /**
+   * The shards of those folders, or of the store's only history, that have a snapshot.
+   * @throws Mistake
+   */
+  static async allIn(store: StoreReader, folders?: readonly Folder[]): Promise<ShardHistory[]> {
+    folders ??= (await (await Owners.of(store)).only(LATEST))?.folders ?? []
     const all: ShardHistory[] = []
-    for (const shard of (await store.list(''))
-      .map(({ name }) => name)
-      .filter(isShardFolder)
-      .sort()) {
-      const snapshots = snapshotsIn(await store.list(`${shard}/snapshots/`))
-      const hours = (await store.list(`${shard}/log/`))
-        .map(({ name }) => timeIn(name))
-        .filter(Number.isFinite)
-      if (snapshots.length > 0)
-        all.push(
-          new ShardHistory(
-            store,
-            shard,
-            snapshots,
-            hours.sort((a, b) => a - b),
-          ),
-        )
+    for (const [shard, own] of Map.groupBy(folders, ({ name }) => (isUnsharded(name) ? UNSHARDED : name))) {
+      const contents = await contentsOf(store, own)
+      const names = own.map(({ name }) => name)
+      if (contents.snapshots.length > 0)
+        all.push(new ShardHistory(joinFolders(store, names), shard, contents))
     }
-    return all
+    return all.sort((a, b) => (a.shard < b.shard ? -1 : 1))
   }
 
   /** With a space before it, or ''. */
@@ -91,7 +117,9 @@ export class ShardHistory {
 
   async flushes(): Promise<StoredFlush[]> {
     const all = flushesIn(await this.store.list(`${this.shard}/flushes/`))
-    return all.sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
+    return all
+      .filter(flush => !this.timelines.isRivals(flush))
+      .sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
   }
 
   async restores(): Promise<StoredRestore[]> {
@@ -105,15 +133,19 @@ export class ShardHistory {
     return this.timelines.of(timeline).length > 0
   }
 
+  /** Whether a flush since then may not be listed. */
   async hasGapAfter(timeMs: number): Promise<boolean> {
     await this.listAround(timeMs)
     await this.list(this.hours.filter(hour => hour > timeMs))
-    return this.timelines.hasGapAfter(timeMs)
+    if (this.facts.some(fact => fact.kind === 'start' && fact.timeMs > timeMs)) return true
+    const isAfterGap = ({ isFirst, firstMs }: Segment): boolean =>
+      isFirst && this.facts.some(fact => fact.kind === 'gap' && Math.abs(firstMs - fact.timeMs) <= QUIET_MS)
+    return this.timelines.headsAfter(timeMs).some(head => !bordersOn(head, this.holes) && !isAfterGap(head))
   }
 
   async survey(): Promise<{ periods: Period[]; damage: string[] }> {
     await this.list(this.hours)
-    const { periods, orphans } = this.timelines.survey(this.snapshots)
+    const { periods, orphans } = this.timelines.survey(this.snapshots, this.holes)
     return { periods, damage: orphans.map(orphan => `${this.lackBefore(orphan)}.`) }
   }
 
@@ -148,7 +180,7 @@ export class ShardHistory {
         return { ...point, damage: this.fork(segment, rival) }
       if (snapshot !== undefined) return timeMs <= segment.lastMs ? point : this.extended(point, timeMs)
       const first = pieces[0]!.segment
-      if (needsPredecessor(first, this.snapshots)) return { ...point, damage: this.missingBefore(first) }
+      if (needsPredecessor(first, this.holes)) return { ...point, damage: this.missingBefore(first) }
       for (const piece of pieces) baseless.add(piece.segment)
     }
   }
@@ -158,12 +190,15 @@ export class ShardHistory {
     await this.listAround(timeMs)
     const segment = this.timelines.leadingTo(timeline, offset + 1)
     const flush = `the flush at ${timeText(timeMs)}`
-    if (segment === undefined)
-      throw new Mistake(`The segment of the log${this.ofShard} with ${flush} is missing.`)
+    if (segment === undefined) {
+      const fate = this.isInHole(timeMs) ? 'was deleted to stay within backup-max-size' : 'is missing'
+      const lack = `The segment of the log${this.ofShard} with ${flush} ${fate}`
+      throw new Mistake(`${lack}; "holdfast backups" lists what can be restored with --at.`)
+    }
     const point = { history: this, segment, offset, timeMs, isCurrent: true, damage: null }
     const { snapshot, pieces } = await this.routeTo(point)
     if (snapshot !== undefined) return point
-    if (needsPredecessor(pieces[0]!.segment, this.snapshots)) throw this.missingBefore(pieces[0]!.segment)
+    if (needsPredecessor(pieces[0]!.segment, this.holes)) throw this.missingBefore(pieces[0]!.segment)
     throw new Mistake(
       `No snapshot${this.ofShard} leads to ${flush}; "holdfast backups" lists what can be restored.`,
     )
@@ -199,9 +234,14 @@ export class ShardHistory {
   private extended(point: Point, timeMs: number): Point {
     const later = this.timelines.after(point.segment)
     if (later.some(({ start }) => start <= point.offset)) return point
+    if (this.isInHole(timeMs)) return { ...point, isCurrent: false }
     const [next] = later.sort((a, b) => a.start - b.start)
     if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
     return { ...point, isCurrent: next === undefined && timeMs - point.timeMs <= QUIET_MS }
+  }
+
+  private isInHole(timeMs: number): boolean {
+    return this.holes.some(({ fromMs, untilMs }) => fromMs < timeMs && timeMs < untilMs)
   }
 
   private fork(...both: Segment[]): Mistake {

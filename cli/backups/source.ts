@@ -1,21 +1,26 @@
 /** Finds the backups that the operator means: by `--from`, or by asking the deployment. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { parseState, STATE_FILE } from '../../server/backup/identity.ts'
+import { UNSHARDED } from '../../server/backup/layout.ts'
 import { StoreError } from '../../server/backup/store.ts'
 import { DEFAULT_REGION } from '../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
 import { primariesWith } from '../cluster/primaries.ts'
 import { shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
-import { parsePairs } from '../tools/connect/fields.ts'
+import { type Fields, parsePairs } from '../tools/connect/fields.ts'
 import { locate } from '../tools/connect/locate.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt, sentence } from '../tools/failure.ts'
+import { warn } from '../tools/output.ts'
 import type { MomentFlags, StoreFlags } from './flags.ts'
+import { type History, Owners } from './owners.ts'
 import { ShardHistory } from './shard-history.ts'
 import { openForTool, storeOptions } from './store-access.ts'
+import { readTime } from './times.ts'
 
 /** How long a tool waits for the last writes to reach the store. */
 const CATCH_UP_MS = 5000
@@ -24,12 +29,20 @@ const POLL_MS = 100
 export interface Source {
   readonly location: string
   readonly histories: readonly ShardHistory[]
+  /** The ID of the history that they make up, and the store's others in words. */
+  readonly id: string
+  readonly others: readonly string[]
+  /** Why archiving fails, if the deployment was asked. */
+  readonly problem: string | undefined
   /** Why the store lacks the last writes of the deployment; null if it has them, or none was asked. */
   readonly lag: string | null
 }
 
 interface Told extends Partial<StoreOptions>, Pick<Source, 'lag'> {
   readonly location: string
+  readonly problem?: string | undefined
+  /** That of one of its shards. */
+  readonly folder?: string | undefined
   /** What each primary has archived last. */
   readonly heads?: readonly { readonly timeline: string; readonly timeMs: number }[]
 }
@@ -47,27 +60,60 @@ export async function withSource<T>(
     throw new Mistake(told.lag ?? `There is no directory ${location} on this machine.`)
   try {
     using store = openForTool(storeOptions(flags, told, asked?.appliance !== undefined), flags.quiet)
-    const histories = await ShardHistory.allIn(store)
-    if (histories.length === 0)
+    const owners = await Owners.of(store)
+    const chosen = await choose(owners, told, flags)
+    const histories = await ShardHistory.allIn(store, chosen?.folders ?? [])
+    const isOwn = chosen?.folders.some(({ name }) => name === told.folder) === true
+    const { heads = [], lag = null, problem } = isOwn ? told : {}
+    if (chosen === undefined || histories.length === 0)
       throw new Mistake(
         told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
       )
-    for (const { timeline, timeMs } of flags.timeline === undefined ? (told.heads ?? []) : []) {
+    for (const { timeline, timeMs } of flags.timeline === undefined ? heads : []) {
       if (await prefer(histories, timeline, timeMs)) continue
       throw new Mistake(`Seen from here, ${location} lacks what the target has archived last; see --from.`)
     }
-    return await work({ location, histories, lag: told.lag })
+    const rest = owners.histories.filter(({ head }) => head !== chosen.head)
+    const others = await Promise.all(rest.map(each => owners.describe(each)))
+    return await work({ location, histories, id: chosen.id, others, lag, problem })
   } catch (error) {
-    if (error instanceof Mistake && flags.from)
-      throw new Mistake(error.message.replace('"holdfast backups"', () => listing(flags)))
+    if (error instanceof Mistake && (flags.from ?? flags.history))
+      error.message = error.message.replace('"holdfast backups"', () => listing(flags))
     throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
   }
 }
 
+async function choose(
+  owners: Owners,
+  told: Told,
+  flags: StoreFlags & MomentFlags,
+): Promise<History | undefined> {
+  if (flags.history) return owners.named(flags.history)
+  if (told.folder === undefined) {
+    const only = await owners.only(readTime(flags.at ?? 'latest'))
+    if (owners.histories.length > 1) warn(`Taking the history ${await owners.describe(only!)}.`)
+    return only
+  }
+  const own = owners.withFolder(told.folder)
+  const filled = own?.hasHadKeys ? [] : owners.histories.filter(each => each.hasHadKeys)
+  if (filled.length > 0)
+    warn(`This deployment has archived no keys. With --history, there is ${await owners.choices(filled)}.`)
+  return own
+}
+
 /** The command that lists the same backups. */
-function listing({ from, s3Endpoint, s3Region, s3Addressing, s3Auth, credentialsFile }: StoreFlags): string {
+function listing({
+  from,
+  history,
+  s3Endpoint,
+  s3Region,
+  s3Addressing,
+  s3Auth,
+  credentialsFile,
+}: StoreFlags): string {
   const given = Object.entries({
     from,
+    history,
     's3-endpoint': s3Endpoint,
     's3-region': s3Region,
     's3-addressing': s3Addressing,
@@ -91,7 +137,7 @@ async function askOrLook(target: Target): Promise<Told> {
   const { appliance } = target
   const stopped = appliance?.running.length === 0 ? appliance.firstServer : null
   const kept = stopped && optionsIn(name => stopped.value(name), stopped.node.directory)
-  if (kept?.location) return { ...kept, lag: null }
+  if (kept?.location) return { ...kept, lag: null, folder: folderIn(stopped!.node.directory) }
   const located = await attempt(locate(target))
   if (located instanceof Mistake) throw new Mistake(`${located.message} Or name the backups with --from.`)
   const info = await Session.with(located.address, 'server', target, session => session.info('cluster'))
@@ -100,8 +146,20 @@ async function askOrLook(target: Target): Promise<Told> {
   const all = await Promise.all(primaries.map(each => Session.with(each.address, 'server', each.target, ask)))
   return {
     ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
+    problem: all.find(({ problem }) => problem !== undefined)?.problem,
     heads: all.flatMap(({ heads = [] }) => heads),
   }
+}
+
+function folderIn(directory: string): string | undefined {
+  const path = resolve(directory, STATE_FILE)
+  return existsSync(path) ? parseState(readFileSync(path, 'latin1'))?.folder : undefined
+}
+
+/** Releases up to 0.3.0 do not name it. */
+async function folderOf(session: Session, info: Fields): Promise<string> {
+  if (info.backup_history !== undefined) return info.backup_history
+  return info.cluster_enabled === '1' ? String(await session.request(['CLUSTER', 'MYSHARDID'])) : UNSHARDED
 }
 
 /** A server on another machine does not get to name our files of secrets. */
@@ -116,11 +174,14 @@ async function ask(session: Session): Promise<Told> {
     config.dir ?? '',
   )
   const lag = await catchUp(session)
-  const { backup_timeline: timeline, backup_restorable_time_ms: time } = await session.info('persistence')
+  const info = await session.info()
+  const { backup_timeline: timeline, backup_restorable_time_ms: time, backup_problem: problem } = info
   return {
     ...options,
     location,
     lag,
+    problem: problem && `The backups of ${session.where} fail. ${problem}.`,
+    folder: await folderOf(session, info),
     heads: timeline === undefined ? [] : [{ timeline, timeMs: Number(time) }],
   }
 }

@@ -2,11 +2,9 @@
  * How the segments of a shard fit together. A failover begins a timeline that branches off the last one.
  * Segments may overlap where the archiver has changed.
  */
-import { IDLE_MARK_MS } from '../../server/backup/backups.ts'
-import type { Segment, StoredSnapshot } from '../../server/backup/layout.ts'
+import type { Interval } from '../../server/backup/facts.ts'
+import { QUIET_MS, type Segment, type StoredSnapshot } from '../../server/backup/layout.ts'
 
-/** For this long after its last mark, a shard may just have had no writes. */
-export const QUIET_MS: number = IDLE_MARK_MS + 3000
 /** Timelines that follow each other may seem to overlap this much, by the clocks of their servers. */
 const OVERLAP_MS = 2000
 const CERTAIN = Number.MAX_SAFE_INTEGER
@@ -83,18 +81,31 @@ export class Timelines {
     return { segment, rival: reachOf(segment) === CERTAIN ? undefined : others.find(isRival) }
   }
 
-  hasGapAfter(timeMs: number): boolean {
+  /** The segments after that time before which there is none. */
+  headsAfter(timeMs: number): Segment[] {
     const later = [...this.timelines.values()].flat().filter(({ firstMs }) => firstMs > timeMs)
-    return later.some(({ parent, start }) => this.leadingTo(parent, start) === undefined)
+    return later.filter(({ parent, start }) => this.leadingTo(parent, start) === undefined)
+  }
+
+  /** Whether that was written beside a preferred timeline, by another primary. */
+  isRivals({ timeline, timeMs, offset }: Pick<StoredSnapshot, 'timeline' | 'timeMs' | 'offset'>): boolean {
+    const covers = ([first]: readonly Segment[]): boolean =>
+      first !== undefined &&
+      first.firstMs + OVERLAP_MS < timeMs &&
+      !(first.parent === timeline && offset < first.start)
+    return !this.preferred.includes(timeline) && this.preferred.some(each => covers(this.of(each)))
   }
 
   /** The periods, in order, and the segments before which one is missing. */
-  survey(snapshots: readonly StoredSnapshot[]): { periods: Period[]; orphans: Segment[] } {
+  survey(
+    snapshots: readonly StoredSnapshot[],
+    holes: readonly Interval[],
+  ): { periods: Period[]; orphans: Segment[] } {
     const periodOf = new Map<Segment | undefined, Period | undefined>()
     const orphans: Segment[] = []
     for (const segment of [...this.timelines.values()].flat().sort((a, b) => a.start - b.start)) {
       const before = this.leadingTo(segment.parent, segment.start)
-      if (before === undefined && needsPredecessor(segment, snapshots)) orphans.push(segment)
+      if (before === undefined && needsPredecessor(segment, holes)) orphans.push(segment)
       let period = periodOf.get(before)
       const [snapshot] = period === undefined ? snapshotsWithin(segment, snapshots) : []
       if (snapshot !== undefined) period = { fromMs: snapshot.timeMs, untilMs: 0 }
@@ -111,10 +122,11 @@ export function snapshotsWithin(segment: Segment, snapshots: readonly StoredSnap
   return snapshots.filter(each => each.timeline === timeline && each.offset >= start && each.offset < end)
 }
 
-/** The log before the oldest snapshot is deleted. */
-export function needsPredecessor(
-  { isFirst, firstMs }: Segment,
-  [oldest]: readonly StoredSnapshot[],
-): boolean {
-  return !isFirst && oldest !== undefined && oldest.timeMs < firstMs
+export function bordersOn({ firstMs, lastMs }: Segment, holes: readonly Interval[]): boolean {
+  return holes.some(({ fromMs, untilMs }) => fromMs < lastMs && firstMs <= untilMs)
+}
+
+/** `holes` are where retention deletes. */
+export function needsPredecessor(segment: Segment, holes: readonly Interval[]): boolean {
+  return !segment.isFirst && !bordersOn(segment, holes)
 }

@@ -14,7 +14,7 @@ export function writeMoment(
   target: () => Target,
   sink: RdbSink,
   mayBypass = false,
-): Promise<Rebuilt & { text: string }> {
+): Promise<Rebuilt & { text: string; failure: string | undefined }> {
   return withSource(flags, target, async source => {
     const moment = await chooseMoment(source, flags)
     const { match, partial: isPartial = false, quiet = false } = flags
@@ -22,6 +22,10 @@ export function writeMoment(
     for (const line of rebuilt.warnings) warn(line)
     const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
     const shards = rebuilt.points.length > 1 ? ` of ${rebuilt.points.length} shards` : ''
-    return { ...rebuilt, text: `${keys}${shards} ${momentText(moment)}` }
+    return {
+      ...rebuilt,
+      failure: source.problem ?? source.lag ?? undefined,
+      text: `${keys}${shards} ${momentText(moment)}`,
+    }
   })
 }

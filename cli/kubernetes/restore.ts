@@ -52,6 +52,7 @@ export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string)
   return restore(undefined, undefined, {
     ...flags,
     from: required(env, 'HOLDFAST_RESTORE_FROM'),
+    history: env.HOLDFAST_RESTORE_HISTORY ?? '',
     at: required(env, 'HOLDFAST_RESTORE_AT'),
     s3Endpoint: env.HOLDFAST_BACKUP_S3_ENDPOINT ?? '',
     s3Region: required(env, 'HOLDFAST_BACKUP_S3_REGION'),

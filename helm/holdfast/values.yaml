@@ -405,6 +405,8 @@ backup:
   restore:
     # -- The `backup.to` of an earlier release, from which `helm install` fills this one, with the store and Secrets above.
     from: ""
+    # -- Which history, where several deployments have archived there. The hook's log names them.
+    history: ""
     # -- The moment to restore, such as `2026-03-01T14:30:00Z`.
     at: latest
 

@@ -3,10 +3,14 @@
  * itself. The choice travels in the log, so it needs no lease: a server that misses it has nothing new to
  * archive either. Replicas report in this form, which every other primary ignores:
  *
- *   REPLCONF ACK "backup name held-from uploaded archived-offset snapshot-time problem"
+ *   REPLCONF ACK "backup name held-from uploaded archived-offset snapshot-time problem<tab>from cut problem"
+ *
+ * After the tab stands its `Upkeep`. Releases up to 0.3.0 lack that. They are not chosen, because they
+ * know neither owners nor undo points.
  */
 import type { Progress } from '../log/backup-notes.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import type { Upkeep } from './status.ts'
 
 /** A replica reports at least this often. */
 export const REPORT_MS = 1000
@@ -15,6 +19,7 @@ const SILENCE_MS = 3 * REPORT_MS
 const PATIENCE_MS = 10_000
 const BARRED_MS = 60_000
 const FORM = /^backup (\w{8}) (\d{1,16}) (-1|\d{1,16}) (\d{1,16}) (\d{1,15}) ([ -~]*)/
+const UPKEEP = /\t(\d{1,15}) (\d{1,15}) ([ -~]*)/
 
 export interface Report {
   readonly name: string
@@ -23,11 +28,12 @@ export interface Report {
   readonly uploaded: number
   readonly progress: Progress | null
   readonly problem: string
+  readonly upkeep: Upkeep
 }
 
-export function reportText({ name, heldFrom, uploaded, progress, problem }: Report): string {
+export function reportText({ name, heldFrom, uploaded, progress, problem, upkeep }: Report): string {
   const words = [name, heldFrom, uploaded, progress?.offset ?? 0, progress?.snapshotMs ?? 0]
-  return `backup ${words.join(' ')} ${problem}`
+  return `backup ${words.join(' ')} ${problem}\t${upkeep.fromMs} ${upkeep.cutMs} ${upkeep.problem}`
 }
 
 interface Candidate extends Report {
@@ -65,13 +71,15 @@ export class Appointment {
 
   hear(peer: ReplicaPeer, text: string, now: number): void {
     const [, name, heldFrom, uploaded, offset, snapshotMs, problem] = FORM.exec(text) ?? []
-    if (name === undefined || problem === undefined || peer.isReader) return
+    const upkeep = UPKEEP.exec(text)
+    if (name === undefined || problem === undefined || upkeep === null || peer.isReader) return
     this.candidates.set(peer, {
       name,
       heldFrom: Number(heldFrom),
       uploaded: Number(uploaded),
       progress: offset === '0' ? null : { offset: Number(offset), snapshotMs: Number(snapshotMs) },
       problem,
+      upkeep: { fromMs: Number(upkeep[1]), cutMs: Number(upkeep[2]), problem: upkeep[3]! },
       heardAt: now,
       barredUntil: this.candidates.get(peer)?.barredUntil ?? 0,
     })

@@ -10,7 +10,8 @@ import type { Progress } from '../log/backup-notes.ts'
 import { runTask, type Task } from '../node/scheduler/task.ts'
 import type { Turns } from '../node/scheduler/turns.ts'
 import type { Replication } from '../replication/replication.ts'
-import type { HeldLog, HeldMark } from './held-log.ts'
+import type { Fact } from './facts.ts'
+import { type HeldMark, SEGMENT_BYTES } from './held-log.ts'
 import { Lane } from './lane.ts'
 import {
   contentOf,
@@ -21,13 +22,18 @@ import {
   snapshotName,
   snapshotsIn,
 } from './layout.ts'
-import { BLOCK_BYTES, type Limits, prune, pruneFormerShards } from './retention.ts'
+import { type Owner, Registration } from './registration.ts'
+import { Pruning, type Situation } from './retention.ts'
 import type { SnapshotFile } from './snapshot-file.ts'
+import { NO_UPKEEP, type Upkeep } from './status.ts'
 import { StoreError, type StorePort } from './store.ts'
+import { BLOCK_BYTES, StoredFolder } from './stored-folder.ts'
 
-/** A segment leaves this often, and earlier with this many bytes. Stores charge for each request. */
+/** A segment leaves this often, and earlier with this share of the buffer. Stores charge by request. */
 const SEGMENT_MS = 1000
-const EARLY_BYTES = 2 * 2 ** 20
+const EARLY_SHARE = 1 / 8
+/** The log waits in memory meanwhile. */
+const SEGMENT_RETRY_MAX_MS = 500
 const PART_BYTES = 8 * 2 ** 20
 /** A new primary archives until a replica is ready, and leaves a snapshot that is due to that one. */
 const STAND_IN_MS = 5000
@@ -37,16 +43,14 @@ const LOG_BYTES_MIN = 256 * 2 ** 20
 /** How often it looks whether the store still has its snapshot. */
 const CHECK_MS = 60_000
 const SNAPSHOT_RETRY_MAX_MS = 300_000
+const PRUNE_RETRY_MS = 15_000
 
-export interface ArchiverParts {
+export interface ArchiverParts extends Owner {
   readonly engine: Engine
   readonly replication: Replication
   readonly turns: Turns
   readonly store: StorePort
-  readonly held: HeldLog
   readonly file: SnapshotFile
-  /** Whether the cluster has that shard; null without a cluster. */
-  readonly isMember: ((shard: string) => boolean) | null
 }
 
 export class Archiver {
@@ -57,9 +61,12 @@ export class Archiver {
   /** The process is about to end: segments leave at once. */
   isHurried = false
   isSnapshotting = false
+  upkeep: Upkeep = NO_UPKEEP
   private readonly parts: ArchiverParts
   private readonly server: Server
   private readonly lanes: Readonly<Record<'log' | 'snapshots' | 'retention', Lane>>
+  private readonly folder: StoredFolder
+  private readonly registration: Registration
   private readonly since: number
   private snapshot: StoredSnapshot | null = null
   /** The one before it, if the log between them has no gap. */
@@ -77,6 +84,8 @@ export class Archiver {
     this.server = parts.engine.server
     this.shard = shard
     this.lanes = { log: lane(), snapshots: lane(), retention: lane() }
+    this.folder = new StoredFolder(this.lanes.log, shard)
+    this.registration = new Registration(this.server, parts, this.folder)
     this.since = parts.turns.nowMs()
     this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
     this.uploaded = this.progress?.offset ?? parts.held.last!.offset
@@ -124,6 +133,7 @@ export class Archiver {
     } catch (error) {
       if (!(error instanceof StoreError && error.isUnreadable)) throw error
       this.server.logger.warning(`Backup: ${error.message}. Taking a new snapshot.`)
+      this.registration.forget()
       return null
     }
   }
@@ -134,7 +144,11 @@ export class Archiver {
     const { progress } = this
     const { turns } = this.parts
     const lane = this.lanes.log
-    if (progress !== null) this.snapshot = yield* lane.retrying(() => this.find(lane, progress.snapshotMs))
+    const persistently = <T>(step: () => Task<T>): Task<T> => lane.retrying(step, SEGMENT_RETRY_MAX_MS)
+    const beginning = this.beginning()
+    if (progress !== null) this.snapshot = yield* persistently(() => this.find(lane, progress.snapshotMs))
+    yield* persistently(() => this.registration.update())
+    if (this.snapshot === null) yield* persistently(() => this.folder.record(beginning))
     for (let dueAt = 0; ; this.segments++) {
       this.advance()
       yield* lane.until(() => {
@@ -143,18 +157,26 @@ export class Archiver {
           this.isHurried ||
           this.parts.held.hasRestoreFrom(this.uploaded) ||
           this.uploaded <= (this.taken?.offset ?? -1)
-        return bytes >= EARLY_BYTES || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
+        const early = Math.min(SEGMENT_BYTES, EARLY_SHARE * this.server.store.number('backup-buffer-size'))
+        return bytes >= early || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
       })
       const limit = this.safeUntil
       const begunAt = turns.nowMs()
-      this.uploaded = yield* lane.retrying(() => this.putSegment(limit))
+      this.uploaded = yield* persistently(() => this.putSegment(limit))
       if (this.uploaded === limit) dueAt = begunAt + SEGMENT_MS
     }
+  }
+
+  private beginning(): Fact {
+    const { held } = this.parts
+    const { timeMs } = held.markAfter(this.uploaded - 1)!
+    return { timeMs, kind: held.hasAllEvents ? 'gap' : 'start', value: `${this.server.keyspace.keys()}` }
   }
 
   /** Returns its end. */
   private *putSegment(limit: number): Task<number> {
     const { shard, lanes } = this
+    yield* this.registration.update()
     const isFirst = this.segments === 0 && this.snapshot === null
     const { segment, content, events } = this.parts.held.cut(this.uploaded, limit, isFirst)
     yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
@@ -242,29 +264,34 @@ export class Archiver {
 
   // Retention -----------------------------------------------------------------------------------------------
 
-  /** After each snapshot; and while uploads fail, because the store may be full. */
+  /** Soon, after each snapshot and change of the limits; and while uploads fail, as to a full store. */
   private *retain(): Task {
-    const { isMember, turns } = this.parts
+    const { turns } = this.parts
+    const { logger, store } = this.server
     const lane = this.lanes.retention
-    for (let retryAt = 0; ; retryAt = turns.nowMs() + CHECK_MS) {
-      yield* lane.until(() => this.isPruneDue || (this.problem !== '' && turns.nowMs() >= retryAt))
-      const limits = this.limits()
-      this.isPruneDue = false
+    const limits = (): string => `${store.number('backup-retention')} ${store.number('backup-max-size')}`
+    for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ; ) {
+      const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
+      yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed())
+      last = limits()
+      this.isPruneDue = isSettled = false
       try {
-        const isComplete = yield* prune(lane, this.shard, limits)
-        // Other shards than ours may be all that is left of the cluster which this one replaces.
-        if (isMember !== null && isComplete) yield* pruneFormerShards(lane, isMember, limits)
+        const window = yield* new Pruning(lane, this.shard, this.situation(), logger).run()
+        if (window !== null) this.upkeep = { ...window, problem: '' }
+        isSettled = window !== null
       } catch (error) {
         if (!(error instanceof StoreError)) throw error
-        if (this.problem === '')
-          this.server.logger.warning(`Backup: old backups stay for now. ${error.message}.`)
+        // An outage is told by the uploads, which also notice its end.
+        const problem = this.problem === '' ? `Old backups cannot be deleted. ${error.message}` : ''
+        this.upkeep = { ...this.upkeep, problem }
       }
+      retryAt = turns.nowMs() + PRUNE_RETRY_MS
     }
   }
 
-  private limits(): Limits {
+  private situation(): Situation {
     const { store } = this.server
-    const { timeMs: nowMs, needsQuorum: isSole } = this.parts.held.last!
+    const { timeMs: nowMs, needsQuorum: isSole, timeline } = this.parts.held.last!
     return {
       nowMs,
       retentionMs: 1000 * store.number('backup-retention'),
@@ -273,6 +300,9 @@ export class Archiver {
       // A primary that is about to be demoted has a first snapshot too.
       neededMs: this.previous?.timeMs ?? (isSole ? (this.snapshot?.timeMs ?? nowMs) : 0),
       isSole,
+      timeline,
+      currentMs: this.snapshot?.timeMs ?? nowMs,
+      live: [...new Set([this.shard, ...this.parts.shards('all')])],
     }
   }
 }

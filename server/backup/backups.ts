@@ -26,19 +26,15 @@ import type { Replication } from '../replication/replication.ts'
 import { Appointment, REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
-import { UNSHARDED } from './layout.ts'
+import { Identity } from './identity.ts'
+import { IDLE_MARK_MS, isShardFolder } from './layout.ts'
 import { claimant, logClaim } from './slot-claim.ts'
 import { SnapshotFile } from './snapshot-file.ts'
-import type { BackupStatus } from './status.ts'
+import { type BackupStatus, NO_UPKEEP, type Upkeep } from './status.ts'
 import type { StorePort } from './store.ts'
 
 /** The time between two marks while there are writes. */
 const MARK_MS = 100
-/**
- * Without writes. Each is an object in the store, by which a restore tells a quiet shard from one whose
- * archiver has failed.
- */
-export const IDLE_MARK_MS = 12_000
 /** Messages and keepalives are held like writes, so this many bytes of them cause a mark too. */
 const INERT_BYTES_MAX = 64 * 1024
 /** Times go on rising after a clock was set back by less than this. After more, a new history begins. */
@@ -46,7 +42,8 @@ const SET_BACK_MAX_MS = 60_000
 /** How long a shutdown waits for the last mark to be committed, and then to be stored. */
 const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
-const PROBLEM_MAX = 500
+const PROBLEM_MAX = 440
+const IN_GAP = 'The history has a gap until the next snapshot is in the store'
 
 interface Parts {
   readonly engine: Engine
@@ -55,6 +52,11 @@ interface Parts {
   readonly cluster: Cluster | null
   readonly turns: Turns
   readonly background: Background
+}
+
+/** It travels in a report. */
+function plain(problem: string): string {
+  return problem.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
 }
 
 export class Backups {
@@ -70,6 +72,11 @@ export class Backups {
   private progress: Progress | null = null
   private restorableMs = 0
   private problem = ''
+  private upkeep = NO_UPKEEP
+  /** What the marks have said of the history. */
+  private history: 'unknown' | 'whole' | 'broken' = 'unknown'
+  private gaps = 0
+  private lastGapMs = 0
   /** Of this time as a primary; null before its first mark. */
   private tenure: { readonly timeline: string; readonly sinceMs: number; markedAt: number } | null = null
   /** The log's `inertBytes` at the last mark. */
@@ -79,19 +86,23 @@ export class Backups {
   /** A shutdown has passed its last upload. */
   private isClosed = false
 
-  constructor(parts: Parts, { files, threads, timers }: NodePorts, store: StorePort) {
+  constructor(parts: Parts, ports: NodePorts, store: StorePort) {
+    const { files, threads, timers } = ports
     const { background, cluster, engine, replication, turns } = parts
     const { server } = engine
     const to = server.store.path('backup-to')
     const disk = new FileDisk(turns, files, threads, () => server.store.bool('rdb-save-incremental-fsync'))
-    const isMember =
-      cluster && ((id: string) => cluster.state.members.values().some(node => node.shardId === id))
+    const shards: ArchiverParts['shards'] = which =>
+      [...(cluster?.state.members.values() ?? [])]
+        .filter(node => isShardFolder(node.shardId) && (which === 'all' || node.slotCount > 0))
+        .map(node => node.shardId)
     this.server = server
     this.held = new HeldLog(server.replicationLog)
     this.parts = {
       ...parts,
       store,
-      isMember,
+      shards,
+      identity: new Identity(server, files, ports.process.hostName),
       held: this.held,
       file: new SnapshotFile(server, disk, files, background),
     }
@@ -108,18 +119,26 @@ export class Backups {
   }
 
   status(): BackupStatus {
-    const { location, problem, restorableMs, server } = this
+    const { gaps, lastGapMs, location, restorableMs, server, upkeep } = this
+    const retentionMs = 1000 * server.store.number('backup-retention')
     const shard = {
       archiver: this.appointment.replica?.name ?? null,
       restorableMs,
       ageMs: Math.max(0, this.nowMs - (restorableMs || (this.tenure?.sinceMs ?? server.startedAt))),
       timeline: (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || null,
       snapshotMs: this.progress?.snapshotMs ?? 0,
+      windowMs: upkeep.fromMs === 0 ? null : Math.max(0, this.nowMs - upkeep.fromMs),
+      retentionMs,
+      isShort: upkeep.cutMs > Math.max(0, this.nowMs - retentionMs),
     }
     const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
+    const ofShard = this.history === 'broken' ? IN_GAP : upkeep.problem
     return {
       location,
-      problem,
+      problem: this.problem || (leads || this.archiver !== null ? ofShard : ''),
+      folder: this.shard ?? null,
+      gaps,
+      lastGapMs,
       isArchiving: this.archiver !== null,
       heldBytes: this.held.bytes,
       shard: leads ? shard : null,
@@ -154,7 +173,7 @@ export class Backups {
   }
 
   private get shard(): string | undefined {
-    return this.parts.cluster === null ? UNSHARDED : claimant(this.server.metadata)
+    return this.parts.cluster === null ? this.parts.identity.folder : claimant(this.server.metadata)
   }
 
   private readonly tick = (): void => {
@@ -177,10 +196,23 @@ export class Backups {
     const { held } = this
     if (note.kind !== 'mark') return held.addEvent(note)
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
+    const folder = this.parts.cluster === null ? note.folder : this.shard
+    if (folder !== undefined) this.parts.identity.follow(folder)
+    this.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
     this.inertAtMark = this.server.replicationLog.inertBytes
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress
+  }
+
+  private watchForGap({ progress, timeMs }: Mark): void {
+    if (progress !== null) this.history = 'whole'
+    else if (this.history === 'whole') {
+      this.history = 'broken'
+      this.gaps++
+      this.lastGapMs = timeMs
+      this.server.logger.warning(`Backup: ${IN_GAP}.`)
+    }
   }
 
   /** Takes note of the archiver's work. */
@@ -192,6 +224,7 @@ export class Backups {
       this.progress = worker.progress
       // A successor that has not failed yet is no sign that the store is back.
       if (worker.problem !== '' || hasAdvanced) this.complain(worker.problem)
+      if (worker.upkeep.fromMs > 0 || worker.upkeep.problem !== '') this.noteUpkeep(worker.upkeep)
     } else if (this.parts.replication.isReplica()) this.problem = ''
     if (this.archived === null) return
     const next = held.markAfter(this.archived)
@@ -214,8 +247,14 @@ export class Backups {
     return this.progress !== null && this.held.hasMarkAt(this.progress.offset) ? this.progress.offset : null
   }
 
+  private noteUpkeep(upkeep: Upkeep): void {
+    const problem = plain(upkeep.problem)
+    if (problem !== '' && this.upkeep.problem === '') this.server.logger.warning(`Backup: ${problem}.`)
+    this.upkeep = { ...upkeep, problem }
+  }
+
   private complain(text: string): void {
-    const problem = text.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
+    const problem = plain(text)
     if (problem === this.problem) return
     this.problem = problem
     if (problem === '') this.server.logger.notice('Backup: archiving works again.')
@@ -255,14 +294,12 @@ export class Backups {
   }
 
   private overflow(): void {
-    if (this.archiver !== null && this.archived !== null) {
+    if (this.archiver !== null && this.archived !== null)
       this.server.logger.warning(
-        'Backup: more than backup-buffer-size is waiting for the store, and is given up. ' +
-          'The history has a gap until the next snapshot.',
+        'Backup: more than backup-buffer-size is waiting for the store, and is given up.',
       )
-    }
     this.relieve()
-    this.held.clear()
+    this.held.giveUp()
   }
 
   /** The log is no longer the history of the data. */
@@ -272,6 +309,7 @@ export class Backups {
     this.endTenure()
     this.progress = null
     this.restorableMs = 0
+    this.history = 'unknown'
   }
 
   private endTenure(): void {
@@ -326,7 +364,16 @@ export class Backups {
     const { confirmation, replicationLog } = this.server
     const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
     const needsQuorum = confirmation.commit.isEnforced
-    const mark: Mark = { kind: 'mark', timeMs, timeline, archiver, needsQuorum, progress: this.progress }
+    const { folder } = this.parts.identity
+    const mark: Mark = {
+      kind: 'mark',
+      timeMs,
+      timeline,
+      archiver,
+      needsQuorum,
+      progress: this.progress,
+      folder,
+    }
     const bytes = encodeRequest(['PING', textOfNote(mark)])
     replicationLog.append(bytes, 0, bytes.length)
     this.parts.replication.wake()
@@ -373,7 +420,8 @@ export class Backups {
     if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
     if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
     const uploaded = this.archiver?.uploaded ?? -1
-    const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem })
+    const upkeep = this.archiver === null || this.archiver.upkeep === NO_UPKEEP ? NO_UPKEEP : this.upkeep
+    const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
     if (text === this.reported.text && turns.nowMs() - this.reported.at < REPORT_MS) return
     this.reported = { text, at: turns.nowMs() }
     replication.link.send(encodeRequest(['REPLCONF', 'ACK', text]))

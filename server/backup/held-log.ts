@@ -7,11 +7,13 @@ import type { CommandLog, LogReader } from '../log/command-log.ts'
 import { flushName, hourOf, restoreName, type Segment, type SegmentIndex } from './layout.ts'
 
 /** A segment ends at the first mark after this many bytes. They are copied in one step. */
-const SEGMENT_BYTES = 8 * 2 ** 20
+export const SEGMENT_BYTES: number = 16 * 2 ** 20
 /** Each is a request to the store, and some applications flush all the time. */
 const FLUSHES_PER_SECOND = 8
 /** What a note counts for against `backup-buffer-size`. */
 const NOTE_BYTES = 1024
+/** So many events outlast their log. */
+const EVENTS_KEPT = 64
 
 export interface HeldMark extends Mark {
   /** After it. */
@@ -32,8 +34,11 @@ function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): bool
 export class HeldLog implements LogReader {
   /** -1 while nothing is held. */
   offset = -1
+  /** Whether each flush and restore is here or in the store, also across a gap. */
+  hasAllEvents = false
   private readonly marks: HeldMark[] = []
-  private events: (Flush | Restore)[] = []
+  /** The next mark gives each its timeline. */
+  private events: ((Flush | Restore) & { timeline: string })[] = []
   private readonly log: CommandLog
 
   constructor(log: CommandLog) {
@@ -44,6 +49,10 @@ export class HeldLog implements LogReader {
     return this.marks.at(-1)
   }
 
+  get hasFlushes(): boolean {
+    return this.events.some(({ kind }) => kind === 'flush')
+  }
+
   get bytes(): number {
     if (this.offset < 0) return 0
     return this.log.end - this.offset + NOTE_BYTES * (this.marks.length + this.events.length)
@@ -51,14 +60,18 @@ export class HeldLog implements LogReader {
 
   /** `offset` must still be in the log. */
   addMark(mark: Mark, offset: number): void {
+    const { progress, timeline } = mark
     this.marks.push({ ...mark, offset })
+    if (progress !== null) this.events = this.events.filter(event => event.offset >= progress.offset)
+    for (const event of this.events) event.timeline ||= timeline
+    this.hasAllEvents ||= progress !== null && this.hasMarkAt(progress.offset)
     if (this.offset >= 0) return
     this.offset = offset
     this.log.addReader(this)
   }
 
   addEvent(event: Flush | Restore): void {
-    if (this.offset >= 0) this.events.push(event)
+    if (this.offset >= 0 || this.hasAllEvents) this.events.push({ ...event, timeline: '' })
   }
 
   /** A restore waits until the store has the state before it. */
@@ -92,9 +105,7 @@ export class HeldLog implements LogReader {
     const index: SegmentIndex = marks.slice(from, to + 1).map(mark => [mark.timeMs, mark.offset])
     const pieces: Uint8Array[] = [Buffer.from(`${JSON.stringify(index)}\n`)]
     for (let at = start; at < end; at += pieces.at(-1)!.length) pieces.push(this.log.read(at, end - at))
-    const events = this.events
-      .filter(({ offset }) => offset >= start && offset < end)
-      .map(event => ({ ...event, timeline }))
+    const events = this.events.filter(({ offset }) => (isFirst || offset >= start) && offset < end)
     const flushes = events.filter(event => event.kind === 'flush').filter(isListed)
     return {
       segment: { firstMs, lastMs, timeline, start, end, parent: marks[from - 1]!.timeline, isFirst },
@@ -114,15 +125,22 @@ export class HeldLog implements LogReader {
       0,
       this.marks.findIndex(mark => mark.offset === offset),
     )
-    this.events = this.events.filter(event => event.offset >= offset)
     this.offset = offset
     this.log.readerStepped(this, step)
   }
 
-  clear(): void {
+  /** The last events stay: an undo must not take an earlier flush for the last. */
+  giveUp(): void {
     if (this.offset >= 0) this.log.removeReader(this, this.offset)
     this.offset = -1
     this.marks.length = 0
+    this.hasAllEvents &&= this.events.length <= EVENTS_KEPT
+    this.events = this.events.slice(-EVENTS_KEPT)
+  }
+
+  clear(): void {
+    this.giveUp()
     this.events = []
+    this.hasAllEvents = false
   }
 }

@@ -6,17 +6,30 @@
  *   snapshots/<time>-<timeline>-<offset>-<keys>-<bytes>-<upload>
  *   parts/<upload>/<number>
  *   flushes/<time>-<timeline>-<offset>-<db|all>-<keys>
+ *   facts/<time>-<kind>-<value>
  *   restores/<time>-<timeline>-<offset>-<time of its source>-<id>-<begin|end>
  */
 import type { Flush, Restore } from '../log/backup-notes.ts'
 import type { Listed } from './store.ts'
 
-/** The folder of a deployment without cluster mode; a shard's has its ID. */
+/** Without cluster mode, a folder has this name, a dot and a random word; up to 0.3.0 only the name. */
 export const UNSHARDED = 'main'
 export const HOUR_MS = 3_600_000
+/**
+ * The time between two marks without writes. Each is an object, by which a restore tells a quiet shard from
+ * one whose archiver has failed.
+ */
+export const IDLE_MARK_MS = 12_000
+/** For this long after its last mark, a shard may just have had no writes. */
+export const QUIET_MS: number = IDLE_MARK_MS + 3000
 
+export function isUnsharded(folder: string): boolean {
+  return /^main(\.[0-9a-f]{8})?$/.test(folder)
+}
+
+/** In a cluster it is the shard's ID. */
 export function isShardFolder(name: string): boolean {
-  return name === UNSHARDED || /^[0-9a-f]{40}$/.test(name)
+  return isUnsharded(name) || /^[0-9a-f]{40}$/.test(name)
 }
 
 /** The log from one mark to a later one. All marks after its start are of one timeline and one hour. */

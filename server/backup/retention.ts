@@ -1,130 +1,206 @@
 /**
- * Deletes what `backup-retention` and `backup-max-size` no longer ask for. A snapshot goes before its parts
- * and its log, so whatever an interruption leaves listed can still be restored.
+ * Deletes what `spans.ts` does not keep, and only of the archiver's own deployment. A snapshot goes before
+ * its parts and its log, so whatever an interruption leaves listed can still be restored.
  */
+import { assert } from '../../shared/bytes/assert.ts'
+import type { Log } from '../../shared/ports/log.ts'
 import type { Task } from '../node/scheduler/task.ts'
+import { type Fact, factName, holesIn, type Interval, valuesOf } from './facts.ts'
 import type { Lane } from './lane.ts'
 import {
+  flushesIn,
   HOUR_MS,
-  isShardFolder,
-  type StoredSnapshot,
+  hourOf,
+  QUIET_MS,
+  restoresIn,
+  type Segment,
+  segmentsIn,
   snapshotName,
-  snapshotsIn,
   timeIn,
-  UNSHARDED,
 } from './layout.ts'
-import type { Listed } from './store.ts'
+import { type Deployment, type Folder, lineageOf, ownerOf, readDeployments, SILENCE_MS } from './ownership.ts'
+import { type Limits, plan, type Span, spansOf, trustedNow, withinBound } from './spans.ts'
+import type { Window } from './status.ts'
+import { StoreError } from './store.ts'
+import { StoredFolder } from './stored-folder.ts'
 
-/** The least that a file takes on a disk. */
-export const BLOCK_BYTES = 4096
 /** Parts without a snapshot may be another primary's upload for this long. */
 const UPLOAD_MAX_MS = 24 * HOUR_MS
-/** The size never takes the last snapshot but one: it may be the last before a FLUSHALL. */
-const SNAPSHOTS_MIN = 2
+/** For a predecessor that has recorded none. */
+const DEFAULT_RETENTION_S = 7 * 86_400
 
-export interface Limits {
-  readonly nowMs: number
-  readonly retentionMs: number
-  readonly intervalMs: number
-  /** 0 for none. It takes no snapshot from `neededMs` on. */
-  readonly bytesMax: number
-  readonly neededMs: number
-  /** With quorum writes no other server can be a primary, and archive beside us. */
-  readonly isSole: boolean
+export interface Situation extends Limits {
+  readonly timeline: string
+  /** The time of the snapshot that the archiver's log follows, or now. */
+  readonly currentMs: number
+  /** The folders of all present shards. */
+  readonly live: readonly string[]
 }
 
-/**
- * Returns whether the history is as long as the retention.
- * @throws StoreError
- */
-export function* prune(lane: Lane, shard: string, limits: Limits): Task<boolean> {
-  const { intervalMs, bytesMax, neededMs } = limits
-  const snapshots = snapshotsIn(yield* lane.ask('list', `${shard}/snapshots/`))
-  if (snapshots.length < SNAPSHOTS_MIN) return false
-  // One step of the clock, or a start after a long stop, does not end the whole history.
-  const cutoffMs = Math.min(limits.nowMs, snapshots.at(-2)!.timeMs + 2 * intervalMs) - limits.retentionMs
-  // The last snapshot before the cutoff may be that of a server which was a primary for a moment. The one
-  // that the real history needs there is at most an interval older.
-  let first = Math.max(
-    0,
-    snapshots.findLastIndex(({ timeMs }) => timeMs <= cutoffMs - (limits.isSole ? 0 : intervalMs)),
-  )
-  if (bytesMax > 0) {
-    const sizes = yield* sizesOf(lane, shard, snapshots)
-    const kept = (): number => sizes.slice(first).reduce((sum, bytes) => sum + bytes)
-    while (
-      snapshots.length - first > SNAPSHOTS_MIN &&
-      snapshots[first]!.timeMs < neededMs &&
-      kept() > bytesMax
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toISOString()
+}
+
+/** One pass over the store. Each method may throw a StoreError. */
+export class Pruning {
+  private readonly lane: Lane
+  private readonly own: StoredFolder
+  private readonly now: Situation
+  private readonly log: Pick<Log, 'notice' | 'warning'>
+
+  constructor(lane: Lane, shard: string, now: Situation, log: Pruning['log']) {
+    this.lane = lane
+    this.own = new StoredFolder(lane, shard)
+    this.now = now
+    this.log = log
+  }
+
+  /** Null if it is too early after a failover. */
+  *run(): Task<Window | null> {
+    const { now, own } = this
+    if (!(yield* this.isAlone())) return null
+    // After a clock was set back, the present may lie in a hole.
+    const facts = (yield* own.facts()).filter(fact => fact.kind !== 'hole' || fact.timeMs <= now.currentMs)
+    const spans = spansOf(yield* own.snapshots(), facts)
+    const cutMs = spans.length > 1 ? yield* this.thin(spans, facts) : 0
+    yield* this.removeAbandonedUploads(spans)
+    const inheritedCutMs = yield* this.pruneEnded(spans.at(-2)?.fromMs ?? 0)
+    return { fromMs: Math.max(cutMs, spans[0]?.fromMs ?? 0), cutMs: Math.max(cutMs, inheritedCutMs) }
+  }
+
+  /** A replica that was made a primary beside its own, or a copy of a cluster, has the same folder. */
+  private *isAlone(): Task<boolean> {
+    const { nowMs, timeline } = this.now
+    let segments: Segment[] = []
+    for (const hour of new Set([hourOf(nowMs - SILENCE_MS), hourOf(nowMs)]))
+      segments = segments.concat(segmentsIn(yield* this.own.list(`log/${hour}`)))
+    const other = segments.findLast(
+      each => each.timeline !== timeline && Math.abs(each.lastMs - nowMs) < QUIET_MS,
     )
-      first++
+    if (other === undefined) return true
+    const isEarlier = (each: Segment): boolean =>
+      each.timeline === timeline && each.firstMs < other.lastMs - QUIET_MS
+    if (!segments.some(isEarlier)) return false
+    throw new StoreError(`Another primary archives to ${this.own.name} too; give it a backup-to of its own`)
   }
-  const lastUploadMs = timeIn(snapshots.findLast(({ timeMs }) => timeMs <= limits.nowMs)?.upload ?? '')
-  yield* removeBefore(
-    lane,
-    shard,
-    snapshots,
-    snapshots[first]!.timeMs,
-    lastUploadMs - (limits.isSole ? HOUR_MS : UPLOAD_MAX_MS),
-  )
-  return snapshots[0]!.timeMs <= cutoffMs
-}
 
-/**
- * A shard that has left the cluster has no archiver, so those of the others delete its backups when all of
- * them are too old.
- * @throws StoreError
- */
-export function* pruneFormerShards(lane: Lane, isMember: (shard: string) => boolean, limits: Limits): Task {
-  const untilMs = limits.nowMs - limits.retentionMs
-  for (const { name: shard } of yield* lane.ask('list', '')) {
-    if (!isShardFolder(shard) || shard === UNSHARDED || isMember(shard)) continue
-    const hours = yield* lane.ask('list', `${shard}/log/`)
-    if (hours.some(({ name }) => timeIn(name) + HOUR_MS > untilMs)) continue
-    const snapshots = snapshotsIn(yield* lane.ask('list', `${shard}/snapshots/`))
-    yield* removeBefore(lane, shard, snapshots, untilMs, untilMs)
+  /** Returns the end of the last hole. */
+  private *thin(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
+    const { now, own } = this
+    if (now.bytesMax > 0) yield* own.weigh(spans)
+    const flushes = flushesIn(yield* own.list('flushes'))
+    const restores = restoresIn(yield* own.list('restores'))
+    const { kept, abandoned } = plan(spans, { flushes, restores, facts }, now)
+    assert(kept.at(-1) === spans.at(-1), 'the last snapshot is kept')
+    const dropped = spans.filter(span => !kept.includes(span))
+    for (const { snapshot } of dropped) yield* own.remove(snapshotName(snapshot))
+    for (const { fromMs, untilMs } of abandoned) {
+      const span = `from ${dateOf(fromMs)} to ${dateOf(untilMs)}`
+      this.log.warning(
+        `Backup: backup-max-size leaves no room for the undo points ${span}. They are deleted.`,
+      )
+    }
+    // This makes room in a full store.
+    yield* own.removeUploads(upload => dropped.some(({ snapshot }) => snapshot.upload === upload))
+    const between = kept
+      .map((span, at) => ({ fromMs: kept[at - 1]?.untilMs ?? 0, untilMs: span.fromMs }))
+      .filter(({ fromMs, untilMs }) => fromMs < untilMs)
+    const isYoung = spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0
+    const holes = between.slice(isYoung ? 1 : 0)
+    yield* own.removeLog(between[0]!)
+    try {
+      yield* this.recordHoles(holes, facts, isYoung ? 0 : kept[0]!.fromMs)
+    } finally {
+      for (const hole of between.slice(1)) yield* own.removeLog(hole)
+    }
+    yield* own.removeEvents(kept[0]!.fromMs - QUIET_MS)
+    return holes.at(-1)?.untilMs ?? 0
   }
-}
 
-/** The bytes of each snapshot, with the log up to the next. */
-function* sizesOf(lane: Lane, shard: string, snapshots: readonly StoredSnapshot[]): Task<number[]> {
-  const onDisk = ({ bytes }: Listed): number => Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES
-  const sizes: number[] = []
-  for (const { upload } of snapshots) {
-    const parts = yield* lane.ask('list', `${shard}/parts/${upload}/`)
-    sizes.push(parts.reduce((sum, part) => sum + onDisk(part), 0))
-  }
-  for (const hour of yield* lane.ask('list', `${shard}/log/`)) {
-    for (const segment of yield* lane.ask('list', `${shard}/log/${hour.name}/`)) {
-      const lastMs = timeIn(segment.name)
-      const index = snapshots.findLastIndex(({ timeMs }) => timeMs <= lastMs)
-      if (index >= 0) sizes[index]! += onDisk(segment)
+  /** Also drops the facts that these replace, and those about the time before `firstMs`. */
+  private *recordHoles(holes: readonly Interval[], facts: readonly Fact[], firstMs: number): Task {
+    const wanted = holes.map(
+      ({ fromMs, untilMs }): Fact => ({ timeMs: untilMs, kind: 'hole', value: `${fromMs}` }),
+    )
+    const isAmong = (all: readonly Fact[], fact: Fact): boolean => all.map(factName).includes(factName(fact))
+    for (const fact of wanted) if (!isAmong(facts, fact)) yield* this.own.record(fact)
+    for (const fact of facts) {
+      const isOld = (fact.kind === 'start' || fact.kind === 'gap') && fact.timeMs < firstMs
+      if (isOld || (fact.kind === 'hole' && !isAmong(wanted, fact))) yield* this.own.remove(factName(fact))
     }
   }
-  return sizes
-}
 
-function* removeBefore(
-  lane: Lane,
-  shard: string,
-  snapshots: readonly StoredSnapshot[],
-  untilMs: number,
-  uploadsUntilMs: number,
-): Task {
-  const isOld = (name: string): boolean => timeIn(name) < untilMs
-  for (const snapshot of snapshots)
-    if (snapshot.timeMs < untilMs) yield* lane.ask('remove', `${shard}/${snapshotName(snapshot)}`)
-  yield* removeIn(lane, `${shard}/flushes/`, isOld)
-  for (const { name } of yield* lane.ask('list', `${shard}/parts/`)) {
-    const owner = snapshots.find(({ upload }) => upload === name)
-    const isUnused = owner === undefined ? timeIn(name) < uploadsUntilMs : owner.timeMs < untilMs
-    if (isUnused) yield* removeIn(lane, `${shard}/parts/${name}/`, () => true)
+  private *removeAbandonedUploads(spans: readonly Span[]): Task {
+    const { bytesMax, isSole, nowMs } = this.now
+    const used = spans.map(({ snapshot }) => snapshot.upload)
+    const lastMs = timeIn(used.findLast(upload => timeIn(upload) <= nowMs) ?? '')
+    const untilMs = lastMs - (bytesMax > 0 ? SILENCE_MS : isSole ? HOUR_MS : UPLOAD_MAX_MS)
+    yield* this.own.removeUploads(upload => !used.includes(upload) && timeIn(upload) < untilMs)
   }
-  for (const { name } of yield* lane.ask('list', `${shard}/log/`))
-    if (isOld(name)) yield* removeIn(lane, `${shard}/log/${name}/`, isOld)
-}
 
-function* removeIn(lane: Lane, folder: string, goes: (name: string) => boolean): Task {
-  for (const { name } of yield* lane.ask('list', folder))
-    if (goes(name)) yield* lane.ask('remove', folder + name)
+  /**
+   * Shards that have left the cluster, and the deployment's predecessors, have no archiver. They go whole.
+   * Returns the end of the last one for which there was no room.
+   */
+  private *pruneEnded(earlierMs: number): Task<number> {
+    const { now } = this
+    const all = yield* this.deployments()
+    const ours = ownerOf(this.own.name, all)
+    if (ours === undefined) return 0
+    const lineage = lineageOf(ours, all)
+    const nowMs = trustedNow(now, Math.max(earlierMs, ours.beganMs))
+    yield* this.erase(ours.folders.filter(({ endMs }) => endMs < nowMs - now.retentionMs))
+    // The oldest first, because it may be known only through the next.
+    while (lineage.length > 1) {
+      const { facts, folders } = lineage.at(-1)!
+      const askedMs = 1000 * Number(valuesOf(facts, 'retention').at(-1) ?? DEFAULT_RETENTION_S)
+      if (nowMs - lineage.at(-2)!.beganMs <= Math.max(now.retentionMs, askedMs, SILENCE_MS)) break
+      yield* this.erase(folders)
+      lineage.pop()
+    }
+    return now.bytesMax > 0 && lineage.length > 2 ? yield* this.bound(lineage.slice(1)) : 0
+  }
+
+  /** The latest first. */
+  private *bound(predecessors: readonly Deployment[]): Task<number> {
+    const { bytesMax, live } = this.now
+    const weighed: (Deployment & { bytes: number })[] = []
+    for (const each of predecessors) {
+      let bytes = 0
+      for (const { name, facts } of each.folders) {
+        const folder = new StoredFolder(this.lane, name)
+        const spans = spansOf(yield* folder.snapshots(), facts)
+        yield* folder.weigh(spans)
+        for (const span of spans) bytes += span.bytes
+      }
+      weighed.push({ ...each, bytes })
+    }
+    const largest = weighed.toSorted((a, b) => b.bytes - a.bytes).slice(0, 1)
+    const kept = withinBound(bytesMax * live.length, [...largest, ...weighed])
+    const dropped = weighed.filter(each => !kept.has(each))
+    for (const { name } of dropped.flatMap(({ folders }) => folders)) {
+      yield* new StoredFolder(this.lane, name).removeHistory()
+      this.log.warning(
+        `Backup: backup-max-size leaves no room for the earlier history ${name}. It is deleted.`,
+      )
+    }
+    return dropped[0]?.endMs ?? 0
+  }
+
+  private *erase(folders: readonly Folder[]): Task {
+    for (const { name, facts } of folders) {
+      const folder = new StoredFolder(this.lane, name)
+      yield* folder.removeHistory()
+      for (const fact of facts.toReversed()) yield* folder.remove(factName(fact))
+      if (facts.length > 0)
+        this.log.notice(`Backup: the earlier history ${name} has expired, and is deleted.`)
+    }
+  }
+
+  private *deployments(): Task<Deployment[]> {
+    const listing = readDeployments(this.now.live)
+    let step = listing.next()
+    while (!step.done) step = listing.next(yield* this.lane.ask('list', step.value))
+    return step.value
+  }
 }

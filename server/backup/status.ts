@@ -1,11 +1,33 @@
 /** What a server tells of its backups. */
+
+/** What retention has left. */
+export interface Window {
+  /** From here on it has deleted nothing; 0 if that is not known yet. */
+  readonly fromMs: number
+  /** The end of the last history that it has deleted, or 0. */
+  readonly cutMs: number
+}
+
+/** What an archiver knows of retention. */
+export interface Upkeep extends Window {
+  /** Why it fails; '' if it does not. */
+  readonly problem: string
+}
+
+export const NO_UPKEEP: Upkeep = { fromMs: 0, cutMs: 0, problem: '' }
+
 export interface BackupStatus {
   /** An absolute path, or a URL. */
   readonly location: string
+  /** Within it; null in a cluster before the shard has had slots. */
+  readonly folder: string | null
   readonly isArchiving: boolean
   readonly heldBytes: number
   /** Why archiving fails; '' if it does not. A primary also tells that of its replica. */
   readonly problem: string
+  /** The gaps that this process has seen begin, and the time of the last. */
+  readonly gaps: number
+  readonly lastGapMs: number
   /** Only a primary knows this, and in a cluster only one that has had slots. */
   readonly shard: {
     /** The address of the replica that archives; null for the primary itself. */
@@ -17,5 +39,10 @@ export interface BackupStatus {
     /** That of the last archived mark, if it is known. */
     readonly timeline: string | null
     readonly snapshotMs: number
+    /** How far back retention has deleted nothing; null until it has looked. */
+    readonly windowMs: number | null
+    readonly retentionMs: number
+    /** Whether it has deleted history that `backup-retention` asks for. */
+    readonly isShort: boolean
   } | null
 }

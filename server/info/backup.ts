@@ -1,6 +1,6 @@
 /** The fields of INFO persistence about continuous backups, and their metrics. Without `backup-to`, none. */
 import { fromUtf8 } from '../../shared/config/split-args.ts'
-import { field, gauge, hundredths, type InfoField, status } from '../../shared/info/field.ts'
+import { counter, field, gauge, hundredths, type InfoField, status } from '../../shared/info/field.ts'
 import type { Subject } from './subject.ts'
 
 type Status = ReturnType<NonNullable<Subject['context']['node']['backups']>['status']>
@@ -10,7 +10,7 @@ function ofServer<Value>(read: (status: Status) => Value | null): (subject: Subj
 }
 
 function ofShard<Value>(
-  read: (shard: NonNullable<Status['shard']>) => Value,
+  read: (shard: NonNullable<Status['shard']>) => Value | null,
 ): (subject: Subject) => Value | null {
   return ofServer(({ shard }) => shard && read(shard))
 }
@@ -38,6 +38,35 @@ export const BACKUP: readonly InfoField<Subject>[] = [
     'backup_buffer_bytes',
     ofServer(({ heldBytes }) => heldBytes),
     gauge('holdfast_backup_buffer_bytes', 'Memory for the log that may not be in the store yet.'),
+  ),
+  field(
+    'backup_gaps',
+    ofServer(({ gaps }) => gaps),
+    counter('holdfast_backup_gaps_total', 'Times that the history broke off, and needed a new snapshot.'),
+  ),
+  field(
+    'backup_last_gap_time',
+    ofServer(({ lastGapMs }) => Math.floor(lastGapMs / 1000)),
+    gauge('holdfast_backup_last_gap_timestamp_seconds', 'When the history last broke off; 0 if it has not.'),
+  ),
+  field(
+    'backup_history',
+    ofServer(({ folder }) => folder),
+  ),
+  field(
+    'backup_window_seconds',
+    ofShard(({ windowMs }) => windowMs && Math.floor(windowMs / 1000)),
+    gauge('holdfast_backup_window_seconds', 'How far back retention has deleted nothing.'),
+  ),
+  field(
+    'backup_retention_seconds',
+    ofShard(({ retentionMs }) => retentionMs / 1000),
+    gauge('holdfast_backup_retention_seconds', 'How far back backup-retention asks to restore.'),
+  ),
+  field(
+    'backup_window_short',
+    ofShard(({ isShort }) => isShort),
+    gauge('holdfast_backup_window_short', '1 while history that backup-retention asks for is deleted.'),
   ),
   field(
     'backup_archiver',

@@ -2,7 +2,7 @@
  * What a primary adds to its log for backups (docs/internals/backups.md). A note changes no data, and other
  * servers pass over it:
  *
- *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time"
+ *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time folder"
  *   PING "holdfast-backup flush time offset db keys"
  *   PING "holdfast-backup restore time offset source-time id begin|end"
  *
@@ -12,7 +12,7 @@ import type { Args } from '../../shared/resp/args.ts'
 
 const PREFIX = 'holdfast-backup '
 const TEXT_MAX = 256
-const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})/
+const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})(?: (main\.[0-9a-f]{8}))?/
 const FLUSH = /^flush (\d{1,15}) (\d{1,16}) (-1|\d{1,10}) (\d{1,15})/
 const RESTORE = /^restore (\d{1,15}) (\d{1,16}) (\d{1,15}) (\w{8}) (begin|end)/
 
@@ -35,6 +35,8 @@ export interface Mark {
   /** Whether it counts only when it is committed. */
   readonly needsQuorum: boolean
   readonly progress: Progress | null
+  /** The deployment's in the store. It has no meaning in a cluster. */
+  readonly folder: string
 }
 
 export interface Flush {
@@ -71,6 +73,7 @@ function wordsOf(note: Note): (string | number)[] {
     needsQuorum ? 'quorum' : 'async',
     progress?.offset ?? 0,
     progress?.snapshotMs ?? 0,
+    note.folder,
   ]
 }
 
@@ -93,8 +96,16 @@ export function readNote(args: Args): Note | null {
     const [timeMs, offset, sourceMs] = restore.slice(1).map(Number) as [number, number, number]
     return { kind: 'restore', timeMs, offset, sourceMs, id: restore[4]!, isEnd: restore[5] === 'end' }
   }
-  const [, time, timeline, archiver, mode, offset, snapshot] = MARK.exec(text) ?? []
+  const [, time, timeline, archiver, mode, offset, snapshot, folder = 'main'] = MARK.exec(text) ?? []
   if (timeline === undefined || archiver === undefined) return null
   const progress = offset === '0' ? null : { offset: Number(offset), snapshotMs: Number(snapshot) }
-  return { kind: 'mark', timeMs: Number(time), timeline, archiver, needsQuorum: mode === 'quorum', progress }
+  return {
+    kind: 'mark',
+    timeMs: Number(time),
+    timeline,
+    archiver,
+    needsQuorum: mode === 'quorum',
+    progress,
+    folder,
+  }
 }

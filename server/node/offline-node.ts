@@ -55,6 +55,7 @@ export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo 
     process: {
       pid: 0,
       bootId: '',
+      hostName: '',
       info: processInfo,
       exit: nothing,
       restart: nothing,

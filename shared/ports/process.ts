@@ -42,6 +42,7 @@ export interface Process {
    * only the process ends. '' if the system does not tell.
    */
   readonly bootId: string
+  readonly hostName: string
   info(): ProcessInfo
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void

@@ -31,6 +31,23 @@ const panels = [
     unit: 'bytes',
     queries: [[of('holdfast_backup_buffer_bytes'), '{{instance}}']],
   }),
+  series({
+    title: 'How far back a restore can go',
+    description:
+      'It grows to backup-retention, unless backup-max-size ends it earlier. Undo points may be older.',
+    unit: 's',
+    queries: [
+      [of('holdfast_backup_window_seconds'), '{{instance}} kept'],
+      [of('holdfast_backup_retention_seconds'), '{{instance}} asked for'],
+    ],
+  }),
+  series({
+    title: 'Gaps in the history',
+    description:
+      'Those that each server has seen since its start. holdfast backups lists what can be restored.',
+    unit: 'short',
+    queries: [[of('holdfast_backup_gaps_total'), '{{instance}}']],
+  }),
 ]
 
 export const backups = { title: 'Backups', panels }

@@ -41,6 +41,10 @@ spec:
           value: {{ include "holdfast.sharedConfig" . | quote }}
         - name: HOLDFAST_RESTORE_FROM
           value: {{ $backup.restore.from | quote }}
+        {{- with $backup.restore.history }}
+        - name: HOLDFAST_RESTORE_HISTORY
+          value: {{ . | quote }}
+        {{- end }}
         - name: HOLDFAST_RESTORE_AT
           value: {{ $at | quote }}
         - name: HOLDFAST_BACKUP_S3_ENDPOINT

@@ -1,6 +1,6 @@
 /** The real process: its figures, signals, exit, and the init system that started it. */
 import { readFileSync } from 'node:fs'
-import { arch, release, totalmem, type } from 'node:os'
+import { arch, hostname, release, totalmem, type } from 'node:os'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Build } from '../../../shared/io/log/startup.ts'
 import { writePidFile } from '../../../shared/io/process/process-marks.ts'
@@ -41,6 +41,7 @@ export function systemProcess(
   return {
     pid: process.pid,
     bootId: bootId(),
+    hostName: hostname(),
     info,
     exit(code) {
       beforeEnd()

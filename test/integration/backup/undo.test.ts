@@ -49,7 +49,7 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   await holdfast(...replace)
   expect(await keys()).toHaveLength(7)
 
-  const last = globSync(`${store}/main/log/*/*`).sort().at(-1)
+  const last = globSync(`${store}/main.*/log/*/*`).sort().at(-1)
   truncateSync(last, 40)
   expect(await mistake(...replace)).toMatch(/-next is damaged: its checksum is wrong/)
   expect(await mistake(...replace, '--at', '2020-01-01T00:00Z')).toMatch(
@@ -67,9 +67,11 @@ test('an announced restore is an object in the store, and its flush is none', as
   const pending = await ask(server, 'SET a 1', begin, 'FLUSHALL', 'REPLCONF RESTORE-PENDING -')
   expect(await ask(server, begin.with(1, 'RESTORE-END'), 'REPLCONF RESTORE-PENDING -')).toBe('')
   await expect
-    .poll(() => restoresIn(readdirSync(`${store}/main/restores`).map(name => ({ name, bytes: 0 }))))
+    .poll(() =>
+      restoresIn(readdirSync(globSync(`${store}/main.*/restores`)[0]).map(name => ({ name, bytes: 0 }))),
+    )
     .toMatchObject([{ timeMs: Number.parseInt(pending, 10), sourceMs: 77, endMs: expect.any(Number) }])
-  expect(globSync(`${store}/main/flushes/*`)).toEqual([])
+  expect(globSync(`${store}/main.*/flushes/*`)).toEqual([])
 })
 
 test('Redis follows a log with notes, and as a primary ignores the reports of a replica', async () => {

@@ -5,6 +5,7 @@ import { indexesIn } from '../../../cli/tools/restore/indexes.ts'
 import { stringAt } from '../checkers/data.ts'
 import { idOf } from '../cluster/shards.ts'
 import { KEY, Scene, SLOT } from '../cluster-quorum/scene.ts'
+import { EPOCH_MS } from '../world/host.ts'
 import { restored } from './restored.ts'
 
 function archiving() {
@@ -102,7 +103,7 @@ test('a shard whose history has ended, or is gone, is named', async () => {
   expect((await restored(world, LATEST, { isPartial: true })).keys).toBe(1)
 })
 
-test('the backups of a former shard go only when the present ones are as long as the retention', () => {
+test('the backups of a former shard go after the retention, and those of a stranger stay', () => {
   const scene = new Scene(
     2,
     ['backup-to s3://bucket', 'backup-retention 20s', 'backup-snapshot-interval 2s'],
@@ -110,9 +111,12 @@ test('the backups of a former shard go only when the present ones are as long as
   )
   const { world } = scene
   const name = `${'f'.repeat(40)}/snapshots/1-${'0'.repeat(16)}-1-1-1-1.00000000`
-  world.store.objects.set(name, Buffer.alloc(0))
+  const strangers = name.replaceAll('f', 'e')
+  const fact = `${'f'.repeat(40)}/facts/${EPOCH_MS}-with-${scene.a[0].node.cluster.state.myself.shardId}`
+  for (const each of [name, strangers, fact]) world.store.objects.set(each, Buffer.alloc(0))
   world.run(15_000)
   expect(world.store.objects.has(name)).toBe(true)
   world.run(40_000)
   expect(world.store.objects.has(name)).toBe(false)
+  expect(world.store.objects.has(strangers)).toBe(true)
 })

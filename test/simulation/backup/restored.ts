@@ -1,5 +1,6 @@
 /* Restores from a simulated store with the code of `holdfast restore`, into a server that only the test reads. */
 import { momentAt, momentBeforeFlush } from '../../../cli/backups/moment.ts'
+import { Owners } from '../../../cli/backups/owners.ts'
 import { rebuild } from '../../../cli/backups/rebuild.ts'
 import { scratchEngine } from '../../../cli/backups/scratch-server.ts'
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
@@ -12,9 +13,10 @@ import type { World } from '../world/world.ts'
 export async function restored(
   world: World,
   atMs = LATEST,
-  { beforeFlush = false, isPartial = false, timeline = '', db = undefined } = {},
+  { beforeFlush = false, isPartial = false, timeline = '', folder = '', db = undefined } = {},
 ) {
-  const histories = await ShardHistory.allIn(world.store.forTools)
+  const own = (await Owners.of(world.store.forTools)).withFolder(folder)
+  const histories = await ShardHistory.allIn(world.store.forTools, own?.folders)
   if (timeline) await histories[0].prefer(timeline, EPOCH_MS + atMs)
   const moment = await (beforeFlush ? momentBeforeFlush : momentAt)(
     histories,

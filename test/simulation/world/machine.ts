@@ -100,6 +100,7 @@ export class Machine extends Host {
         ...offline.process,
         pid: PROCESS.pid,
         bootId: this.bootId,
+        hostName: this.host,
         exit: code => {
           if (!life.alive) return
           this.exitCode = code

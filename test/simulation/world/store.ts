@@ -11,7 +11,7 @@ export class VirtualStore {
   readonly writers: string[] = []
   slowestMs = 30
   /** `unanswered` does the work, and reports a failure. */
-  faultFor: (host: string) => 'down' | 'unanswered' | 'hanging' | null = () => null
+  faultFor: (host: string, verb: Verb) => 'down' | 'unanswered' | 'hanging' | null = () => null
   private readonly time: VirtualClock
   private readonly random: SeededRandom
 
@@ -23,7 +23,7 @@ export class VirtualStore {
   portOf(life: Life): StorePort {
     return (verb, name, bytes, done) => {
       this.time.after(this.random.between(1, this.slowestMs), () => {
-        const fault = this.faultFor(life.host)
+        const fault = this.faultFor(life.host, verb)
         if (fault === 'hanging') return
         if (fault !== 'down' && verb === 'put') this.writers.push(life.host)
         const result = fault === 'down' ? null : this.perform(verb, name, bytes)

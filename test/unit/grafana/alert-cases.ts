@@ -345,6 +345,24 @@ const data: Record<string, AlertCase> = {
     at: '2m',
     summary: 'The backups of JOB lack the last 16m 0s',
   },
+  HoldfastBackupGap: {
+    series: {
+      'holdfast_backup_last_gap_timestamp_seconds{@}': flat(30),
+      'holdfast_backup_age_seconds{@}': flat(1),
+    },
+    quiet: {
+      'holdfast_backup_last_gap_timestamp_seconds{@}': flat(0),
+      'holdfast_backup_age_seconds{@}': flat(1),
+    },
+    at: '2m',
+    summary: 'The backups of JOB have a new gap',
+  },
+  HoldfastBackupWindowShort: {
+    series: { 'holdfast_backup_window_short{@}': flat(1) },
+    quiet: { 'holdfast_backup_window_short{@}': flat(0) },
+    at: '2m',
+    summary: 'The backups of JOB do not go back as far as backup-retention asks',
+  },
   HoldfastFsyncSlow: {
     series: histogram('holdfast_fsync_seconds', '0.5', '1'),
     quiet: histogram('holdfast_fsync_seconds', '0.5', '1', true),

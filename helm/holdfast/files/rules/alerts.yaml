@@ -628,6 +628,28 @@ groups:
           summary: "The backups of {{ $labels.job }} lack the last {{ $value | humanizeDuration }}"
           description: "The writes of that time cannot be restored."
           runbook_url: "docs/runbook.md#holdfastbackupbehind"
+      - alert: "HoldfastBackupGap"
+        expr: |-
+          time() - (holdfast_backup_last_gap_timestamp_seconds > 0) < 3600
+          and on (namespace, job, instance) holdfast_backup_age_seconds
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "The backups of {{ $labels.job }} have a new gap"
+          description: "The moments in it cannot be restored. holdfast backups lists those that can."
+          runbook_url: "docs/runbook.md#holdfastbackupgap"
+      - alert: "HoldfastBackupWindowShort"
+        expr: "holdfast_backup_window_short == 1"
+        for: "1m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "The backups of {{ $labels.job }} do not go back as far as backup-retention asks"
+          description: "Older history was deleted to stay within backup-max-size."
+          runbook_url: "docs/runbook.md#holdfastbackupwindowshort"
       - alert: "HoldfastFsyncSlow"
         expr: "instance:holdfast_fsync_seconds:p99_5m > 0.25"
         for: "10m"

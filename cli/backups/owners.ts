@@ -1,0 +1,149 @@
+/** Chooses among the histories of a store. Where there is doubt, the operator does. */
+import { factName, valuesOf } from '../../server/backup/facts.ts'
+import { restoresIn, UNSHARDED } from '../../server/backup/layout.ts'
+import {
+  type Deployment,
+  type Folder,
+  lineageOf,
+  ownerOf,
+  readDeployments,
+  SILENCE_MS,
+  succeeds,
+} from '../../server/backup/ownership.ts'
+import { StoreError } from '../../server/backup/store.ts'
+import { Mistake } from '../mistake.ts'
+import type { StoreReader } from './joined-folders.ts'
+import { LATEST, timeText } from './times.ts'
+
+/** A deployment with its predecessors. */
+export interface History {
+  /** What `--history` takes. */
+  readonly id: string
+  readonly head: Deployment
+  readonly folders: readonly Folder[]
+  readonly hasHadKeys: boolean
+}
+
+function idOf({ name }: Folder): string {
+  return name.startsWith(UNSHARDED) ? name : name.slice(0, 10)
+}
+
+/** Releases up to 0.3.0 record nothing. */
+function mayHaveKeys({ name, facts }: Folder): boolean {
+  return name === UNSHARDED || facts.length === 0 || valuesOf(facts, 'data').length > 0
+}
+
+export class Undecided extends Mistake {
+  readonly choices: readonly string[]
+
+  constructor(choices: readonly string[]) {
+    super(`Several deployments have archived there; choose one with --history: ${choices.join(' or ')}.`)
+    this.choices = choices
+  }
+}
+
+export class Owners {
+  /** Those that no other continues, the oldest first. */
+  readonly histories: readonly History[]
+  private readonly store: StoreReader
+  private readonly all: readonly Deployment[]
+
+  private constructor(store: StoreReader, all: readonly Deployment[]) {
+    this.store = store
+    this.all = all
+    this.histories = all.filter(each => !all.some(heir => succeeds(heir, each))).map(each => this.upTo(each))
+  }
+
+  static async of(store: StoreReader): Promise<Owners> {
+    const listing = readDeployments()
+    let step = listing.next()
+    while (!step.done) step = listing.next(await store.list(step.value))
+    return new Owners(
+      store,
+      step.value.filter(({ endMs }) => endMs > 0),
+    )
+  }
+
+  withFolder(name: string): History | undefined {
+    const owner = ownerOf(name, this.all)
+    return owner && this.upTo(owner)
+  }
+
+  /** @throws Mistake */
+  async named(id: string): Promise<History> {
+    const folders = this.all.flatMap(each => each.folders)
+    const found = folders.find(each => [id, `${UNSHARDED}.${id}`].includes(each.name) || idOf(each) === id)
+    if (found !== undefined) return this.withFolder(found.name)!
+    throw new Mistake(`There is no history ${id}; there is ${await this.choices(this.histories)}.`)
+  }
+
+  /**
+   * Where neither the operator nor a deployment names one. None in an empty store.
+   * @throws Undecided
+   */
+  async only(atMs: number): Promise<History | undefined> {
+    const found = await this.candidates(atMs)
+    if (found.length < 2) return found[0]
+    throw new Undecided(await Promise.all(found.map(each => this.describe(each))))
+  }
+
+  private async candidates(atMs: number): Promise<readonly History[]> {
+    const narrow = (all: readonly History[], fits: (each: History, at: number) => boolean) =>
+      all.some(fits) ? all.filter(fits) : all
+    const covers = ({ head }: History): boolean =>
+      lineageOf(head, this.all).some(each => hasBegun(each, atMs)) && atMs <= head.endMs + SILENCE_MS
+    const withKeys = narrow(this.histories, each => each.hasHadKeys)
+    if (withKeys.length < 2) return withKeys
+    if (atMs !== LATEST) return narrow(withKeys, covers)
+    const isCopy = await Promise.all(withKeys.map(each => this.isHalfRestored(each)))
+    return narrow(withKeys, (_, at) => !isCopy[at])
+  }
+
+  /** Such as `main.1f2e3d4c (db-1:6379 in /var/lib/holdfast, until 2026-03-01T14:30:00.000Z)`. */
+  async describe({ id, head, hasHadKeys }: History): Promise<string> {
+    const facts = [
+      await this.placeOf(head),
+      `until ${timeText(head.endMs)}`,
+      hasHadKeys ? '' : 'never had keys',
+    ]
+    return `${id} (${facts.filter(Boolean).join(', ')})`
+  }
+
+  async choices(histories: readonly History[]): Promise<string> {
+    return (await Promise.all(histories.map(each => this.describe(each)))).join(' and ') || 'none'
+  }
+
+  private upTo(head: Deployment): History {
+    const folders = lineageOf(head, this.all).flatMap(each => each.folders)
+    return { id: idOf(folders[0]!), head, folders, hasHadKeys: folders.some(mayHaveKeys) }
+  }
+
+  /** '' if it is not known, or encrypted with another key. */
+  private async placeOf({ folders, facts }: Deployment): Promise<string> {
+    const place = facts.find(({ kind }) => kind === 'place')
+    if (place === undefined) return ''
+    const { name } = folders.find(each => each.facts.includes(place))!
+    try {
+      return Buffer.from(await this.store.get(`${name}/${factName(place)}`)).toString()
+    } catch (error) {
+      if (error instanceof StoreError && error.isUnreadable) return ''
+      throw error
+    }
+  }
+
+  /** Its first keys have come from a restore, which was interrupted. */
+  private async isHalfRestored({ folders }: History): Promise<boolean> {
+    for (const { name, facts } of folders.filter(mayHaveKeys)) {
+      const restores = restoresIn(await this.store.list(`${name}/restores/`))
+      const keysMs = facts.find(({ kind }) => kind === 'data')?.timeMs ?? 0
+      if (!((restores[0]?.timeMs ?? Infinity) <= keysMs) || restores.some(each => each.endMs !== null))
+        return false
+    }
+    return true
+  }
+}
+
+/** A folder of 0.3.0 is older than its facts. */
+function hasBegun({ beganMs, facts, folders }: Deployment, atMs: number): boolean {
+  return beganMs <= atMs || folders[0]!.name === UNSHARDED || valuesOf(facts, 'from').length > 0
+}

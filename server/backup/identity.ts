@@ -1,0 +1,73 @@
+/**
+ * Which folder of the store a server's log belongs to. The marks of its primary say so, and `backup.state`
+ * remembers it for a restart. That file counts only at the place where it was written: a copy of the
+ * configuration, or of the whole directory, begins a folder of its own.
+ */
+import { sha1Into } from '../../shared/bytes/sha1.ts'
+import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { orNull } from '../../shared/disk/attempt.ts'
+import { replaceFileLater } from '../../shared/disk/background-file.ts'
+import type { Files } from '../../shared/ports/files.ts'
+import type { Server } from '../engine/server.ts'
+import { isShardFolder, isUnsharded, UNSHARDED } from './layout.ts'
+
+export const STATE_FILE = 'backup.state'
+
+/** The file is one line: the folder, and the hash of the place. */
+export function parseState(text: string): { folder: string; place: string } | null {
+  const [folder = '', place = ''] = text.match(/[\w.]+/g) ?? []
+  return isShardFolder(folder) ? { folder, place } : null
+}
+
+function hashOf(text: string): string {
+  const hash = Buffer.alloc(20)
+  sha1Into(hash, 0, Buffer.from(text))
+  return hash.toString('hex', 0, 8)
+}
+
+export class Identity {
+  /** Host, port and directory; `place` is its hash. */
+  readonly placeText: string
+  readonly place: string
+  /** In a cluster, the shard's ID counts instead. */
+  folder: string
+  /** The folder whose files this server had when it began `folder`. */
+  origin: string | null = null
+  private readonly server: Server
+  private readonly files: Files
+  private saved: string | null
+  private isSaving = false
+
+  /** Before the server has written any file. */
+  constructor(server: Server, files: Files, hostName: string) {
+    const { store } = server
+    const announced = store.text('cluster-announce-hostname') || store.text('replica-announce-ip')
+    const port = store.number('port') || store.number('tls-port')
+    const state = parseState(orNull(() => latin1(files.readNow(STATE_FILE))) ?? '')
+    this.server = server
+    this.files = files
+    this.placeText = `${hostName}:${port}${announced && ` (${announced})`} in ${files.resolve('.')}`
+    this.place = hashOf(this.placeText)
+    this.saved = state?.place === this.place && isUnsharded(state.folder) ? state.folder : null
+    this.folder = this.saved ?? `${UNSHARDED}.${server.runId.slice(-8)}`
+    // Releases up to 0.3.0 have only one folder, and no such file.
+    const hasData = ['dbfilename', 'appenddirname'].some(name =>
+      orNull(() => files.existsNow(store.path(name))),
+    )
+    if (this.saved === null) this.origin = state?.folder ?? (hasData ? UNSHARDED : null)
+  }
+
+  /** A mark has named it. */
+  follow(folder: string): void {
+    if (folder !== this.folder) this.origin = null
+    this.folder = folder
+    if (folder === this.saved || this.isSaving) return
+    this.saved = folder
+    this.isSaving = true
+    const line = latin1Bytes(`${folder} ${this.place}\n`)
+    replaceFileLater(this.files, `${STATE_FILE}.tmp`, STATE_FILE, line, error => {
+      this.isSaving = false
+      if (error !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${error.message}.`)
+    })
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Whose folders a store has. A server never asks for a folder: where it cannot be sure that one is its own,
+ * it begins another (`identity.ts`). Retention and the tools work out afterwards, in the same way, which
+ * folders belong together. So two deployments never contend, and a store needs no lock.
+ */
+import { type Fact, factsIn, UNOWNED, valuesOf } from './facts.ts'
+import { isShardFolder, isUnsharded, timeIn } from './layout.ts'
+import type { Listed } from './store.ts'
+
+/** The last archiver may still be uploading while its successor begins, or have another clock. */
+const OVERLAP_MS = 5000
+/** A deployment that has written nothing for this long is not merely idle. */
+export const SILENCE_MS = 60_000
+
+export interface Folder {
+  readonly name: string
+  readonly facts: readonly Fact[]
+  /** The time of its last object. */
+  readonly endMs: number
+}
+
+/** The folder of a deployment without cluster mode, or those of all shards that a cluster has had. */
+export interface Deployment {
+  readonly folders: readonly Folder[]
+  readonly facts: readonly Fact[]
+  /** When it first recorded a place; 0 if it has no facts. */
+  readonly beganMs: number
+  readonly endMs: number
+}
+
+/** Yields the folders that it needs listed, so that it runs in a server's task and in a tool. */
+export type Listing<T> = Generator<string, T, Listed[]>
+
+function lastTimeIn(listed: readonly Listed[]): number {
+  return listed.reduce((last, { name }) => Math.max(last, timeIn(name) || 0), 0)
+}
+
+/** The folders that are known to be `live` end at no time. */
+export function* readDeployments(live: readonly string[] = []): Listing<Deployment[]> {
+  const folders: Folder[] = []
+  for (const name of (yield '').map(each => each.name).sort()) {
+    if (!isShardFolder(name)) continue
+    const facts = factsIn(yield `${name}/facts/`)
+    const lastMs = live.includes(name)
+      ? Infinity
+      : lastTimeIn(yield `${name}/log/${lastTimeIn(yield `${name}/log/`)}/`)
+    folders.push({ name, facts, endMs: Math.max(lastMs, facts.at(-1)?.timeMs ?? 0) })
+  }
+  return deploymentsOf(folders)
+}
+
+/** `first`, and all that a chain of `leadsTo` reaches from it. */
+function closure<T>(first: T, all: Iterable<T>, leadsTo: (from: T, to: T) => boolean): T[] {
+  const found = new Set([first])
+  for (const from of found) for (const to of all) if (!found.has(to) && leadsTo(from, to)) found.add(to)
+  return [...found]
+}
+
+function deploymentsOf(all: readonly Folder[]): Deployment[] {
+  const peers = new Map(all.map(folder => [folder, new Set(valuesOf(folder.facts, 'with'))]))
+  const names = (one: Folder, other: Folder): boolean => peers.get(one)!.has(other.name)
+  const unowned = new Set(
+    all.filter(
+      each => each.facts.length === 0 && !isUnsharded(each.name) && !all.some(one => names(one, each)),
+    ),
+  )
+  const belongs = (a: Folder, b: Folder): boolean =>
+    names(a, b) || names(b, a) || (unowned.has(a) && unowned.has(b))
+  const deployments: Deployment[] = []
+  const left = new Set(all)
+  for (const first of left) {
+    const folders = closure(first, left, belongs)
+    for (const folder of folders) left.delete(folder)
+    const facts = folders.flatMap(each => each.facts).sort((a, b) => a.timeMs - b.timeMs)
+    const endMs = Math.max(...folders.map(each => each.endMs))
+    const beganMs = facts.find(({ kind }) => kind === 'place')?.timeMs ?? 0
+    deployments.push({ folders, facts, beganMs, endMs })
+  }
+  return deployments.sort((a, b) => a.beganMs - b.beganMs)
+}
+
+export function ownerOf(folder: string, all: readonly Deployment[]): Deployment | undefined {
+  return all.find(({ folders }) => folders.some(({ name }) => name === folder))
+}
+
+/**
+ * Whether `heir` is the same deployment, wiped or moved: it has a place or the files of the other, and that
+ * one has not gone on beside it, as the original of a copy does.
+ */
+export function succeeds(heir: Deployment, former: Deployment): boolean {
+  const graceMs = heir.endMs - former.endMs > SILENCE_MS ? OVERLAP_MS : 0
+  if (former.beganMs >= heir.beganMs || former.endMs > heir.beganMs + graceMs) return false
+  const names = [...former.folders.map(({ name }) => name), ...(former.facts.length === 0 ? [UNOWNED] : [])]
+  const places = valuesOf(former.facts, 'place')
+  return (
+    valuesOf(heir.facts, 'from').some(name => names.includes(name)) ||
+    valuesOf(heir.facts, 'place').some(place => places.includes(place))
+  )
+}
+
+/** A deployment and its predecessors, the latest first. */
+export function lineageOf(deployment: Deployment, all: readonly Deployment[]): Deployment[] {
+  return closure(deployment, all, succeeds).sort((a, b) => b.beganMs - a.beganMs)
+}

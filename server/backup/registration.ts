@@ -1,0 +1,54 @@
+/** Keeps the facts of an archiver's folder up to date: those that say whose it is (`ownership.ts`). */
+import type { Server } from '../engine/server.ts'
+import type { Task } from '../node/scheduler/task.ts'
+import { type Fact, UNOWNED, valuesOf } from './facts.ts'
+import type { HeldLog } from './held-log.ts'
+import type { Identity } from './identity.ts'
+import { isUnsharded } from './layout.ts'
+import type { StoredFolder } from './stored-folder.ts'
+
+export interface Owner {
+  readonly held: HeldLog
+  readonly identity: Identity
+  /** The IDs of the cluster's shards; none without a cluster. */
+  shards(which: 'all' | 'with slots'): string[]
+}
+
+export class Registration {
+  private readonly server: Server
+  private readonly owner: Owner
+  private readonly folder: StoredFolder
+  private known: Fact[] | null = null
+
+  constructor(server: Server, owner: Owner, folder: StoredFolder) {
+    this.server = server
+    this.owner = owner
+    this.folder = folder
+  }
+
+  /** The store may have been emptied. */
+  forget(): void {
+    this.known = null
+  }
+
+  /** @throws StoreError */
+  *update(): Task {
+    const { folder, owner, server } = this
+    const { held, identity } = owner
+    const known = (this.known ??= yield* folder.facts())
+    const wanted: [Fact['kind'], string][] = []
+    if (isUnsharded(folder.name)) {
+      if (identity.origin !== null) wanted.push(['from', identity.origin])
+    } else if (known.length === 0 && (yield* folder.snapshots()).length > 0) wanted.push(['from', UNOWNED])
+    wanted.push(['place', identity.place], ['retention', `${server.store.number('backup-retention')}`])
+    for (const shard of owner.shards('with slots')) if (shard !== folder.name) wanted.push(['with', shard])
+    if (server.keyspace.keys() > 0 || held.hasFlushes) wanted.push(['data', 'yes'])
+    for (const [kind, value] of wanted) {
+      const values = valuesOf(known, kind)
+      if (kind === 'retention' ? values.at(-1) === value : values.includes(value)) continue
+      const fact = { timeMs: Math.max(held.last!.timeMs, Math.floor(server.keyspace.state.now)), kind, value }
+      yield* folder.record(fact, kind === 'place' ? identity.placeText : '')
+      known.push(fact)
+    }
+  }
+}

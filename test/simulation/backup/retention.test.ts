@@ -1,0 +1,235 @@
+/* What retention keeps, and whose history a deployment reads and deletes. */
+import { expect, test } from 'vitest'
+import { Owners } from '../../../cli/backups/owners.ts'
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { LATEST } from '../../../cli/backups/times.ts'
+import { backupProblems } from '../../../cli/tools/status/backups.ts'
+import { stringAt } from '../checkers/data.ts'
+import { Trio } from '../quorum/trio.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { restored } from './restored.ts'
+
+const SMALL = 'backup-max-size 64kb'
+const BRIEF = 'backup-retention 1s\nbackup-snapshot-interval 1s\nbackup-max-size 1'
+
+function deployment(config = SMALL, count = 1) {
+  const trio = new Trio(`backup-to s3://bucket\n${config}`, count)
+  const { world, servers } = trio
+  const [primary] = servers
+  const ask = (line, server = primary) => trio.ask(server, line)
+  const info = (server = primary) =>
+    Object.fromEntries(
+      ask('INFO', server)
+        .split('\r\n')
+        .map(line => line.split(/:(.*)/)),
+    )
+  const folder = (server = primary) => server.node.backups.status().folder
+  /** Each second of it takes 12 KiB of the store. */
+  const churn = (seconds, server = primary) => {
+    for (let n = 0; n < seconds; n++, world.run(1000)) ask(`SET churn ${'x'.repeat(10_000)}`, server)
+  }
+  world.run(1500)
+  ask('MSET precious yes a 1 b 2')
+  world.run(1500)
+  return {
+    ...{ trio, world, servers, primary, ask, info, folder, churn, store: world.store },
+    problems: server => [...backupProblems('it', info(server))].map(({ code }) => code),
+    precious: async (atMs = LATEST, more = {}) =>
+      stringAt(await restored(world, atMs, { folder: folder(), ...more }), 'precious'),
+    bytes: () => [...world.store.objects.values()].reduce((sum, { length }) => sum + length, 0),
+    history: async () => (await ShardHistory.allIn(world.store.forTools))[0],
+    /** Another deployment on the same store; with `state`, as a copy of the directory. */
+    other(config, state) {
+      const server = world.boot('10.0.9.1', `backup-to s3://bucket\n${config}\n`)
+      if (state !== undefined) {
+        server.kill()
+        server.disk.install('/backup.state', state)
+        server.boot()
+      }
+      world.run(1000)
+      return server
+    },
+    state: () => primary.disk.text('backup.state'),
+  }
+}
+
+test.each([
+  ['alone', SMALL, 1],
+  ['with quorum writes', `${SMALL}\nquorum-writes receipt`, 3],
+])('the state before a flush outlasts the window, whose shortness is told: %s', async (_, config, count) => {
+  const { world, ask, churn, precious, bytes, problems, history } = deployment(config, count)
+  expect(problems()).toEqual([])
+  ask('FLUSHALL')
+  const flushMs = world.time.now
+  churn(40)
+  expect(await precious(LATEST, { beforeFlush: true })).toBe('yes')
+  expect(bytes()).toBeLessThan(200_000)
+  expect(problems()).toEqual(['backup-window-short'])
+  expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
+  expect(await (await history()).hasGapAfter(EPOCH_MS + flushMs)).toBe(false)
+  await expect(precious(flushMs + 14_000)).rejects.toThrow('is outside the history')
+})
+
+test('an undo point goes when the retention has passed', async () => {
+  const { ask, churn, precious, history } = deployment(
+    `${SMALL}\nbackup-retention 30s\nbackup-snapshot-interval 5s`,
+  )
+  ask('FLUSHALL')
+  churn(28)
+  expect(await precious(LATEST, { beforeFlush: true })).toBe('yes')
+  churn(12)
+  expect(await (await history()).survey()).toMatchObject({ periods: { length: 1 }, damage: [] })
+})
+
+test('constant flushes stay within the bound, and the greatest and the last are kept', async () => {
+  const { world, ask, churn, precious, bytes } = deployment()
+  const flushOften = () => {
+    for (let n = 0; n < 25; n++, churn(2)) ask('FLUSHALL')
+  }
+  flushOften()
+  ask('MSET precious greatest a 1 b 1 c 1 d 1')
+  ask('FLUSHALL')
+  const greatestMs = world.time.now + 500
+  churn(2)
+  flushOften()
+  ask('SET precious last')
+  ask('FLUSHALL')
+  churn(15)
+  expect(await precious(greatestMs, { beforeFlush: true })).toBe('greatest')
+  expect(await precious(LATEST, { beforeFlush: true })).toBe('last')
+  expect(bytes()).toBeLessThan(6 * 65_536)
+})
+
+test('the state before a start without data is kept from that start on, however long the stop was', async () => {
+  const config = `appendonly no\nsave ""\n${SMALL}\nbackup-retention 60s\nbackup-snapshot-interval 2s`
+  const { world, primary, churn, precious } = deployment(config)
+  const stopMs = world.time.now
+  primary.kill()
+  world.run(600_000)
+  primary.boot()
+  world.run(1000)
+  churn(50)
+  expect(await precious(stopMs)).toBe('yes')
+  churn(25)
+  await expect(precious(stopMs)).rejects.toThrow('is outside the history')
+})
+
+test('a wiped deployment reads its former history, and keeps it for the retention', async () => {
+  const { trio, world, primary, store, folder, churn, precious, history } = deployment(
+    `${SMALL}\nbackup-retention 70s`,
+  )
+  const [former, stopMs] = [folder(), world.time.now]
+  primary.kill()
+  trio.wipe(primary)
+  world.run(600_000)
+  primary.boot()
+  world.run(1000)
+  churn(60)
+  expect(await precious(stopMs)).toBe('yes')
+  expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
+  churn(20)
+  expect(store.names(former)).toEqual([])
+})
+
+test('wipe after wipe stays within the bound, and keeps the largest history', async () => {
+  const { trio, world, primary, store, churn, precious } = deployment('backup-max-size 16kb')
+  churn(2)
+  const stopMs = world.time.now
+  for (let n = 0; n < 40; n++) {
+    primary.kill()
+    trio.wipe(primary)
+    primary.boot()
+    world.run(1000)
+  }
+  churn(20)
+  expect(new Set(store.names('/snapshots/').map(name => name.split('/')[0])).size).toBeLessThan(20)
+  expect(await precious(stopMs)).toBe('yes')
+})
+
+test.each([
+  ['configuration', 'runs'],
+  ['configuration', 'is stopped'],
+  ['directory', 'runs'],
+  ['directory', 'is stopped'],
+])('a copy of the %s deletes nothing of production, which %s', async (copied, production) => {
+  const { world, primary, store, ask, folder, churn, precious, other, state } = deployment('')
+  ask('FLUSHALL')
+  world.run(1500)
+  const [own, names] = [folder(), store.names('')]
+  if (production !== 'runs') primary.kill()
+  const staging = other(BRIEF, copied === 'directory' ? state() : undefined)
+  churn(70, staging)
+  for (const line of ['SET precious staging', 'FLUSHALL']) ask(line, staging)
+  expect(store.names(own)).toEqual(expect.arrayContaining(names))
+  expect(store.names(`-from-${own}`)).toHaveLength(copied === 'directory' ? 1 : 0)
+  if (production !== 'runs') primary.boot()
+  world.run(1500)
+  expect(folder()).toBe(own)
+  expect(await precious(LATEST, { beforeFlush: true })).toBe('yes')
+  expect(await precious(LATEST, { beforeFlush: true, folder: folder(staging) })).toBe('staging')
+  await expect(restored(world)).rejects.toThrow(`choose one with --history: ${own} (10.0.1.1:6379 in /,`)
+})
+
+test('new servers that have had no keys are no choice', async () => {
+  const { world, primary, store, other } = deployment('')
+  primary.kill()
+  other('')
+  expect((await Owners.of(store.forTools)).histories).toHaveLength(2)
+  expect((await restored(world)).keys).toBe(3)
+})
+
+test('a replica that is made a primary beside its own deletes nothing, and its flush is not ours', async () => {
+  const { trio, world, store, ask, info, churn, precious } = deployment('', 2)
+  const staging = trio.add(BRIEF)
+  world.run(2000)
+  ask('FLUSHALL')
+  world.run(1500)
+  const names = store.names('')
+  for (const line of ['REPLICAOF NO ONE', 'SET precious staging', 'FLUSHALL']) ask(line, staging)
+  churn(40, staging)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  expect(info(staging).backup_problem).toContain('Another primary archives to')
+  expect(await precious(LATEST, { beforeFlush: true, timeline: info().backup_timeline })).toBe('yes')
+})
+
+test('a store that refuses to delete is a failure on the primary, and no reason for another archiver', () => {
+  const { world, store, info, churn } = deployment(SMALL, 3)
+  const archiver = info().backup_archiver
+  store.faultFor = (_, verb) => (verb === 'remove' ? 'down' : null)
+  churn(25)
+  expect(info()).toMatchObject({
+    backup_status: 'err',
+    backup_problem: 'Old backups cannot be deleted. The store is down',
+    backup_archiver: archiver,
+  })
+  store.faultFor = () => null
+  world.run(18_000)
+  expect(info().backup_status).toBe('ok')
+})
+
+test('a gap is counted once on every server, and what led to a flush in it is kept', async () => {
+  const { world, servers, store, ask, info, churn, precious, problems } = deployment(
+    `${SMALL}\nbackup-buffer-size 1mb`,
+    3,
+  )
+  const beforeMs = world.time.now - 1300
+  world.run(12_000)
+  store.faultFor = () => 'hanging'
+  ask('FLUSHALL')
+  for (let n = 0; n < 10; n++, world.run(300)) ask(`SET churn ${'x'.repeat(300_000)}`)
+  expect(problems()).toEqual(['backup-failing', 'backup-gap'])
+  store.faultFor = () => null
+  churn(40)
+  expect(servers.map(server => info(server).backup_gaps)).toEqual(['1', '1', '1'])
+  expect(problems()).toEqual(['backup-gap', 'backup-window-short'])
+  await expect(precious(LATEST, { beforeFlush: true })).rejects.toThrow(/with the flush at \S+ is missing/)
+  expect(await precious(beforeMs)).toBe('yes')
+})
+
+test('10 MiB a second are one object a second', () => {
+  const { world, store, ask } = deployment('appendonly no')
+  const line = `SET churn ${'x'.repeat(2 ** 20)}`
+  const [before, startMs] = [store.objects.size, world.time.now]
+  for (let n = 0; n < 40; n++, world.run(100)) ask(line)
+  expect(store.objects.size - before).toBeLessThanOrEqual(Math.ceil((world.time.now - startMs) / 1000))
+})
