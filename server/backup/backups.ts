@@ -346,7 +346,8 @@ export class Backups {
     appointment.review({ now, archived: this.archived, safeUntil, isBusy })
     const chosen = appointment.report?.name ?? this.name
     // The first segment and the first snapshot each wait for a mark.
-    const isAwaited = (this.progress === null || !held.last?.progress) && this.problem === ''
+    const isFailing = Boolean((appointment.report ?? archiver)?.problem)
+    const isAwaited = (this.progress === null || !held.last?.progress) && !isFailing
     const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || this.inertSinceMark >= INERT_BYTES_MAX
     const isDue = !this.isMarked || held.last!.archiver !== chosen || isOld
     if (!isDue && !isAwaited) return
@@ -414,12 +415,14 @@ export class Backups {
 
   /** Only a true copy offers itself, and with quorum writes only one that is told what is committed. */
   private report(): void {
-    const { held, name, problem, progress, server } = this
+    const { held, name, progress, server } = this
     const { replication, turns } = this.parts
     const isCopy = server.store.bool('replica-read-only') && server.store.bool('replica-ignore-maxmemory')
     if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
     if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
     const uploaded = this.archiver?.uploaded ?? -1
+    // `this.problem` lasts until a snapshot is stored, for which the primary's patience may be too short.
+    const problem = plain(this.archiver?.problem ?? '')
     const upkeep = this.archiver === null || this.archiver.upkeep === NO_UPKEEP ? NO_UPKEEP : this.upkeep
     const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
     if (text === this.reported.text && turns.nowMs() - this.reported.at < REPORT_MS) return

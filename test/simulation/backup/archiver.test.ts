@@ -178,6 +178,18 @@ test('a dead store is reported, takes bounded memory, and leaves a gap that a re
   await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
 })
 
+test('after an outage, the archiver of an idle shard may finish a slow snapshot', () => {
+  const { trio, world, servers, store, status, archivers } = archiving('backup-buffer-size 1mb')
+  store.faultFor = () => 'down'
+  trio.ask(servers[0], `SET large ${'x'.repeat(1_200_000)}`)
+  world.run(3000)
+  const before = archivers()
+  store.faultFor = () => null
+  store.slowestMs = 2500
+  world.runUntil(() => status(servers[0]).problem === '', 40_000)
+  expect(archivers()).toEqual(before)
+})
+
 test.each([
   ['FLUSHALL', 'FLUSHALL'],
   ['FLUSHDB', 'SET later 1'],
