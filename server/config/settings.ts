@@ -22,6 +22,9 @@ interface SavePoint {
 export const QUORUM_MODES = ['no', 'optional', 'receipt', 'fsync'] as const
 export type QuorumMode = (typeof QUORUM_MODES)[number]
 
+/** As in Redis and Valkey, any `maxmemory-clients` leaves room for the client that corrects it. */
+const CLIENTS_BYTES_MIN = 128 * 1024
+
 const UNLIMITED: OutputBufferLimit = { hardBytes: 0, softBytes: 0, softSeconds: 0 }
 
 export class Settings {
@@ -130,7 +133,8 @@ export class Settings {
     this.maxclients = store.number('maxclients')
     this.maxmemoryBytes = store.number('maxmemory')
     const clients = store.number('maxmemory-clients')
-    this.maxmemoryClientsBytes = clients < 0 ? Math.floor((this.maxmemoryBytes * -clients) / 100) : clients
+    const ofClients = clients < 0 ? Math.floor((this.maxmemoryBytes * -clients) / 100) : clients
+    this.maxmemoryClientsBytes = ofClients === 0 ? 0 : Math.max(ofClients, CLIENTS_BYTES_MIN)
     this.maxmemoryPolicy = store.text('maxmemory-policy')
     this.maxmemorySamples = store.number('maxmemory-samples')
     this.maxmemoryEvictionTenacity = store.number('maxmemory-eviction-tenacity')

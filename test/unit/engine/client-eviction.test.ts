@@ -21,7 +21,7 @@ test('the largest go first, and nobody who asked to be spared', () => {
   const [spared, small, large, last] = clients as [Client, Client, Client, Client]
   room.say('CLIENT NO-EVICT ON', spared)
   begin(room, spared, 200_000)
-  begin(room, small, 20_000)
+  begin(room, small, 40_000)
   begin(room, large, 60_000)
   const limit = clientMemory(small) + clientMemory(large) + 40_000
   room.server.store.set([['maxmemory-clients', String(limit)]])
@@ -32,11 +32,19 @@ test('the largest go first, and nobody who asked to be spared', () => {
   expect(room.server.stats.evictedClients).toBe(1)
 })
 
+test.each(['10', '1%'])('a limit of %s leaves 128 KiB, as the peers do', limit => {
+  const room = new ServerRoom({ maxmemory: '10kb', 'maxmemory-clients': limit })
+  const [small, large] = [room.connect(), room.connect()]
+  begin(room, small, 90_000)
+  begin(room, large, 135_000)
+  expect(closed([small, large])).toEqual([false, true])
+})
+
 test('what a transaction has queued counts, too', () => {
-  const room = new ServerRoom({ 'maxmemory-clients': '50000' })
+  const room = new ServerRoom({ 'maxmemory-clients': '150000' })
   const client = room.connect()
   room.say('MULTI', client)
-  for (let i = 0; i < 6; i++) room.say(`SET ${i} ${'x'.repeat(10_000)}`, client)
+  for (let i = 0; i < 6; i++) room.say(`SET ${i} ${'x'.repeat(30_000)}`, client)
   expect(closed([client])).toEqual([true])
 })
 
@@ -45,8 +53,8 @@ test('a share of maxmemory, which may change while nobody sends anything', () =>
   const client = room.connect()
   begin(room, client, 500_000)
   expect(closed([client])).toEqual([false])
-  room.server.store.set([['maxmemory', '10mb']])
-  expect(room.server.settings.maxmemoryClientsBytes).toBe(104_857)
+  room.server.store.set([['maxmemory', '20mb']])
+  expect(room.server.settings.maxmemoryClientsBytes).toBe(209_715)
   room.engine.clientEviction.check()
   expect(closed([client])).toEqual([true])
 })
@@ -79,9 +87,9 @@ test('a request whose last bytes exceed the limit does not run', () => {
 test.each(['WATCH', 'SUBSCRIBE', 'PSUBSCRIBE', 'CLIENT TRACKING ON BCAST PREFIX'])(
   'what a client listens to counts: %s',
   command => {
-    const room = new ServerRoom({ 'maxmemory-clients': '20000' })
+    const room = new ServerRoom({ 'maxmemory-clients': '140000' })
     const client = room.connect()
-    for (let i = 1000; i < 1200; i++) room.say(`${command} ${i}`, client)
+    for (let i = 1000; i < 2400; i++) room.say(`${command} ${i}`, client)
     expect(closed([client])).toEqual([true])
   },
 )
