@@ -13,6 +13,7 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { Mistake } from '../mistake.ts'
 import { sentence } from '../tools/failure.ts'
+import { plainArguments } from '../tools/settings/values.ts'
 import { Access, type Line, topicOf } from './access.ts'
 import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
@@ -49,7 +50,7 @@ export async function givenDirectives({ maxmemory, set = [] }: DirectiveFlags): 
   const lines = [
     ...set.map(parseLine),
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
-  ]
+  ].map(([name = '', ...args]) => [name, ...plainArguments(name, args)])
   if (lines.length === 0) return lines
   const { defaultConfig, loadConfig } = await import('../../server/node/config.ts')
   const placed = lines.map(line => ({ argv: [...line], place: { file: '', line: 0, text: line[0]! } }))

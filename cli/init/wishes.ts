@@ -7,6 +7,7 @@ import { fromUtf8, quoteIfNeeded, splitArgs } from '../../shared/config/split-ar
 import { Mistake } from '../mistake.ts'
 import { commandsOf } from '../tools/check/configuration.ts'
 import { sentence } from '../tools/failure.ts'
+import { plainArguments } from '../tools/settings/values.ts'
 import type { InitFlags } from './plan.ts'
 
 /** Directives on which the other files rely. */
@@ -27,7 +28,7 @@ export function wishesOf({ maxmemory, set = [] }: InitFlags): string[] {
   const lines = [
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
     ...set.map(wordsOf),
-  ]
+  ].map(([name = '', ...args]) => [name, ...plainArguments(name, args)])
   const { store } = createServerConfig()
   for (const argv of lines) {
     const [name = '', ...values] = argv

@@ -1,5 +1,7 @@
 /** The flags by which every tool names its target; connect/target.ts gives them their meaning. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { readTime } from '../backups/times.ts'
+import { DURATION_FORMS, readDuration, readSize, SIZE_FORMS } from '../quantities.ts'
 
 export interface TargetFlags {
   readonly url?: string
@@ -28,9 +30,20 @@ export interface TargetFlags {
 const MAX_SECONDS = 86_400
 
 export function seconds(text: string): number {
-  const value = /^\d*\.?\d+$/.test(text) ? Number(text) : 0
+  const value = /^\d*\.?\d+$/.test(text) ? Number(text) : readDuration(text) / 1000
   if (value > 0 && value <= MAX_SECONDS) return value
-  throw new InvalidArgumentError(`It must be a number of seconds above 0, at most ${MAX_SECONDS}.`)
+  throw new InvalidArgumentError(
+    `It must be a number of seconds above 0, at most ${MAX_SECONDS}, or ${DURATION_FORMS}.`,
+  )
+}
+
+export function bytes(text: string): number {
+  if (readSize(text) >= 0) return readSize(text)
+  throw new InvalidArgumentError(`It must be ${SIZE_FORMS}.`)
+}
+
+export function unixSeconds(text: string): number {
+  return wholeNumber(/^\d+$/.test(text) ? text : `${Math.floor(readTime(text) / 1000)}`)
 }
 
 export function wholeNumber(text: string): number {

@@ -4,7 +4,7 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
 import { addBackups } from '../backups/index.ts'
-import { addTargetFlags, seconds, wholeNumber } from './flags.ts'
+import { addTargetFlags, seconds, unixSeconds, wholeNumber } from './flags.ts'
 import { addSettings } from './settings/commands.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
 
@@ -166,10 +166,10 @@ function addFileChecks(program: Command): void {
   tool(program, 'check-rdb', 'check an RDB file, and count what it holds', '0 valid, 1 otherwise')
     .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
     .action(file => run(async () => (await import('./check-rdb.ts')).checkRdb(file)))
-  const until = new Option('--truncate-to-timestamp <time>', 'cut off what was written after this Unix time')
+  const until = new Option('--truncate-to-timestamp <time>', 'cut off what was written after this moment')
   tool(program, 'check-aof', 'check an append only file, or repair it', '0 valid or repaired, 1 otherwise')
     .argument('<path>', 'a manifest, its directory, or a single file')
     .option('--fix', 'cut off a damaged end, after asking')
-    .addOption(until.argParser(wholeNumber).conflicts('fix'))
+    .addOption(until.argParser(unixSeconds).conflicts('fix'))
     .action((path, flags) => run(async () => (await import('./check-aof.ts')).checkAof(path, flags)))
 }

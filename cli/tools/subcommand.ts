@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { printable } from '../../shared/bytes/printable.ts'
 import { Mistake } from '../mistake.ts'
-import { seconds, wholeNumber } from './flags.ts'
+import { bytes, seconds } from './flags.ts'
 import { LAG_LIMITS } from './status/problem.ts'
 
 /** The exit code of a process that SIGPIPE has ended. */
@@ -54,10 +54,5 @@ export function addStatusFlags(command: Command): Command {
       seconds,
       LAG_LIMITS.maxLag,
     )
-    .option(
-      '--max-lag-bytes <bytes>',
-      'the largest lag that is no problem',
-      wholeNumber,
-      LAG_LIMITS.maxLagBytes,
-    )
+    .option('--max-lag-bytes <bytes>', 'the largest lag that is no problem', bytes, LAG_LIMITS.maxLagBytes)
 }

@@ -1,6 +1,5 @@
 /** `holdfast config`: lists and changes the directives of all servers. */
 import { directiveName, isShared, SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
-import { directives } from '../../../server/config/table.ts'
 import { Mistake } from '../../mistake.ts'
 import { readCertainTarget, readTarget } from '../connect/target.ts'
 import { exitCodes } from '../failure.ts'
@@ -9,6 +8,7 @@ import { print, printJson, table } from '../output.ts'
 import { changeEverywhere } from './everywhere.ts'
 import { directivesLike, holdingsOf, variantsOf } from './holdings.ts'
 import { findMembers } from './members.ts'
+import { continuesValue, isSecret, plainArguments } from './values.ts'
 
 interface ConfigFlags extends TargetFlags {
   readonly json?: boolean
@@ -20,11 +20,6 @@ const TOOLS: ReadonlyMap<string, string> = new Map([
   ['masterauth', 'rotate-password'],
   ['quorum-writes', 'quorum-writes <mode>'],
 ])
-
-function isSecret(typed: string): boolean {
-  const known = directives.find(({ name }) => name === directiveName(typed))
-  return known?.sensitive ?? /pass|auth|secret|token/i.test(typed)
-}
 
 /** Without a pattern: the shared ones. */
 export async function getConfig(pattern: string | undefined, flags: ConfigFlags): Promise<number> {
@@ -58,11 +53,22 @@ export async function getConfig(pattern: string | undefined, flags: ConfigFlags)
   return agree ? exitCodes.ok : exitCodes.problems
 }
 
+function pairsOf(words: readonly string[]): [name: string, value: string][] {
+  const lines: string[][] = []
+  for (const word of words) {
+    const last = lines.at(-1)
+    if (last !== undefined && (last.length === 1 || continuesValue(last[0]!, word))) last.push(word)
+    else lines.push([word])
+  }
+  if (lines.at(-1)?.length === 1)
+    throw new Mistake('Give a value for each directive, in quotes if it has spaces.')
+  return lines.map(([name = '', ...args]) => [name, plainArguments(name, args).join(' ')])
+}
+
 export async function setConfig(words: string[], flags: ConfigFlags): Promise<number> {
   const target = readCertainTarget(undefined, flags, 'server')
-  if (words.length % 2 !== 0)
-    throw new Mistake('Give a value for each directive, in quotes if it has spaces.')
-  const names = words.filter((_, at) => at % 2 === 0)
+  const pairs = pairsOf(words)
+  const names = pairs.map(([name]) => name)
   for (const name of names) {
     const tool = TOOLS.get(directiveName(name))
     if (tool !== undefined) throw new Mistake(`Change ${name} with "holdfast ${tool}".`)
@@ -71,7 +77,7 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
     throw new Mistake(`${name} is each server's own; add --each to give all of them this value.`)
   }
   const locksOut = names.map(directiveName).includes('requirepass') ? 'default' : undefined
-  const order = { locksOut, request: ['CONFIG', 'SET', ...words], isShareable: names.every(isShared) }
+  const order = { locksOut, request: ['CONFIG', 'SET', ...pairs.flat()], isShareable: names.every(isShared) }
   const code = await changeEverywhere(await findMembers(target), target, order)
   print(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} set.`)
   return code

@@ -11,7 +11,7 @@ export const S3_ADDRESSINGS: readonly string[] = ['auto', 'path', 'virtual']
 export const S3_AUTHS: readonly string[] = ['file', 'web-identity', 'pod-identity']
 
 /** Of `90`, `90s`, `15m`, `6h` or `7d`; NaN for any other text. */
-export function secondsIn(duration: string): number {
+function secondsIn(duration: string): number {
   const [, number, unit = ''] = /^(\d{1,9})([smhd]?)$/.exec(duration) ?? []
   return Number(number) * SECONDS[unit]!
 }
