@@ -24,6 +24,8 @@ export type QuorumMode = (typeof QUORUM_MODES)[number]
 
 /** As in Redis and Valkey, any `maxmemory-clients` leaves room for the client that corrects it. */
 const CLIENTS_BYTES_MIN = 128 * 1024
+/** Nor does an output limit apply to what fits their fixed reply buffer. */
+const OUTPUT_BYTES_MIN = 16 * 1024
 
 const UNLIMITED: OutputBufferLimit = { hardBytes: 0, softBytes: 0, softSeconds: 0 }
 
@@ -143,7 +145,7 @@ export class Settings {
     this.protoMaxBulkLen = store.number('proto-max-bulk-len')
     this.clientQueryBufferLimitBytes = store.number('client-query-buffer-limit')
     const limits = store.list('client-output-buffer-limit')
-    this.normalLimit = limitAt(limits, 0)
+    this.normalLimit = limitAt(limits, 0, OUTPUT_BYTES_MIN)
     this.replicaLimit = limitAt(limits, 1)
     this.pubsubLimit = limitAt(limits, 2)
     this.timeoutSeconds = store.number('timeout')
@@ -234,11 +236,12 @@ export class Settings {
 }
 
 /** The limits of class number `index` (normal, replica, pubsub) in the directive's arguments. */
-function limitAt(args: readonly string[], index: number): OutputBufferLimit {
+function limitAt(args: readonly string[], index: number, leastBytes = 0): OutputBufferLimit {
+  const bytes = (arg?: string) => Number(arg) && Math.max(Number(arg), leastBytes)
   const at = 4 * index
   return {
-    hardBytes: Number(args[at + 1]),
-    softBytes: Number(args[at + 2]),
+    hardBytes: bytes(args[at + 1]),
+    softBytes: bytes(args[at + 2]),
     softSeconds: Number(args[at + 3]),
   }
 }
