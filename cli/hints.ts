@@ -52,6 +52,15 @@ export function spelled(text: string): string {
   return text.replace(HINT, (_, rest: string) => [programWords(), ...aimed(rest.split(' '))].join(' '))
 }
 
+/** The same for the words after `holdfast`, which may be any text. */
+export function commandLine(words: readonly string[]): string {
+  return [programWords(), ...aimed(words.map(shellWord))].join(' ')
+}
+
+export function revertNote(command: string): string {
+  return `To revert it: ${command}`
+}
+
 /** A command that has an address keeps it, and one with <placeholders> stays a pattern. */
 function aimed(words: string[]): string[] {
   const [subcommand = '', operation = '', ...rest] = words
@@ -69,8 +78,9 @@ function aimed(words: string[]): string[] {
     return [subcommand, operation, ...quoted(lacksNode ? aim.node : undefined), ...rest, ...flags]
   }
   const name = aim.name === undefined ? [] : quoted('--name', aim.name)
-  if (subcommand === 'config')
-    return [...words, ...(aim.addresses === undefined ? [] : quoted('-u', aim.addresses)), ...name, ...flags]
+  const target = [...(aim.addresses === undefined ? [] : quoted('-u', aim.addresses)), ...name, ...flags]
+  if (subcommand === 'config') return [...words, ...target]
+  if (subcommand === 'user') return [subcommand, operation, ...target, ...rest]
   if (!WITH_TARGET.includes(subcommand) || words.includes('[target]')) return words
   const isNamed = words.some((word, at) => ADDRESS.test(word) && !TAKES_ADDRESS.includes(words[at - 1]!))
   return [...words, ...quoted(isNamed ? undefined : aim.addresses), ...name, ...flags]

@@ -5,6 +5,7 @@ import { run, tool, withoutSecrets } from '../subcommand.ts'
 
 const LISTED = '0 the servers agree, 2 they differ, 1 nobody could be asked'
 const CHANGED = '0 done, 2 not made or not saved on every server, 1 otherwise'
+const FORCE = 'also if it destroys data or locks somebody out, or if there is no quorum'
 
 export function addSettings(program: Command): void {
   const group = (name: string, summary: string) =>
@@ -39,9 +40,11 @@ function addUser(user: Command): void {
     .addOption(
       new Option('--generate-password', 'add a random password, and print it').conflicts('passwordStdin'),
     )
+    .option('--force', FORCE)
     .action((name, rules, flags) => run(async () => (await load()).setUser(name, rules, flags)))
   tool(user, 'delete', 'delete a user, and close its connections', CHANGED)
     .argument('<name>', 'the user')
+    .option('--force', FORCE)
     .action((name, flags) => run(async () => (await load()).deleteUser(name, flags)))
   user.commands.forEach(addTargetFlags)
 }
@@ -56,6 +59,7 @@ function addConfig(config: Command): void {
   tool(config, 'set', 'change directives', CHANGED)
     .argument('<pairs...>', 'directives, each followed by its value')
     .option('--each', "also take directives that are each server's own")
+    .option('--force', FORCE)
     .action((words, flags) => run(async () => (await load()).setConfig(words, flags)))
   config.commands.forEach(addTargetFlags)
 }

@@ -12,6 +12,7 @@ import { continuesValue, isSecret, plainArguments } from './values.ts'
 
 interface ConfigFlags extends TargetFlags {
   readonly json?: boolean
+  readonly force?: boolean
   readonly each?: boolean
 }
 
@@ -76,9 +77,13 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
     if (directiveName(name) === '') throw new Mistake(`There is no directive ${name}.`)
     throw new Mistake(`${name} is each server's own; add --each to give all of them this value.`)
   }
-  const locksOut = names.map(directiveName).includes('requirepass') ? 'default' : undefined
-  const order = { locksOut, request: ['CONFIG', 'SET', ...pairs.flat()], isShareable: names.every(isShared) }
-  const code = await changeEverywhere(await findMembers(target), target, order)
-  print(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} set.`)
-  return code
+  const { previewDirectives } = await import('./preview.ts')
+  return changeEverywhere(await findMembers(target), target, {
+    request: ['CONFIG', 'SET', ...pairs.flat()],
+    isShareable: names.every(isShared),
+    locksOut: names.map(directiveName).includes('requirepass') ? 'default' : undefined,
+    isForced: flags.force,
+    preview: sessions => previewDirectives(sessions, pairs),
+    report: notes => print(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} set.`, ...notes),
+  })
 }

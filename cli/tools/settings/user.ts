@@ -10,8 +10,10 @@ import { changeEverywhere } from './everywhere.ts'
 import { holdingsOf, readUsers, variantsOf, withoutHashes } from './holdings.ts'
 import { findMembers } from './members.ts'
 import { passwordOnStdin, randomPassword } from './new-password.ts'
+import { previewUser } from './preview.ts'
 
 interface UserFlags extends TargetFlags {
+  readonly force?: boolean
   readonly json?: boolean
   readonly passwordStdin?: boolean
   readonly generatePassword?: boolean
@@ -38,7 +40,9 @@ export async function listUsers(flags: UserFlags): Promise<number> {
   return users.every(({ servers }) => isEverywhere(servers)) ? exitCodes.ok : exitCodes.problems
 }
 
-export async function setUser(name: string, given: string[], flags: UserFlags): Promise<number> {
+export async function setUser(name: string, words: string[], flags: UserFlags): Promise<number> {
+  // It is added to a line that was refused, and so at its end.
+  const given = words.filter(word => word !== '--force')
   if (given.some(rule => /^(--|-[a-z]$)/.test(rule)))
     throw new Mistake("Put the flags before the user's name.")
   refuseNodeUser(name)
@@ -51,17 +55,19 @@ export async function setUser(name: string, given: string[], flags: UserFlags): 
   const rules = [...given, ...(password === undefined ? [] : [`>${password}`])].map(rule =>
     /^[<>]/.test(rule) ? hashRule(rule.slice(1)).replace('#', rule[0] === '<' ? '!' : '#') : rule,
   )
-  const code = await changeEverywhere(await findMembers(target), target, {
+  return changeEverywhere(await findMembers(target), target, {
     request: ['ACL', 'SETUSER', name, ...rules],
     isShareable: true,
     locksOut: rules.some(rule => /^([#!]|(off|reset|resetpass)$)/i.test(rule)) ? name : undefined,
+    isForced: flags.force || given.length < words.length,
+    preview: sessions => previewUser(sessions, name, rules),
+    report(notes) {
+      if (generated === undefined) return print(`The user ${name} is set.`, ...notes)
+      warn(`The user ${name} is set. Its new password is shown only now:`)
+      print(generated)
+      notes.forEach(warn)
+    },
   })
-  if (generated === undefined) print(`The user ${name} is set.`)
-  else {
-    warn(`The user ${name} is set. Its new password is shown only now:`)
-    print(generated)
-  }
-  return code
 }
 
 export async function deleteUser(name: string, flags: UserFlags): Promise<number> {
@@ -70,13 +76,14 @@ export async function deleteUser(name: string, flags: UserFlags): Promise<number
   const members = await findMembers(target)
   const holdings = await holdingsOf(members.servers, target, readUsers)
   if (!holdings.some(({ values }) => values.has(name))) throw new Mistake(`There is no user ${name}.`)
-  const code = await changeEverywhere(members, target, {
+  return changeEverywhere(members, target, {
     request: ['ACL', 'DELUSER', name],
     isShareable: true,
     locksOut: name,
+    isForced: flags.force,
+    preview: sessions => previewUser(sessions, name, null),
+    report: notes => print(`The user ${name} is deleted.`, ...notes),
   })
-  print(`The user ${name} is deleted.`)
-  return code
 }
 
 function refuseNodeUser(name: string): void {

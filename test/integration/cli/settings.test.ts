@@ -16,6 +16,13 @@ test('differences are named without their hashes, and the tools end them', async
   expect(await set.ended).toMatchObject({ code: 0, err: '' })
   expect(await holdfast('config', 'set', 'maxmemory', '2gb', ...target)).toMatchObject({ code: 0, err: '' })
   expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '2147483648'])
+  expect(await mistake('config', 'set', 'maxmemory', '4', ...target)).toContain('Add --force')
+  expect(await mistake('user', 'set', ...target, 'default', '-@all')).toContain('lock out default')
+  const forced = await holdfast('config', 'set', 'maxmemory', '4', 'KiB', '--force', ...target)
+  const revert = /To revert it: holdfast (.*)/.exec(forced.out)![1]!
+  expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '4096'])
+  await holdfast(...revert.split(' '))
+  expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '2147483648'])
   const listed = await holdfast('user', 'list', '-u', replica!)
   expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/\nshop +1 +all +on /) })
   expect(out + listed.out).not.toMatch(/[0-9a-f]{64}/)
