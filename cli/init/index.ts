@@ -39,6 +39,7 @@ export function addInit(program: Command): void {
     )
     .option('--program <path>', 'the holdfast command on the hosts, unless in /usr/local/bin or /usr/bin')
     .option('--force', 'replace configuration files and units that differ; secrets stay')
+    .option('--drop', 'with --force: also if they lose TLS, backups, users or limits')
     .action((flags: InitFlags) =>
       run(async () => {
         const { init } = await import('./init.ts')

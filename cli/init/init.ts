@@ -1,5 +1,5 @@
 /* `holdfast init`: writes a directory for each host, and says what to do with them. It contacts no host. */
-import { programWords, shellWord } from '../hints.ts'
+import { programWords, revertNote, shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
@@ -7,6 +7,7 @@ import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'
 import { Output } from './output.ts'
 import { COPIES, type InitFlags, type Plan, planOf, portsOf } from './plan.ts'
+import { configurationIn, describeReplacement } from './replacement.ts'
 import { SECRETS, secretsIn } from './secrets.ts'
 import { installerOf, unitOf } from './systemd.ts'
 import { wishesOf } from './wishes.ts'
@@ -16,8 +17,9 @@ export function init(flags: InitFlags): string[] {
   const plan = planOf(flags)
   const clash = plan.hosts.find(host => host === SECRETS || host === CA_FILE)
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
-  const wishes = wishesOf(flags)
+  const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1)
   const output = new Output(flags.output, flags.force === true)
+  const before = configurationIn(output, plan)
   const secrets = secretsIn(output, plan, flags.password)
   for (const service of plan.services) {
     output.put(`${service.host}/${service.configFile}`, configurationOf(plan, service, secrets, wishes))
@@ -25,6 +27,8 @@ export function init(flags: InitFlags): string[] {
   }
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   const expiry = plan.tls ? addCertificates(output, plan.hosts) : undefined
+  const replaced = describeReplacement(before, configurationIn(output, plan), flags.drop === true)
+  const copies = output.copyReplaced()
   const written = output.write()
   const what = plan.shards > 0 ? `a cluster of ${count(plan.shards, 'shard')}` : 'servers and sentinels'
   const done =
@@ -32,6 +36,10 @@ export function init(flags: InitFlags): string[] {
   const hasLimit = wishes.some(line => line.startsWith('maxmemory '))
   return [
     `${done}: ${what} on ${plan.hosts.length} hosts. Keep it safe: it holds the secrets.`,
+    ...replaced,
+    ...(copies === undefined
+      ? []
+      : [revertNote(`cp -R ${shellWord(`${copies}/.`)} ${shellWord(flags.output)}`)]),
     ...(flags.password === undefined ? [] : ['The password is that of --password or HOLDFAST_PASSWORD.']),
     ...(expiry
       ? [`The hosts' certificates must be renewed before ${expiry.toISOString().slice(0, 10)}.`]

@@ -1,5 +1,5 @@
 /* The directory that `holdfast init` fills. Files are collected first, so a mistake changes nothing. */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { Mistake } from '../mistake.ts'
@@ -47,6 +47,21 @@ export class Output {
       )
     }
     this.pending.set(name, { text, replaces: old !== undefined })
+  }
+
+  /** Keeps the files that `write` will replace. Returns their directory, if there are any. */
+  copyReplaced(): string | undefined {
+    const names = [...this.pending].filter(([, { replaces }]) => replaces).map(([name]) => name)
+    let run = 1
+    while (existsSync(this.path(`.replaced/${run}`))) run++
+    const copies = this.path(`.replaced/${run}`)
+    for (const name of names) {
+      orCannot(`write ${join(copies, name)}`, () => {
+        makeDirectory(dirname(join(copies, name)))
+        copyFileSync(this.path(name), join(copies, name))
+      })
+    }
+    return names.length === 0 ? undefined : copies
   }
 
   /** Only the user may read them. Returns their number. */

@@ -35,6 +35,7 @@ export interface InitFlags {
   readonly set?: readonly string[]
   readonly program?: string
   readonly force?: boolean
+  readonly drop?: boolean
 }
 
 export interface Service {

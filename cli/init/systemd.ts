@@ -54,6 +54,11 @@ own -d -m 0750 $etc/tls
 own -m 0600 ${Object.values(TLS_FILES).join(' ')} $etc/tls/
 `
 
+/** The configuration files that a script of `installerOf` installs. */
+export function installedConfigs(installer = ''): string[] {
+  return /^for file in ([\w. -]+); do$/m.exec(installer)?.[1]?.split(' ') ?? []
+}
+
 /** plan.ts admits no character in a host or the program that a shell would act on. */
 export function installerOf({ program, services, tls }: Plan, host: string): string {
   const own = services.filter(each => each.host === host)

@@ -7,6 +7,7 @@ import { fromUtf8, quoteIfNeeded, splitArgs } from '../../shared/config/split-ar
 import { Mistake } from '../mistake.ts'
 import { commandsOf } from '../tools/check/configuration.ts'
 import { sentence } from '../tools/failure.ts'
+import { firstHazards, refuseHazards } from '../tools/settings/hazards.ts'
 import { plainArguments } from '../tools/settings/values.ts'
 import type { InitFlags } from './plan.ts'
 
@@ -24,7 +25,7 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
 ]
 
 /** Lines of a configuration file. No error repeats a value, which may be a password. */
-export function wishesOf({ maxmemory, set = [] }: InitFlags): string[] {
+export function wishesOf({ maxmemory, set = [], force }: InitFlags, replicas: number): string[] {
   const lines = [
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
     ...set.map(wordsOf),
@@ -47,6 +48,7 @@ export function wishesOf({ maxmemory, set = [] }: InitFlags): string[] {
       throw new Mistake(sentence(`The directive ${name} is refused: ${error.reason}`))
     }
   }
+  refuseHazards(firstHazards(lines, replicas), force)
   return lines.map(argv => argv.map(quoteIfNeeded).join(' '))
 }
 

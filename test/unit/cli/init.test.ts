@@ -134,6 +134,7 @@ test.each([
   [{ program: 'bin/holdfast' }, 'absolute path'],
   [{ password: '' }, 'The password must be'],
   [{ maxmemory: 'much' }, 'maxmemory is refused'],
+  [{ maxmemory: '4' }, 'leaves no room for data'],
   [{ set: ['maxmemry 1'] }, 'maxmemry is refused'],
   [{ set: ['user app +nothing'] }, 'user is refused'],
   [{ set: ['Port 1'] }, 'use --port'],
@@ -148,4 +149,17 @@ test('a server may write to the directory of its backups', () => {
   expect(() => run({ set: ['backup-key-file=key'] })).toThrow('needs a plain absolute path')
   run({ set: ['backup-to=/mnt/backups'] })
   expect(names('a/*.service').filter(name => read(name).includes(' -/mnt/backups\n'))).toHaveLength(1)
+})
+
+test('--force alone drops nothing protective, and the printed command reverts what was replaced', () => {
+  run({ tls: true, set: ['backup-to=/mnt/backups', 'user app on >sesame'] })
+  const files = () => names('*/*.*').map(read)
+  const first = files()
+  for (const more of [{}, { shards: 1 }])
+    expect(() => run({ force: true, ...more })).toThrow(/would lose TLS \(--tls\), backup-to, user app[.,]/)
+  expect(files()).toEqual(first)
+  const said = run({ force: true, drop: true, set: ['user app on >other'] })
+  expect(said).toContain('Dropped: TLS (--tls), backup-to.\nChanged: port, user app.\n')
+  exec('sh', '-c', /To revert it: (.*)/.exec(said)![1]!)
+  expect(files()).toEqual(first)
 })

@@ -1,0 +1,66 @@
+/* What a later run of `holdfast init` changes in the configuration, whose flags are easily forgotten. */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { sameArgs } from '../../shared/config/directive.ts'
+import { trimLine } from '../../shared/config/parse.ts'
+import { splitArgs, utf8 } from '../../shared/config/split-args.ts'
+import { type Line, topicOf } from '../appliance/access.ts'
+import { Mistake } from '../mistake.ts'
+import type { Output } from './output.ts'
+import type { Plan } from './plan.ts'
+import { installedConfigs } from './systemd.ts'
+
+/** Without these, data is less safe, or somebody cannot connect. */
+const PROTECTIVE =
+  /^(tls-|backup-|maxmemory|min-replicas-|user |rename-command |(aclfile|include|databases|cluster-enabled)$)/
+const OF_TLS = /^tls-|^control-tls$/
+
+/** For each host, the lines by their topics. */
+type Configuration = ReadonlyMap<string, Line[]>[]
+
+export function configurationIn(output: Output, { hosts, services }: Plan): Configuration {
+  return hosts.map(host => {
+    const planned = services.filter(each => each.host === host).map(({ configFile }) => configFile)
+    const lines = [...new Set([...installedConfigs(output.read(`${host}/install.sh`)), ...planned])]
+      .flatMap(name => output.read(`${host}/${name}`)?.split('\n') ?? [])
+      .map(trimLine)
+      .filter(line => /^\w/.test(line))
+      .map(line => splitArgs(line.replace(/^[\w-]+/, lowerCase)) ?? [])
+    return Map.groupBy(lines, topicOf)
+  })
+}
+
+/**
+ * Lines to print. They have no values, which may be secret.
+ * @throws Mistake if something protective would be dropped
+ */
+export function describeReplacement(before: Configuration, after: Configuration, mayDrop: boolean): string[] {
+  const topics = (test: (old: Line[], now: Line[] | undefined) => boolean) => [
+    ...new Set(
+      before.flatMap((host, at) =>
+        [...host.keys()].filter(topic => test(host.get(topic)!, after[at]!.get(topic))),
+      ),
+    ),
+  ]
+  const dropped = topics((_, now) => now === undefined)
+  const changed = topics(
+    (old, now) => now !== undefined && old.some(line => !now.some(each => sameArgs(each, line))),
+  )
+  const list = (some: string[]) =>
+    utf8(
+      [
+        ...new Set(
+          some.map(topic => (some.includes('tls-port') && OF_TLS.test(topic) ? 'TLS (--tls)' : topic)),
+        ),
+      ].join(', '),
+    )
+  if (!mayDrop && dropped.some(topic => PROTECTIVE.test(topic) && topic !== `user ${NODE_USER}`)) {
+    throw new Mistake(
+      `Nothing was written, because the files would lose ${list(dropped)}. ` +
+        'Repeat the options that gave them these, or add --drop if you mean it.',
+    )
+  }
+  return Object.entries({ Dropped: dropped, Changed: changed })
+    .filter(([, some]) => some.length > 0)
+    .map(([what, some]) => `${what}: ${list(some)}.`)
+}
