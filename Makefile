@@ -37,7 +37,7 @@ up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [D
 	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" \
 	  $(if $(SHARDS),--shards "$(SHARDS)") $(if $(BUS_PORT),--bus-port "$(BUS_PORT)") \
 	  $(if $(QUORUM_WRITES),--quorum-writes "$(QUORUM_WRITES)") $(if $(filter yes,$(ACCEPT_LOSS)),--accept-loss) \
-	  $(if $(filter yes,$(SET_PASSWORD)),--set-password)
+	  $(if $(filter yes,$(SET_PASSWORD)),--set-password) $(if $(filter yes,$(FORCE)),--force)
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
 	@exec $(BIN)/node cli/main.ts down --from-make --data "$(DATA)"

@@ -32,6 +32,11 @@ export function topicOf([directive = '', second = '']: Line): string {
   return directive === 'user' ? `user ${second}` : (ALIASES[directive] ?? directive)
 }
 
+/** Its topic in the state of `shared-config`. */
+export function sharedKeyOf(line: Line): string {
+  return line[0] === 'user' ? topicOf(line) : `setting ${line[0]}`
+}
+
 /** The rule of ACL that stands for a password. */
 export function hashRule(password: string): string {
   return `#${createHash('sha256').update(password).digest('hex')}`
@@ -66,7 +71,7 @@ export class Access {
     return this.value('aclfile') === '' ? undefined : resolve(this.node.directory, this.value('aclfile'))
   }
 
-  private get users(): Line[] {
+  get users(): Line[] {
     const file = this.userFile
     const lines = file !== undefined && existsSync(file) ? readEdited(file).split('\n') : []
     return [...this.lines, ...lines.map(line => trim(line).split(/ +/))].filter(([word]) => word === 'user')

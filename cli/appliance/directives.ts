@@ -13,13 +13,16 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { Mistake } from '../mistake.ts'
 import { sentence } from '../tools/failure.ts'
+import { Setup } from '../tools/settings/setup.ts'
 import { plainArguments } from '../tools/settings/values.ts'
-import { Access, type Line, topicOf } from './access.ts'
+import { Access, type Line, sharedKeyOf, topicOf } from './access.ts'
 import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
+import { OF_PASSWORDS } from './passwords.ts'
 
 export interface DirectiveFlags {
   readonly maxmemory?: string
+  readonly force?: boolean
   readonly set?: readonly string[]
 }
 
@@ -85,21 +88,37 @@ function parseLine(text: string): Line {
   const why = RESERVED.find(([topics]) => topics.test(topicOf(line)))?.[1]
   if (why !== undefined) throw new Mistake(`--set does not take ${topicOf(line)}: ${why}.`)
   // Each server has a working directory of its own.
-  const isPath = /^backup-(to|.*-file)$/.test(line[0]!) && !/^(\w+:\/|$)/.test(line[1]!)
-  return isPath ? line.with(1, fromUtf8(resolve(utf8(line[1]!)))) : line
+  return isBackupPath(line) ? line.with(1, fromUtf8(resolve(utf8(line[1]!)))) : line
+}
+
+export function isBackupPath([name = '', value = '']: Line): boolean {
+  return /^backup-(to|.*-file)$/.test(name) && !/^(\w+:\/|$)/.test(value)
+}
+
+/** What the lines say, by topic and however they spell it. A user's passwords are also a topic. */
+export function statementsOf(lines: readonly Line[]): [topic: string, value: unknown][] {
+  return [...Map.groupBy(lines, topicOf)].flatMap(([topic, some]): [string, unknown][] => {
+    const [name = '', user, ...rules] = some[0]!
+    if (name !== 'user') return [[topic, directiveName(name) ? new Setup().with(some).text(name) : some]]
+    return [
+      [topic, rules],
+      [`passwords ${user}`, rules.filter(rule => OF_PASSWORDS.test(rule))],
+    ]
+  })
+}
+
+export function topicsSet({ dataDirectory }: Layout): string[] {
+  const path = join(dataDirectory, SET_FILE)
+  return existsSync(path) ? readEdited(path).split('\n').filter(Boolean) : []
 }
 
 /**
  * Only a new appliance gets `shared-config` and a history by itself.
  * @param fresh the nodes whose files have just been written
  */
-export function applyDirectives(
-  { nodes, dataDirectory }: Layout,
-  fresh: readonly Node[],
-  lines: readonly Line[],
-): void {
-  const path = join(dataDirectory, SET_FILE)
-  const earlier = existsSync(path) ? readEdited(path).split('\n').filter(Boolean) : []
+export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: readonly Line[]): void {
+  const { nodes, dataDirectory } = plan
+  const earlier = topicsSet(plan)
   const servers = nodes.filter(({ kind }) => kind === 'server')
   const sibling = servers.find(node => !fresh.includes(node))
   const inherited = (sibling === undefined ? [] : new Access(sibling).lines).filter(
@@ -117,10 +136,13 @@ export function applyDirectives(
     for (const node of servers) writeLines(node, HISTORY)
   }
   if (lines.length === 0) return
-  const keys = lines.map(line => (line[0] === 'user' ? topicOf(line) : `setting ${line[0]}`))
   for (const node of servers) {
     writeLines(node, lines)
-    markEdited(new Access(node), keys)
+    markEdited(new Access(node), lines.map(sharedKeyOf))
   }
-  writeFileSync(path, `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`, 'latin1')
+  writeFileSync(
+    join(dataDirectory, SET_FILE),
+    `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`,
+    'latin1',
+  )
 }

@@ -44,7 +44,7 @@ function changeUnedited(
   replace(statePath, `${JSON.stringify({ ...state, unedited })}\n`)
 }
 
-function replace(path: string, text: string): void {
+export function replace(path: string, text: string): void {
   const failure = writeFileNow(path, latin1Bytes(text))
   if (failure !== null) throw new Mistake(`Cannot write ${path}: ${failure}.`)
 }

@@ -53,6 +53,7 @@ export function addAppliance(program: Command): void {
       'any directive for all servers; may be repeated',
       (text: string, earlier: string[] = []) => [...earlier, text],
     )
+    .option('--force', 'take a directive that destroys data or locks out; or apply repeated flags again')
     .option('--tls', 'a new appliance speaks only TLS, with a certificate that it makes')
     .option('--cert <file>', 'the same with this certificate')
     .option('--key <file>', 'its private key')

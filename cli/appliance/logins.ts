@@ -6,6 +6,7 @@ import { Mistake } from '../mistake.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { accessOf } from './access.ts'
+import type { LastFlags } from './last-flags.ts'
 import type { Node } from './layout.ts'
 import { arrangeNodeUser, completePasswords, hidePasswords, setPasswords } from './passwords.ts'
 import { commandFor, type Settings, type Words } from './wording.ts'
@@ -49,6 +50,13 @@ export function givenLogins(flags: LoginFlags): Record<Node['kind'], Login[]> {
   return { server: usable(server, ofRedis), sentinel: usable(sentinel, server, ofRedis) }
 }
 
+/** What the flags say about the topic `password`; undefined if they only give a login. */
+export function passwordStatement(flags: LoginFlags): unknown {
+  const logins = KINDS.map(kind => loginFor(kind, flags))
+  const sets = flags.setPassword || logins.some(({ isFlag, user }) => isFlag && user === '')
+  return sets ? [flags.setPassword, ...logins.map(({ password }) => password)] : undefined
+}
+
 /**
  * Brings the files up to date, and says what it has changed or left.
  * @param fresh the nodes whose files have just been written
@@ -58,6 +66,7 @@ export function applyPasswords(
   fresh: readonly Node[],
   flags: LoginFlags,
   words: Words,
+  last: LastFlags,
 ): void {
   arrangeNodeUser(nodes, false)
   const [server = '', sentinel = ''] = KINDS.map(kind => loginFor(kind, flags)).map(({ user, password }) =>
@@ -65,13 +74,17 @@ export function applyPasswords(
   )
   const isNew = fresh.length === nodes.length
   const isAsked = flags.password !== undefined && accessOf(nodes).every(({ isOpen }) => isOpen)
-  if (server !== '' && (isNew || isAsked || flags.setPassword)) {
+  const isRepeated = last.repeats('password')
+  if (server !== '' && !isRepeated && (isNew || isAsked || flags.setPassword)) {
     setPasswords(nodes, { server, sentinel: sentinel || server })
   }
   const completed = completePasswords(nodes).map(({ name }) => name)
   if (completed.length > 0) console.log(`Added the password that was missing in ${completed.join(', ')}.`)
   hidePasswords(nodes)
-  for (const kind of KINDS) checkGiven(kind, nodes, flags, words.setPassword)
+  const all = accessOf(nodes)
+  if (!isRepeated) for (const kind of KINDS) checkGiven(kind, nodes, flags, words.setPassword)
+  else if (server !== '' && all[0]!.password(all) !== server)
+    console.log(last.keeping('the password', flags.setPassword ? undefined : words.setPassword))
 }
 
 /** Nobody should take a password for set that is not. */

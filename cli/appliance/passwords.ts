@@ -18,7 +18,7 @@ const OF_ACCESS =
   /^(requirepass|master(auth|user)|cluster-secret|shared-config.*|user .*|sentinel \w+-(pass|user))$/
 const ANONYMOUS_READS = 'control-anonymous-reads'
 /** The rules of ACL that give or take passwords. */
-const OF_PASSWORDS = /^([<>#!]|nopass$|resetpass$)/
+export const OF_PASSWORDS = /^([<>#!]|nopass$|resetpass$)/
 
 /** A node that has lost its files gets the users and passwords of another one. */
 export function inheritAccess(fresh: readonly Node[], nodes: readonly Node[]): void {

@@ -8,7 +8,7 @@ import type { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 interface Wishes {
-  readonly quorumWrites?: string
+  readonly quorumWrites?: string | undefined
   readonly acceptLoss?: boolean
 }
 

@@ -8,11 +8,11 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
-import { count, warn } from '../tools/output.ts'
+import { count, print, warn } from '../tools/output.ts'
 import { replacedBackup } from '../tools/status/quorum-problems.ts'
-import { Access } from './access.ts'
+import { Access, type Line } from './access.ts'
 import { busyPorts } from './busy-ports.ts'
-import { applyDirectives, type DirectiveFlags, givenDirectives } from './directives.ts'
+import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
 import {
   becomeSupervisor,
   directoryProblem,
@@ -27,8 +27,15 @@ import {
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
+import { LastFlags } from './last-flags.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
-import { applyPasswords, describePasswords, givenLogins, type LoginFlags } from './logins.ts'
+import {
+  applyPasswords,
+  describePasswords,
+  givenLogins,
+  type LoginFlags,
+  passwordStatement,
+} from './logins.ts'
 import { inheritAccess } from './passwords.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
@@ -63,11 +70,19 @@ export async function up(given: Given, words: Words): Promise<void> {
 
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
   const logins = givenLogins(given)
+  const last = lastFlags(plan, given, wishes.lines)
+  const { lines, notes } =
+    wishes.lines.length === 0
+      ? { lines: [], notes: [] }
+      : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given.force === true)
   writeFirstConfigs(plan)
   if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
   inheritAccess(fresh, plan.nodes)
-  applyDirectives(plan, fresh, wishes.lines)
-  applyPasswords(plan.nodes, fresh, given, words)
+  applyDirectives(plan, fresh, lines)
+  last.save(['password', 'quorum-writes'])
+  print(...notes)
+  applyPasswords(plan.nodes, fresh, given, words, last)
+  last.save(['quorum-writes'])
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined
@@ -91,18 +106,29 @@ export async function up(given: Given, words: Words): Promise<void> {
   const what =
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
   console.log(`Starting ${what} ...`)
-  const failure = await attempt(startInMode(supervisor, given, settings, words))
+  const quorumWrites = last.repeats('quorum-writes') ? undefined : given.quorumWrites
+  const failure = await attempt(startInMode(supervisor, { ...given, quorumWrites }, settings, words))
   if (failure instanceof Mistake && !stopped) {
     await stop()
     throw failure
   }
   if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
+    last.save()
+    if (last.repeats('quorum-writes') && supervisor.mode !== mode)
+      print(last.keeping(`quorum-writes ${supervisor.mode}`))
     welcome(supervisor, plan, settings, words)
     await supervisor.watch()
   }
   await stop()
   console.log('Stopped.')
+}
+
+function lastFlags({ nodes, dataDirectory }: Layout, given: Given, lines: readonly Line[]): LastFlags {
+  const others = Object.entries({ password: passwordStatement(given), 'quorum-writes': given.quorumWrites })
+  const said = new Map([...statementsOf(lines), ...others.filter(([, value]) => value !== undefined)])
+  const isNew = !nodes.some(node => node.kind === 'server' && existsSync(node.configPath))
+  return new LastFlags(dataDirectory, said, given.force === true, isNew)
 }
 
 /** What is not given is as in the last run, or else as usual. */

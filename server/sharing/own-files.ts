@@ -10,7 +10,7 @@ import { passwordEditOf, rightsOf } from './password-edit.ts'
 import { NEW_PASSWORDS, type SavedState } from './state-file.ts'
 
 /** Stands for a directive's default, so that a release with another default has edited nothing. */
-const USUAL = '(default)'
+export const USUAL = '(default)'
 const HALF = DIGITS / 2
 
 export class OwnFiles {

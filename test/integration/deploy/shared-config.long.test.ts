@@ -44,10 +44,29 @@ test('a user, a limit and a password outlast a failover, a restart and a lost di
   stop = await up('shop')
   await demandAll()
   await stop()
-  await up('shop', ['--set-password', '--maxmemory', '100mb'], { HOLDFAST_PASSWORD: 'other' })
+  await up('shop', ['--set-password', '--maxmemory', '150mb'], { HOLDFAST_PASSWORD: 'other' })
   await untilHealthy('--data', 'shop')
-  expect(await cli('config', 'get', 'maxmemory')).toContain('104857600')
+  expect(await cli('config', 'get', 'maxmemory')).toContain('157286400')
   expect(await ask(port, 'hush', 'PING')).toContain('WRONGPASS')
+})
+
+test('the same line takes nothing back, and a new one evicts nothing', async () => {
+  const port = await freePorts(3)
+  const tool = (...words: string[]) => holdfast(...words.slice(0, 2), '--data', 'again', ...words.slice(2))
+  const line = [
+    ...['-p', port, '-s', await freePorts(3), '--maxmemory', '5mb', '--set', 'maxmemory-policy=allkeys-lru'],
+    ...['--set', 'user app on >old', '--set-password', '-a', 'old', '--quorum-writes', 'receipt', ...QUICK],
+  ]
+  const stop = await up('again', line)
+  await tool('config', 'set', 'maxmemory', '100mb', 'requirepass', 'new')
+  await tool('user', 'set', 'app', 'resetpass', '>new')
+  await tool('quorum-writes', 'fsync')
+  await holdfast('cli', '--data', 'again', 'setrange', 'k', 9e6, 'x')
+  await stop()
+  expect(await mistake('up', '--data', 'again', '--maxmemory', '6mb')).toContain('would evict keys')
+  await up('again', line)
+  expect(await ask(port, 'new', 'AUTH', 'app', 'old')).toContain('WRONGPASS')
+  expect((await holdfast('status', '--data', 'again')).out).toMatch(/primary .* 1 key.*quorum writes fsync/s)
 })
 
 test.each(['yes', 'no'])('an interrupted rotation fails no request (shared-config %s)', async mode => {
@@ -110,6 +129,8 @@ test.each([['sentinels'], ['cluster']])(
       '+@all',
       '-keys',
     )
+    const tiny = ['maxmemory-clients', 10, 'client-output-buffer-limit', 'normal 1 0 0', '--force']
+    expect(await holdfast('config', 'set', ...tiny, '--data', data)).toMatchObject({ code: 0 })
     expect(await holdfast('config', 'set', 'maxmemory', '1gb', '--data', data)).toMatchObject({ code: 0 })
     expect((await rotate(data, '--finish').ended).err).toContain('does not take this password yet')
     await rotate(data).ended

@@ -1,0 +1,108 @@
+/* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { fromUtf8, quoteIfNeeded, utf8 } from '../../shared/config/split-args.ts'
+import { commandLine, revertNote } from '../hints.ts'
+import {
+  type Contents,
+  firstHazards,
+  hazardsOf,
+  refuseHazards,
+  renamingHazards,
+  type Situation,
+  withoutData,
+} from '../tools/settings/hazards.ts'
+import type { Setup } from '../tools/settings/setup.ts'
+import { passwordRules, userHazards, userRevert } from '../tools/settings/user-change.ts'
+import { directiveNamed, isSecret } from '../tools/settings/values.ts'
+import { type Access, accessOf, type Line, topicOf } from './access.ts'
+import { isBackupPath, topicsSet } from './directives.ts'
+import type { LastFlags } from './last-flags.ts'
+import type { Layout } from './layout.ts'
+import { OF_PASSWORDS } from './passwords.ts'
+import { storedContents } from './stored-data.ts'
+import { StoredSetup } from './stored-setup.ts'
+
+interface Changes {
+  readonly lines: Line[]
+  /** To print when the lines are written. */
+  readonly notes: string[]
+}
+
+const REPLICAS = 2
+
+/**
+ * Nothing is written.
+ * @throws Mistake for a hazard that is not forced
+ */
+export function changesOf(plan: Layout, given: readonly Line[], last: LastFlags, isForced: boolean): Changes {
+  const servers = accessOf(plan.nodes.filter(node => node.kind === 'server' && existsSync(node.configPath)))
+  if (servers.length === 0) {
+    refuseHazards(firstHazards(given, REPLICAS), isForced)
+    return { lines: [...given], notes: [] }
+  }
+  const stored = new StoredSetup(servers)
+  const { lines, notes } = withoutRepeats(given, stored, last, topicsSet(plan))
+  const { setup: before, users } = stored
+  const after = before.with(lines)
+  const changedUsers = lines
+    .filter(([name]) => name === 'user')
+    .map(line => [line[1]!, stored.userOf(line)] as const)
+  let contents: Contents | undefined
+  const situation: Situation = {
+    ...withoutData('stopped', REPLICAS),
+    contents: () => (contents ??= storedContents(servers, before)),
+  }
+  const ofUsers = userHazards(users, new Map([...users, ...changedUsers]))
+  refuseHazards([...hazardsOf(before, after, situation), ...ofUsers, ...renamingHazards(lines)], isForced)
+  const flags = after.differences(before).flatMap(name => ['--set', flagOf(name, before, servers[0]!)])
+  // What the data allows by then is for that run to find out.
+  const force = hazardsOf(after, before, withoutData('stopped', REPLICAS)).length > 0 ? ['--force'] : []
+  const reverts = [
+    flags.length === 0 ? null : ['up', ...flags, ...force],
+    ...changedUsers.map(([name, user]) => userRevert(name, users.get(name), user)),
+  ]
+  for (const words of reverts) if (words !== null) notes.push(revertNote(commandLine(words.map(utf8))))
+  return { lines, notes }
+}
+
+/** @param set the topics that flags have ever set */
+function withoutRepeats(
+  given: readonly Line[],
+  stored: StoredSetup,
+  last: LastFlags,
+  set: readonly string[],
+): Changes {
+  const changes: Changes = { lines: [], notes: [] }
+  const passOver = (what: string) => changes.notes.push(last.keeping(utf8(what)))
+  for (const [topic, lines] of Map.groupBy(given, topicOf)) {
+    const [name = '', second = '', ...rules] = lines[0]!
+    const user = name === 'user' ? stored.users.get(second) : undefined
+    if (last.knows(topic) ? last.repeats(topic) : set.includes(topic) && stored.mayHaveHad(lines)) {
+      if (!stored.has(lines)) passOver(isSecret(name) ? topic : `${name} ${stored.setup.shown(name) || "''"}`)
+    } else if (
+      user !== undefined &&
+      last.repeats(`passwords ${second}`) &&
+      passwordRules(user).join() !== passwordRules(stored.userOf(lines[0]!)!).join()
+    ) {
+      changes.lines.push([
+        name,
+        second,
+        ...rules.filter(rule => !OF_PASSWORDS.test(rule)),
+        ...passwordRules(user),
+      ])
+      passOver(`the passwords of ${topic}`)
+    } else changes.lines.push(...lines)
+  }
+  return changes
+}
+
+/** The argument of --set for a directive's value. */
+function flagOf(name: string, setup: Setup, { node }: Access): string {
+  const value = setup.shown(name)
+  if (value === '') return `${name}=`
+  if (isSecret(name)) return `${name}=<the former one>`
+  if (directiveNamed(name)!.kind.many) return `${name}=${value}`
+  const whole = isBackupPath([name, value]) ? resolve(fromUtf8(node.directory), value) : value
+  return `${name}=${quoteIfNeeded(whole)}`
+}

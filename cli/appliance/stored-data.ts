@@ -1,0 +1,74 @@
+/*
+ * How much a stopped appliance holds. The size of its files does not tell, and a server that starts over its
+ * limit evicts at once, so they are loaded here first. They are only read.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { AofError } from '../../server/persistence/aof/aof-error.ts'
+import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
+import { ManifestError, parseManifest } from '../../server/persistence/aof/manifest.ts'
+import { withView } from '../../shared/bytes/view.ts'
+import { utf8 } from '../../shared/config/split-args.ts'
+import { scratchEngine } from '../backups/scratch-server.ts'
+import { Mistake } from '../mistake.ts'
+import { OpenFile } from '../tools/rdb-file.ts'
+import type { Contents } from '../tools/settings/hazards.ts'
+import { Setup } from '../tools/settings/setup.ts'
+import type { Access } from './access.ts'
+
+/** @param setup the directives in force, of which the encodings matter */
+export function storedContents(servers: readonly Access[], setup: Setup): Contents {
+  try {
+    const shards = Map.groupBy(
+      servers.filter(server => filesOf(server).length > 0),
+      ({ node }) => node.shard,
+    )
+    const primaries = [...shards.values()].flatMap(shard =>
+      shard.some(wasPrimary) ? shard.filter(wasPrimary) : shard,
+    )
+    const all = primaries.map(server => load(server, setup))
+    const most = (field: keyof Contents) => Math.max(0, ...all.map(contents => contents[field]))
+    return { bytes: most('bytes'), databases: most('databases') }
+  } catch (error) {
+    if (!(error instanceof AofError || error instanceof ManifestError || error instanceof Mistake))
+      throw error
+    return { bytes: Number.POSITIVE_INFINITY, databases: setup.number('databases') }
+  }
+}
+
+function wasPrimary(server: Access): boolean {
+  const nodes = resolve(server.node.directory, 'nodes.conf')
+  return existsSync(nodes)
+    ? readFileSync(nodes, 'latin1').includes('myself,master')
+    : server.value('replicaof') === ''
+}
+
+function filesOf({ node, lines }: Access): string[] {
+  const setup = new Setup().with(lines)
+  const path = (...names: string[]) => resolve(node.directory, ...[setup.text('dir'), ...names].map(utf8))
+  const manifest = path(setup.text('appenddirname'), `${setup.text('appendfilename')}.manifest`)
+  if (setup.text('appendonly') === 'no' || !existsSync(manifest))
+    return [path(setup.text('dbfilename'))].filter(existsSync)
+  const { base, incremental } = parseManifest(readFileSync(manifest, 'latin1'))
+  return [base ?? [], incremental].flat().map(({ name }) => path(setup.text('appenddirname'), name))
+}
+
+function load(server: Access, setup: Setup): Contents {
+  const names = setup
+    .differences(new Setup())
+    .filter(name => /^(databases$|(hash|list|z?set|stream|hll)-)/.test(name))
+  const renamed = server.lines.filter(([name]) => name === 'rename-command').map(line => line.slice(1))
+  const engine = scratchEngine(Object.fromEntries(names.map(name => [name, setup.text(name)])), renamed)
+  for (const path of filesOf(server)) {
+    using file = new OpenFile(path)
+    const loader = new AofLoader(engine)
+    for (let at = 0, piece = file.read(0); piece.length > 0; piece = file.read(at)) {
+      loader.push(withView(piece), 0, piece.length)
+      at += piece.length
+    }
+    loader.finish()
+  }
+  const databases = 1 + engine.server.keyspace.databases.findLastIndex(({ table }) => table.count > 0)
+  const backlog = databases === 0 ? 0 : setup.number('repl-backlog-size')
+  return { bytes: engine.server.countedMemory() + backlog, databases }
+}
