@@ -19,6 +19,7 @@ import { Access, type Line, sharedKeyOf, topicOf } from './access.ts'
 import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
+import { setStaleLogAside } from './stale-log.ts'
 
 export interface DirectiveFlags {
   readonly maxmemory?: string
@@ -137,6 +138,7 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
   }
   if (lines.length === 0) return
   for (const node of servers) {
+    setStaleLogAside(new Access(node), lines)
     writeLines(node, lines)
     markEdited(new Access(node), lines.map(sharedKeyOf))
   }

@@ -1,5 +1,5 @@
 /* Which flags of a later `holdfast up` count. test/integration/deploy has the running servers. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -73,4 +73,18 @@ test('a lower limit is held against the memory that any shard needs, not against
   writeFileSync(join(directory, 'log.aof'), '*4\r\n$8\r\nSETRANGE\r\n$1\r\nk\r\n$7\r\n6000000\r\n$1\r\nx\r\n')
   await expect(up(['maxmemory=5mb'])).rejects.toThrow('and a server uses')
   expect(await up(['maxmemory=20mb'])).toEqual(['maxmemory 20mb'])
+})
+
+test('an append only file that is switched on again does not replace a later snapshot', async () => {
+  const { up, nodes } = appliance()
+  await up(['appendonly=no'])
+  const logs = ['appendonlydir/log.aof', 'dump.rdb'].map((older, at) => {
+    const path = (name: string) => join(nodes[at]!.directory, name)
+    mkdirSync(path('appendonlydir'))
+    for (const name of ['appendonlydir/log.aof', 'dump.rdb']) writeFileSync(path(name), '')
+    utimesSync(path(older), 1, 1)
+    return path('appendonlydir')
+  })
+  await up(['appendonly=yes'])
+  expect(logs.map(existsSync)).toEqual([false, true])
 })
