@@ -7,6 +7,7 @@ const TICK_MS = 100
 const FIRST_MS = 2500
 /** A store needs time for the bytes that it has taken: 1 s for 32 MiB, and at worst as for 100 KB/s. */
 const BYTES_PER_MS = { first: 32 * 1024, least: 100 }
+const OVERDUE_EVERY_MS = 500
 const LARGE_BYTES = 2 ** 20
 /** What each success leaves of the memory of a long pause. */
 const FADING = 0.75
@@ -14,7 +15,8 @@ const RAISED_MAX = 64
 
 export interface Watch {
   advance(): void
-  end(isAnswered: boolean): void
+  /** `overtaken`: a copy of the request was answered, so its pauses say nothing about the store. */
+  end(outcome: 'answered' | 'overtaken' | 'failed'): void
 }
 
 export class Patience {
@@ -28,20 +30,30 @@ export class Patience {
     this.limitMsMax = limitMsMax
   }
 
-  /** Time is counted in ticks, so that a busy or stopped thread does not blame the store. */
-  watch(verb: string, name: string, bytes: number, giveUp: (why: string) => void): Watch {
+  /**
+   * Time is counted in ticks, so that a busy or stopped thread does not blame the store.
+   * @param onOverdue is called again and again while only earlier timeouts let the request go on
+   */
+  watch(
+    verb: string,
+    name: string,
+    bytes: number,
+    giveUp: (why: string) => void,
+    onOverdue?: () => void,
+  ): Watch {
     const { learnedMs, raisedMs } = this
     const kind = bytes < LARGE_BYTES ? verb : `large ${verb}`
     const keys = [kind, `${kind} ${name}`]
-    const knownMs = Math.max(learnedMs.get(kind) ?? 0, ...keys.map(key => raisedMs.get(key) ?? 0))
+    const usualMs = Math.max(learnedMs.get(kind) ?? 0, FIRST_MS + Math.floor(bytes / BYTES_PER_MS.first))
     const limitMs = Math.min(
-      Math.max(knownMs, FIRST_MS + Math.floor(bytes / BYTES_PER_MS.first)),
+      Math.max(usualMs, ...keys.map(key => raisedMs.get(key) ?? 0)),
       this.limitMsMax + bytes / BYTES_PER_MS.least,
     )
     let [silentMs, longestMs] = [0, 0]
     const timer = setInterval(() => {
       silentMs += TICK_MS
       longestMs = Math.max(longestMs, silentMs)
+      if (silentMs >= usualMs && silentMs < limitMs && silentMs % OVERDUE_EVERY_MS === 0) onOverdue?.()
       if (silentMs < limitMs) return
       clearInterval(timer)
       if (raisedMs.size >= RAISED_MAX) raisedMs.clear()
@@ -52,10 +64,11 @@ export class Patience {
       advance: () => {
         silentMs = 0
       },
-      end: isAnswered => {
+      end: outcome => {
         clearInterval(timer)
-        if (!isAnswered || silentMs >= limitMs) return
+        if (outcome === 'failed' || silentMs >= limitMs) return
         for (const key of keys) raisedMs.delete(key)
+        if (outcome === 'overtaken') return
         learnedMs.set(kind, Math.max(2 * longestMs, FADING * (learnedMs.get(kind) ?? 0)))
       },
     }

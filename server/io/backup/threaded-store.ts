@@ -125,7 +125,7 @@ export class ThreadedStore {
   private finish({ jobs }: Thread, answer: StoreAnswer): void {
     const job = jobs.get(answer.id)!
     jobs.delete(answer.id)
-    job.watch?.end(true)
+    job.watch?.end('answered')
     settle(job, 'result' in answer ? answer.result : new StoreError(answer.failure, answer.isUnreadable))
   }
 
@@ -138,7 +138,7 @@ export class ThreadedStore {
 
   private fail(jobs: readonly Job[], why: string): void {
     for (const job of jobs) {
-      job.watch?.end(false)
+      job.watch?.end('failed')
       setImmediate(settle, job, this.failure(why))
     }
   }

@@ -24,7 +24,7 @@ test('the limit grows for a slow request, whatever others do, and shrinks when t
       watch.advance()
       vi.advanceTimersByTime(ms)
     }
-    watch.end(true)
+    watch.end('answered')
     return result
   }
   for (const seconds of [2.5, 5, 10, 20, 20]) {
@@ -54,6 +54,19 @@ test('a hung PUT holds up no other, is aborted, and no earlier connection is use
   await closed
   await store.put('a', abc)
   expect(new Set(ports).size).toBe(3)
+})
+
+test('a store that is back is found before the longer limit of a retry is over', async () => {
+  const closed: Promise<unknown>[] = []
+  const { options } = await mockHttp((response, count) => {
+    closed.push(once(response, 'close'))
+    return count === 3 ? response.end() : vi.advanceTimersByTime(2500)
+  })
+  const store = new S3Store(options)
+  await expect(store.get('a')).rejects.toThrow('no answer within 2.5 s')
+  await store.get('a')
+  await expect(store.get('a')).rejects.toThrow('no answer within 2.5 s')
+  expect(await Promise.all(closed)).toHaveLength(4)
 })
 
 test('an object of any size is one PUT with its checksum', async () => {

@@ -2,6 +2,9 @@
  * Requests that end when they make no progress. They use HTTP/1.1, where each has a connection to itself;
  * `fetch` would put them all on one of HTTP/2, and stay on it when it is silent. Redirects are not followed,
  * because they would take a token elsewhere.
+ *
+ * After timeouts a request gets long, in case the store is slow. In case it was away and is back, the request
+ * is hedged meanwhile by one short-lived copy after the other. All our requests may be repeated.
  */
 import http from 'node:http'
 import https from 'node:https'
@@ -53,24 +56,40 @@ export class HttpClient {
     const headers = { ...asked.headers, ...(body && { 'content-length': body.length }) }
     const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>()
     const request = protocol.request(url, { method, headers, signal: this.signal })
-    const watch = this.patience.watch(method, url.href, body?.length ?? 0, why =>
-      reject(new TransientError(`Cannot reach ${peer}: ${why}`, 'silent')),
-    )
+    const over = new AbortController()
+    let copy: Promise<unknown> | null = null
+    let success: 'answered' | 'overtaken' = 'answered'
+    const overtake = (answer: HttpAnswer): void => {
+      if (isTransient(answer.status)) return
+      success = 'overtaken'
+      resolve(answer)
+      request.destroy()
+    }
+    const hedge = (): void => {
+      copy ??= new HttpClient(over.signal)
+        .send(peer, asked)
+        .then(overtake, () => {})
+        .finally(() => (copy = null))
+    }
+    const giveUp = (why: string): void => reject(new TransientError(`Cannot reach ${peer}: ${why}`, 'silent'))
+    const watch = this.patience.watch(method, url.href, body?.length ?? 0, giveUp, hedge)
     request.on('error', reject)
     request.on('response', response => download(response, answerBytesMax, watch).then(resolve, reject))
     upload(request, body ?? Buffer.alloc(0), watch)
     try {
       const answer = await promise
-      watch.end(!isTransient(answer.status))
+      watch.end(isTransient(answer.status) ? 'failed' : success)
       // A refusal may come before the end of the upload.
       if (!request.writableFinished) request.destroy()
       return answer
     } catch (error) {
-      watch.end(false)
+      watch.end('failed')
       request.destroy()
       // The idle connections have probably met the same fate.
       for (const socket of Object.values(protocol.globalAgent.freeSockets).flat()) socket?.destroy()
       throw explain(peer, error as Error)
+    } finally {
+      over.abort()
     }
   }
 }

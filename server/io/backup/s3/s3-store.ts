@@ -134,7 +134,7 @@ export class S3Store implements ObjectStore {
       : options.credentialsFile && `in ${options.credentialsFile}`
     const whom = source ? `the credentials ${source}` : 'a request without credentials'
     const refusal = `${endpoint} refuses ${whom} for the bucket ${bucket} (${code})`
-    identity?.forget()
+    if (code !== 'AccessDenied') identity?.forget()
     return identity && code === 'ExpiredToken' ? new TransientError(refusal) : new StoreError(refusal)
   }
 }
