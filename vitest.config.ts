@@ -157,6 +157,7 @@ export const suites = {
       computing('property', { setupFiles: ['test/support/property-seed.ts'], isolate: false }),
       computing('high-references', {
         include: ofArena,
+        exclude: ['test/unit/commands/work-limit.test.ts'],
         setupFiles: ['test/support/property-seed.ts', 'test/support/high-references.ts'],
         isolate: false,
       }),

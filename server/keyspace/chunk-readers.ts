@@ -3,7 +3,9 @@
  * reader is derived from its list and only saves time: it is in no snapshot, ends at any other change of the
  * list, and a new one begins with the first chunk (docs/internals/paged-values.md).
  */
+
 import { equalBytes } from '../../shared/bytes/text.ts'
+import { Allowance } from '../memory/allowance.ts'
 import { PayloadStream } from '../rdb/paged/payload-stream.ts'
 import { ValueBuilder } from '../rdb/read/build-value.ts'
 import type { Limits } from '../values/limits.ts'
@@ -17,6 +19,9 @@ import { Records } from './records.ts'
 const READERS_MAX = 16
 /** The most chunks that are read for each one that arrives. */
 const CATCH_UP = 4
+/** A value that outgrows its list by more waits for RESTORE-FINISH, which the primary can refuse. */
+const AHEAD_FACTOR = 8
+const AHEAD_BYTES = 2 ** 20
 
 /** What readers need of the keyspace; see `keyspace.ts`. */
 interface Keyspace {
@@ -49,15 +54,23 @@ export class ChunkReaders {
     push()
     if (this.readers.size === READERS_MAX) return
     const reader = known ?? this.begin(db, key)
-    reader.read(CATCH_UP)
+    const { records } = db
+    const most = AHEAD_BYTES + AHEAD_FACTOR * records.footprint(records.ref, this.keyspace.values)
+    reader.read(CATCH_UP, new Allowance(records.arena, most - reader.stream.footprint, 'too far ahead'))
     this.readers.add(reader)
     listen(db, reader, true)
   }
 
   /** The value in the list `key`, which was looked up last; or the error reply. */
-  finish(db: Database, key: Uint8Array, checksum: boolean): DetachedRecord | string {
-    const reader = this.take(db, key) ?? this.begin(db, key)
-    reader.read(Number.POSITIVE_INFINITY)
+  finish(
+    db: Database,
+    key: Uint8Array,
+    checksum: boolean,
+    allowance: Allowance | null,
+  ): DetachedRecord | string {
+    const known = this.take(db, key)
+    const reader = known === undefined || known.stream.lacksRoom ? this.begin(db, key) : known
+    reader.read(Number.POSITIVE_INFINITY, allowance)
     const error = reader.stream.finish(checksum)
     if (error !== null) reader.stream.discard()
     return error ?? reader.value
@@ -104,7 +117,7 @@ class Reader implements KeyChanges {
   }
 
   /** Reads up to `most` more chunks of the list, which was looked up last. */
-  read(most: number): void {
+  read(most: number, allowance: Allowance | null): void {
     const { lists } = this.values
     lists.open(this.db)
     const until = Math.min(lists.length(), this.chunksRead + most)
@@ -112,7 +125,7 @@ class Reader implements KeyChanges {
     for (; this.chunksRead < until; this.chunksRead++) {
       lists.read()
       const { bytes, off, len } = lists.element
-      this.stream.push(bytes.subarray(off, off + len))
+      this.stream.push(bytes.subarray(off, off + len), allowance)
       this.bytesRead += len
       lists.next()
     }

@@ -3,9 +3,11 @@
  * version and a CRC64 over everything before, both little-endian. Equal strings produce the same bytes as in
  * Redis.
  */
+
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import type { Allowance } from '../memory/allowance.ts'
 import type { Blocks } from '../values/paged/blocks.ts'
 import { typeOfBlocks } from '../values/paged/paged-types.ts'
 import type { ValueOwner } from '../values/value-owner.ts'
@@ -190,9 +192,15 @@ export function readDumpPayload<T>(
  * The string in a verified payload of type string, valid as long as `bytes`.
  * @throws RdbError
  */
-export function readDumpString(bytes: Uint8Array, off: number, len: number): ByteSlice {
+export function readDumpString(
+  bytes: Uint8Array,
+  off: number,
+  len: number,
+  allowance: Allowance | null = null,
+): ByteSlice {
   return readDumpPayload(bytes, off, len, cursor => {
     const slice = new ByteSlice()
+    cursor.allowance = allowance
     cursor.string(slice)
     return slice
   })

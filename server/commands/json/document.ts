@@ -23,6 +23,7 @@ import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { type Family, family } from '../family.ts'
 import { hasLimits } from '../has-limits.ts'
+import { exceedsMaxmemory, OVER_MAXMEMORY } from '../memory-limit.ts'
 
 export const NO_KEY = "ERR could not perform this operation on a key that doesn't exist"
 
@@ -87,6 +88,7 @@ export function checkDepth(ctx: NodeContext, depth: number, value: Pick<JsonValu
 
 export function checkGrowth(ctx: NodeContext, text: JsonText, growth: number): void {
   if (growth > 0 && text.length + growth > DOCUMENT_BYTES_MAX && hasLimits(ctx)) throw tooLarge()
+  if (exceedsMaxmemory(ctx, growth, text.length)) throw new JsonError(OVER_MAXMEMORY)
   // Pages that have split are half full.
   if (growth > 0 && !ctx.server.keyspace.arena.allows(2 * growth)) throw new JsonError(ARENA_FULL)
 }

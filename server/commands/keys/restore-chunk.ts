@@ -2,6 +2,7 @@
  * RESTORE-CHUNK and RESTORE-FINISH: the RESTORE of a paged value in steps. The chunks of the payload are
  * collected in an ordinary list (docs/internals/paged-values.md). An error changes nothing.
  */
+
 import { command, oneKey } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { chunkRefusal } from '../../replication/chunk-refusal.ts'
@@ -9,6 +10,7 @@ import type { NodeContext } from '../../subsystems.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
 import { type } from '../../values/type-numbers.ts'
 import { hasLimits } from '../has-limits.ts'
+import { allowanceFor } from '../memory-limit.ts'
 import { BUSY_KEY, LATEST } from './restore.ts'
 
 /**
@@ -83,11 +85,13 @@ export const restoreFinish = command<NodeContext>({
       else if (!((expireAt = Number(args.int64(i))) > 0)) return reply.error(INVALID_TIME)
     }
     if (isRefused(ctx)) return
-    if (!replace && db.peek(args, 2) !== 0) return reply.error(BUSY_KEY)
+    const replaced = db.peek(args, 2)
+    if (!replace && replaced !== 0) return reply.error(BUSY_KEY)
     const list = ctx.expect(db.peek(args, 1), type.list)
     if (list === -1) return
     if (list === 0) return reply.error('ERR There is no such list of chunks')
-    const value = server.keyspace.chunks.finish(db, args.view(1), !server.skipChecksums)
+    const allowance = allowanceFor(ctx, db.records.footprint(list, ctx.values), replaced)
+    const value = server.keyspace.chunks.finish(db, args.view(1), !server.skipChecksums, allowance)
     if (typeof value === 'string') return reply.error(value)
     db.write(args, 1)
     db.remove()

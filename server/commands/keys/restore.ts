@@ -1,4 +1,5 @@
 /** RESTORE: creates a key from the payload of a DUMP. */
+
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -19,6 +20,7 @@ import { logRestored } from '../../replication/log-restored.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
+import { allowanceFor } from '../memory-limit.ts'
 import { isPastAlready } from '../past-already.ts'
 
 /** The latest time that a record can hold: the double below 2^63. */
@@ -56,7 +58,7 @@ export const restore = command<NodeContext>({
     if (ttl < 0n) return reply.error('ERR Invalid TTL value, must be >= 0')
     const expires = ttl > 0n
     const at = expiryTime(ttl, options.absolute ? 0 : ctx.now)
-    const value = readValue(ctx, args, expires ? at : -1)
+    const value = readValue(ctx, args, old, expires ? at : -1)
     if (value === null) return
     const { detached } = server.keyspace
     if (expires && isPastAlready(ctx, at)) {
@@ -127,8 +129,13 @@ function refuse(ctx: NodeContext, error: string): null {
 /** The value is a collection, which is in the keyspace's detached record. */
 const COLLECTION = 'collection'
 
-/** Reads the value from the payload; null after an error reply. */
-function readValue(ctx: NodeContext, args: Args, expireAt: number): ByteSlice | typeof COLLECTION | null {
+/** Reads the value that will replace the record `old`, if any; null after an error reply. */
+function readValue(
+  ctx: NodeContext,
+  args: Args,
+  old: number,
+  expireAt: number,
+): ByteSlice | typeof COLLECTION | null {
   const { buf } = args
   let off = args.off[3]!
   let len = args.len[3]!
@@ -145,10 +152,11 @@ function readValue(ctx: NodeContext, args: Args, expireAt: number): ByteSlice | 
     off += size
     len -= size
     const type = dumpType(buf, off, len)
-    if (type === TYPE_STRING) return readDumpString(buf, off, len)
+    const allowance = allowanceFor(ctx, len, old)
+    if (type === TYPE_STRING) return readDumpString(buf, off, len, allowance)
     const { payloads } = ctx.server.keyspace
     if (ctx.server.store.text('sanitize-dump-payload') !== 'no') ctx.server.stats.payloadChecks++
-    payloads.read(type, buf, off, len, args.view(1), expireAt)
+    payloads.read(type, buf, off, len, args.view(1), expireAt, allowance)
     return COLLECTION
   } catch (error) {
     if (!(error instanceof RdbError)) throw error

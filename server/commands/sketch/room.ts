@@ -1,20 +1,18 @@
 /**
  * Whether a filter or sketch may have the size that a client asks for: decided before anything is allocated.
  */
+
 import type { ServerContext } from '../../engine/context.ts'
-import { evictionPolicy } from '../../engine/import-mode.ts'
 import { ARENA_FULL } from '../../memory/reserve.ts'
 import { ARRAY_BYTES_MAX } from '../../values/paged/flat-array.ts'
 import { hasLimits } from '../has-limits.ts'
+import { exceedsMaxmemory, OVER_MAXMEMORY } from '../memory-limit.ts'
 import { Refusal } from './sketch-command.ts'
 
 /** A value must fit one argument of the log, where it is moved by RESTORE. */
 const VALUE_BYTES_MAX = 2_000_000_000
-/** Up to here a write is like any other: allowed while memory is below maxmemory. */
-const USUAL_BYTES = 64 * 1024
 
 const TOO_LARGE = `ERR Insufficient memory: a filter or sketch may have at most ${VALUE_BYTES_MAX} bytes`
-const OVER_MAXMEMORY = "OOM command not allowed when used memory would exceed 'maxmemory'."
 
 /** The error for `bytes` more in a value that has `present`; null if there is room. */
 export function lackOfRoom(ctx: ServerContext, bytes: number, present: number): string | null {
@@ -22,11 +20,7 @@ export function lackOfRoom(ctx: ServerContext, bytes: number, present: number): 
   const isLimited = hasLimits(ctx)
   if (!(isLimited ? present + bytes <= VALUE_BYTES_MAX : bytes <= ARRAY_BYTES_MAX)) return TOO_LARGE
   if (!server.keyspace.arena.allows(bytes)) return ARENA_FULL
-  if (bytes <= USUAL_BYTES) return null
-  const { maxmemoryBytes } = server.settings
-  if (!isLimited || maxmemoryBytes === 0) return null
-  const staying = evictionPolicy(server) === 'noeviction' ? server.countedMemory() : present
-  return staying + bytes > maxmemoryBytes ? OVER_MAXMEMORY : null
+  return exceedsMaxmemory(ctx, bytes, present) ? OVER_MAXMEMORY : null
 }
 
 /** Refuses a new value of this size if there is no room. */

@@ -14,6 +14,7 @@ import {
 import { DEFAULT_QUANTIZATION, normOf, QUANTIZATIONS } from '../../values/vector-set/quantization.ts'
 import type { Form, VectorSet } from '../../values/vector-set/vector-set.ts'
 import { vectorSetType } from '../../values/vector-set/vector-set-type.ts'
+import { exceedsMaxmemory, OVER_MAXMEMORY } from '../memory-limit.ts'
 import {
   attributesAt,
   checkFinite,
@@ -108,12 +109,15 @@ function checkForm({ quantization, dimensions, inputs, m, vector }: Request, set
   throw new VectorSetError('ERR cannot add projection to existing set without projection')
 }
 
-function createSet({ db, values }: ServerContext, form: Form): VectorSet {
+function createSet(ctx: ServerContext, form: Form): VectorSet {
+  const { db, values } = ctx
   if (form.inputs * form.dimensions > PROJECTION_CELLS_MAX)
     throw new VectorSetError(
       `ERR REDUCE: input times output dimensions may be at most ${PROJECTION_CELLS_MAX}`,
     )
-  values.blocks.arena.demand(form.inputs * form.dimensions * Float32Array.BYTES_PER_ELEMENT)
+  const matrixBytes = form.inputs * form.dimensions * Float32Array.BYTES_PER_ELEMENT
+  if (exceedsMaxmemory(ctx, matrixBytes, 0)) throw new VectorSetError(OVER_MAXMEMORY)
+  values.blocks.arena.demand(matrixBytes)
   db.create(vectorSetType.number, 4, -1)
   const set = values.vectorSets.create(db, form)
   set.projection?.generate(form.dimensions)

@@ -1,7 +1,8 @@
 /** Builds a paged value from a payload of DUMP that arrives in chunks, which may end anywhere. */
 
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
-import { ARENA_FULL, NoRoom } from '../../memory/reserve.ts'
+import type { Allowance } from '../../memory/allowance.ts'
+import { NoRoom } from '../../memory/reserve.ts'
 import { LARGE } from '../../values/value-owner.ts'
 import { dumpVersion, FOOTER, verifyDumpPayload, WRONG_FOOTER } from '../dump-payload.ts'
 import { RdbError } from '../rdb-error.ts'
@@ -16,6 +17,8 @@ const NOT_PAGED = 'only JSON, filters, sketches, vector sets, arrays and time se
 export class PayloadStream {
   /** The bytes of the arena that the value has so far. */
   footprint = 0
+  /** Whether the value was given up for lack of memory. */
+  lacksRoom = false
   private readonly builder: ValueBuilder
   private readonly key: Uint8Array
   private readonly cursor = new RdbCursor()
@@ -33,7 +36,8 @@ export class PayloadStream {
   }
 
   /** Only `finish` tells of damage. As in RESTORE, bytes between the value and the footer are ignored. */
-  push(chunk: Uint8Array): void {
+  push(chunk: Uint8Array, allowance: Allowance | null = null): void {
+    this.cursor.allowance = allowance
     const bytes = Buffer.concat([this.tail, chunk])
     const length = Math.max(0, bytes.length - FOOTER)
     this.tail = bytes.subarray(length)
@@ -45,6 +49,7 @@ export class PayloadStream {
       if (error === SHORT) this.cursor.rewind()
       else if (error instanceof RdbError || error instanceof NoRoom) this.damage = error.message
       else throw error
+      this.lacksRoom = error instanceof NoRoom
     }
     if (this.damage !== null) this.builder.discard()
     this.measure()
@@ -58,7 +63,7 @@ export class PayloadStream {
     if (checksum && !crc.matches(tail, 2)) return WRONG_FOOTER
     const isKnown = isKnownForm(this.typeByte, dumpVersion(tail, 0, FOOTER))
     if (this.isComplete && isKnown) return null
-    if (this.damage === ARENA_FULL) return ARENA_FULL
+    if (this.lacksRoom) return this.damage
     return `ERR Bad data format: ${this.damage ?? (this.isComplete ? NOT_PAGED : 'the value is cut short')}`
   }
 

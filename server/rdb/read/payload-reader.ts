@@ -1,4 +1,5 @@
 /** Reads collections from DUMP payloads into a detached record. One object serves a whole keyspace. */
+import type { Allowance } from '../../memory/allowance.ts'
 import type { Limits } from '../../values/limits.ts'
 import type { Values } from '../../values/values.ts'
 import { readDumpPayload } from '../dump-payload.ts'
@@ -22,8 +23,17 @@ export class PayloadReader {
    * a key and with an expiry (ms since 1970; -1 for none).
    * @throws RdbError when the value is corrupt, truncated or of a type that we do not support; the workbench
    * is then empty
+   * @throws NoRoom likewise
    */
-  read(type: number, bytes: Uint8Array, off: number, len: number, key: Uint8Array, expireAtMs: number): void {
+  read(
+    type: number,
+    bytes: Uint8Array,
+    off: number,
+    len: number,
+    key: Uint8Array,
+    expireAtMs: number,
+    allowance: Allowance | null = null,
+  ): void {
     const codec = this.codecs.get(type)
     if (codec === undefined) {
       const name = bytes[off]!
@@ -32,7 +42,10 @@ export class PayloadReader {
     const run = codec.open({ type, key, expireAtMs, idleSeconds: -1, freq: -1 })
     let whole = false
     try {
-      whole = readDumpPayload(bytes, off, len, cursor => run.advance(cursor))
+      whole = readDumpPayload(bytes, off, len, cursor => {
+        cursor.allowance = allowance
+        return run.advance(cursor)
+      })
     } finally {
       if (!whole) this.builder.discard()
     }

@@ -7,11 +7,13 @@
  * Ownership: a result (`ByteSlice`) is valid until the next `commit` or `append`; copy what is needed for
  * longer.
  */
+
 import { trim } from '../../../shared/bytes/ascii.ts'
 import { writeInteger } from '../../../shared/bytes/integer.ts'
 import { lzfDecompress, lzfMaxExpansion } from '../../../shared/bytes/lzf.ts'
 import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
+import type { Allowance } from '../../memory/allowance.ts'
 import { RdbError, type RdbFault } from '../rdb-error.ts'
 import {
   ENCODED,
@@ -86,6 +88,8 @@ export class RdbCursor {
   base: number
   /** How many bytes after `mark` are needed before another attempt makes sense. */
   needed: number
+  /** Is asked at every commit, and before a string is decompressed. */
+  allowance: Allowance | null
   /** Nothing more will arrive: the bytes are a payload. */
   private whole: boolean
   private readonly float: DataView
@@ -97,6 +101,7 @@ export class RdbCursor {
     this.end = 0
     this.base = 0
     this.needed = 0
+    this.allowance = null
     this.whole = false
     this.float = new DataView(new ArrayBuffer(8))
   }
@@ -156,6 +161,7 @@ export class RdbCursor {
 
   /** Everything before the reading position has been processed. */
   commit(): void {
+    this.allowance?.demand(0)
     this.mark = this.pos
     this.needed = 0
   }
@@ -331,6 +337,7 @@ export class RdbCursor {
       this.fail(`impossible LZF lengths ${packed} and ${len}`, at, BAD_LZF)
     }
     this.require(packed)
+    this.allowance?.demand(len)
     const room = slice.reserve(len)
     try {
       lzfDecompress(this.buf, this.pos, packed, room, 0, len)

@@ -140,6 +140,7 @@ class PackedRun implements RdbValueRun {
     cursor.string(reading.element)
     builder.begin(form.type, entry.key, 0, entry.key.length, entry.expireAtMs, 0)
     form.packed!(cursor, reading, reading.element, at)
+    cursor.allowance?.demand(0)
     if (builder.length() === 0) return reading.passOver(cursor, at, entry)
     builder.finish()
     this.onValue(entry)
