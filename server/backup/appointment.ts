@@ -18,6 +18,7 @@ const SILENCE_MS = 3 * REPORT_MS
 /** An archiver that fails or stands still for this long is replaced, and not chosen again for a while. */
 const PATIENCE_MS = 10_000
 const BARRED_MS = 60_000
+const PROBLEM_MAX = 440
 const FORM = /^backup (\w{8}) (\d{1,16}) (-1|\d{1,16}) (\d{1,16}) (\d{1,15}) ([ -~]*)/
 const UPKEEP = /\t(\d{1,15}) (\d{1,15}) ([ -~]*)/
 
@@ -31,9 +32,14 @@ export interface Report {
   readonly upkeep: Upkeep
 }
 
+/** As it can stand in a report and in INFO. */
+export function plain(problem: string): string {
+  return problem.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
+}
+
 export function reportText({ name, heldFrom, uploaded, progress, problem, upkeep }: Report): string {
   const words = [name, heldFrom, uploaded, progress?.offset ?? 0, progress?.snapshotMs ?? 0]
-  return `backup ${words.join(' ')} ${problem}\t${upkeep.fromMs} ${upkeep.cutMs} ${upkeep.problem}`
+  return `backup ${words.join(' ')} ${plain(problem)}\t${upkeep.fromMs} ${upkeep.cutMs} ${plain(upkeep.problem)}`
 }
 
 interface Candidate extends Report {

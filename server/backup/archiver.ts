@@ -32,6 +32,7 @@ import { BLOCK_BYTES, StoredFolder } from './stored-folder.ts'
 /** A segment leaves this often, and earlier with this share of the buffer. Stores charge by request. */
 const SEGMENT_MS = 1000
 const EARLY_SHARE = 1 / 8
+const BEHIND_SHARE = 1 / 4
 /** The log waits in memory meanwhile. */
 const SEGMENT_RETRY_MAX_MS = 500
 const PART_BYTES = 8 * 2 ** 20
@@ -230,6 +231,10 @@ export class Archiver {
     const parts = Math.ceil(bytes / PART_BYTES)
     for (let index = 0; index < parts; index++) {
       const at = index * PART_BYTES
+      // The file can wait, and the log cannot.
+      yield* lane.until(
+        () => this.safeUntil - this.uploaded < BEHIND_SHARE * server.store.number('backup-buffer-size'),
+      )
       yield* lane.retrying(function* () {
         const part = yield* file.read(lane, at, Math.min(PART_BYTES, bytes - at))
         yield* lane.ask('put', `${shard}/${partName(upload, index)}`, part)

@@ -23,7 +23,7 @@ import type { Turns } from '../node/scheduler/turns.ts'
 import type { ShutdownStep } from '../node/shutdown/shutdown.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Replication } from '../replication/replication.ts'
-import { Appointment, REPORT_MS, reportText } from './appointment.ts'
+import { Appointment, plain, REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
 import { Identity } from './identity.ts'
@@ -42,7 +42,8 @@ const SET_BACK_MAX_MS = 60_000
 /** How long a shutdown waits for the last mark to be committed, and then to be stored. */
 const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
-const PROBLEM_MAX = 440
+/** Of a full buffer, on a server that does not archive. */
+const KEPT_SHARE = 0.75
 const IN_GAP = 'The history has a gap until the next snapshot is in the store'
 
 interface Parts {
@@ -52,11 +53,6 @@ interface Parts {
   readonly cluster: Cluster | null
   readonly turns: Turns
   readonly background: Background
-}
-
-/** It travels in a report. */
-function plain(problem: string): string {
-  return problem.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
 }
 
 export class Backups {
@@ -177,12 +173,12 @@ export class Backups {
   }
 
   private readonly tick = (): void => {
-    const { held, server } = this
+    const { server } = this
     const isReplica = this.parts.replication.isReplica()
     this.isClosed &&= server.shuttingDown
     if (server.loading || this.isClosed) return
     if (server.divergence.command !== null) return this.forget()
-    if (held.bytes > server.store.number('backup-buffer-size')) this.overflow()
+    this.bound()
     this.observe()
     if (!isReplica && this.mayMark()) this.lead()
     this.obey()
@@ -293,7 +289,17 @@ export class Backups {
     this.archiver = null
   }
 
-  private overflow(): void {
+  /**
+   * What is held only for a successor goes first. A replica that lags hears late of its own progress, so it
+   * may hold much of that.
+   */
+  private bound(): void {
+    const { archiver, held } = this
+    const bytesMax = this.server.store.number('backup-buffer-size')
+    if (held.bytes <= bytesMax) return
+    const recent = held.markAfter(this.server.replicationLog.end - KEPT_SHARE * bytesMax)
+    held.releaseUntil(archiver?.uploaded ?? recent?.offset ?? -1)
+    if (held.bytes <= bytesMax) return
     if (this.archiver !== null && this.archived !== null)
       this.server.logger.warning(
         'Backup: more than backup-buffer-size is waiting for the store, and is given up.',
@@ -415,15 +421,13 @@ export class Backups {
 
   /** Only a true copy offers itself, and with quorum writes only one that is told what is committed. */
   private report(): void {
-    const { held, name, progress, server } = this
+    const { archiver, held, name, server } = this
     const { replication, turns } = this.parts
     const isCopy = server.store.bool('replica-read-only') && server.store.bool('replica-ignore-maxmemory')
     if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
     if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
-    const uploaded = this.archiver?.uploaded ?? -1
     // `this.problem` lasts until a snapshot is stored, for which the primary's patience may be too short.
-    const problem = plain(this.archiver?.problem ?? '')
-    const upkeep = this.archiver === null || this.archiver.upkeep === NO_UPKEEP ? NO_UPKEEP : this.upkeep
+    const { uploaded = -1, progress = null, problem = '', upkeep = NO_UPKEEP } = archiver ?? {}
     const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
     if (text === this.reported.text && turns.nowMs() - this.reported.at < REPORT_MS) return
     this.reported = { text, at: turns.nowMs() }

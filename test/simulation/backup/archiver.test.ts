@@ -178,6 +178,16 @@ test('a dead store is reported, takes bounded memory, and leaves a gap that a re
   await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
 })
 
+test('an archiver that hears late of its own progress leaves no gap', async () => {
+  const { trio, world, servers, archivers, periods } = archiving('backup-buffer-size 1mb')
+  const [archiver] = archivers()
+  world.network.cut(archiver.host, servers[0].host)
+  for (let n = 0; n < 20; n++, world.run(100)) trio.ask(servers[0], `SET large ${'x'.repeat(100_000)}`)
+  world.network.heal()
+  world.run(3000)
+  expect(await periods()).toHaveLength(1)
+})
+
 test('after an outage, the archiver of an idle shard may finish a slow snapshot', () => {
   const { trio, world, servers, store, status, archivers } = archiving('backup-buffer-size 1mb')
   store.faultFor = () => 'down'
