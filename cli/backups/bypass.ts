@@ -19,9 +19,12 @@ import type { KeyFilter } from '../tools/restore/key-filter.ts'
 const LOG_BYTES_PER_PLACE = 8
 const PLACES_MIN = 1024
 
+/** Whether a key goes into the result. It is asked once for each. */
+export type Takes = (db: number, bytes: Uint8Array, off: number, len: number) => boolean
+
 export interface Bypass {
   readonly writer: RdbWriter
-  readonly filter: KeyFilter | null
+  readonly takes: Takes
   /** Those that have been written. */
   keys: number
 }
@@ -52,6 +55,7 @@ export function keysNamedIn(engine: Engine, log: readonly Uint8Array[]): KeyFilt
 export class BypassingLoader extends RdbLoader {
   private readonly bypass: Bypass
   private readonly isNamed: KeyFilter
+  private selected = 0
 
   constructor({ server }: Engine, bypass: Bypass, isNamed: KeyFilter) {
     super(server, server.keyspace.databases, { dropExpired: false })
@@ -61,15 +65,16 @@ export class BypassingLoader extends RdbLoader {
 
   override selectDb(db: number): void {
     super.selectDb(db)
+    this.selected = db
     this.bypass.writer.selectDb(db)
   }
 
   override resizeDb(): void {}
 
   override string(key: ByteSlice, value: ByteSlice, expireAtMs: number): void {
-    const { writer, filter } = this.bypass
+    const { writer, takes } = this.bypass
     if (this.isNamed(key.bytes, key.off, key.len)) return super.string(key, value, expireAtMs, -1, -1)
-    if (filter !== null && !filter(key.bytes, key.off, key.len)) return
+    if (!takes(this.selected, key.bytes, key.off, key.len)) return
     if (expireAtMs >= 0) writer.expireMs(expireAtMs)
     writer.key(TYPE_STRING, key.bytes, key.off, key.len)
     writer.string(value.bytes, value.off, value.len)

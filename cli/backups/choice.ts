@@ -1,8 +1,10 @@
-/** The moment that the flags name. */
+/** What the flags name in the backups: a moment, or the flushes to undo. */
 import { Mistake } from '../mistake.ts'
-import { warn } from '../tools/output.ts'
-import type { MomentFlags } from './flags.ts'
-import { flushText, type Moment, momentAt, momentBeforeFlush } from './moment.ts'
+import { count, warn } from '../tools/output.ts'
+import type { MomentFlags, StoreFlags } from './flags.ts'
+import { keysOf, lastAccident, momentBefore, type ShardFlush } from './flushes.ts'
+import { lastMoments } from './last-data.ts'
+import { flushText, type Moment, momentAt } from './moment.ts'
 import { prefer, type Source } from './source.ts'
 import { LATEST, readTime, timeText } from './times.ts'
 
@@ -10,38 +12,99 @@ const AHEAD_MAX_MS = 60_000
 /** The points of shards that take writes are closer than this. */
 const SPREAD_MS = 2000
 
-export async function chooseMoment(source: Source, flags: MomentFlags): Promise<Moment> {
+/** With the same flags it leads to the same choice, whatever has been archived since. */
+export interface Pin {
+  readonly history?: string | undefined
+  readonly untilMs: number
+  /** Whether only what flushes have deleted is restored. */
+  readonly isUndo: boolean
+}
+
+/** The target of a restore. */
+export interface Recipient {
+  /** What its primaries are archiving. */
+  readonly timelines: readonly string[]
+  readonly isEmpty: boolean
+  /** Of the interrupted restore that this one repeats. */
+  readonly pin: Pin | undefined
+}
+
+type Choice = { readonly pin: Pin } & (
+  | { readonly moment: Moment }
+  | { readonly flushes: readonly ShardFlush[] }
+)
+
+/** Only a restore of `latest` has more than one: it goes back until it finds keys. */
+export async function* choices(
+  source: Source,
+  flags: MomentFlags & StoreFlags,
+  recipient?: Recipient,
+): AsyncGenerator<Choice> {
   const { histories, lag } = source
   const askedMs = readTime(flags.at ?? 'latest')
+  const untilMs = recipient?.pin?.untilMs ?? askedMs
   for (const timeline of flags.timeline?.split(',') ?? [])
-    if (!(await prefer(histories, timeline, askedMs)))
+    if (!(await prefer(histories, timeline, untilMs)))
       throw new Mistake(`There is no timeline ${timeline} at that time.`)
-  const moment = await (flags.beforeFlush
-    ? chooseFlush(source, flags, askedMs)
-    : momentAt(histories, askedMs))
-  const { timeMs } = moment.points[0]!
-  if (askedMs === LATEST && timeMs > Date.now() + AHEAD_MAX_MS)
+  const isOpen = flags.at === undefined && untilMs === LATEST
+  // If the last flush is not in the store, an earlier one would be taken for it.
+  if (lag !== null && flags.beforeFlush && isOpen) throw new Mistake(`${lag} Name a time with --at.`)
+  if (lag !== null) warn(lag)
+  let isOwn = false
+  for (const timeline of flags.timeline === undefined ? (recipient?.timelines ?? []) : [])
+    isOwn ||= await prefer(histories, timeline, LATEST)
+  if (flags.beforeFlush) {
+    const isUndo =
+      recipient?.pin?.isUndo ??
+      (recipient !== undefined && (!(flags.from ?? flags.history) || (isOwn && !recipient.isEmpty)))
+    return yield await chooseFlush(source, flags, { untilMs, isUndo }, askedMs === LATEST)
+  }
+  const moments =
+    askedMs === LATEST && recipient
+      ? lastMoments(histories, untilMs, isOwn && isOpen)
+      : [momentAt(histories, untilMs)]
+  let endMs = askedMs === LATEST ? 0 : untilMs
+  for await (const moment of moments) {
+    if (moment.askedMs === LATEST) endMs = moment.points[0]!.timeMs
+    if (askedMs === LATEST) expectPast(endMs)
+    yield { moment, pin: { untilMs: endMs, isUndo: false } }
+  }
+}
+
+function expectPast(timeMs: number): void {
+  if (timeMs > Date.now() + AHEAD_MAX_MS)
     throw new Mistake(
       `The history goes up to ${timeText(timeMs)}, so a clock was wrong; name a time with --at.`,
     )
-  if (lag !== null) warn(lag)
-  return moment
 }
 
-/** If the last flush is not in the store, an earlier one would be taken for it. */
-async function chooseFlush({ histories, lag }: Source, flags: MomentFlags, untilMs: number): Promise<Moment> {
-  if (flags.at !== undefined) return momentBeforeFlush(histories, untilMs, flags.onlyDb)
-  if (lag !== null) throw new Mistake(`${lag} Name a time with --at.`)
-  const moment = await momentBeforeFlush(histories, untilMs, flags.onlyDb)
-  const gaps = await Promise.all(moment.points.map(({ history }) => history.hasGapAfter(moment.askedMs)))
-  const doubt = `A restart or an outage since ${timeText(moment.askedMs)} may hide a later flush`
-  if (gaps.includes(true) && flags.replace) throw new Mistake(`${doubt}; add --at latest to take this one.`)
-  if (gaps.includes(true)) warn(`${doubt}.`)
-  return moment
+async function chooseFlush(
+  { histories }: Source,
+  flags: MomentFlags,
+  { untilMs, isUndo }: Pin,
+  joins: boolean,
+): Promise<Choice> {
+  const { rounds, other } = await lastAccident(histories, untilMs, joins, flags.onlyDb)
+  const { timeMs } = rounds[0]![0]!
+  if (untilMs === LATEST) {
+    expectPast(timeMs)
+    const gaps = await Promise.all(histories.map(history => history.hasGapAfter(timeMs)))
+    if (gaps.includes(true)) warn(`A gap in the history since ${timeText(timeMs)} may hide a later flush.`)
+  }
+  if (rounds.length > 1)
+    warn(`${rounds.length} flushes in a row count as one; add --at ${timeText(timeMs)} for the last alone.`)
+  if (other !== undefined && joins) {
+    const earlier = `An earlier ${flushText(other[0]!)} deleted ${count(keysOf(other), 'key')}`
+    warn(`${earlier}; add --at ${timeText(other[0]!.timeMs)} to undo that one.`)
+  }
+  const pin = { untilMs: timeMs, isUndo }
+  return isUndo
+    ? { pin, flushes: rounds.flat() }
+    : { pin, moment: await momentBefore(histories, rounds.at(-1)!) }
 }
 
 /** Such as `as of 2026-03-01T14:30:00.000Z`. */
-export function momentText({ flush, points }: Moment): string {
+export function momentText({ flush, points }: Omit<Moment, 'askedMs'>): string {
   const [lastMs, firstMs] = [points[0]!.timeMs, points.findLast(({ isCurrent }) => isCurrent)!.timeMs]
   const earlier = lastMs - firstMs > SPREAD_MS ? ` (a shard has nothing after ${timeText(firstMs)})` : ''
   if (flush === null) return `as of ${timeText(lastMs)}${earlier}`

@@ -20,9 +20,8 @@ export interface MomentFlags {
   readonly beforeFlush?: boolean
   readonly partial?: boolean
   readonly timeline?: string
-  /** These two only of `restore`. */
+  /** Only of `restore`. */
   readonly onlyDb?: number
-  readonly replace?: boolean
 }
 
 export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {

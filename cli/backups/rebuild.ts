@@ -1,12 +1,17 @@
 /** Makes one RDB stream of a whole deployment at a moment. It needs the memory of one shard at a time. */
 import { UNSHARDED } from '../../server/backup/layout.ts'
+import { readClaim, type SlotState } from '../../server/backup/slot-claim.ts'
 import type { Entry } from '../../server/engine/metadata/format.ts'
 import type { Database } from '../../server/keyspace/database.ts'
 import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
+import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
 import { slotsText } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
 import { withProgress } from '../tools/progress.ts'
-import type { KeyFilter } from '../tools/restore/key-filter.ts'
+import { EVERYTHING, type KeyFilter, type Scope } from '../tools/restore/key-filter.ts'
+import type { Takes } from './bypass.ts'
+import type { ShardFlush } from './flushes.ts'
 import { type Moment, outsideHistory } from './moment.ts'
 import { bytesOf, type Helpers, Replay } from './replay.ts'
 import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
@@ -29,6 +34,9 @@ interface Options {
 
 export interface Rebuilt {
   readonly keys: number
+  /** Whether it has no keys even without the filter. */
+  readonly isEmpty: boolean
+  readonly scope: Scope
   /** The points that were used, the latest first. */
   readonly points: readonly Point[]
   readonly metadata: readonly Entry[]
@@ -41,17 +49,62 @@ export async function rebuild(moment: Moment, options: Options): Promise<Rebuilt
   const point = moment.points[0]!
   if (point.history.shard !== UNSHARDED) return rebuildCluster(moment, options)
   const { sink, filter, mayBypass } = options
-  const bypass = mayBypass ? { writer: beginRdb(sink), filter, keys: 0 } : undefined
-  const [{ server }] = await load(point, Number.POSITIVE_INFINITY, options, () => ({ bypass }))
+  let isEmpty = true
+  const takes: Takes = (_, bytes, off, len) => {
+    isEmpty = false
+    return filter === null || filter(bytes, off, len)
+  }
+  const bypass = mayBypass ? { writer: beginRdb(sink), takes, keys: 0 } : undefined
+  const [{ server }] = await load(point, LATEST, options, () => ({ bypass }))
   const writer = bypass?.writer ?? beginRdb(sink, server)
   writeFunctions(server, writer)
-  const keys = writeKeys(server, writer, matcherOf(options)) + (bypass?.keys ?? 0)
+  const keys = writeKeys(server, writer, matcherOf(takes)) + (bypass?.keys ?? 0)
   writer.eof()
-  return { keys, points: [point], metadata: server.metadata.all(), warnings: [] }
+  return { keys, isEmpty, points: [point], metadata: server.metadata.all(), warnings: [], scope: EVERYTHING }
 }
 
-function matcherOf({ filter }: Options): (db: Database) => boolean {
-  return ({ records }) => filter === null || filter(records.bytes, records.keyAt, records.keyLength)
+/**
+ * Only the keys that these flushes have deleted. The latest comes first, and its value of a key counts.
+ * @throws Mistake or StoreError
+ */
+export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Options): Promise<Rebuilt> {
+  const writer = beginRdb(options.sink)
+  const slots = flushes[0]!.history.shard === UNSHARDED ? null : new Set<number>()
+  const written = new Set<string>()
+  const points: Point[] = []
+  let metadata: Entry[] | undefined
+  let keys = 0
+  for (const [at, flush] of flushes.entries()) {
+    const isRepeat = flushes
+      .slice(at + 1)
+      .some(({ history, db }) => history === flush.history && db === flush.db)
+    let claim: SlotState[] | null = null
+    const takes: Takes = (db, bytes, off, len) => {
+      if ((flush.db >= 0 && db !== flush.db) || options.filter?.(bytes, off, len) === false) return false
+      if (claim?.[keySlot(bytes, off, len)] === 'foreign') return false
+      if (!isRepeat && written.size === 0) return true
+      const name = `${db} ${latin1(bytes, off, len)}`
+      if (written.has(name)) return false
+      if (isRepeat) written.add(name)
+      return true
+    }
+    const bypass = slots === null ? { writer, takes, keys: 0 } : undefined
+    points.push(await flush.history.pointBefore(flush))
+    const [{ server }] = await load(points[at]!, LATEST, options, () => ({ bypass }))
+    claim = slots && readClaim(server.metadata)
+    for (const [slot, state] of claim?.entries() ?? [])
+      if (state === 'owned' || state === 'migrating') slots!.add(slot)
+    if (at === 0) writeFunctions(server, writer)
+    metadata = withIndexesOf(server.metadata.all(), metadata ?? server.metadata.all())
+    keys += writeKeys(server, writer, matcherOf(takes)) + (bypass?.keys ?? 0)
+  }
+  writer.eof()
+  const dbs = flushes.some(({ db }) => db < 0) ? null : [...new Set(flushes.map(({ db }) => db))]
+  return { keys, isEmpty: false, points, metadata: metadata!, warnings: [], scope: { dbs, slots } }
+}
+
+function matcherOf(takes: Takes): (db: Database) => boolean {
+  return ({ index, records }) => takes(index, records.bytes, records.keyAt, records.keyLength)
 }
 
 async function load<H extends Helpers>(
@@ -84,12 +137,16 @@ function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): E
 async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: Options): Promise<Rebuilt> {
   const horizonMs =
     Math.min(...all.filter(({ isCurrent }) => isCurrent).map(({ timeMs }) => timeMs)) - SKEW_MS
-  const merge = new SlotMerge(horizonMs, matcherOf(options))
+  const merge = new SlotMerge(
+    horizonMs,
+    matcherOf((_, bytes, off, len) => options.filter?.(bytes, off, len) ?? true),
+  )
   const points: Point[] = []
   const warnings: string[] = []
   const writer = beginRdb(options.sink)
   let metadata: Entry[] | undefined
   let keys = 0
+  let isEmpty = true
   for (const point of all.filter(({ history }) => history.shard !== UNSHARDED)) {
     const missing = merge.missing.length
     if (!point.isCurrent && missing === 0) break
@@ -102,6 +159,7 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
     keys += part.write(writer, point.timeMs)
     if (!point.isCurrent && merge.missing.length === missing) continue
     points.push(point)
+    isEmpty &&= server.keyspace.keys() === 0
     if (point.isCurrent) continue
     if (askedMs !== LATEST && !options.isPartial) throw outsideHistory(askedMs, point)
     warnings.push(
@@ -121,5 +179,5 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
   if (torn.length > 0) warnings.push(`Keys that had left the slots ${slotsText(torn)} by then are missing.`)
   keys += merge.finish(writer)
   writer.eof()
-  return { keys, points, metadata, warnings }
+  return { keys, isEmpty, points, metadata, warnings, scope: EVERYTHING }
 }

@@ -1,31 +1,72 @@
 /** From the flags to an RDB stream, for `restore`, `backups verify` and `backups export`. */
 import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
+import { Mistake } from '../mistake.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { count, warn } from '../tools/output.ts'
 import { keyFilter } from '../tools/restore/key-filter.ts'
-import { chooseMoment, momentText } from './choice.ts'
+import { choices, momentText, type Pin, type Recipient } from './choice.ts'
 import type { BackupsFlags } from './flags.ts'
-import { type Rebuilt, rebuild } from './rebuild.ts'
+import { type Rebuilt, rebuild, rebuildFlushed } from './rebuild.ts'
 import { withSource } from './source.ts'
+import { LATEST, readTime, timeText } from './times.ts'
 
-/** Writes the moment that the flags name as RDB. `text` says what that is: `3 keys as of ...`. */
+export interface Written extends Rebuilt {
+  /** Such as `3 keys as of ...`. */
+  readonly text: string
+  /** Why archiving fails or lags. */
+  readonly failure: string | undefined
+  readonly pin: Pin
+  /** The moment, or the first of the flushes. */
+  readonly sourceMs: number
+  /** Whether something else has been restored since then. */
+  readonly isOverwritten: boolean
+}
+
+/** @param recipient of a restore; its `rewind` takes back what the sink has got */
 export function writeMoment(
   flags: BackupsFlags,
   target: () => Target,
   sink: RdbSink,
-  mayBypass = false,
-): Promise<Rebuilt & { text: string; failure: string | undefined }> {
-  return withSource(flags, target, async source => {
-    const moment = await chooseMoment(source, flags)
-    const { match, partial: isPartial = false, quiet = false } = flags
-    const rebuilt = await rebuild(moment, { sink, filter: keyFilter(match), isPartial, mayBypass, quiet })
-    for (const line of rebuilt.warnings) warn(line)
-    const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
-    const shards = rebuilt.points.length > 1 ? ` of ${rebuilt.points.length} shards` : ''
-    return {
-      ...rebuilt,
-      failure: source.problem ?? source.lag ?? undefined,
-      text: `${keys}${shards} ${momentText(moment)}`,
+  recipient?: Recipient & { rewind(): void },
+): Promise<Written> {
+  const { match, partial: isPartial = false, quiet = false } = flags
+  const options = { sink, filter: keyFilter(match), isPartial, mayBypass: recipient !== undefined, quiet }
+  const seeksData = !flags.beforeFlush && readTime(flags.at ?? 'latest') === LATEST
+  const history = flags.from && recipient?.pin?.history
+  return withSource(history ? { ...flags, history } : flags, target, async source => {
+    for await (const choice of choices(source, flags, recipient)) {
+      const rebuilt = await ('moment' in choice
+        ? rebuild(choice.moment, options)
+        : rebuildFlushed(choice.flushes, options))
+      const moment =
+        'moment' in choice ? choice.moment : { flush: choice.flushes.at(-1)!, points: rebuilt.points }
+      if (recipient && seeksData && rebuilt.isEmpty) {
+        if (!quiet) warn(`Passing over the state ${momentText(moment)}, which has no keys.`)
+        recipient.rewind()
+        continue
+      }
+      for (const line of rebuilt.warnings) warn(line)
+      const sourceMs = (moment.flush ?? rebuilt.points[0]!).timeMs
+      const restores = await rebuilt.points[0]!.history.restores()
+      const last = restores.findLast(({ timeMs }) => timeMs < sourceMs)
+      if (last !== undefined && (last.endMs ?? LATEST) > sourceMs)
+        warn(`The restore of ${timeText(last.timeMs)} had not ended by then, so keys may be missing.`)
+      const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
+      const shards = new Set(rebuilt.points.map(({ history }) => history)).size
+      const text = `${keys}${shards > 1 ? ` of ${shards} shards` : ''} ${momentText(moment)}`
+      const isOverwritten = restores.some(each => each.timeMs > sourceMs && each.sourceMs !== sourceMs)
+      const failure = source.problem ?? source.lag ?? undefined
+      return {
+        ...rebuilt,
+        text,
+        failure,
+        pin: { ...choice.pin, history: source.id },
+        sourceMs,
+        isOverwritten,
+      }
     }
+    throw new Mistake(
+      `The backups in ${source.location} end without keys; "holdfast backups" lists the times for --at.`,
+    )
   })
 }

@@ -104,7 +104,7 @@ function addRestore(program: Command): void {
     )
     .option('--merge', 'keep the keys and functions that the file does not have')
     .option('--only-db <number>', 'only the keys of this database', wholeNumber)
-    .option('--with-users', 'also restore the users that commands had made under shared-config')
+    .option('--with-users', 'also restore the users, and the settings that are safe to take over')
     .option('--dry-run', 'check everything, say what would happen, and change nothing')
     .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
     .option('-q, --quiet', 'print only errors')

@@ -4,7 +4,15 @@
  * and disappears however the process ends.
  */
 import { randomUUID } from 'node:crypto'
-import { closeSync, createReadStream, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  createReadStream,
+  ftruncateSync,
+  openSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -50,14 +58,17 @@ function copyOf(name: string, read: (fill: Fill) => Promise<void>): Promise<Open
 /** A file with what `write` passes to its sink. `name` is what messages call it. */
 export async function temporaryFile(
   name: string,
-  write: (sink: RdbSink) => Promise<void>,
+  write: (sink: RdbSink, rewind: () => void) => Promise<void>,
 ): Promise<OpenFile> {
   const writing = <T>(act: () => T) => orCannot(`copy ${name} to ${tmpdir()} (TMPDIR)`, act)
   const temporary = join(tmpdir(), `holdfast-${randomUUID()}`)
-  const fd = writing(() => openSync(temporary, 'wx+', 0o600))
+  const fd = writing(() => openSync(temporary, 'ax+', 0o600))
   unlinkSync(temporary)
   try {
-    await write((chunk, length) => writing(() => writeFileSync(fd, chunk.subarray(0, length))))
+    await write(
+      (chunk, length) => writing(() => writeFileSync(fd, chunk.subarray(0, length))),
+      () => writing(() => ftruncateSync(fd)),
+    )
     return new OpenFile(name, fd)
   } catch (error) {
     closeSync(fd)

@@ -28,6 +28,7 @@ import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
 import { Identity } from './identity.ts'
 import { IDLE_MARK_MS, isShardFolder } from './layout.ts'
+import { OwnConfig } from './own-config.ts'
 import { claimant, logClaim } from './slot-claim.ts'
 import { SnapshotFile } from './snapshot-file.ts'
 import { type BackupStatus, NO_UPKEEP, type Upkeep } from './status.ts'
@@ -59,6 +60,7 @@ export class Backups {
   private readonly parts: Parts & ArchiverParts
   private readonly server: Server
   private readonly held: HeldLog
+  private readonly ownConfig: OwnConfig
   private readonly appointment: Appointment
   private readonly name: string
   private readonly location: string
@@ -102,6 +104,7 @@ export class Backups {
       held: this.held,
       file: new SnapshotFile(server, disk, files, background),
     }
+    this.ownConfig = new OwnConfig(server)
     this.appointment = new Appointment(replication.primary.peers)
     this.name = server.runId.slice(0, 8)
     this.location = to.startsWith('s3://') ? to : files.resolve(to)
@@ -346,6 +349,7 @@ export class Backups {
     const now = turns.nowMs()
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.forget()
     if (cluster !== null) this.claim(cluster)
+    this.ownConfig.log()
     this.tenure ??= { timeline: server.random.hex(16), sinceMs: this.nowMs, markedAt: -Infinity }
     const safeUntil = held.safeUntil(server.confirmation.commit.offset)
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''

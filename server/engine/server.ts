@@ -79,6 +79,9 @@ const READ_BUFFERS = 2 * 65536
 /** Bytes in use before the first key and connection: the buffers that all connections share. */
 export const STARTUP_MEMORY: number = READ_BUFFERS + REPLY_BUFFER
 
+/** What does not count while a restore is connected, so that a full server can take its own keys again. */
+const [RESTORE_SHARE, RESTORE_BYTES] = [0.1, 32 * 2 ** 20]
+
 export class Server implements ReplySink {
   readonly parts: ServerParts
   readonly store: ConfigStore
@@ -117,6 +120,8 @@ export class Server implements ReplySink {
   ioThreads: () => readonly ThreadFigures[] = () => []
   /** How the network learns of new requests. Set by it. */
   multiplexing: () => 'epoll' | 'io_uring' = () => 'epoll'
+  /** The client that has last announced a restore. */
+  restorer: Client | null = null
   /** Called before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Set by backups. */
   beforeFlush: (db: number, keys: number) => void = () => {}
   /** Set by scripting. */
@@ -374,7 +379,9 @@ export class Server implements ReplySink {
 
   /** The memory that is compared with maxmemory. */
   countedMemory(): number {
-    return this.totalMemory() - this.uncountedMemory()
+    const counted = this.totalMemory() - this.uncountedMemory()
+    if (this.restorer?.has(clientState.closed)) this.restorer = null
+    return this.restorer === null ? counted : Math.max(0, counted * (1 - RESTORE_SHARE) - RESTORE_BYTES)
   }
 
   /**

@@ -20,8 +20,12 @@ import { textOf, Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
+import type { Scope } from './key-filter.ts'
 
 const POLL_MS = 100
+/** A cache that was full may come out this much above its maxmemory. */
+const EXCESS_SHARE = 0.1
+const BACKUPS_WAIT_MS = 5000
 const ABOVE_LIMIT = 'is above its proto-max-bulk-len or query buffer limit'
 
 /** The server is a node of a cluster, so each shard is a destination. */
@@ -39,10 +43,15 @@ export class Destination {
   takesMset = false
   /** Whether large paged values may be sent in chunks; known after `askForChunks`. */
   takesChunks = false
+  /** Its record of an unfinished restore, or ''; null if it takes no announcements. */
+  pending: string | null = null
+  /** The databases that the restore is about; null for all. */
+  dbs: Scope['dbs'] = null
   /** Null outside a cluster. */
   private readonly slots: Slots
   /** The replicas that have kept up so far. */
   private replicas: number
+  private evictedBefore: number
   /** A request that must wait until the server has been emptied. */
   private postponed: (string | Buffer)[] | null = null
 
@@ -50,6 +59,7 @@ export class Destination {
     this.wire = wire
     this.slots = slots
     this.before = before
+    this.evictedBefore = Number(before.evicted_keys)
     this.maxBulkBytes = maxBulkBytes
     this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
   }
@@ -95,7 +105,33 @@ export class Destination {
       await setting(wire, 'proto-max-bulk-len'),
       await setting(wire, 'client-query-buffer-limit'),
     ]
-    return new Destination(wire, info, Math.min(...limits.map(limit => Number(limit ?? Infinity))), slots)
+    const destination = new Destination(
+      wire,
+      info,
+      Math.min(...limits.map(limit => Number(limit ?? Infinity))),
+      slots,
+    )
+    const pending = await wire.ask('REPLCONF', 'RESTORE-PENDING', '')
+    if (pending.kind !== 'error') destination.pending = textOf(pending)
+    return destination
+  }
+
+  confine({ dbs, slots }: Scope, flushes: boolean): void {
+    const isApart = slots !== null && this.slots?.isDisjointFrom(slots) === true
+    if (flushes && slots !== null && !isApart && this.slots?.isSubsetOf(slots) === false)
+      throw new Mistake(`${this.wire.where} has got slots that were not flushed; use --merge.`)
+    this.dbs = isApart ? [] : dbs
+  }
+
+  /** Waits until its backups have the present state, and returns their timeline; undefined if they lag. */
+  async awaitBackups(): Promise<string | undefined> {
+    let info = await infoOf(this.wire)
+    const nowMs = Math.floor(Number(info.server_time_usec) / 1000)
+    for (const deadline = performance.now() + BACKUPS_WAIT_MS; ; info = await infoOf(this.wire)) {
+      if (!(Number(info.backup_restorable_time_ms) <= nowMs + 1)) return info.backup_timeline
+      if (performance.now() > deadline) return undefined
+      await sleep(POLL_MS)
+    }
   }
 
   get isShard(): boolean {
@@ -138,8 +174,15 @@ export class Destination {
 
   /** What it holds, in words; null for nothing. */
   async holdings(): Promise<string | null> {
-    const keys = keyCount(await infoOf(this.wire))
+    const { dbs } = this
+    const info = await infoOf(this.wire)
+    const keys = keyCount(
+      dbs === null
+        ? info
+        : Object.fromEntries(Object.entries(info).filter(([name]) => dbs.some(db => name === `db${db}`))),
+    )
     if (keys > 0) return count(keys, 'key')
+    if (dbs !== null) return null
     const libraries = await this.wire.ask('FUNCTION', 'LIST')
     return 'items' in libraries && libraries.items.length > 0 ? 'functions' : null
   }
@@ -149,16 +192,13 @@ export class Destination {
     const { wire } = this
     const cannot = (why: string) =>
       new Mistake(`${wire.where} cannot take the file, and is unchanged: ${sentence(why)}`)
+    const getsRoom = flushes || this.pending !== null
     for (const db of contents.byDb.keys()) {
       const error = await wire.errorOf('SELECT', String(db))
       if (error !== null) throw cannot(`it refuses database ${db} (${error})`)
     }
     if (needs.longestString > this.maxBulkBytes) {
       throw cannot(`a string of ${size(needs.longestString)} ${ABOVE_LIMIT}`)
-    }
-    const maxmemory = Number(this.before.maxmemory)
-    if (maxmemory > 0 && needs.bytes > maxmemory) {
-      throw cannot(`the keys take at least ${size(needs.bytes)}, and its maxmemory is ${size(maxmemory)}`)
     }
     const refusal = needs.longestPaged > 0 ? await this.askForChunks() : null
     if (refusal !== null && needs.longestPaged > this.maxBulkBytes) {
@@ -169,7 +209,7 @@ export class Destination {
     // RESTORE reads a value whose time has passed, and does not store it.
     for (const { what, features, payload } of needs.samples.values()) {
       const error = await wire.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
-      if (error === null || (flushes && error.startsWith('OOM'))) continue
+      if (error === null || (getsRoom && error.startsWith('OOM'))) continue
       const isForm = /payload version|Bad data format/.test(error)
       throw cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
@@ -177,11 +217,11 @@ export class Destination {
     const errors = [
       await wire.errorOf('SET', key, ''),
       needs.fieldExpiry ? await wire.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
-      flushes ? await wire.errorOf('FLUSHALL', 'ASYNC') : null,
+      flushes ? await wire.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC') : null,
     ]
     this.takesMset = !this.isShard && (await wire.errorOf('MSET', key, '')) === null
     await must(wire, 'DISCARD')
-    const error = errors.find(each => each !== null && !(flushes && each.startsWith('OOM')))
+    const error = errors.find(each => each !== null && !(getsRoom && each.startsWith('OOM')))
     if (error) throw cannot(error)
   }
 
@@ -213,7 +253,8 @@ export class Destination {
   }
 
   /** Loads all libraries or none. @param flushes deletes the others */
-  async loadFunctions(libraries: readonly Uint8Array[], flushes: boolean): Promise<void> {
+  async loadFunctions(libraries: readonly Uint8Array[] | null, flushes: boolean): Promise<void> {
+    if (libraries === null) return
     const isEmpty = libraries.length === 0
     if (isEmpty && !flushes) return
     const payload = Buffer.from(dumpLibraries(libraries))
@@ -229,17 +270,22 @@ export class Destination {
   }
 
   /**
-   * Deletes all keys in the background: sentinels would take a server that is busy with it for dead. Under a
+   * Deletes the keys in the background: sentinels would take a server that is busy with it for dead. Under a
    * maxmemory the new keys must wait until the memory is free.
    */
   async empty(): Promise<void> {
     const { wire } = this
-    await must(wire, 'FLUSHALL', 'ASYNC')
+    if (this.dbs === null) await must(wire, 'FLUSHALL', 'ASYNC')
+    for (const db of this.dbs ?? []) {
+      await must(wire, 'SELECT', String(db))
+      await must(wire, 'FLUSHDB', 'ASYNC')
+    }
     const deadline = performance.now() + wire.patienceMs
     while (Number(this.before.maxmemory) > 0 && performance.now() < deadline) {
       if (!(Number((await infoOf(wire)).lazyfree_pending_objects) > 0)) break
       await sleep(POLL_MS)
     }
+    this.evictedBefore = Number((await infoOf(wire)).evicted_keys)
     if (this.postponed !== null) await must(wire, ...this.postponed)
   }
 
@@ -259,9 +305,7 @@ export class Destination {
     await this.awaitReplicas()
     const after = await infoOf(this.wire)
     if (after.role !== 'master') throw new Mistake(`${this.wire.where} has stopped being the primary.`)
-    const evicted = Number(after.evicted_keys) - Number(this.before.evicted_keys)
-    if (evicted > 0)
-      throw new Mistake(`${this.wire.where} has evicted ${count(evicted, 'key')} for its maxmemory.`)
+    this.expectKeysToStay(after)
     const behind = listedReplicas(this.before).length - this.replicas
     if (behind > 0)
       warn(`Not confirmed by ${count(behind, 'replica')}; avoid a failover until all are in sync.`)
@@ -270,6 +314,21 @@ export class Destination {
       onDisk ? 'on its disk' : '',
       this.replicas > 0 ? `on ${count(this.replicas, 'replica')}` : '',
     ].filter(Boolean)
+  }
+
+  /** Holdfast allows more than its maxmemory until this connection ends. */
+  private expectKeysToStay(after: Fields): void {
+    const { where } = this.wire
+    const evicted = Number(after.evicted_keys) - this.evictedBefore
+    if (evicted > 0) throw new Mistake(`${where} has evicted ${count(evicted, 'key')} for its maxmemory.`)
+    const maxmemory = Number(after.maxmemory) || Infinity
+    const passing = Number(after.mem_not_counted_for_evict) + Number(after.mem_clients_normal)
+    const excess = Number(after.used_memory) - passing - maxmemory
+    if (!(excess > 0)) return
+    const above = `${where} is ${size(excess)} above its maxmemory`
+    if (after.maxmemory_policy === 'noeviction') warn(`${above}, and refuses writes.`)
+    else if (excess < EXCESS_SHARE * maxmemory) warn(`${above}, and will evict keys.`)
+    else throw new Mistake(`${above}, and will evict keys.`)
   }
 
   /** Before Redis 7.2 there is no WAITAOF. */
@@ -302,8 +361,6 @@ export class Destination {
 /** What a file demands of a server. */
 export interface Needs {
   keys: number
-  /** The least memory that its keys take. */
-  bytes: number
   longestString: number
   /** The longest payload of the paged values that are above `maxPayloadBytes`; 0 if none is. */
   longestPaged: number
@@ -324,12 +381,12 @@ async function must(wire: Wire, ...words: (string | Buffer)[]): Promise<string> 
   return textOf(reply)
 }
 
-async function infoOf(wire: Wire): Promise<Fields> {
+export async function infoOf(wire: Wire): Promise<Fields> {
   return parseInfo(await must(wire, 'INFO'))
 }
 
 /** Null if the server does not tell. */
-async function setting(wire: Wire, name: string): Promise<string | null> {
+export async function setting(wire: Wire, name: string): Promise<string | null> {
   const reply = await wire.ask('CONFIG', 'GET', name)
   return 'items' in reply && reply.items.length === 2 ? textOf(reply.items[1]) : null
 }

@@ -1,5 +1,13 @@
-/** `--match`. */
+/** The keys that a restore is about: by `--match`, and by what a flush has deleted. */
 import { matchGlob } from '../../../shared/bytes/glob.ts'
+
+/** Null stands for all. */
+export interface Scope {
+  readonly dbs: readonly number[] | null
+  readonly slots: ReadonlySet<number> | null
+}
+
+export const EVERYTHING: Scope = { dbs: null, slots: null }
 
 export type KeyFilter = (bytes: Uint8Array, off: number, len: number) => boolean
 

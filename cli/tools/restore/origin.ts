@@ -1,18 +1,16 @@
 /** What `holdfast restore` reads: an RDB file, or something that it first makes one of. */
 import { statSync } from 'node:fs'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
-import type { BackupsFlags } from '../../backups/flags.ts'
-import { LATEST, readTime, timeText } from '../../backups/times.ts'
+import type { Recipient } from '../../backups/choice.ts'
+import { LATEST, readTime } from '../../backups/times.ts'
+import type { Written } from '../../backups/write-moment.ts'
 import { Mistake } from '../../mistake.ts'
 import { findAof } from '../aof-files.ts'
 import type { Target } from '../connect/target.ts'
 import { openInput, temporaryFile } from '../input-file.ts'
 import { warn } from '../output.ts'
 import type { OpenFile } from '../rdb-file.ts'
-
-export interface OriginFlags extends BackupsFlags {
-  readonly skipUnsupported?: boolean
-}
+import type { RestoreFlags } from './flags.ts'
 
 export interface Origin {
   /** The argument that names the target. */
@@ -21,11 +19,14 @@ export interface Origin {
   readonly isWhole: boolean
   /** Whether opening it takes long. */
   readonly isBuilt: boolean
-  /** After `open`: the flags that name the same data again, when the restore itself is in the backups too. */
-  readonly again: readonly string[]
-  /** After `open`: the entries that a file which was built leaves out. */
-  readonly metadata: readonly Entry[]
-  open(target: Target): Promise<OpenFile>
+  /** The file or directory; undefined for backups. */
+  readonly path: string | undefined
+  open(target: Target, recipient: Recipient): Promise<Opened>
+}
+
+/** `metadata` has the entries that a file which was built leaves out. */
+export interface Opened extends Partial<Written> {
+  readonly file: OpenFile
 }
 
 function kindOf(path: string): 'append-only' | 'file' | null {
@@ -39,23 +40,23 @@ function kindOf(path: string): 'append-only' | 'file' | null {
 }
 
 /** With a flag for backups, a single argument is the target. */
-export function originOf(first: string | undefined, second: string | undefined, flags: OriginFlags): Origin {
+export function originOf(first: string | undefined, second: string | undefined, flags: RestoreFlags): Origin {
   const { at, beforeFlush, from, quiet = false, skipUnsupported: skipsUnsupported = false } = flags
   const untilMs = at === undefined ? LATEST : readTime(at)
   const kind = first === undefined ? null : kindOf(first)
   if (kind === 'append-only' && !beforeFlush && from === undefined) {
     const path = findAof(first!)
-    const metadata: Entry[] = []
-    const open = async (): Promise<OpenFile> => {
+    const open: Origin['open'] = async (_, { pin = { untilMs, isUndo: false } }) => {
       const { writeAppendOnly } = await import('./append-only.ts')
-      return temporaryFile(path, async sink => {
-        for (const entry of await writeAppendOnly(path, sink, { untilMs, skipsUnsupported, quiet }))
-          metadata.push(entry)
+      let metadata: Entry[] = []
+      const file = await temporaryFile(path, async sink => {
+        metadata = await writeAppendOnly(path, sink, { untilMs: pin.untilMs, skipsUnsupported, quiet })
       })
+      return { file, metadata, ...(untilMs !== LATEST && { pin }) }
     }
-    return { targetArgument: second, isWhole: false, isBuilt: true, again: [], metadata, open }
+    return { targetArgument: second, isWhole: false, isBuilt: true, path, open }
   }
-  if ((at ?? beforeFlush ?? from) !== undefined) {
+  if ((at ?? beforeFlush ?? from ?? flags.history) !== undefined) {
     if (kind !== null || second !== undefined)
       throw new Mistake(
         '--at, --before-flush and --from read backups, so name no file; --from names their directory.',
@@ -69,23 +70,20 @@ export function originOf(first: string | undefined, second: string | undefined, 
     targetArgument: second,
     isWhole: false,
     isBuilt: false,
-    again: [],
-    metadata: [],
-    open: () => openInput(first),
+    path: first,
+    open: async () => ({ file: await openInput(first) }),
   }
 }
 
-function momentOrigin(targetArgument: string | undefined, flags: OriginFlags): Origin {
-  const again: string[] = []
-  const metadata: Entry[] = []
-  const open = async (target: Target): Promise<OpenFile> => {
+function momentOrigin(targetArgument: string | undefined, flags: RestoreFlags): Origin {
+  const open: Origin['open'] = async (target, recipient) => {
     const { writeMoment } = await import('../../backups/write-moment.ts')
-    return temporaryFile('the backup', async sink => {
-      const { text, points, metadata: entries } = await writeMoment(flags, () => target, sink, true)
-      for (const entry of entries) metadata.push(entry)
-      again.push(...(flags.beforeFlush ? ['--before-flush'] : []), '--at', timeText(points[0]!.timeMs))
-      if (!flags.quiet) warn(`The backup has ${text}.`)
+    let written!: Written
+    const file = await temporaryFile('the backup', async (sink, rewind) => {
+      written = await writeMoment(flags, () => target, sink, { ...recipient, rewind })
     })
+    if (!flags.quiet) warn(`The backup has ${written.text}.`)
+    return { ...written, file }
   }
-  return { targetArgument, isWhole: true, isBuilt: true, again, metadata, open }
+  return { targetArgument, isWhole: true, isBuilt: true, path: undefined, open }
 }

@@ -4,12 +4,13 @@
  * that build it, and such a paged value becomes chunks.
  */
 import { randomUUID } from 'node:crypto'
-import { ChunkCommands } from '../../../server/persistence/commands/chunk-commands.ts'
+import { ChunkCommands, chunkListOf } from '../../../server/persistence/commands/chunk-commands.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
-import type { Wire } from '../connect/wire.ts'
+import { textOf, type Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { keyText, type Visited } from '../rdb-file.ts'
 import { type Destination, isPaged } from './destination.ts'
@@ -21,11 +22,16 @@ const PAIRS_MAX = 100
 const PAIR_BYTES_MAX = 512
 
 export class Requests extends CommandWriter {
+  /** How many keys the target had already, with `keepsExisting`. */
+  kept = 0
+  private readonly keepsExisting: boolean
   private readonly wire: Wire
   private readonly destination: Destination
   /** The key of each request whose reply has not been read. */
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
+  /** Those of them that stand for a RENAMENX. */
+  private readonly renames = new WeakSet<Uint8Array>()
   private db = -1
   private hasSentChunks = false
   /** The arguments of the next MSET, their number, and its first key. */
@@ -33,9 +39,11 @@ export class Requests extends CommandWriter {
   private pairCount = 0
   private firstPaired: Uint8Array = this.key
 
-  constructor(wire: Wire, destination: Destination) {
+  constructor(destination: Destination, keepsExisting: boolean) {
+    const { wire } = destination
     super((chunk, length) => wire.write(Buffer.from(chunk.subarray(0, length))))
     this.wire = wire
+    this.keepsExisting = keepsExisting
     this.destination = destination
   }
 
@@ -48,7 +56,7 @@ export class Requests extends CommandWriter {
     const { db, value, expireAtMs } = visited
     if (db !== this.db) this.endPairs()
     else if (value instanceof ByteSlice && expireAtMs < 0 && visited.bytes <= PAIR_BYTES_MAX) {
-      if (this.destination.takesMset) return this.addPair(visited.key, value)
+      if (this.destination.takesMset && !this.keepsExisting) return this.addPair(visited.key, value)
     }
     const key = visited.key.copy()
     this.key = key
@@ -56,7 +64,13 @@ export class Requests extends CommandWriter {
     this.db = db
     if (value instanceof ByteSlice) {
       const bytes = value.bytes.subarray(value.off, value.off + value.len)
-      this.words('SET', key, bytes, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
+      this.words(
+        'SET',
+        key,
+        bytes,
+        ...(this.keepsExisting ? ['NX'] : []),
+        ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]),
+      )
       return
     }
     const { values, owner } = value
@@ -65,13 +79,25 @@ export class Requests extends CommandWriter {
     const isLarge = payload.length > this.destination.maxPayloadBytes(owner)
     if (isLarge && isPaged(owner) && this.destination.takesChunks) return this.addChunks(payload, expireAtMs)
     if (!isLarge || isPaged(owner)) {
-      this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, 'REPLACE', 'ABSTTL')
+      this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, ...this.replace, 'ABSTTL')
       return
     }
-    this.words('UNLINK', key)
+    // Half a value under its own name would pass for a newer one when an interrupted undo is repeated.
+    const name = this.keepsExisting ? Buffer.from(chunkListOf(keySlot(key, 0, key.length), 'undo')) : key
+    this.words('UNLINK', name)
     const image = commandForm(this)(values)
-    image.head({ meta, expireAt: expireAtMs, bytes: key, keyAt: 0, keyLength: key.length }, -1, -1)
+    image.head({ meta, expireAt: expireAtMs, bytes: name, keyAt: 0, keyLength: name.length }, -1, -1)
     image.write(owner)
+    if (!this.keepsExisting) return
+    this.key = Uint8Array.from(key)
+    this.renames.add(this.key)
+    this.words('RENAMENX', name, key)
+    this.key = key
+    this.words('UNLINK', name)
+  }
+
+  private get replace(): string[] {
+    return this.keepsExisting ? [] : ['REPLACE']
   }
 
   /**
@@ -84,6 +110,14 @@ export class Requests extends CommandWriter {
     const due = this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))
     for (const [n, key] of due.entries()) {
       const reply = await this.wire.reply()
+      if (this.keepsExisting && reply.kind !== 'status') {
+        const text = textOf(reply)
+        const isKept =
+          reply.kind === 'null' || text.startsWith('BUSYKEY') || (text === '0' && this.renames.has(key))
+        if (isKept) this.kept++
+        // A value may expire while it is being built.
+        if (isKept || (text === 'ERR no such key' && this.renames.has(key))) continue
+      }
       if (reply.kind !== 'error') continue
       // The server drops the requests of a closed connection, and so would keep a list of chunks.
       if (this.hasSentChunks) await attempt(this.skipReplies(due.length - n - 1 + this.unanswered.length))
@@ -98,7 +132,7 @@ export class Requests extends CommandWriter {
   private addChunks(payload: Uint8Array, expireAtMs: number): void {
     const chunks = new ChunkCommands(this, this.key, randomUUID())
     chunks.add(payload, payload.length)
-    chunks.finish('REPLACE', ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
+    chunks.finish(...this.replace, ...(expireAtMs < 0 ? [] : ['PXAT', String(expireAtMs)]))
     // The list is left only after an error.
     this.words('UNLINK', chunks.list)
     this.hasSentChunks = true

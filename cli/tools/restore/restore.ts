@@ -10,33 +10,34 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
+import type { Recipient } from '../../backups/choice.ts'
 import { timeText } from '../../backups/times.ts'
-import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
+import { keyCount } from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import { count, print, warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
-import { Destination, InCluster, isPaged, type Needs } from './destination.ts'
+import { Announcement, tellUndo } from './announcement.ts'
+import { Belongings } from './belongings.ts'
+import { Destination, isPaged, type Needs } from './destination.ts'
+import { Destinations } from './destinations.ts'
+import { isSelection, keepsExisting, overwrites, type RestoreFlags } from './flags.ts'
 import { indexesIn, restoreIndexes, type StoredIndex } from './indexes.ts'
-import { keyFilter } from './key-filter.ts'
-import { type Origin, type OriginFlags, originOf } from './origin.ts'
+import { EVERYTHING, keyFilter } from './key-filter.ts'
+import { type Opened, type Origin, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
-import { expectToTakeUsers, leftOut, restoreUsers, usersIn } from './users.ts'
-
-interface RestoreFlags extends OriginFlags {
-  readonly merge?: boolean
-  readonly withUsers?: boolean
-  readonly dryRun?: boolean
-}
+import { expectRoom, Footprint } from './room.ts'
 
 /** What one primary has got. */
 interface Outcome {
   readonly where: string
   readonly sent: number
   readonly expired: number
+  /** Those that the target had, and keeps. */
+  readonly kept: number
   /** Those of a cluster count for its first shard. */
   readonly indexes: number
   /** Where its data is, in words. */
@@ -50,53 +51,6 @@ const SMALL_BYTES = 32 * 1024
 /** A failover ends a try. */
 const MAX_TRIES = 3
 const RETRY_MS = 250
-/** The second file of a backup would delete the keys of the first. */
-const NO_REPLACE =
-  'A cluster is restored file by file, so without --replace: send FLUSHALL to each primary, and use --merge.'
-
-/** The primaries of a target, with a connection to each. */
-class Destinations implements Disposable {
-  readonly all: Destination[] = []
-  /** Whether sentinels have named the primary, and so would name its successor. */
-  isFollowed = false
-
-  async open(target: Target, { isWhole }: Origin, flags: RestoreFlags): Promise<void> {
-    const { address, through } = await locate(target)
-    const single = await attempt(Destination.open(address, target))
-    this.isFollowed = through !== null
-    if (single instanceof InCluster) {
-      if (flags.replace && !isWhole) throw new Mistake(NO_REPLACE)
-      for (const primary of await primariesWith(address, target))
-        this.all.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
-    } else if (single instanceof Mistake) throw single
-    else this.all.push(single)
-  }
-
-  async refuseToOverwrite({ isWhole }: Origin, flags: RestoreFlags): Promise<void> {
-    for (const destination of overwrites(flags) ? [] : this.all) {
-      const holdings = await destination.holdings()
-      // A flush leaves the functions.
-      if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
-      const replace = destination.isShard && !isWhole ? '' : '--replace deletes them, '
-      const source = isWhole ? 'backup' : 'file'
-      const some = isWhole ? ', and --match or --only-db some of those' : ''
-      const ways = `${replace}--merge overwrites those that the ${source} has${some}`
-      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
-    }
-  }
-
-  [Symbol.dispose](): void {
-    for (const { wire } of this.all) wire.close()
-  }
-}
-
-function isSelection({ match, onlyDb }: RestoreFlags): boolean {
-  return (match ?? onlyDb) !== undefined
-}
-
-function overwrites(flags: RestoreFlags): boolean {
-  return flags.replace === true || flags.merge === true || isSelection(flags)
-}
 
 export async function restore(
   first: string | undefined,
@@ -106,60 +60,92 @@ export async function restore(
   const origin = originOf(first, second, flags)
   const target = (overwrites(flags) ? readCertainTarget : readTarget)(origin.targetArgument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
-  if (origin.isBuilt) {
-    using early = new Destinations()
-    await early.open(target, origin, flags)
-    await early.refuseToOverwrite(origin, flags)
-  }
-  using file = await origin.open(target)
+  const announcement = new Announcement(origin, flags)
+  const opened = await origin.open(target, await lookAt(target, origin, announcement, flags))
+  const { scope = EVERYTHING } = opened
+  using file = opened.file
   using destinations = new Destinations()
   await destinations.open(target, origin, flags)
-  await destinations.refuseToOverwrite(origin, flags)
-  const { contents, parts } = await inspect(file, destinations.all, flags)
+  const { all } = destinations
+  for (const destination of all) destination.confine(scope, flags.replace === true)
+  if (!origin.isBuilt) announcement.resume(all)
+  if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
+  const { contents, parts } = await inspect(file, all, flags)
   if (isSelection(flags) && contents.keys === 0)
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
-  for (const { destination, needs } of parts)
+  const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
+  const indexes = isSelection(flags) || scope.dbs?.includes(0) === false ? [] : indexesIn(metadata)
+  const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
+  if (opened.isEmpty && (flags.replace || flags.withUsers || indexes.length + contents.libraries.length > 0))
+    warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')
+  else if (opened.isEmpty)
+    throw new Mistake('There were no keys at that moment; --at latest takes the last state with data.')
+  for (const { destination, needs, footprint } of parts) {
+    await expectRoom(destination, footprint, opened, flags)
     await destination.dryRun(contents, needs, flags.replace === true)
-  await destinations.refuseToOverwrite(origin, flags)
-  const keepsFunctions = isSelection(flags) || (flags.beforeFlush && !flags.replace && !flags.from)
-  const libraries = keepsFunctions ? [] : contents.libraries
-  const metadata = [...contents.metadata, ...origin.metadata]
-  const indexes = isSelection(flags) ? [] : indexesIn(metadata)
-  const users = flags.withUsers ? usersIn(metadata) : []
-  if (users.length > 0) await expectToTakeUsers(destinations.all[0]!)
-  if (flags.from && !flags.quiet) for (const line of leftOut(metadata, flags.withUsers === true)) warn(line)
+  }
+  if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
+  const belongings = await Belongings.of(metadata, all[0]!, flags)
   if (flags.dryRun) {
-    if (flags.withUsers && !flags.quiet) print(`Would restore ${count(users.length, 'user')}.`)
-    if (indexes.length > 0 && !flags.quiet)
-      print(`Would restore ${count(indexes.length, 'index', 'indexes')}.`)
-    for (const { destination, needs } of flags.quiet ? [] : parts)
-      print(await forecast(destination, needs, flags))
+    if (flags.quiet) return exitCodes.ok
+    print(...belongings.counts.map(what => `Would restore ${what}.`))
+    if (indexes.length > 0) print(`Would restore ${count(indexes.length, 'index', 'indexes')}.`)
+    for (const { destination, needs } of parts) print(await forecast(destination, needs, flags))
     return exitCodes.ok
   }
-  const isMerged = flags.merge || (destinations.all[0]!.isShard && !flags.replace)
-  const how = [...origin.again, ...(isSelection(flags) ? [] : [isMerged ? '--merge' : '--replace'])].join(' ')
-  const again = `The restore is incomplete; run it again${how && ` with ${how}`}.`
-  if (overwrites(flags)) tellUndo(destinations.all[0]!, flags)
-  const outcomes = await write({ file, libraries, indexes, again }, destinations, target, flags)
-  if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries, outcome)))
-  await restoreUsers(destinations.all[0]!, users)
-  if (flags.withUsers && !flags.quiet) print(`Restored ${count(users.length, 'user')}.`)
+  const undoMs = await announcement.begin(all, opened)
+  if (overwrites(flags)) await tellUndo(all, undoMs, flags)
+  const outcomes = await write({ opened, libraries, indexes, announcement }, destinations, target, flags)
+  if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries ?? [], outcome)))
+  await belongings.restore(all)
+  await announcement.end(all, opened)
+  if (!flags.quiet) print(...belongings.counts.map(what => `Restored ${what}.`))
   return exitCodes.ok
 }
 
-function tellUndo({ before }: Destination, { quiet, match, onlyDb }: RestoreFlags): void {
-  if (quiet || before.backup_status !== 'ok') return
-  const at = `--at ${timeText(Number(before.server_time_usec) / 1000)}`
-  const selection = [
-    ...(match === undefined ? [] : ['--match']),
-    ...(onlyDb === undefined ? [] : ['--only-db']),
-  ]
-  // After a selection, --replace would also take back what clients have written to other keys.
-  if (selection.length === 0) warn(`"holdfast restore --replace ${at}" undoes this.`)
-  else
-    warn(
-      `"holdfast restore ${at}" with the same ${selection.join(' and ')} brings back what this overwrites.`,
-    )
+/** Before a build, which may outlast the connections. */
+async function lookAt(
+  target: Target,
+  origin: Origin,
+  announcement: Announcement,
+  flags: RestoreFlags,
+): Promise<Recipient> {
+  using early = new Destinations()
+  if (origin.isBuilt) await early.open(target, origin, flags)
+  announcement.resume(early.all)
+  // Which keys are in the way of an undo depends on the flush.
+  if (!announcement.isAdmitted && !flags.beforeFlush) await early.refuseToOverwrite(origin, flags)
+  const timelines = await Promise.all(
+    (flags.from || flags.history ? early.all : []).map(each => each.awaitBackups()),
+  )
+  return {
+    timelines: timelines.filter(timeline => timeline !== undefined),
+    isEmpty: early.all.every(({ before }) => keyCount(before) === 0),
+    pin: announcement.pin,
+  }
+}
+
+/** A flush leaves the functions, but another restore since then may have replaced them. */
+function keepsFunctions(
+  { pin, isOverwritten }: Opened,
+  all: readonly Destination[],
+  flags: RestoreFlags,
+): boolean {
+  if (!pin?.isUndo) return isSelection(flags)
+  return !(flags.replace && isOverwritten && all.every(({ dbs }) => dbs === null))
+}
+
+/** What to say if it stops half way. A target that keeps no plan needs flags that name the same data. */
+function againText({ points }: Opened, { pending, isShard }: Destination, flags: RestoreFlags): string {
+  const isMerged = flags.merge || ((isShard || flags.beforeFlush) && !flags.replace)
+  const moment =
+    points && pending === null
+      ? [flags.beforeFlush && '--before-flush', '--at', timeText(points[0]!.timeMs)]
+      : []
+  const how = [...moment, !isSelection(flags) && (isMerged ? '--merge' : '--replace')]
+    .filter(Boolean)
+    .join(' ')
+  return `The restore is incomplete; run it again${how && ` with ${how}`}.`
 }
 
 async function forecast(
@@ -173,20 +159,22 @@ async function forecast(
 }
 
 interface Load {
-  readonly file: OpenFile
-  readonly libraries: readonly Uint8Array[]
+  readonly opened: Opened
+  /** Null leaves those of the target. */
+  readonly libraries: readonly Uint8Array[] | null
   readonly indexes: readonly StoredIndex[]
-  /** What to say if it stops half way. */
-  readonly again: string
+  readonly announcement: Announcement
 }
 
 /** The first change is that of the functions, all or none on each primary. */
 async function write(
-  { file, libraries, indexes, again }: Load,
+  { opened, libraries, indexes, announcement }: Load,
   { all, isFollowed }: Destinations,
   target: Target,
   flags: RestoreFlags,
 ): Promise<Outcome[]> {
+  const { file, scope = EVERYTHING } = opened
+  const again = againText(opened, all[0]!, flags)
   for (const destination of all) await destination.loadFunctions(libraries, flags.replace === true)
   process.once('SIGINT', () => {
     warn(again)
@@ -202,7 +190,10 @@ async function write(
     all[0] = next
     // The new primary may lack any part of what the old one had accepted.
     warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
-    const functions = next.loadFunctions(libraries, flags.replace === true)
+    next.confine(scope, flags.replace === true)
+    const functions = announcement
+      .begin(all, opened)
+      .then(() => next.loadFunctions(libraries, flags.replace === true))
     result = await attempt(functions.then(() => transfer(file, indexes, all, flags)))
   }
   return result
@@ -227,19 +218,19 @@ async function inspect(
   const parts = destinations.map(destination => {
     const needs: Needs = {
       keys: 0,
-      bytes: 0,
       longestString: 0,
       longestPaged: 0,
       fieldExpiry: false,
       samples: new Map(),
     }
-    return { destination, needs }
+    return { destination, needs, footprint: new Footprint(destination) }
   })
-  const visit = ({ key, value, bytes, expireAtMs }: Visited) => {
-    const { destination, needs } = parts.find(part => part.destination.takes(key))!
+  const visit = (visited: Visited) => {
+    const { key, value, bytes, expireAtMs } = visited
+    const { destination, needs, footprint } = parts.find(part => part.destination.takes(key))!
     if (destination.hasPassed(expireAtMs)) return
     needs.keys++
-    needs.bytes += bytes
+    footprint.add(visited)
     if (value instanceof ByteSlice) {
       needs.longestString = Math.max(needs.longestString, value.len)
       return
@@ -280,13 +271,14 @@ async function transfer(
   file: OpenFile,
   indexes: readonly StoredIndex[],
   destinations: readonly Destination[],
-  { replace, match, onlyDb, quiet = false }: RestoreFlags,
+  flags: RestoreFlags,
 ): Promise<Outcome[]> {
+  const { replace, match, onlyDb, quiet = false } = flags
   if (replace) for (const destination of destinations) await destination.empty()
   const created = await restoreIndexes(destinations[0]!.wire, indexes)
   const parts = destinations.map(destination => ({
     destination,
-    requests: new Requests(destination.wire, destination),
+    requests: new Requests(destination, keepsExisting(flags)),
     keys: { sent: 0, expired: 0 },
     confirmedBytes: 0,
   }))
@@ -314,11 +306,13 @@ async function transfer(
   for (const { requests } of parts) await requests.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
   const outcomes: Outcome[] = []
-  for (const { destination, keys } of parts) {
+  for (const { destination, keys, requests } of parts) {
     const places = await destination.secure()
     outcomes.push({
       where: destination.wire.where,
-      ...keys,
+      sent: keys.sent - requests.kept,
+      expired: keys.expired,
+      kept: requests.kept,
       indexes: outcomes.length === 0 ? created : 0,
       places,
     })
@@ -331,6 +325,8 @@ function summary(libraries: readonly Uint8Array[], done: Outcome): string {
     libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
   const indexes = done.indexes > 0 ? ` and ${count(done.indexes, 'index', 'indexes')}` : ''
   const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''
+  const kept = done.kept > 0 ? `, which keeps its own value of ${count(done.kept, 'key')}` : ''
   const places = done.places.length > 0 ? `; the data is ${done.places.join(' and ')}` : ''
-  return `Restored ${count(done.sent, 'key')}${expired}${functions}${indexes} to ${done.where}${places}.`
+  const keys = `${count(done.sent, 'key')}${expired}`
+  return `Restored ${keys}${functions}${indexes} to ${done.where}${kept}${places}.`
 }

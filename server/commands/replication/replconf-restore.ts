@@ -17,10 +17,13 @@ const FORM = /^(\w{8}) (\d{1,15})(?: [ -~]*)?$/
 /** Returns false, without a reply, for another request. */
 export function answerRestore(ctx: NodeContext, args: Args): boolean {
   const isEnd = args.is(1, 'RESTORE-END')
-  if (args.is(1, 'RESTORE-PENDING')) ctx.reply.bulkText(ctx.server.metadata.get('restore', 'pending') ?? '')
-  else if (isEnd || args.is(1, 'RESTORE-BEGIN'))
-    announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
-  else return false
+  const isQuestion = args.is(1, 'RESTORE-PENDING')
+  if (!isEnd && !isQuestion && !args.is(1, 'RESTORE-BEGIN')) return false
+  const { client, reply, server } = ctx
+  if (!server.host.users.get(client.user)?.mayRun('restore'))
+    reply.error('NOPERM Only a user who may run RESTORE announces a restore')
+  else if (isQuestion) reply.bulkText(server.metadata.get('restore', 'pending') ?? '')
+  else announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
   return true
 }
 
@@ -35,13 +38,12 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
   const undoMs = pendingId === id ? Number(firstMs) : timeMs
   if (!isEnd) metadata.set('restore', 'pending', `${undoMs} ${text}`)
   else if (pendingId === id) metadata.delete('restore', 'pending')
+  if (!isEnd) ctx.server.restorer = ctx.client
   ctx.reply.integer(undoMs)
 }
 
-function refusal({ client, node: { quorum, replication }, server }: NodeContext): string | null {
-  const { host, pauses } = server
-  if (!host.users.get(client.user)?.mayRun('restore'))
-    return 'NOPERM Only a user who may run RESTORE announces a restore'
+function refusal({ node: { quorum, replication }, server }: NodeContext): string | null {
+  const { pauses } = server
   if (replication.wiring.engine.propagation.inTransaction)
     return 'ERR A restore cannot be announced in a transaction'
   if (server.loading) return errors.loading

@@ -14,6 +14,7 @@ export type Kind =
   | 'migration'
   | 'slots'
   | 'backup-slots'
+  | 'backup-config'
   | 'restore'
   | 'marker-names'
   | 'user'
@@ -30,6 +31,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   slots: { version: 1, isOfShard: true },
   /** server/backup/slot-claim.ts */
   'backup-slots': { version: 1, isOfShard: true },
+  /** server/backup/own-config.ts */
+  'backup-config': { version: 1, isOfShard: true },
   /** server/commands/replication/replconf-restore.ts */
   restore: { version: 1, isOfShard: true },
   /** marker-names.ts */

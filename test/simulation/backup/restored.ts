@@ -1,5 +1,7 @@
 /* Restores from a simulated store with the code of `holdfast restore`, into a server that only the test reads. */
-import { momentAt, momentBeforeFlush } from '../../../cli/backups/moment.ts'
+
+import { lastAccident, momentBefore } from '../../../cli/backups/flushes.ts'
+import { momentAt } from '../../../cli/backups/moment.ts'
 import { Owners } from '../../../cli/backups/owners.ts'
 import { rebuild } from '../../../cli/backups/rebuild.ts'
 import { scratchEngine } from '../../../cli/backups/scratch-server.ts'
@@ -18,11 +20,10 @@ export async function restored(
   const own = (await Owners.of(world.store.forTools)).withFolder(folder)
   const histories = await ShardHistory.allIn(world.store.forTools, own?.folders)
   if (timeline) await histories[0].prefer(timeline, EPOCH_MS + atMs)
-  const moment = await (beforeFlush ? momentBeforeFlush : momentAt)(
-    histories,
-    EPOCH_MS + Math.floor(atMs),
-    db,
-  )
+  const untilMs = EPOCH_MS + Math.floor(atMs)
+  const moment = await (beforeFlush
+    ? momentBefore(histories, (await lastAccident(histories, untilMs, true, db)).rounds.at(-1))
+    : momentAt(histories, untilMs))
   const engine = scratchEngine({})
   const loader = new AofLoader(engine)
   const sink = (chunk: Uint8Array, length: number) => loader.push(chunk, 0, length)

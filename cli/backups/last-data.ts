@@ -1,0 +1,84 @@
+/** The last state with data: servers that have lost their disks go on archiving, and so do flushed ones. */
+import { warn } from '../tools/output.ts'
+import { lastAccident, momentBefore } from './flushes.ts'
+import { type Moment, momentAt } from './moment.ts'
+import type { ShardHistory } from './shard-history.ts'
+import { LATEST, timeText } from './times.ts'
+
+/** Clients may write before the first snapshot, so a start with this part of the earlier keys is empty. */
+const EMPTY_SHARE = 0.1
+
+/** From one empty start of all shards to the next. */
+interface Life {
+  readonly fromMs: number
+  /** Its last moment that can be restored. */
+  untilMs: number
+  readonly histories: Set<ShardHistory>
+}
+
+/** The latest first. */
+async function livesOf(histories: readonly ShardHistory[]): Promise<Life[]> {
+  const snapshots = histories.flatMap(each => each.snapshots).sort((a, b) => a.timeMs - b.timeMs)
+  const empty = snapshots.filter(({ keys }, at) => at > 0 && keys <= EMPTY_SHARE * snapshots[at - 1]!.keys)
+  const periods = []
+  for (const history of empty.length === 0 ? [] : histories)
+    for (const period of (await history.survey()).periods) periods.push({ ...period, history })
+  const lives: Life[] = []
+  for (const { fromMs, untilMs, history } of periods.sort((a, b) => a.fromMs - b.fromMs)) {
+    if (lives.length === 0 || (fromMs > lives[0]!.untilMs && empty.some(({ timeMs }) => timeMs === fromMs)))
+      lives.unshift({ fromMs, untilMs, histories: new Set() })
+    lives[0]!.untilMs = Math.max(lives[0]!.untilMs, untilMs)
+    lives[0]!.histories.add(history)
+  }
+  return lives.length > 1 ? lives : [{ fromMs: 0, untilMs: LATEST, histories: new Set(histories) }]
+}
+
+/** Not the end of the life before: its log may go on after a missing segment, and that is to be told. */
+async function timeBefore(life: Life | undefined): Promise<number> {
+  if (life === undefined) return LATEST
+  let firstMs = life.fromMs
+  for (const history of life.histories) {
+    const { timeline, offset } = history.snapshots.find(({ timeMs }) => timeMs >= life.fromMs)!
+    // A snapshot that was taken right at a mark has the time of the next one.
+    const point = await history.pointAt(life.fromMs - 1)
+    if (point?.segment.timeline === timeline && point.offset === offset)
+      firstMs = Math.min(firstMs, point.timeMs)
+  }
+  return firstMs - 1
+}
+
+/** Whether the end of the life before has been restored in it. */
+async function isHeir({ histories }: Life, before: Life): Promise<boolean> {
+  const restores = (await Promise.all([...histories].map(history => history.restores()))).flat()
+  return restores.some(({ sourceMs, endMs }) => endMs !== null && sourceMs === before.untilMs)
+}
+
+/**
+ * The moments that may be the last with data, the latest first; the caller stops at one that has keys.
+ * @param isTargets the last life is the target's own, so it has those keys already
+ */
+export async function* lastMoments(
+  all: readonly ShardHistory[],
+  untilMs: number,
+  isTargets: boolean,
+): AsyncGenerator<Moment> {
+  const every = await livesOf(all)
+  const lives = every.filter(({ fromMs }) => fromMs <= untilMs)
+  if (lives.length > 1 && !(await isHeir(lives[0]!, lives[1]!))) {
+    const start = `The servers started empty at ${timeText(lives[0]!.fromMs)}`
+    if (isTargets) lives.shift()
+    warn(
+      isTargets
+        ? `${start}, so this takes what they had before.`
+        : `${start}; what they had before ends at ${timeText(lives[1]!.untilMs)}.`,
+    )
+  }
+  for (const life of lives) {
+    const histories = [...life.histories]
+    const endMs = Math.min(untilMs, await timeBefore(every[every.indexOf(life) - 1]))
+    yield await momentAt(histories, LATEST, endMs)
+    const flushes = (await Promise.all(histories.map(history => history.flushes()))).flat()
+    if (flushes.some(({ timeMs }) => timeMs >= life.fromMs && timeMs <= endMs))
+      yield await momentBefore(histories, (await lastAccident(histories, endMs, true)).rounds.at(-1)!)
+  }
+}

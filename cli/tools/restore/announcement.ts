@@ -1,0 +1,126 @@
+/**
+ * Tells the primaries that a restore begins and has ended (server/commands/replication/replconf-restore.ts).
+ * Their backups then keep the state before it, and the same command finds its plan after an interruption.
+ * Redis, Valkey and release 0.3.0 answer with an error, and are restored without that.
+ */
+import { hash, randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Pin } from '../../backups/choice.ts'
+import { timeText } from '../../backups/times.ts'
+import { shellWord } from '../../hints.ts'
+import { Mistake } from '../../mistake.ts'
+import { textOf } from '../connect/wire.ts'
+import { sentence } from '../failure.ts'
+import { warn } from '../output.ts'
+import type { Destination } from './destination.ts'
+import { isSelection, overwrites, type RestoreFlags } from './flags.ts'
+import type { Opened, Origin } from './origin.ts'
+
+/** After this time the same words are a new restore. */
+const RESUME_MS = 24 * 3_600_000
+const POLL_MS = 50
+
+export class Announcement {
+  /** Of the interrupted restore that this one repeats. */
+  pin: Pin | undefined
+  /** Whether that one had found the target empty, so that its keys are no reason to refuse. */
+  isAdmitted = false
+  private id = randomBytes(4).toString('hex')
+  /** A digest of the words that name the data. */
+  private readonly request: string
+  private readonly flags: RestoreFlags
+
+  constructor({ path }: Origin, flags: RestoreFlags) {
+    const { at, beforeFlush, from, history, timeline, match, onlyDb } = flags
+    this.flags = flags
+    this.request = hash(
+      'sha1',
+      JSON.stringify([
+        path === '-' ? this.id : path,
+        at,
+        beforeFlush,
+        from,
+        history,
+        timeline,
+        match,
+        onlyDb,
+      ]),
+    )
+  }
+
+  resume(destinations: readonly Destination[]): void {
+    for (const { pending } of destinations) {
+      const [, id, , request, time, mode, until, kind, history] = pending?.split(' ') ?? []
+      if (request !== this.request || !(Math.abs(Date.now() - Number(time)) < RESUME_MS)) continue
+      this.id = id!
+      this.isAdmitted = mode === 'fill'
+      if (Number(until) > 0) this.pin = { history, untilMs: Number(until), isUndo: kind === 'undo' }
+      if (!this.flags.quiet) warn(`Repeating the interrupted restore of ${timeText(Number(time))}.`)
+      return
+    }
+  }
+
+  /** Returns the time that undoes the restore; 0 if the target has not named one. */
+  async begin(destinations: readonly Destination[], { sourceMs = 0, pin }: Opened): Promise<number> {
+    const mode = overwrites(this.flags) ? 'overwrite' : 'fill'
+    const plan = [
+      this.request,
+      Date.now(),
+      mode,
+      pin?.untilMs ?? 0,
+      pin?.isUndo ? 'undo' : 'whole',
+      pin?.history ?? '',
+    ]
+    const times = await Promise.all(
+      destinations.map(each => tell(each, 'RESTORE-BEGIN', [this.id, sourceMs, ...plan])),
+    )
+    return times.includes(0) ? 0 : times[0]!
+  }
+
+  async end(destinations: readonly Destination[], { sourceMs = 0 }: Opened): Promise<void> {
+    for (const each of destinations) await tell(each, 'RESTORE-END', [this.id, sourceMs])
+  }
+}
+
+async function tell(
+  { wire, pending }: Destination,
+  verb: string,
+  words: (string | number)[],
+): Promise<number> {
+  if (pending === null) return 0
+  for (const deadline = performance.now() + wire.patienceMs; ; await sleep(POLL_MS)) {
+    const reply = await wire.ask('REPLCONF', verb, words.join(' '))
+    if (reply.kind !== 'error') return Number(textOf(reply))
+    if (!`${reply.bytes}`.startsWith('TRYAGAIN') || performance.now() > deadline)
+      throw new Mistake(sentence(`${wire.where} refused the restore: ${reply.bytes}`))
+  }
+}
+
+/** Waits until the store has the present state: the restore's own writes may overflow what is held for it. */
+export async function tellUndo(
+  destinations: readonly Destination[],
+  undoMs: number,
+  flags: RestoreFlags,
+): Promise<void> {
+  const { before } = destinations[0]!
+  if (before.backup_location === undefined) return
+  if ((await Promise.all(destinations.map(each => each.awaitBackups()))).includes(undefined))
+    warn('The backups lack the present state of the target; until they have it, this cannot be undone.')
+  if (flags.quiet) return
+  const { credentialsFile, keyFile, s3Endpoint, s3Auth, from, match, onlyDb } = flags
+  const isOwnStore = (from ?? before.backup_location) === before.backup_location
+  const given = isOwnStore
+    ? {
+        's3-endpoint': s3Endpoint,
+        's3-auth': s3Auth,
+        'credentials-file': credentialsFile,
+        'key-file': keyFile,
+      }
+    : {}
+  const access = Object.entries(given).map(([flag, value]) => (value ? ` --${flag} ${shellWord(value)}` : ''))
+  const at = `--at ${timeText(undoMs || Number(before.server_time_usec) / 1000)}${access.join('')}`
+  // After a selection, --replace would also take back what clients have written to other keys.
+  if (!isSelection(flags)) return warn(`"holdfast restore --replace ${at}" undoes this.`)
+  const selection = [match && '--match', onlyDb !== undefined && '--only-db'].filter(Boolean).join(' and ')
+  warn(`"holdfast restore ${at}" with the same ${selection} brings back what this overwrites.`)
+}

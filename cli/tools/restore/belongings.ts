@@ -1,0 +1,147 @@
+/**
+ * What a deployment had beside its data: users, settings and scripts. Whatever could lock somebody out of the
+ * target, or was chosen for other machines, is only named.
+ */
+
+import { defaultSettings } from '../../../server/backup/own-config.ts'
+import { dataStructures } from '../../../server/config/directives/data-structures.ts'
+import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
+import type { Entry } from '../../../server/engine/metadata/format.ts'
+import { FLUSH, parseEntry, type SharedKind, topicOf } from '../../../server/sharing/entry.ts'
+import { NODE_USER } from '../../../shared/acl/node-user.ts'
+import { DEFAULT_USER } from '../../../shared/acl/users.ts'
+import { utf8 } from '../../../shared/config/split-args.ts'
+import { Mistake } from '../../mistake.ts'
+import { textOf, type Wire } from '../connect/wire.ts'
+import { sentence } from '../failure.ts'
+import { count, warn } from '../output.ts'
+import { type Destination, setting } from './destination.ts'
+import { isSelection, type RestoreFlags } from './flags.ts'
+
+/** These neither delete keys nor turn clients away. */
+const HARMLESS = /^(notify-keyspace-events$|(lfu|lazyfree|slowlog|commandlog|latency|acllog|search)-)/
+
+interface Item {
+  readonly name: string
+  readonly value: string
+  /** Whether a command had made it under `shared-config`. */
+  readonly isShared: boolean
+}
+
+function itemsOf(kind: SharedKind, metadata: readonly Entry[]): Item[] {
+  const items = new Map<string, Item>()
+  for (const each of metadata) {
+    const shared = each.kind === kind && parseEntry({ kind, name: each.name }, each.value)
+    const topic = topicOf(each.name)
+    if (shared) items.set(shared.name, { ...shared, isShared: true })
+    else if (each.kind === 'backup-config' && topic.kind === kind && !items.has(topic.name))
+      items.set(topic.name, { name: topic.name, value: each.value, isShared: false })
+  }
+  return [...items.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+}
+
+const namesOf = (items: readonly Item[]): string => items.map(({ name }) => utf8(name)).join(', ')
+
+/** The users with which the operator, the servers and the sentinels log in. */
+async function vitalUsers(wire: Wire): Promise<Set<string | null | undefined>> {
+  const clients = textOf(await wire.ask('CLIENT', 'LIST')).split('\n')
+  const nodes = clients.filter(line => / name=sentinel-| flags=\w*S/.test(line))
+  const own = [textOf(await wire.ask('ACL', 'WHOAMI')), await setting(wire, 'masteruser')]
+  return new Set([DEFAULT_USER, NODE_USER, ...own, ...nodes.map(line => / user=([^ ]+)/.exec(line)?.[1])])
+}
+
+export class Belongings {
+  private readonly users: Item[] = []
+  private readonly settings: Item[] = []
+  private scripts: Item[] = []
+  private isShared = false
+
+  /** Changes nothing, and names what will be left out. */
+  static async of(
+    metadata: readonly Entry[],
+    { wire }: Destination,
+    flags: RestoreFlags,
+  ): Promise<Belongings> {
+    const chosen = new Belongings()
+    const { from, history, quiet, withUsers = false } = flags
+    if (!withUsers && (!(from ?? history) || isSelection(flags))) return chosen
+    chosen.isShared = (await setting(wire, 'shared-config')) === 'yes'
+    chosen.scripts = itemsOf('script', metadata).filter(
+      ({ name, value }) => name !== FLUSH.name && value !== '',
+    )
+    const notes = [
+      await chosen.chooseUsers(
+        itemsOf('user', metadata).filter(({ value }) => value !== ''),
+        wire,
+        withUsers,
+      ),
+      await chosen.chooseSettings(itemsOf('setting', metadata), wire, withUsers),
+    ]
+    for (const note of notes) if (note !== null && !quiet) warn(note)
+    const fleeting = chosen.isShared ? '' : namesOf([...chosen.users, ...chosen.settings])
+    if (fleeting !== '')
+      warn(
+        `Without shared-config yes, only the primaries get these, until they restart; ` +
+          `put them into the files of all servers: ${fleeting}.`,
+      )
+    return chosen
+  }
+
+  /** Such as `2 users`. */
+  get counts(): string[] {
+    const kinds = Object.entries({ user: this.users, setting: this.settings, script: this.scripts })
+    return kinds.filter(([, { length }]) => length > 0).map(([kind, { length }]) => count(length, kind))
+  }
+
+  /** A refusal does not stop the others. */
+  async restore(destinations: readonly Destination[]): Promise<void> {
+    const refusals: string[] = []
+    for (const { wire } of this.isShared ? destinations.slice(0, 1) : destinations) {
+      const send = async (what: string, ...words: string[]): Promise<void> => {
+        const error = await wire.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
+        if (error !== null) refusals.push(`${wire.where} refused the ${utf8(what)}: ${error}`)
+      }
+      for (const { name, value } of this.scripts) await send(`script ${name}`, 'SCRIPT', 'LOAD', value)
+      for (const { name, value } of this.settings) await send(`setting ${name}`, 'CONFIG', 'SET', name, value)
+      for (const { name, value } of this.users)
+        await send(`user ${name}`, 'ACL', 'SETUSER', name, 'reset', ...JSON.parse(value))
+    }
+    if (refusals.length > 0) throw new Mistake(sentence(`The keys are restored, but ${refusals.join('; ')}`))
+  }
+
+  /** The target's own files count for more than those of the backup. */
+  private async chooseUsers(users: readonly Item[], wire: Wire, isAsked: boolean): Promise<string | null> {
+    if (users.length === 0) return null
+    const vital = await vitalUsers(wire)
+    const listed = await wire.ask('ACL', 'USERS')
+    const present = new Set('items' in listed ? listed.items.map(textOf) : [])
+    const stays = ({ name, isShared }: Item): boolean => vital.has(name) || (!isShared && present.has(name))
+    const { kept = [], taken = [] } = Object.groupBy(users, user => (stays(user) ? 'kept' : 'taken'))
+    if (!isAsked)
+      return taken.length === 0
+        ? null
+        : `The backup also has ${count(taken.length, 'user')}, which --with-users restores.`
+    this.users.push(...taken)
+    return kept.length === 0 ? null : `These users stay as the target has them: ${namesOf(kept)}.`
+  }
+
+  /** Only where the target has the default. */
+  private async chooseSettings(
+    settings: readonly Item[],
+    wire: Wire,
+    isAsked: boolean,
+  ): Promise<string | null> {
+    const left: string[] = []
+    for (const item of settings.filter(({ name }) => SHARED_DIRECTIVES.has(name))) {
+      const { name, value } = item
+      const present = await setting(wire, name)
+      if (present === value) continue
+      const isHarmless = HARMLESS.test(name) || dataStructures.some(each => each.name === name)
+      if (isAsked && isHarmless && present === defaultSettings().get(name)) this.settings.push(item)
+      else left.push(`${name} ${value}`)
+    }
+    return left.length === 0
+      ? null
+      : `These settings were different, and are not restored: ${left.join(', ')}.`
+  }
+}

@@ -1,0 +1,52 @@
+/** All primaries of the target of a restore. */
+import { primariesWith } from '../../cluster/primaries.ts'
+import { Mistake } from '../../mistake.ts'
+import { locate } from '../connect/locate.ts'
+import type { Target } from '../connect/target.ts'
+import { attempt } from '../failure.ts'
+import { Destination, InCluster } from './destination.ts'
+import { keepsExisting, overwrites, type RestoreFlags } from './flags.ts'
+import type { Origin } from './origin.ts'
+
+/** The second file of a backup would delete the keys of the first. */
+const NO_REPLACE =
+  'A cluster is restored file by file, so without --replace: send FLUSHALL to each primary, and use --merge.'
+
+/** The primaries of a target, with a connection to each. */
+export class Destinations implements Disposable {
+  readonly all: Destination[] = []
+  /** Whether sentinels have named the primary, and so would name its successor. */
+  isFollowed = false
+
+  async open(target: Target, { isWhole }: Origin, flags: RestoreFlags): Promise<void> {
+    const { address, through } = await locate(target)
+    const single = await attempt(Destination.open(address, target))
+    this.isFollowed = through !== null
+    if (single instanceof InCluster) {
+      if (flags.replace && !isWhole) throw new Mistake(NO_REPLACE)
+      for (const primary of await primariesWith(address, target))
+        this.all.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
+    } else if (single instanceof Mistake) throw single
+    else this.all.push(single)
+  }
+
+  async refuseToOverwrite({ isWhole }: Origin, flags: RestoreFlags): Promise<void> {
+    for (const destination of overwrites(flags) ? [] : this.all) {
+      const holdings = await destination.holdings()
+      // A flush leaves the functions.
+      if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
+      const replace = destination.isShard && !isWhole ? '' : '--replace deletes them, '
+      const source = isWhole ? 'backup' : 'file'
+      const some = isWhole ? ', and --match or --only-db some of those' : ''
+      const merge = keepsExisting(flags)
+        ? 'keeps them and adds the others'
+        : `overwrites those that the ${source} has${some}`
+      const ways = `${replace}--merge ${merge}`
+      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const { wire } of this.all) wire.close()
+  }
+}

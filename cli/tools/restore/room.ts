@@ -1,0 +1,169 @@
+/**
+ * Whether the keys fit below a primary's maxmemory, before anything is changed. Their memory is computed as
+ * Holdfast lays them out; for Redis and Valkey that is an estimate.
+ */
+import { INLINE_MAX } from '../../../server/keyspace/records.ts'
+import { blockSize, largeSize, SMALL_MAX } from '../../../server/memory/size-classes.ts'
+import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { Mistake } from '../../mistake.ts'
+import { type Fields, isOurs, keyCount, product } from '../connect/fields.ts'
+import { textOf } from '../connect/wire.ts'
+import { size } from '../output.ts'
+import { readRdb, type Visited } from '../rdb-file.ts'
+import { type Destination, infoOf } from './destination.ts'
+import { keepsExisting, type RestoreFlags } from './flags.ts'
+import { keyFilter } from './key-filter.ts'
+import type { Opened } from './origin.ts'
+
+/** Of a record: its head, an expiry (and as much again in the index), and the reference to a long string. */
+const [HEAD_BYTES, EXPIRY_BYTES, BLOB_BYTES] = [8, 12, 12]
+/** A table doubles when its buckets have about this many keys. */
+const [BUCKET_BYTES, BUCKET_KEYS] = [64, 10.5]
+/** What a key and an expiry take more in Redis up to 7, and in later ones and Valkey. */
+const PEER_BYTES = { old: { key: 56, expiry: 16 }, new: { key: 20, expiry: 0 } }
+/** The data of a full server may come out this much larger. The server allows a restore more than both. */
+const [SLACK_SHARE, LAST_VALUE_MAX] = [0.03, 16 * 2 ** 20]
+
+function allocated(bytes: number): number {
+  return bytes > SMALL_MAX ? largeSize(bytes) : blockSize(bytes)
+}
+
+/** The memory that keys will take on one primary. */
+export class Footprint {
+  records = 0
+  largest = 0
+  /** The keys of each table: a database has one, or a slot. */
+  private readonly counts = new Map<number, number>()
+  private readonly destination: Destination
+  private readonly isLimited: boolean
+  private readonly extra = { key: 0, expiry: 0 }
+
+  constructor(destination: Destination) {
+    const { before } = destination
+    this.destination = destination
+    this.isLimited = Number(before.maxmemory) > 0
+    if (!isOurs(before)) this.extra = PEER_BYTES[/ [2-7]\./.test(product(before)) ? 'old' : 'new']
+  }
+
+  get tables(): number {
+    const bytesOf = (keys: number): number =>
+      BUCKET_BYTES * 2 ** Math.max(1, Math.ceil(Math.log2(keys / BUCKET_KEYS)))
+    return this.counts.values().reduce((sum, keys) => sum + bytesOf(keys), 0)
+  }
+
+  get keys(): number {
+    return this.counts.values().reduce((sum, keys) => sum + keys, 0)
+  }
+
+  add(visited: Visited): void {
+    if (!this.isLimited) return
+    const { db, key } = visited
+    const table = this.destination.isShard ? keySlot(key.bytes, key.off, key.len) : db
+    const bytes = this.bytesOf(visited)
+    this.counts.set(table, (this.counts.get(table) ?? 0) + 1)
+    this.records += bytes
+    this.largest = Math.max(this.largest, bytes)
+  }
+
+  bytesOf({ key, value, bytes, expireAtMs }: Visited): number {
+    const named = key.len + (expireAtMs < 0 ? 0 : EXPIRY_BYTES)
+    const beside = this.extra.key + (expireAtMs < 0 ? 0 : EXPIRY_BYTES + this.extra.expiry)
+    if (!(value instanceof ByteSlice)) return beside + named + bytes
+    if (value.len <= INLINE_MAX) return beside + allocated(HEAD_BYTES + named + value.len)
+    return beside + allocated(HEAD_BYTES + named + BLOB_BYTES) + allocated(value.len)
+  }
+}
+
+function sumOf(info: Fields, ...names: string[]): number {
+  return names.reduce((sum, name) => sum + (Number(info[name]) || 0), 0)
+}
+
+/** @throws Mistake */
+export async function expectRoom(
+  destination: Destination,
+  footprint: Footprint,
+  opened: Opened,
+  flags: RestoreFlags,
+): Promise<void> {
+  const { wire, dbs, pending } = destination
+  const { records, tables, largest } = footprint
+  if (records === 0) return
+  const info = await infoOf(wire)
+  const maxmemory = Number(info.maxmemory) || Infinity
+  const evicts = info.maxmemory_policy !== 'noeviction'
+  // A full server has taken one write too many, or has evicted just enough.
+  const mayBeFull = pending !== null && (!evicts || opened.points !== undefined)
+  const slack = mayBeFull
+    ? SLACK_SHARE * maxmemory + tables / 2 + (evicts ? 0 : Math.min(largest, LAST_VALUE_MAX))
+    : 0
+  const backlog = Math.min(sumOf(info, 'mem_replication_backlog'), sumOf(info, 'repl_backlog_size'))
+  const isLogged = info.repl_backlog_active === '1' && !(mayBeFull && (!evicts || flags.beforeFlush))
+  const bytes =
+    records + tables + (isLogged ? Math.min(records, sumOf(info, 'repl_backlog_size') - backlog) : 0)
+  const idle = sumOf(info, 'used_memory_startup', 'used_memory_scripts', 'mem_clients_normal') + backlog
+  let others = idle
+  if (keyCount(info) > 0 && !(flags.replace && dbs === null) && idle + bytes <= maxmemory + slack) {
+    others = sumOf(info, 'used_memory') - sumOf(info, 'mem_not_counted_for_evict')
+    if (others + bytes > maxmemory + slack)
+      others -= await (flags.replace
+        ? bytesInDbs(destination)
+        : bytesInBoth(destination, footprint, opened, flags))
+  }
+  if (others + bytes <= maxmemory + slack) return
+  const need = `the keys take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
+  throw new Mistake(
+    `${wire.where} cannot take ${opened.points ? 'the backup' : 'the file'}, and is unchanged: ${need}, ` +
+      `and its maxmemory is ${size(maxmemory)}${evicts ? ', so it would evict keys' : ''}.`,
+  )
+}
+
+/** What emptying its databases frees. */
+async function bytesInDbs({ wire, dbs }: Destination): Promise<number> {
+  let bytes = 0
+  for (const db of dbs!) {
+    await wire.ask('SELECT', String(db))
+    let cursor = '0'
+    do {
+      const reply = await wire.ask('SCAN', cursor, 'COUNT', '1000')
+      const [next, page] = 'items' in reply ? reply.items : []
+      if (page === undefined || !('items' in page)) break
+      const keys = page.items.filter(key => 'bytes' in key)
+      for (const key of keys) wire.send(['MEMORY', 'USAGE', key.bytes])
+      for (const _ of keys) bytes += Number(textOf(await wire.reply())) || 0
+      cursor = textOf(next)
+    } while (cursor !== '0')
+  }
+  return bytes
+}
+
+/** Of each key that both the file and the server have, the memory of the value that gives way. */
+async function bytesInBoth(
+  destination: Destination,
+  footprint: Footprint,
+  { file }: Opened,
+  flags: RestoreFlags,
+): Promise<number> {
+  const { wire } = destination
+  const tableBytes = footprint.tables / footprint.keys
+  const asked: number[] = []
+  let [bytes, db] = [0, -1]
+  const visit = (visited: Visited): void => {
+    if (!destination.takes(visited.key) || destination.hasPassed(visited.expireAtMs)) return
+    if (visited.db !== db) {
+      db = visited.db
+      wire.send(['SELECT', String(db)])
+      asked.push(0)
+    }
+    wire.send(['MEMORY', 'USAGE', Buffer.from(visited.key.copy())])
+    asked.push(footprint.bytesOf(visited) + tableBytes)
+  }
+  const settle = async (): Promise<void> => {
+    for (const ours of asked.splice(0)) {
+      const theirs = Number(textOf(await wire.reply()))
+      if (theirs > 0) bytes += keepsExisting(flags) ? ours : theirs
+    }
+  }
+  await readRdb(file, settle, visit, { db: flags.onlyDb, names: keyFilter(flags.match) })
+  return bytes
+}
