@@ -21,6 +21,7 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { demandRoom } from './admission/arena-room.ts'
 import type { Gates } from './admission/gates.ts'
+import { MANY_ARGUMENTS } from './admission/heap-room.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
@@ -322,7 +323,7 @@ export class Engine<Parts extends object = object> {
     this.timer.begin(entry)
     try {
       if (keyspace.arena.crowded) demandRoom(keyspace, client, entry, args)
-      if (entry.usesHeap) this.server.heapRoom.demand(client, args)
+      if (entry.usesHeap || args.argc > MANY_ARGUMENTS) this.server.heapRoom.demand(client, entry, args)
       entry.run!(ctx, args)
     } catch (error) {
       refuseExhausted(ctx, entry.flags, error, reply.made + reply.pos + clients.delivered === made)

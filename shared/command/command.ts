@@ -105,7 +105,7 @@ export type Command<C> = {
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */
   system?: true
-  /** It makes objects on JavaScript's heap for each argument, so it is refused when that is full. */
+  /** It keeps objects on JavaScript's heap, so it is refused when that is full. */
   usesHeap?: true
   deprecated?: { since: string; replacedBy: string }
   keys?: KeySpec[]

@@ -17,7 +17,6 @@ export const jsonMset = jsonCommand({
   complexity: 'O(P+V) for P bytes that the path passes and V bytes of values.',
   syntax: '(key path value)...',
   flags: ['write', 'denyoom'],
-  usesHeap: true,
   keys: manyKeys(1, 3, 'RW', 'update'),
   run(ctx, args) {
     if (args.argc % 3 !== 1) throw new JsonError(wrongArity('json.mset'))

@@ -3,7 +3,9 @@
  * but subscriptions, watches, queues, scripts and labels do not. What adds to these reports an estimate
  * first, which decides when the heap is asked how full it is.
  */
+
 import { type Client, clientState } from '../../../shared/client/client.ts'
+import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Heap } from '../../../shared/ports/heap.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -11,6 +13,14 @@ import { NoRoom } from '../../memory/reserve.ts'
 
 export const HEAP_FULL = "OOM command not allowed when the server's JavaScript heap has no room for it."
 
+/** With more arguments, any command is taken to make objects for each, except those that are known not to. */
+export const MANY_ARGUMENTS = 1024
+const FLAT = new Set(
+  `mset msetnx mget del unlink exists touch lpush rpush lpushx rpushx hset hmset hmget hdel sadd srem
+  smismember zadd zrem zmscore pfadd geoadd bf.madd bf.mexists`.split(/[ \n]+/),
+)
+/** Unions, intersections and differences have a reader for each key. */
+const READER_BYTES = 4096
 /** Bytes between two questions to the heap. */
 const CREDIT = 1 << 20
 /** The objects for one argument, or for one queued request. */
@@ -35,13 +45,15 @@ export class HeapRoom {
   }
 
   /** Whether there is room to keep each argument. */
-  holds(args: Args): boolean {
-    return this.allows(args.extent() + args.argc * OBJECT_BYTES)
+  holds(args: Args, each = OBJECT_BYTES): boolean {
+    return this.allows(args.extent() + args.argc * each)
   }
 
   /** @throws NoRoom unless it `holds` them, or our primary has accepted them */
-  demand(client: Client, args: Args): void {
-    if (!client.has(clientState.master) && !this.holds(args)) throw new NoRoom(HEAP_FULL)
+  demand(client: Client, { name, definition }: CommandEntry, args: Args): void {
+    if (client.has(clientState.master) || FLAT.has(name)) return
+    const hasReaders = definition.group === 'set' || definition.group === 'sorted-set'
+    if (!this.holds(args, hasReaders ? READER_BYTES : OBJECT_BYTES)) throw new NoRoom(HEAP_FULL)
   }
 
   /** Whether the client's transaction may have one more request. */

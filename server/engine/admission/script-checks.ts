@@ -93,7 +93,7 @@ export class ScriptChecks {
       if (refusal !== null) return `-${refusal}`
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0
-    if (full && !obeyed) return `-${errors.oom}`
+    if (full && !obeyed) return `-${this.server.memoryError() ?? errors.oom}`
     const misplaced = this.server.inCluster ? this.slot(client, entry, args, terms) : null
     if (misplaced !== null) return misplaced
     if ((flags & flagBit.write) !== 0) terms.wrote = true

@@ -50,6 +50,11 @@ test.each(['SUBSCRIBE a', 'PSUBSCRIBE a', 'BLPOP a 0', 'SCRIPT LOAD return', 'TS
   },
 )
 
+test('many arguments are refused, unless the command makes no objects for them', () => {
+  const many = ' a'.repeat(2000)
+  expect(scene().room.pipeline(`SUNION${many}`, `SADD${many}`, 'SUNION a')).toBe(`${FULL} :1 ["a"]`)
+})
+
 test('a long transaction is refused as a whole, and a short one runs', () => {
   const { room } = scene()
   expect(room.pipeline('MULTI', ...Array(17).fill('INCR n'), 'EXEC')).toContain(`${FULL} -EXECABORT`)
