@@ -22,10 +22,12 @@ export function refuseExhausted(ctx: ServerContext, flags: number, error: unknow
   // Commands that run scripts have `no_mandatory_keys`.
   const onlyReads = (flags & (flagBit.readonly | flagBit.no_mandatory_keys)) === flagBit.readonly
   const refusal = refusalFor(error, onlyReads)
-  if (refusal === null || ctx.dirty > 0 || !(silent || (onlyReads && !ctx.inScript))) throw error
+  // Its lookups may have sent messages, of misses and expired keys, but no reply.
+  const mayReply = silent || error instanceof NoRoom
+  if (refusal === null || ctx.dirty > 0 || !(mayReply || (onlyReads && !ctx.inScript))) throw error
   const { client, server } = ctx
   if (server.keyspace.detached.held) server.keyspace.detached.discard()
-  if (silent) ctx.reply.error(refusal)
+  if (mayReply) ctx.reply.error(refusal)
   else closeExhausted(server, client, error)
 }
 

@@ -21,5 +21,5 @@ export const leaves = {
 export const ARENA_FULL = 'OOM command not allowed when the server has no room for more data.'
 export const DOES_NOT_FIT = 'The data is more than this server has room for'
 
-/** Thrown where nothing is half changed. The message is the error reply. */
+/** Thrown before a command has changed or replied anything. The message is the error reply. */
 export class NoRoom extends Error {}

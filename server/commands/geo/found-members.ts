@@ -25,6 +25,8 @@ export class FoundMembers {
   readonly distance: number[]
   /** Numbers in the order of the result. */
   order: number[]
+  /** Called with the number of members whenever it has doubled; may throw. */
+  onDoubled: (count: number) => void
   private used: number
   private readonly position: Position
 
@@ -36,6 +38,7 @@ export class FoundMembers {
     this.score = []
     this.distance = []
     this.order = []
+    this.onDoubled = () => {}
     this.used = 0
     this.position = new Position()
   }
@@ -85,6 +88,7 @@ export class FoundMembers {
     }
     copyBytes(bytes, off, this.bytes, this.used, len)
     const i = this.count++
+    if (i >= KEPT_MAX && (i & (i - 1)) === 0) this.onDoubled(i)
     this.off[i] = this.used
     this.len[i] = len
     this.score[i] = score

@@ -21,6 +21,7 @@ export function runSearch(ctx: ServerContext, args: Args, kind: SearchKind): voi
   const search = readSearch(ctx, args, kind, ref !== 0)
   if (search === null) return
   found.clear()
+  found.onDoubled = count => ctx.server.heapRoom.demandElements(ctx.client, count)
   if (search.shape !== null) found.search(zsets, search.shape, search.any ? search.count : 0)
   if (search.order !== 'none') found.sort(search.order)
   if (search.count > 0) found.keep(search.count)

@@ -171,6 +171,17 @@ export class TrimOptions {
     return true
   }
 
+  /** @throws NoRoom if `apply` would list more IDs of the open stream than the heap holds */
+  demandHeap({ client, server }: ServerContext, streams: Streams): void {
+    if (this.references === 'keep' || this.kind === 'none') return
+    const most = this.limit || streams.length
+    const count =
+      this.kind === 'minid'
+        ? streams.cursor.count(new StreamId(), this.minId, most)
+        : streams.length - this.maxLength
+    server.heapRoom.demandElements(client, Math.min(most, count))
+  }
+
   /** Trims the open stream; returns the number of removed entries. */
   apply(streams: Streams): number {
     const minId = this.kind === 'minid' ? this.minId : null

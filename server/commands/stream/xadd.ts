@@ -66,6 +66,7 @@ export const xadd = command<ServerContext>({
       idempotent.take(args, options.pidAt, options.iidAt, from)
       if (ref !== 0 && options.idForm === 'auto' && idempotent.answerDuplicate(ctx, args, streams)) return
     }
+    if (ref !== 0) options.demandHeap(ctx, streams)
     const error = newId(streams, ctx.now)
     if (error !== null) return reply.error(error)
     streams.append(id, args, from)

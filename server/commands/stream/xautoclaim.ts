@@ -51,6 +51,7 @@ export const xautoclaim = command<ServerContext>({
     if (ref === 0 || !streams.findGroup(args.buf, args.off[2]!, args.len[2]!)) {
       return reply.error(`NOGROUP No such key '${inError(args, 1)}' or consumer group '${inError(args, 2)}'`)
     }
+    ctx.server.heapRoom.demandElements(ctx.client, Math.min(most, streams.pending.size))
     run(ctx, args, streams, { minIdle: Math.max(0, Number(idle)), most, justId })
   },
 })

@@ -28,6 +28,7 @@ export const xtrim = command<ServerContext>({
     const { streams } = ctx.values
     ctx.db.changing()
     streams.open(ctx.db)
+    options.demandHeap(ctx, streams)
     const gone = options.apply(streams)
     reply.integer(gone)
     if (gone === 0) return

@@ -25,6 +25,7 @@ const READER_BYTES = 4096
 const CREDIT = 1 << 20
 /** The objects for one argument, or for one queued request. */
 const OBJECT_BYTES = 512
+const ELEMENT_BYTES = 192
 /** A collection helps if it leaves this share of the limit at most. */
 const COLLECTED_SHARE = 0.9
 /** Collections that do not help take at most one part in so many of the time. */
@@ -56,6 +57,12 @@ export class HeapRoom {
     if (!this.holds(args, hasReaders ? READER_BYTES : OBJECT_BYTES)) throw new NoRoom(HEAP_FULL)
   }
 
+  /** @throws NoRoom unless there is room for a small object for each of so many elements of a value */
+  demandElements(client: Client, count: number): void {
+    if (count <= MANY_ARGUMENTS || client.has(clientState.master)) return
+    if (!this.allows(count * ELEMENT_BYTES)) throw new NoRoom(HEAP_FULL)
+  }
+
   /** Whether the client's transaction may have one more request. */
   queues(client: Client): boolean {
     const short = client.has(clientState.master) ? SHORT_QUEUE_OF_PRIMARY : SHORT_QUEUE
@@ -74,8 +81,9 @@ export class HeapRoom {
     const start = clock.monotonicUs()
     if (bytes > heap.limit || start < this.collectsAtUs) return false
     heap.collect(false)
-    const fits = heap.used() + bytes <= heap.limit * COLLECTED_SHARE
-    if (!fits) this.collectsAtUs = start + (clock.monotonicUs() - start) * COLLECTION_SPACING
-    return fits
+    const used = heap.used()
+    if (used > heap.limit * COLLECTED_SHARE)
+      this.collectsAtUs = start + (clock.monotonicUs() - start) * COLLECTION_SPACING
+    return used + bytes <= heap.limit
   }
 }

@@ -106,6 +106,7 @@ test('with no address left, each write is refused without a trace, or needs none
 
 describe('a command that takes much more than it is sent', () => {
   const room = roomWith(400)
+  room.listen('KEAm')
   const long = 'A'.repeat(100_000)
   for (let n = 0; n < 300; n++) {
     room.say(`SADD set ${n}${long}`)

@@ -1,5 +1,7 @@
 // What clients keep on JavaScript's heap is refused before V8 would end the process.
+
 import { expect, test } from 'vitest'
+import { geoCommands } from '../../../server/commands/geo/index.ts'
 import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
 import { timeSeriesCommands } from '../../../server/commands/time-series/index.ts'
 import { HEAP_FULL } from '../../../server/engine/admission/heap-room.ts'
@@ -26,7 +28,7 @@ const greedy = command<ServerContext>({
 
 /** A server that has found its heap full, after the requests `first`. */
 function scene(...first: string[]) {
-  const room = new ServerRoom({}, [...scriptingCommands, ...timeSeriesCommands, greedy])
+  const room = new ServerRoom({}, [...geoCommands, ...scriptingCommands, ...timeSeriesCommands, greedy])
   const heap = {
     limit: LIMIT,
     live: LIMIT,
@@ -53,6 +55,19 @@ test.each(['SUBSCRIBE a', 'PSUBSCRIBE a', 'BLPOP a 0', 'SCRIPT LOAD return', 'TS
 test('many arguments are refused, unless the command makes no objects for them', () => {
   const many = ' a'.repeat(2000)
   expect(scene().room.pipeline(`SUNION${many}`, `SADD${many}`, 'SUNION a')).toBe(`${FULL} :1 ["a"]`)
+})
+
+test('commands that list many elements on the heap are refused before they change any', () => {
+  const fill = Array.from({ length: 4100 }, (_, n) => [`GEOADD g 1 1 ${n}`, `XADD s ${n + 1} f v`]).flat()
+  const { room } = scene(...fill, 'XGROUP CREATE s g 0', 'XREADGROUP GROUP g c STREAMS s >')
+  for (const request of [
+    'GEORADIUS g 1 1 1 km',
+    'XAUTOCLAIM s g d 0 0 COUNT 9999',
+    'XTRIM s MINID 4000 DELREF',
+    'XADD s DELREF MAXLEN 1 * f v',
+  ])
+    expect(room.say(request), request).toBe(FULL)
+  expect(room.pipeline('XLEN s', 'XTRIM s MINID 10 DELREF')).toBe(':4100 :9')
 })
 
 test('a long transaction is refused as a whole, and a short one runs', () => {
