@@ -1,4 +1,6 @@
 /** The last state with data: servers that have lost their disks go on archiving, and so do flushed ones. */
+import { factsIn } from '../../server/backup/facts.ts'
+import type { StoredSnapshot } from '../../server/backup/layout.ts'
 import { warn } from '../tools/output.ts'
 import { lastAccident, momentBefore } from './flushes.ts'
 import { type Moment, momentAt } from './moment.ts'
@@ -16,10 +18,28 @@ interface Life {
   readonly histories: Set<ShardHistory>
 }
 
+/** The first snapshot after each. Releases up to 0.3.0 record no starts, so any of theirs may be one. */
+async function emptyStarts({ store, shard, snapshots }: ShardHistory): Promise<StoredSnapshot[]> {
+  const facts = factsIn(await store.list(`${shard}/facts/`))
+  const starts = facts.filter(({ kind }) => kind === 'start').map(({ timeMs }) => timeMs)
+  return snapshots.filter(({ timeMs, keys }, at) => {
+    const before = snapshots[at - 1] ?? { timeMs: 0, keys: 0 }
+    const isSmall = keys <= EMPTY_SHARE * before.keys
+    const startMs = starts.find(ms => ms > before.timeMs && ms <= timeMs)
+    if (startMs === undefined) return isSmall && timeMs < (facts[0]?.timeMs ?? LATEST)
+    const nextMs = starts.find(ms => ms > timeMs) ?? LATEST
+    const kinds = facts.filter(fact => fact.timeMs >= startMs && fact.timeMs < nextMs).map(({ kind }) => kind)
+    // A folder has got its first keys, and not from the files of another.
+    return isSmall || (kinds.includes('data') && !kinds.includes('from'))
+  })
+}
+
 /** The latest first. */
 async function livesOf(histories: readonly ShardHistory[]): Promise<Life[]> {
-  const snapshots = histories.flatMap(each => each.snapshots).sort((a, b) => a.timeMs - b.timeMs)
-  const empty = snapshots.filter(({ keys }, at) => at > 0 && keys <= EMPTY_SHARE * snapshots[at - 1]!.keys)
+  const firstMs = Math.min(...histories.map(({ snapshots }) => snapshots[0]!.timeMs))
+  const empty = (await Promise.all(histories.map(emptyStarts)))
+    .flat()
+    .filter(({ timeMs }) => timeMs > firstMs)
   const periods = []
   for (const history of empty.length === 0 ? [] : histories)
     for (const period of (await history.survey()).periods) periods.push({ ...period, history })
@@ -73,6 +93,8 @@ export async function* lastMoments(
         : `${start}; what they had before ends at ${timeText(lives[1]!.untilMs)}.`,
     )
   }
+  if (isTargets && lives[0] === every[0])
+    warn('The target itself has archived the latest state; "holdfast backups" lists earlier times for --at.')
   for (const life of lives) {
     const histories = [...life.histories]
     const endMs = Math.min(untilMs, await timeBefore(every[every.indexOf(life) - 1]))
