@@ -5,6 +5,9 @@
 import { INLINE_MAX } from '../../../server/keyspace/records.ts'
 import { blockSize, largeSize, SMALL_MAX } from '../../../server/memory/size-classes.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
+import { collectionType } from '../../../server/rdb/types/all.ts'
+import { typeOf } from '../../../server/values/type-numbers.ts'
+import { LARGE } from '../../../server/values/value-owner.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Fields, isOurs, keyCount, product } from '../connect/fields.ts'
@@ -16,17 +19,25 @@ import { keepsExisting, type RestoreFlags } from './flags.ts'
 import { keyFilter } from './key-filter.ts'
 import type { Opened } from './origin.ts'
 
-/** Of a record: its head, an expiry (and as much again in the index), and the reference to a long string. */
-const [HEAD_BYTES, EXPIRY_BYTES, BLOB_BYTES] = [8, 12, 12]
+/** Of a record: its head, an expiry, its place in their index, and the reference to a long string. */
+const [HEAD_BYTES, EXPIRY_BYTES, INDEX_BYTES, BLOB_BYTES] = [8, 12, 4, 12]
 /** A table doubles when its buckets have about this many keys. */
 const [BUCKET_BYTES, BUCKET_KEYS] = [64, 10.5]
-/** What a key and an expiry take more in Redis up to 7, and in later ones and Valkey. */
-const PEER_BYTES = { old: { key: 56, expiry: 16 }, new: { key: 20, expiry: 0 } }
+/** What a key, an expiry and a member of a table take more in Redis up to 7, and in later ones and Valkey. */
+const PEER_BYTES = { old: { key: 56, expiry: 24, member: 48 }, new: { key: 20, expiry: 8, member: 8 } }
 /** The data of a full server may come out this much larger. The server allows a restore more than both. */
 const [SLACK_SHARE, LAST_VALUE_MAX] = [0.03, 16 * 2 ** 20]
 
 function allocated(bytes: number): number {
   return bytes > SMALL_MAX ? largeSize(bytes) : blockSize(bytes)
+}
+
+function membersOf({ values, owner }: Exclude<Visited['value'], ByteSlice>): number {
+  const { meta } = owner.records
+  const collection = collectionType(typeOf(meta))
+  if ((meta & LARGE) === 0 || !collection.hasMembers) return 0
+  collection.open(values, owner)
+  return collection.length(values)
 }
 
 /** The memory that keys will take on one primary. */
@@ -37,7 +48,7 @@ export class Footprint {
   private readonly counts = new Map<number, number>()
   private readonly destination: Destination
   private readonly isLimited: boolean
-  private readonly extra = { key: 0, expiry: 0 }
+  private readonly extra = { key: 0, expiry: 0, member: 0 }
 
   constructor(destination: Destination) {
     const { before } = destination
@@ -68,8 +79,8 @@ export class Footprint {
 
   bytesOf({ key, value, bytes, expireAtMs }: Visited): number {
     const named = key.len + (expireAtMs < 0 ? 0 : EXPIRY_BYTES)
-    const beside = this.extra.key + (expireAtMs < 0 ? 0 : EXPIRY_BYTES + this.extra.expiry)
-    if (!(value instanceof ByteSlice)) return beside + named + bytes
+    const beside = this.extra.key + (expireAtMs < 0 ? 0 : INDEX_BYTES + this.extra.expiry)
+    if (!(value instanceof ByteSlice)) return beside + bytes + this.extra.member * membersOf(value)
     if (value.len <= INLINE_MAX) return beside + allocated(HEAD_BYTES + named + value.len)
     return beside + allocated(HEAD_BYTES + named + BLOB_BYTES) + allocated(value.len)
   }

@@ -2,11 +2,15 @@
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { ClusterServer, formCluster } from '../../support/cluster.ts'
 import { freePort } from '../../support/free-port.ts'
+import { stopAll } from '../../support/server-process.ts'
 import { startHoldfast, startRedis } from '../../support/servers.ts'
 import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
+
+// Before their stores are removed.
+afterAll(stopAll)
 
 const newStore = () => join(directory, randomUUID())
 const digestOf = (server, ...requests) => ask(server, ...requests, 'DEBUG DIGEST')
@@ -22,8 +26,8 @@ async function archived(server) {
   return Date.now()
 }
 
-async function archiving(config = '', store = newStore(), place = {}) {
-  const server = await startHoldfast({ ...place, config: `backup-to ${store}\n${config}` })
+async function archiving(config = '', store = newStore()) {
+  const server = await startHoldfast({ config: `backup-to ${store}\n${config}` })
   await archived(server)
   return server
 }
@@ -140,18 +144,20 @@ test('after a disaster one command brings back everything, and locks nobody out'
 
 test('a server that was wiped twice gets its data back, though a client was quicker', async () => {
   const [store, place] = [newStore(), { directory: newStore(), port: await freePort() }]
-  const wiped = () => {
+  const wiped = async (first = 'PING') => {
     rmSync(place.directory, { recursive: true, force: true })
     mkdirSync(place.directory)
-    return archiving('', store, place)
+    const server = await startHoldfast({ ...place, config: `backup-to ${store}` })
+    await ask(server, first)
+    await archived(server)
+    return server
   }
   const old = await wiped()
   const digest = await digestOf(old, fill(50))
   await archived(old)
   await old.stop()
   await (await wiped()).stop()
-  const server = await wiped()
-  await ask(server, 'SET early 1')
+  const server = await wiped('SET early 1')
   await restore(server, '--from', store, '--replace')
   expect(await digestOf(server)).toBe(digest)
 })
@@ -206,6 +212,26 @@ test('keys that do not fit change nothing, whatever the policy and the server', 
       expect(await mistake('restore', '-q', file, at(server), flag)).toMatch(/unchanged.*maxmemory/)
       expect(await ask(server, 'KEYS *')).toEqual(['own'])
     }
+})
+
+test.each([
+  "'SET', i, string.rep('x', 20), 'EX', 9000",
+  "'HSET', 'a-long-name-of-a-key:' .. i, 'f', i",
+  "'ZADD', i % 9, i, i",
+])('the memory of %s is known within 5 percent', async call => {
+  const server = await startHoldfast({ config: 'maxmemory-policy allkeys-lru' })
+  await ask(server, lua(60_000, call), 'SAVE')
+  const flags = [join(server.directory, 'dump.rdb'), at(server), '--replace']
+  await holdfast('restore', ...flags)
+  await expect.poll(() => ask(server, 'INFO')).toContain('lazyfree_pending_objects:0')
+  const used = Number(/used_memory:(\d+)/.exec(await ask(server, 'INFO memory'))[1])
+  for (const [share, code] of [
+    [1.05, 0],
+    [0.95, 1],
+  ]) {
+    await ask(server, `CONFIG SET maxmemory ${Math.round(share * used)}`)
+    expect(await holdfast('restore', ...flags, '--dry-run')).toMatchObject({ code })
+  }
 })
 
 test.each(['noeviction', 'allkeys-lru'])(

@@ -71,6 +71,7 @@ test('an announced restore is an object in the store, and its flush is none', as
       restoresIn(readdirSync(globSync(`${store}/main.*/restores`)[0]).map(name => ({ name, bytes: 0 }))),
     )
     .toMatchObject([{ timeMs: Number.parseInt(pending, 10), sourceMs: 77, endMs: expect.any(Number) }])
+  await server.stop()
   expect(globSync(`${store}/main.*/flushes/*`)).toEqual([])
 })
 
