@@ -9,6 +9,8 @@ const FORMS = '2026-03-01T14:30:00Z, 14:30, "yesterday 2:30pm", "10m ago", Unix 
 const HOUR_MS = 3_600_000
 const LONGEST = 80
 const MONTHS = 'january february march april may june july august september october november december'
+/** Only before a date: alone it would be taken for today. */
+const WEEKDAY = /^(mon|tue|wed|thu|fri|sat|sun),? (?=\d{4}-|\d\d? [a-z]{3,} \d{4}|[a-z]{3} \d)/
 const DAY = /(?:(.+?)(?:t|,? (?:at )?))?/
 const CLOCK = /(\d\d?)(:\d\d(?::\d\d(?:\.\d{1,9})?)?)? ?(?:([ap])\.?m\.?)?/
 const ZONE = /(z|utc|gmt|[+-]\d\d(?::?\d\d)?)?/
@@ -36,7 +38,12 @@ function readings(typed: string, nowMs: number): number[] {
   if (/^\d{13}$/.test(text)) return [Number(text)]
   const span = typed.replace(/[ -]ago$|^(now ?)?-/i, '')
   if (span !== typed) return [Math.floor(nowMs - readDuration(span))]
-  return clockReadings(text.replace(/^(.+) (today|yesterday)$/, '$2 $1').replace(/\bnoon\b/, '12pm'), nowMs)
+  // `date` and git print the year after the clock.
+  const dayFirst = text
+    .replace(WEEKDAY, '')
+    .replace(/^([a-z]+ \d\d?) (\d\d:.+?) (\d{4})\b/, '$1 $3 $2')
+    .replace(/^(.+) (today|yesterday)$/, '$2 $1')
+  return clockReadings(dayFirst.replace(/\bnoon\b/, '12pm'), nowMs)
 }
 
 function clockReadings(text: string, nowMs: number): number[] {
@@ -67,8 +74,8 @@ function dayOf(text: string, wallMs: number): string | undefined {
   const ordered = text
     .replace(/^([a-z]+) (\d+),?/, '$2 $1')
     .replace(
-      /^(\d\d?) ([a-z]{3,}) (\d{4})$/,
-      (_, day, name, year) =>
+      /^(\d\d?) ([a-z]{3,})(?: (\d{4}))?$/,
+      (_, day, name, year = new Date(wallMs).getUTCFullYear()) =>
         `${year}-${MONTHS.split(' ').findIndex(each => each.startsWith(name)) + 1}-${day}`,
     )
   return /^(\d{4})[-/](\d\d?)[-/](\d\d?)$/.exec(ordered)?.slice(1).map(twoDigits).join('-')
