@@ -38,6 +38,7 @@ const OF_NODES = /^(auth|ping|info|psync|replconf|slaveof|multi|exec|publish|sub
 /** The directives, and what their new value would do; false if no harm. */
 const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false][] = [
   [/^maxmemory(-policy)?$/, overLimit],
+  [/^repl-backlog-size$/, largeBacklog],
   [
     /^maxmemory(-clients)?$/,
     c => fallsBelow(c, MIB, clientsLimit) && 'close the connections of ordinary clients',
@@ -122,11 +123,12 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
   ],
   [/^bind$/, lostAddress],
   [
-    /^(tls-auth-clients|protected-mode)$/,
-    c =>
-      c.state === 'running' &&
-      c.after.text(c.name) === 'yes' &&
-      `lock out clients without a ${c.name === 'protected-mode' ? 'password' : 'certificate'}`,
+    /^tls-auth-clients$/,
+    c => isSwitchedOn(c) && c.after.number('tls-port') > 0 && 'lock out clients without a certificate',
+  ],
+  [
+    /^protected-mode$/,
+    c => isSwitchedOn(c) && c.after.text('requirepass') === '' && 'lock out clients without a password',
   ],
 ]
 
@@ -153,6 +155,21 @@ function overLimit({ name, before, after, contents }: Change): string | false {
     bytes > limit &&
     `${effect}, and a server ${Number.isFinite(bytes) ? `uses ${size(bytes)}` : 'may use more'}`
   )
+}
+
+/** A cache is always full, so a modest step is no hazard. */
+function largeBacklog({ name, before, after, contents }: Change): string | false {
+  const limit = after.limit('maxmemory')
+  const growth = after.number(name) - before.number(name)
+  return (
+    growth > limit / 10 &&
+    contents().bytes + growth > limit &&
+    `take the room of keys: it counts against the ${size(limit)} of maxmemory`
+  )
+}
+
+function isSwitchedOn({ name, after, state }: Change): boolean {
+  return state === 'running' && after.text(name) === 'yes'
 }
 
 function clientsLimit(setup: Setup): number {

@@ -43,11 +43,21 @@ test.each([
   ['backup-to /b', 'backup-retention 7', 'backup-retention 8d', 'delete the backups'],
   ['backup-to /b; backup-max-size 1gb', 'backup-max-size 10', 'backup-max-size 0', 'delete the backups'],
   ['bind 10.0.0.1', 'bind 127.0.0.1', 'bind *', 'connects to 10.0.0.1'],
+  ['maxmemory 100mb', 'repl-backlog-size 64mb', 'repl-backlog-size 32mb', 'room of keys'],
+  ['maxmemory 50m', 'repl-backlog-size 1gb', 'repl-backlog-size 4mb', 'room of keys'],
   ['', 'port 1', 'port 6379', 'reach each other'],
 ])('after "%s", "%s" is a hazard and "%s" is none', (first, bad, good, why) => {
   const before = new Setup().with(linesOf(first))
   const of = (text: string) => hazardsOf(before, before.with(linesOf(text)), RUNNING)
   expect([of(bad), of(good)]).toEqual([[expect.stringContaining(why)], []])
+})
+
+test.each([
+  ['protected-mode', '', 'requirepass x'],
+  ['tls-auth-clients', 'tls-port 1', ''],
+])('%s yes is a hazard with "%s", and none with "%s"', (name, ...beside) => {
+  const setups = beside.map(line => new Setup().with(linesOf(`${name} no; ${line}`)))
+  expect(setups.map(setup => hazardsOf(setup, setup.with([[name, 'yes']]), RUNNING).length)).toEqual([1, 0])
 })
 
 test('a new deployment may be a cache, but a forgotten unit is noticed', () => {
