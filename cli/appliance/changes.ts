@@ -1,7 +1,7 @@
 /* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { fromUtf8, quoteIfNeeded, utf8 } from '../../shared/config/split-args.ts'
+import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { commandLine, revertNote } from '../hints.ts'
 import {
   type Contents,
@@ -14,7 +14,7 @@ import {
 } from '../tools/settings/hazards.ts'
 import type { Setup } from '../tools/settings/setup.ts'
 import { passwordRules, userHazards, userRevert } from '../tools/settings/user-change.ts'
-import { directiveNamed, isSecret } from '../tools/settings/values.ts'
+import { isSecret, setFlag } from '../tools/settings/values.ts'
 import { type Access, accessOf, type Line, topicOf } from './access.ts'
 import { isBackupPath, topicsSet } from './directives.ts'
 import type { LastFlags } from './last-flags.ts'
@@ -55,14 +55,15 @@ export function changesOf(plan: Layout, given: readonly Line[], last: LastFlags,
   }
   const ofUsers = userHazards(users, new Map([...users, ...changedUsers]))
   refuseHazards([...hazardsOf(before, after, situation), ...ofUsers, ...renamingHazards(lines)], isForced)
-  const flags = after.differences(before).flatMap(name => ['--set', flagOf(name, before, servers[0]!)])
+  const names = after.differences(before)
+  const flags = names.flatMap(name => flagOf(name, before, servers[0]!))
   // What the data allows by then is for that run to find out.
   const force = hazardsOf(after, before, withoutData('stopped', REPLICAS)).length > 0 ? ['--force'] : []
-  const reverts = [
-    flags.length === 0 ? null : ['up', ...flags, ...force],
-    ...changedUsers.map(([name, user]) => userRevert(name, users.get(name), user)),
-  ]
-  for (const words of reverts) if (words !== null) notes.push(revertNote(commandLine(words.map(utf8))))
+  const tell = (what: string, revert: string[] | null): void => {
+    if (revert !== null) notes.push(`Changing ${utf8(what)}.`, revertNote(commandLine(revert.map(utf8))))
+  }
+  if (names.length > 0) tell(names.join(', '), ['up', ...flags, ...force])
+  for (const [name, user] of changedUsers) tell(`the user ${name}`, userRevert(name, users.get(name), user))
   return { lines, notes }
 }
 
@@ -97,12 +98,7 @@ function withoutRepeats(
   return changes
 }
 
-/** The argument of --set for a directive's value. */
-function flagOf(name: string, setup: Setup, { node }: Access): string {
+function flagOf(name: string, setup: Setup, { node }: Access): string[] {
   const value = setup.shown(name)
-  if (value === '') return `${name}=`
-  if (isSecret(name)) return `${name}=<the former one>`
-  if (directiveNamed(name)!.kind.many) return `${name}=${value}`
-  const whole = isBackupPath([name, value]) ? resolve(fromUtf8(node.directory), value) : value
-  return `${name}=${quoteIfNeeded(whole)}`
+  return setFlag(name, isBackupPath([name, value]) ? resolve(fromUtf8(node.directory), value) : value)
 }

@@ -7,7 +7,6 @@ import type { SavedState } from '../../server/sharing/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { userWith } from '../tools/settings/user-change.ts'
-import { directiveNamed } from '../tools/settings/values.ts'
 import { type Access, type Line, sharedKeyOf } from './access.ts'
 
 export class StoredSetup {
@@ -63,11 +62,7 @@ export class StoredSetup {
         written.length === 0 ||
         written.some(value => storedUser(second, value)?.line() === this.userOf(line)?.line())
       )
-    const directive = directiveNamed(name)
-    const isFixed =
-      directive?.immutable !== false ||
-      (directive.protected && this.files.text('enable-protected-configs') === 'no')
-    if (written.length === 0) return !isFixed
+    if (written.length === 0) return !this.files.isFixed(name)
     return written
       .map(value => new Setup().with([[name, settingOf(name, value)]]))
       .some(then => then.with(lines).text(name) === then.text(name))

@@ -73,9 +73,7 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
   for (const name of names) {
     const tool = TOOLS.get(directiveName(name))
     if (tool !== undefined) throw new Mistake(`Change ${name} with "holdfast ${tool}".`)
-    if (isShared(name) || flags.each) continue
-    if (directiveName(name) === '') throw new Mistake(`There is no directive ${name}.`)
-    throw new Mistake(`${name} is each server's own; add --each to give all of them this value.`)
+    if (!flags.each && directiveName(name) === '') throw new Mistake(`There is no directive ${name}.`)
   }
   const { previewDirectives } = await import('./preview.ts')
   return changeEverywhere(await findMembers(target), target, {
@@ -83,7 +81,13 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
     isShareable: names.every(isShared),
     locksOut: names.map(directiveName).includes('requirepass') ? 'default' : undefined,
     isForced: flags.force,
-    preview: sessions => previewDirectives(sessions, pairs),
+    async preview(sessions) {
+      // First, because --each does not help a directive that needs a restart.
+      const preview = await previewDirectives(sessions, pairs, target.appliance !== undefined)
+      const own = names.find(name => !isShared(name))
+      if (own === undefined || flags.each) return preview
+      throw new Mistake(`${own} is each server's own; add --each to give all of them this value.`)
+    },
     report: notes => print(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} set.`, ...notes),
   })
 }

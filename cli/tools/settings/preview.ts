@@ -1,9 +1,10 @@
 /** What a change would do to a running deployment, and the commands that revert it. */
 import { directiveName, isShared } from '../../../server/config/shared-directives.ts'
+import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { commandLine } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Fields, linesOf, listedReplicas, parseInfo } from '../connect/fields.ts'
+import { type Fields, isOurs, linesOf, listedReplicas, parseInfo } from '../connect/fields.ts'
 import type { Session } from '../connect/session.ts'
 import { attempt } from '../failure.ts'
 import { warn } from '../output.ts'
@@ -12,7 +13,7 @@ import { hazardsOf, type Situation } from './hazards.ts'
 import { directivesLike, readUsers } from './holdings.ts'
 import { Setup } from './setup.ts'
 import { userHazards, userRevert, userWith } from './user-change.ts'
-import { isSecret } from './values.ts'
+import { isSecret, setFlag } from './values.ts'
 
 function situationOf(infos: readonly Fields[]): Situation {
   const most = (of: (info: Fields) => number) => Math.max(...infos.map(of))
@@ -40,14 +41,38 @@ async function infoOf(session: Session): Promise<Fields> {
     : info
 }
 
+/** For directives that a running server does not take. */
+function restartAdvice(pairs: readonly string[][], hazards: readonly string[], isOfUp: boolean): string {
+  const flags = pairs.flatMap(([name = '', value = '']) => setFlag(name, fromUtf8(value))).map(utf8)
+  const way = isOfUp
+    ? `Stop the appliance, and start it once with: ${commandLine(['up', ...flags])}`
+    : "Write it into the servers' files, the chart's values or a --set of holdfast up, and restart them."
+  if (hazards.length === 0) return way
+  return `Mind that ${[...new Set(hazards)].join('; ')}${isOfUp ? ', so it also needs --force' : ''}. ${way}`
+}
+
+/**
+ * @param isOfUp the servers are those of `holdfast up`
+ * @throws Mistake if the change needs a restart
+ */
 export async function previewDirectives(
   sessions: readonly Session[],
   pairs: readonly string[][],
+  isOfUp: boolean,
 ): Promise<Preview> {
-  const situation = situationOf(await Promise.all(sessions.map(infoOf)))
+  const infos = await Promise.all(sessions.map(infoOf))
+  const situation = situationOf(infos)
   const setups = (await Promise.all(sessions.map(directivesLike('*')))).map(values => new Setup(values))
   const password = pairs.find(([name]) => directiveName(name!) === 'requirepass')?.[1]
   const others = pairs.filter(([name]) => directiveName(name!) !== 'requirepass')
+  const hazards = setups.flatMap(setup => hazardsOf(setup, setup.with(others), situation))
+  // Redis and Valkey have other directives that are fixed.
+  const ours = setups.filter((_, at) => isOurs(infos[at]!))
+  const fixed = pairs.find(([name = '']) => directiveName(name) && ours.some(setup => setup.isFixed(name)))
+  if (fixed !== undefined)
+    throw new Mistake(
+      `Nothing was changed, because ${fixed[0]} needs a restart. ${restartAdvice(pairs, hazards, isOfUp)}`,
+    )
   const names = [...new Set(setups.flatMap(setup => setup.with(others).differences(setup)))]
   const former = setups.map(setup =>
     names.flatMap(name => [
@@ -68,7 +93,7 @@ export async function previewDirectives(
     const rules = ['resetpass', password === '' ? 'nopass' : hashRule(password)]
     reverts.push(...(await previewUser(sessions, 'default', rules)).reverts)
   }
-  return { hazards: setups.flatMap(setup => hazardsOf(setup, setup.with(others), situation)), reverts }
+  return { hazards, reverts }
 }
 
 /** @param rules null deletes the user */

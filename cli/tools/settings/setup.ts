@@ -28,6 +28,15 @@ export class Setup {
     return this.number(name) || Number.POSITIVE_INFINITY
   }
 
+  /** Whether CONFIG SET refuses it from every client. */
+  isFixed(name: string): boolean {
+    const directive = directiveNamed(name)
+    return (
+      directive?.immutable !== false ||
+      (directive.protected && this.text('enable-protected-configs') === 'no')
+    )
+  }
+
   /** After these lines. Those that are unknown or invalid are left to the server. */
   with(lines: readonly (readonly string[])[]): Setup {
     const values = new Map(this.values)

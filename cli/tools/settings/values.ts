@@ -3,6 +3,7 @@ import { directiveName } from '../../../server/config/shared-directives.ts'
 import { directives } from '../../../server/config/table.ts'
 import { type Directive, Refusal } from '../../../shared/config/directive.ts'
 import { formatMemory, parseMemory } from '../../../shared/config/numbers.ts'
+import { quoteIfNeeded } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../mistake.ts'
 import { DURATION_FORMS, readDuration, readSize, SIZE_FORMS } from '../../quantities.ts'
 
@@ -81,6 +82,13 @@ function plainWord({ name, kind }: Directive, word: string, unit: Unit): string 
     ([, n]) => number % n === 0,
   )!
   return `${number / seconds}${letter}`
+}
+
+/** The flag of `holdfast up` that gives a directive this value, unless that is secret. */
+export function setFlag(name: string, value: string): string[] {
+  if (value === '') return ['--set', `${name}=`]
+  if (isSecret(name)) return ['--set', `${name}=<the secret>`]
+  return ['--set', `${name}=${directiveNamed(name)?.kind.many ? value : quoteIfNeeded(value)}`]
 }
 
 /** A value of CONFIG GET, with a unit if it is a size. */

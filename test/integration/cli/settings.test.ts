@@ -18,6 +18,9 @@ test('differences are named without their hashes, and the tools end them', async
   expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '2147483648'])
   expect(await mistake('config', 'set', 'maxmemory', '4', ...target)).toContain('Add --force')
   expect(await mistake('user', 'set', ...target, 'default', '-@all')).toContain('lock out default')
+  for (const words of ['backup-max-size 5gb', '--each backup-retention 2h', '--each --force databases 32'])
+    expect(await mistake('config', 'set', ...words.split(' '), ...target)).toContain('needs a restart. Write')
+  expect(await mistake('config', 'set', 'loglevel', 'verbose', ...target)).toContain('add --each')
   const forced = await holdfast('config', 'set', 'maxmemory', '4', 'KiB', '--force', ...target)
   const revert = /To revert it: holdfast (.*)/.exec(forced.out)![1]!
   expect(await ask(servers[1]!, 'CONFIG GET maxmemory')).toEqual(['maxmemory', '4096'])
