@@ -21,9 +21,13 @@ export function outsideHistory(askedMs: number, { history, timeMs }: Point): Mis
   return new Mistake(`${timeText(askedMs)} is outside the history${history.ofShard}; ${before}.`)
 }
 
+/** Without the shards of a cluster that had been wiped by then, however lately. */
 export function inOrder(points: readonly (Point | null)[]): Point[] {
-  return points
-    .filter(point => point !== null)
+  const found = points.filter(point => point !== null)
+  const isSuperseded = ({ history: { beganMs } }: Point): boolean =>
+    beganMs > 0 && found.some(({ history, timeMs }) => beganMs < history.beganMs && history.beganMs <= timeMs)
+  return found
+    .filter(point => !isSuperseded(point))
     .sort((a, b) => +b.isCurrent - +a.isCurrent || b.timeMs - a.timeMs)
 }
 

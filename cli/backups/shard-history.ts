@@ -16,7 +16,7 @@ import {
   timeIn,
   UNSHARDED,
 } from '../../server/backup/layout.ts'
-import type { Folder } from '../../server/backup/ownership.ts'
+import { deploymentsOf, type Folder, ownerOf } from '../../server/backup/ownership.ts'
 import { StoreError } from '../../server/backup/store.ts'
 import { Mistake } from '../mistake.ts'
 import { joinFolders, type StoreReader } from './joined-folders.ts'
@@ -79,15 +79,23 @@ export class ShardHistory {
   /** `UNSHARDED` stands for all folders of a deployment without cluster mode. */
   readonly shard: string
   readonly snapshots: readonly StoredSnapshot[]
+  /** When its deployment began; 0 if that is not recorded. */
+  readonly beganMs: number
   private readonly timelines = new Timelines()
   private readonly hours: readonly number[]
   private readonly facts: readonly Fact[]
   private readonly holes: readonly Interval[]
   private readonly listed = new Set<number>()
 
-  private constructor(store: StoreReader, shard: string, { snapshots, hours, facts, holes }: Contents) {
+  private constructor(
+    store: StoreReader,
+    shard: string,
+    beganMs: number,
+    { snapshots, hours, facts, holes }: Contents,
+  ) {
     this.store = store
     this.shard = shard
+    this.beganMs = beganMs
     this.snapshots = snapshots
     this.hours = hours
     this.facts = facts
@@ -101,11 +109,13 @@ export class ShardHistory {
   static async allIn(store: StoreReader, folders?: readonly Folder[]): Promise<ShardHistory[]> {
     folders ??= (await (await Owners.of(store)).only(LATEST))?.folders ?? []
     const all: ShardHistory[] = []
+    const deployments = deploymentsOf(folders)
     for (const [shard, own] of Map.groupBy(folders, ({ name }) => (isUnsharded(name) ? UNSHARDED : name))) {
       const contents = await contentsOf(store, own)
       const names = own.map(({ name }) => name)
+      const { beganMs } = ownerOf(names[0]!, deployments)!
       if (contents.snapshots.length > 0)
-        all.push(new ShardHistory(joinFolders(store, names), shard, contents))
+        all.push(new ShardHistory(joinFolders(store, names), shard, beganMs, contents))
     }
     return all.sort((a, b) => (a.shard < b.shard ? -1 : 1))
   }

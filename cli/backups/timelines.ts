@@ -103,9 +103,19 @@ export class Timelines {
   ): { periods: Period[]; orphans: Segment[] } {
     const periodOf = new Map<Segment | undefined, Period | undefined>()
     const orphans: Segment[] = []
+    // Retention cuts at a snapshot, where a timeline that runs beside that one's has no mark.
+    const cuts = snapshots.filter(({ timeMs }) => holes.some(({ untilMs }) => untilMs === timeMs))
+    const isBesideCut = ({ parent, firstMs }: Segment): boolean =>
+      cuts.some(
+        ({ timeline, timeMs }) =>
+          timeline !== parent &&
+          Math.abs(firstMs - timeMs) <= QUIET_MS &&
+          this.of(timeline).some(({ lastMs }) => lastMs > firstMs),
+      )
     for (const segment of [...this.timelines.values()].flat().sort((a, b) => a.start - b.start)) {
       const before = this.leadingTo(segment.parent, segment.start)
-      if (before === undefined && needsPredecessor(segment, holes)) orphans.push(segment)
+      if (before === undefined && needsPredecessor(segment, holes) && !isBesideCut(segment))
+        orphans.push(segment)
       let period = periodOf.get(before)
       const [snapshot] = period === undefined ? snapshotsWithin(segment, snapshots) : []
       if (snapshot !== undefined) period = { fromMs: snapshot.timeMs, untilMs: 0 }

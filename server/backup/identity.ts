@@ -13,10 +13,10 @@ import { isShardFolder, isUnsharded, UNSHARDED } from './layout.ts'
 
 export const STATE_FILE = 'backup.state'
 
-/** The file is one line: the folder, and the hash of the place. */
-export function parseState(text: string): { folder: string; place: string } | null {
-  const [folder = '', place = ''] = text.match(/[\w.]+/g) ?? []
-  return isShardFolder(folder) ? { folder, place } : null
+/** The file is one line: the folder, the hash of the place, and the origin if there is one. */
+export function parseState(text: string): { folder: string; place: string; origin: string | null } | null {
+  const [folder = '', place = '', origin = ''] = text.match(/[\w.]+/g) ?? []
+  return isShardFolder(folder) ? { folder, place, origin: isShardFolder(origin) ? origin : null } : null
 }
 
 function hashOf(text: string): string {
@@ -31,8 +31,8 @@ export class Identity {
   readonly place: string
   /** In a cluster, the shard's ID counts instead. */
   folder: string
-  /** The folder whose files this server had when it began `folder`. */
-  origin: string | null = null
+  /** The folder whose files this server had when it first started at this place. */
+  readonly origin: string | null
   private readonly server: Server
   private readonly files: Files
   private saved: string | null
@@ -54,17 +54,16 @@ export class Identity {
     const hasData = ['dbfilename', 'appenddirname'].some(name =>
       orNull(() => files.existsNow(store.path(name))),
     )
-    if (this.saved === null) this.origin = state?.folder ?? (hasData ? UNSHARDED : null)
+    this.origin = this.saved === null ? (state?.folder ?? (hasData ? UNSHARDED : null)) : state!.origin
   }
 
   /** A mark has named it. */
   follow(folder: string): void {
-    if (folder !== this.folder) this.origin = null
     this.folder = folder
     if (folder === this.saved || this.isSaving) return
     this.saved = folder
     this.isSaving = true
-    const line = latin1Bytes(`${folder} ${this.place}\n`)
+    const line = latin1Bytes(`${folder} ${this.place} ${this.origin ?? '-'}\n`)
     replaceFileLater(this.files, `${STATE_FILE}.tmp`, STATE_FILE, line, error => {
       this.isSaving = false
       if (error !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${error.message}.`)

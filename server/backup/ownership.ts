@@ -4,13 +4,15 @@
  * folders belong together. So two deployments never contend, and a store needs no lock.
  */
 import { type Fact, factsIn, UNOWNED, valuesOf } from './facts.ts'
-import { isShardFolder, isUnsharded, timeIn } from './layout.ts'
+import { HOUR_MS, isShardFolder, isUnsharded, timeIn } from './layout.ts'
 import type { Listed } from './store.ts'
 
 /** The last archiver may still be uploading while its successor begins, or have another clock. */
 const OVERLAP_MS = 5000
 /** A deployment that has written nothing for this long is not merely idle. */
 export const SILENCE_MS = 60_000
+/** A server that joins later may have served anybody before. */
+const FOUNDING_MS = HOUR_MS
 
 export interface Folder {
   readonly name: string
@@ -56,7 +58,8 @@ function closure<T>(first: T, all: Iterable<T>, leadsTo: (from: T, to: T) => boo
   return [...found]
 }
 
-function deploymentsOf(all: readonly Folder[]): Deployment[] {
+/** The oldest first. */
+export function deploymentsOf(all: readonly Folder[]): Deployment[] {
   const peers = new Map(all.map(folder => [folder, new Set(valuesOf(folder.facts, 'with'))]))
   const names = (one: Folder, other: Folder): boolean => peers.get(one)!.has(other.name)
   const unowned = new Set(
@@ -83,22 +86,42 @@ export function ownerOf(folder: string, all: readonly Deployment[]): Deployment 
   return all.find(({ folders }) => folders.some(({ name }) => name === folder))
 }
 
+function foundedWith(
+  { facts, beganMs }: Deployment,
+  kind: 'place' | 'from',
+  values: readonly string[],
+): boolean {
+  return facts.some(
+    fact => fact.kind === kind && fact.timeMs <= beganMs + FOUNDING_MS && values.includes(fact.value),
+  )
+}
+
+function isInPlaceOf(heir: Deployment, former: Deployment): boolean {
+  return foundedWith(heir, 'place', valuesOf(former.facts, 'place'))
+}
+
 /**
- * Whether `heir` is the same deployment, wiped or moved: it has a place or the files of the other, and that
+ * Whether `heir` may be the same deployment, wiped or moved: it has a place or the files of the other, and that
  * one has not gone on beside it, as the original of a copy does.
  */
 export function succeeds(heir: Deployment, former: Deployment): boolean {
   const graceMs = heir.endMs - former.endMs > SILENCE_MS ? OVERLAP_MS : 0
   if (former.beganMs >= heir.beganMs || former.endMs > heir.beganMs + graceMs) return false
   const names = [...former.folders.map(({ name }) => name), ...(former.facts.length === 0 ? [UNOWNED] : [])]
-  const places = valuesOf(former.facts, 'place')
-  return (
-    valuesOf(heir.facts, 'from').some(name => names.includes(name)) ||
-    valuesOf(heir.facts, 'place').some(place => places.includes(place))
-  )
+  return foundedWith(heir, 'from', names) || isInPlaceOf(heir, former)
+}
+
+/** Not a copy of its files that has begun beside an established heir. */
+export function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
+  const heirs = all.filter(each => succeeds(each, former))
+  const isLate = ({ beganMs }: Deployment): boolean =>
+    heirs.some(other => other.beganMs + SILENCE_MS < beganMs && other.endMs > beganMs)
+  return heirs.filter(heir => isInPlaceOf(heir, former) || !isLate(heir))
 }
 
 /** A deployment and its predecessors, the latest first. */
 export function lineageOf(deployment: Deployment, all: readonly Deployment[]): Deployment[] {
-  return closure(deployment, all, succeeds).sort((a, b) => b.beganMs - a.beganMs)
+  const inherits = (heir: Deployment, former: Deployment): boolean =>
+    succeeds(heir, former) && heirsOf(former, all).includes(heir)
+  return closure(deployment, all, inherits).sort((a, b) => b.beganMs - a.beganMs)
 }

@@ -38,7 +38,7 @@ export class Registration {
     const known = (this.known ??= yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
     if (isUnsharded(folder.name)) {
-      if (identity.origin !== null) wanted.push(['from', identity.origin])
+      if (identity.origin !== null && identity.origin !== folder.name) wanted.push(['from', identity.origin])
     } else if (known.length === 0 && (yield* folder.snapshots()).length > 0) wanted.push(['from', UNOWNED])
     wanted.push(['place', identity.place], ['retention', `${server.store.number('backup-retention')}`])
     for (const shard of owner.shards('with slots')) if (shard !== folder.name) wanted.push(['with', shard])
