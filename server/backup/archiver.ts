@@ -70,8 +70,6 @@ export class Archiver {
   private readonly registration: Registration
   private readonly since: number
   private snapshot: StoredSnapshot | null = null
-  /** The one before it, if the log between them has no gap. */
-  private previous: StoredSnapshot | null = null
   private segments = 0
   private segmentsAtSnapshot = 0
   /** The place of the running snapshot, and the first mark after it. */
@@ -252,7 +250,6 @@ export class Archiver {
     const text = JSON.stringify({ parts, db, databases, renamed: this.renamed() } satisfies SnapshotContent)
     yield* lane.retrying(() => lane.ask('put', `${shard}/${snapshotName(snapshot)}`, Buffer.from(text)))
     server.logger.notice(`Backup: a snapshot of ${keys} keys and ${bytes} bytes is in the store.`)
-    this.previous = this.snapshot
     this.isPruneDue = true
     return snapshot
   }
@@ -302,8 +299,6 @@ export class Archiver {
       retentionMs: 1000 * store.number('backup-retention'),
       intervalMs: 1000 * store.number('backup-snapshot-interval'),
       bytesMax: store.number('backup-max-size'),
-      // A primary that is about to be demoted has a first snapshot too.
-      neededMs: this.previous?.timeMs ?? (isSole ? (this.snapshot?.timeMs ?? nowMs) : 0),
       isSole,
       timeline,
       currentMs: this.snapshot?.timeMs ?? nowMs,

@@ -101,7 +101,7 @@ function isInPlaceOf(heir: Deployment, former: Deployment): boolean {
 }
 
 /**
- * Whether `heir` may be the same deployment, wiped or moved: it has a place or the files of the other, and that
+ * Whether `heir` may be the same one, wiped or moved: it has a place or the files of the other, and that
  * one has not gone on beside it, as the original of a copy does.
  */
 export function succeeds(heir: Deployment, former: Deployment): boolean {

@@ -9,17 +9,36 @@ import { type Fact, factName, holesIn, type Interval, valuesOf } from './facts.t
 import type { Lane } from './lane.ts'
 import {
   flushesIn,
+  flushName,
   HOUR_MS,
   hourOf,
   QUIET_MS,
   restoresIn,
   type Segment,
+  type StoredFlush,
   segmentsIn,
   snapshotName,
   timeIn,
 } from './layout.ts'
-import { type Deployment, type Folder, lineageOf, ownerOf, readDeployments, SILENCE_MS } from './ownership.ts'
-import { type Limits, plan, type Span, spansOf, trustedNow, withinBound } from './spans.ts'
+import {
+  type Deployment,
+  type Folder,
+  heirsOf,
+  lineageOf,
+  ownerOf,
+  readDeployments,
+  SILENCE_MS,
+} from './ownership.ts'
+import {
+  type Events,
+  type Limits,
+  type Loss,
+  plan,
+  type Span,
+  spansOf,
+  trustedNow,
+  withinBound,
+} from './spans.ts'
 import type { Window } from './status.ts'
 import { StoreError } from './store.ts'
 import { StoredFolder } from './stored-folder.ts'
@@ -28,17 +47,29 @@ import { StoredFolder } from './stored-folder.ts'
 const UPLOAD_MAX_MS = 24 * HOUR_MS
 /** For a predecessor that has recorded none. */
 const DEFAULT_RETENTION_S = 7 * 86_400
+/** Of the flushes in a hole so many stay listed, so that an undo does not take an earlier one for them. */
+const LOST_FLUSHES_MAX = 8
 
 export interface Situation extends Limits {
   readonly timeline: string
-  /** The time of the snapshot that the archiver's log follows, or now. */
-  readonly currentMs: number
   /** The folders of all present shards. */
   readonly live: readonly string[]
 }
 
 function dateOf(timeMs: number): string {
   return new Date(timeMs).toISOString()
+}
+
+function retentionMsOf({ facts }: Deployment): number {
+  return 1000 * Number(valuesOf(facts, 'retention').at(-1) ?? DEFAULT_RETENTION_S)
+}
+
+function factOf({ fromMs, untilMs }: Interval): Fact {
+  return { timeMs: untilMs, kind: 'hole', value: `${fromMs}` }
+}
+
+function isAmong(facts: readonly Fact[], fact: Fact): boolean {
+  return facts.map(factName).includes(factName(fact))
 }
 
 /** One pass over the store. Each method may throw a StoreError. */
@@ -64,7 +95,7 @@ export class Pruning {
     const spans = spansOf(yield* own.snapshots(), facts)
     const cutMs = spans.length > 1 ? yield* this.thin(spans, facts) : 0
     yield* this.removeAbandonedUploads(spans)
-    const inheritedCutMs = yield* this.pruneEnded(spans.at(-2)?.fromMs ?? 0)
+    const inheritedCutMs = yield* this.pruneEnded(spans)
     return { fromMs: Math.max(cutMs, spans[0]?.fromMs ?? 0), cutMs: Math.max(cutMs, inheritedCutMs) }
   }
 
@@ -81,7 +112,9 @@ export class Pruning {
     const isEarlier = (each: Segment): boolean =>
       each.timeline === timeline && each.firstMs < other.lastMs - QUIET_MS
     if (!segments.some(isEarlier)) return false
-    throw new StoreError(`Another primary archives to ${this.own.name} too; give it a backup-to of its own`)
+    throw new StoreError(
+      `Another primary archives to ${this.own.name} too and needs its own backup-to, or a clock was set back`,
+    )
   }
 
   /** Returns the end of the last hole. */
@@ -90,44 +123,61 @@ export class Pruning {
     if (now.bytesMax > 0) yield* own.weigh(spans)
     const flushes = flushesIn(yield* own.list('flushes'))
     const restores = restoresIn(yield* own.list('restores'))
-    const { kept, abandoned } = plan(spans, { flushes, restores, facts }, now)
+    const { kept, abandoned } = plan(spans, { flushes, restores, facts, peers: yield* this.peers() }, now)
     assert(kept.at(-1) === spans.at(-1), 'the last snapshot is kept')
+    const [front, ...inner] = kept
+      .map((span, at) => ({ fromMs: kept[at - 1]?.untilMs ?? 0, untilMs: span.fromMs }))
+      .filter(({ fromMs, untilMs }) => fromMs < untilMs) as [Interval, ...Interval[]]
+    const isYoung = spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0
+    const holes = (isYoung ? inner : [front, ...inner]).map(factOf)
+    // Until a hole is recorded, only its first snapshot tells where it begins, and a lack of log is damage.
+    // All else goes before, which makes room for the record in a full store.
     const dropped = spans.filter(span => !kept.includes(span))
-    for (const { snapshot } of dropped) yield* own.remove(snapshotName(snapshot))
+    const firsts = dropped.filter(span => inner.some(({ fromMs }) => fromMs === span.fromMs))
     for (const { fromMs, untilMs } of abandoned) {
       const span = `from ${dateOf(fromMs)} to ${dateOf(untilMs)}`
       this.log.warning(
         `Backup: backup-max-size leaves no room for the undo points ${span}. They are deleted.`,
       )
     }
-    // This makes room in a full store.
-    yield* own.removeUploads(upload => dropped.some(({ snapshot }) => snapshot.upload === upload))
-    const between = kept
-      .map((span, at) => ({ fromMs: kept[at - 1]?.untilMs ?? 0, untilMs: span.fromMs }))
-      .filter(({ fromMs, untilMs }) => fromMs < untilMs)
-    const isYoung = spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0
-    const holes = between.slice(isYoung ? 1 : 0)
-    yield* own.removeLog(between[0]!)
-    try {
-      yield* this.recordHoles(holes, facts, isYoung ? 0 : kept[0]!.fromMs)
-    } finally {
-      for (const hole of between.slice(1)) yield* own.removeLog(hole)
+    yield* this.removeSnapshots(dropped.filter(span => !firsts.includes(span)))
+    yield* own.removeLog(front)
+    for (const hole of holes) if (!isAmong(facts, hole)) yield* own.record(hole)
+    yield* this.removeSnapshots(firsts)
+    for (const hole of inner) yield* this.clear(hole, flushes)
+    for (const fact of facts) {
+      const isOld = !isYoung && (fact.kind === 'start' || fact.kind === 'gap') && fact.timeMs < front.untilMs
+      if (isOld || (fact.kind === 'hole' && !isAmong(holes, fact))) yield* own.remove(factName(fact))
     }
-    yield* own.removeEvents(kept[0]!.fromMs - QUIET_MS)
-    return holes.at(-1)?.untilMs ?? 0
+    yield* own.removeEvents(front.untilMs - QUIET_MS)
+    return holes.at(-1)?.timeMs ?? 0
   }
 
-  /** Also drops the facts that these replace, and those about the time before `firstMs`. */
-  private *recordHoles(holes: readonly Interval[], facts: readonly Fact[], firstMs: number): Task {
-    const wanted = holes.map(
-      ({ fromMs, untilMs }): Fact => ({ timeMs: untilMs, kind: 'hole', value: `${fromMs}` }),
-    )
-    const isAmong = (all: readonly Fact[], fact: Fact): boolean => all.map(factName).includes(factName(fact))
-    for (const fact of wanted) if (!isAmong(facts, fact)) yield* this.own.record(fact)
-    for (const fact of facts) {
-      const isOld = (fact.kind === 'start' || fact.kind === 'gap') && fact.timeMs < firstMs
-      if (isOld || (fact.kind === 'hole' && !isAmong(wanted, fact))) yield* this.own.remove(factName(fact))
+  /** Without a limit on the size, the window has all of their moments. */
+  private *peers(): Task<Events['peers']> {
+    const { bytesMax, live } = this.now
+    const [flushes, starts]: [Loss[], Fact[]] = [[], []]
+    for (const name of live.filter(each => bytesMax > 0 && each !== this.own.name)) {
+      const peer = new StoredFolder(this.lane, name)
+      for (const { timeMs, keys } of flushesIn(yield* peer.list('flushes'))) flushes.push({ timeMs, keys })
+      const facts = yield* peer.facts()
+      const dataMs = facts.find(({ kind }) => kind === 'data')?.timeMs ?? Infinity
+      starts.push(...facts.filter(({ kind, timeMs }) => kind === 'start' && timeMs > dataMs))
     }
+    return { flushes, starts }
+  }
+
+  private *removeSnapshots(spans: readonly Span[]): Task {
+    for (const { snapshot } of spans) {
+      yield* this.own.remove(snapshotName(snapshot))
+      yield* this.own.removeIn(`parts/${snapshot.upload}`, () => true)
+    }
+  }
+
+  private *clear(hole: Interval, flushes: readonly StoredFlush[]): Task {
+    yield* this.own.removeLog(hole)
+    const lost = flushes.filter(({ timeMs }) => timeMs > hole.fromMs && timeMs < hole.untilMs - QUIET_MS)
+    for (const flush of lost.slice(LOST_FLUSHES_MAX)) yield* this.own.remove(flushName(flush))
   }
 
   private *removeAbandonedUploads(spans: readonly Span[]): Task {
@@ -142,23 +192,26 @@ export class Pruning {
    * Shards that have left the cluster, and the deployment's predecessors, have no archiver. They go whole.
    * Returns the end of the last one for which there was no room.
    */
-  private *pruneEnded(earlierMs: number): Task<number> {
+  private *pruneEnded(spans: readonly Span[]): Task<number> {
     const { now } = this
     const all = yield* this.deployments()
     const ours = ownerOf(this.own.name, all)
     if (ours === undefined) return 0
     const lineage = lineageOf(ours, all)
-    const nowMs = trustedNow(now, Math.max(earlierMs, ours.beganMs))
+    const nowMs = trustedNow(spans, now, ours.beganMs)
     yield* this.erase(ours.folders.filter(({ endMs }) => endMs < nowMs - now.retentionMs))
     // The oldest first, because it may be known only through the next.
     while (lineage.length > 1) {
-      const { facts, folders } = lineage.at(-1)!
-      const askedMs = 1000 * Number(valuesOf(facts, 'retention').at(-1) ?? DEFAULT_RETENTION_S)
-      if (nowMs - lineage.at(-2)!.beganMs <= Math.max(now.retentionMs, askedMs, SILENCE_MS)) break
-      yield* this.erase(folders)
+      const oldest = lineage.at(-1)!
+      const askedMs = Math.max(now.retentionMs, retentionMsOf(oldest), SILENCE_MS)
+      const isWanted = (heir: Deployment): boolean =>
+        !lineage.includes(heir) && nowMs - heir.beganMs <= retentionMsOf(heir)
+      if (nowMs - lineage.at(-2)!.beganMs <= askedMs || heirsOf(oldest, all).some(isWanted)) break
+      yield* this.erase(oldest.folders)
       lineage.pop()
     }
-    return now.bytesMax > 0 && lineage.length > 2 ? yield* this.bound(lineage.slice(1)) : 0
+    const unshared = lineage.slice(1).filter(each => heirsOf(each, all).every(heir => lineage.includes(heir)))
+    return now.bytesMax > 0 && unshared.length > 1 ? yield* this.bound(unshared) : 0
   }
 
   /** The latest first. */
@@ -187,11 +240,13 @@ export class Pruning {
     return dropped[0]?.endMs ?? 0
   }
 
+  /** The places go last: after an interruption, they still say whose the rest is. */
   private *erase(folders: readonly Folder[]): Task {
+    for (const { name } of folders) yield* new StoredFolder(this.lane, name).removeHistory()
     for (const { name, facts } of folders) {
       const folder = new StoredFolder(this.lane, name)
-      yield* folder.removeHistory()
-      for (const fact of facts.toReversed()) yield* folder.remove(factName(fact))
+      for (const fact of facts.toReversed().sort((a, b) => +(a.kind === 'place') - +(b.kind === 'place')))
+        yield* folder.remove(factName(fact))
       if (facts.length > 0)
         this.log.notice(`Backup: the earlier history ${name} has expired, and is deleted.`)
     }

@@ -3,12 +3,16 @@
  * with the log up to the next one.
  */
 import { type Fact, holesIn, type Interval } from './facts.ts'
-import type { StoredFlush, StoredRestore, StoredSnapshot } from './layout.ts'
+import { HOUR_MS, QUIET_MS, type StoredFlush, type StoredRestore, type StoredSnapshot } from './layout.ts'
 
 /** The size never takes the last span but one: the last may have no log yet. */
 const SPANS_MIN = 2
 /** Undo points may take this many times `backup-max-size`, or the largest of them. */
 const UNDO_FACTOR = 4
+/** Restores with shorter pauses are tries to mend one mistake. */
+const SERIES_MS = HOUR_MS
+/** The time that an operator has to correct a clock that has leapt, unless the retention is shorter. */
+const LEAP_GRACE_MS = 24 * HOUR_MS
 
 export interface Span extends Interval {
   readonly snapshot: StoredSnapshot
@@ -20,9 +24,10 @@ export interface Limits {
   readonly nowMs: number
   readonly retentionMs: number
   readonly intervalMs: number
-  /** 0 for none. It takes no snapshot from `neededMs` on. */
+  /** 0 for none. */
   readonly bytesMax: number
-  readonly neededMs: number
+  /** The time of the snapshot that the archiver's log follows, or now. */
+  readonly currentMs: number
   /** With quorum writes no other server can be a primary, and archive beside us. */
   readonly isSole: boolean
 }
@@ -32,6 +37,8 @@ export interface Events {
   readonly flushes: readonly StoredFlush[]
   readonly restores: readonly StoredRestore[]
   readonly facts: readonly Fact[]
+  /** Of the cluster's other shards, in any order. A moment can be restored only if all shards have it. */
+  readonly peers: { readonly flushes: readonly Loss[]; readonly starts: readonly Fact[] }
 }
 
 export interface Plan {
@@ -46,6 +53,10 @@ interface Instant {
   readonly offset?: number
 }
 
+export interface Loss extends Instant {
+  readonly keys: number
+}
+
 export function spansOf(snapshots: readonly StoredSnapshot[], facts: readonly Fact[]): Span[] {
   const holes = holesIn(facts)
   return snapshots.map((snapshot, at) => {
@@ -56,9 +67,17 @@ export function spansOf(snapshots: readonly StoredSnapshot[], facts: readonly Fa
   })
 }
 
-/** At most two intervals past `earlierMs`: one step of the clock, or a long stop, ends no history. */
-export function trustedNow({ nowMs, intervalMs }: Limits, earlierMs: number): number {
-  return Math.min(nowMs, earlierMs + 2 * intervalMs)
+/** A span that has lately passed over the whole retention, by a step of the clock or a long stop. */
+function leapIn(spans: readonly Span[], { nowMs, intervalMs, retentionMs }: Limits): Span | undefined {
+  const usualMs = Math.max(retentionMs, 2 * (intervalMs + QUIET_MS))
+  const sinceMs = nowMs - Math.min(retentionMs, LEAP_GRACE_MS)
+  return spans.slice(0, -1).findLast(({ fromMs, untilMs }) => untilMs - fromMs > usualMs && untilMs > sinceMs)
+}
+
+/** At most two intervals past an earlier snapshot, so that a leap ends no history. */
+export function trustedNow(spans: readonly Span[], limits: Limits, beganMs = 0): number {
+  const earlierMs = (leapIn(spans, limits) ?? spans.at(-2))?.fromMs ?? beganMs
+  return Math.min(limits.nowMs, earlierMs + 2 * limits.intervalMs)
 }
 
 /**
@@ -85,24 +104,26 @@ export function withinBound<T extends { readonly bytes: number }>(
 }
 
 export function plan(spans: readonly Span[], events: Events, limits: Limits): Plan {
-  const { bytesMax, intervalMs, isSole, neededMs, retentionMs } = limits
+  const { bytesMax, currentMs, intervalMs, isSole, nowMs, retentionMs } = limits
   if (spans.length < SPANS_MIN) return { kept: spans, abandoned: [] }
-  const cutoffMs = trustedNow(limits, spans.at(-2)!.fromMs) - retentionMs
+  const cutoffMs = trustedNow(spans, limits) - retentionMs
   // The last snapshot before the cutoff may be that of a server which was a primary for a moment. The one
   // that the real history needs there is at most an interval older.
   const young = spans.filter(({ untilMs }) => untilMs > cutoffMs - (isSole ? 0 : intervalMs))
-  const window = [...young]
+  // What a wrong clock has left in the future takes no room from the present.
+  const window = young.filter(({ fromMs }) => fromMs <= nowMs)
   let bytes = window.reduce((sum, span) => sum + span.bytes, 0)
-  while (bytes > bytesMax && window.length > SPANS_MIN && window[0]!.fromMs < neededMs)
+  while (bytes > bytesMax && window.length > SPANS_MIN && window[0]!.fromMs < currentMs)
     bytes -= window.shift()!.bytes
   const { points, restarts } = undoPoints(spans, events, cutoffMs, isSole)
   // Whoever restores is looking for a moment, and the first try may be wrong.
   const searched = young.filter(({ fromMs }) => fromMs <= (events.restores.at(-1)?.timeMs ?? 0))
-  const isOutside = (span: Span): boolean => span.fromMs < window[0]!.fromMs
+  const isOutside = (span: Span): boolean => span.fromMs < (window[0]?.fromMs ?? 0)
   const wanted = [...new Set(points)].filter(isOutside)
   const pinned = withinBound(bytesMax, wanted, [...searched, ...restarts].filter(isOutside))
+  const leap = leapIn(spans, limits)
   return {
-    kept: spans.filter(span => !isOutside(span) || pinned.has(span)),
+    kept: spans.filter(span => !isOutside(span) || span === leap || pinned.has(span)),
     abandoned: wanted.filter(span => !pinned.has(span)),
   }
 }
@@ -110,7 +131,7 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
 /** The most needed first. `restarts` are the states before starts that seem to have lost nothing. */
 function undoPoints(
   spans: readonly Span[],
-  { facts, flushes, restores }: Events,
+  { facts, flushes, restores, peers }: Events,
   cutoffMs: number,
   isSole: boolean,
 ): { points: Span[]; restarts: Span[] } {
@@ -121,19 +142,42 @@ function undoPoints(
     const keys = at({ timeMs })[0]?.snapshot.keys
     return keys !== undefined && Number(value) <= keys / 2 ? [{ timeMs, keys }] : []
   })
-  const losses = [...flushes.filter(isRecent), ...emptied].sort((a, b) => a.timeMs - b.timeMs)
-  const greatest = losses.reduce((most, loss) => (loss.keys > most!.keys ? loss : most), losses[0])
-  const ofRestores = restores.filter(isRecent).flatMap(each => [each, { timeMs: each.sourceMs }])
-  const urgent = [losses.at(-1), greatest, ...ofRestores.slice(-2)].map(at)
-  // After a mistake, the attempts to mend it are worth less than the state before it.
-  const oldestFirst = [...losses, ...ofRestores].flatMap(at).sort((a, b) => a.fromMs - b.fromMs)
+  const losses: Loss[] = [...flushes.filter(isRecent), ...emptied].sort(oldestFirst)
+  const shared = peers.flushes.filter(isRecent).sort(oldestFirst)
+  // A further try of an interrupted restore overwrites only the work of the first.
+  const begun = restores
+    .filter((each, n) => isRecent(each) && each.id !== restores[n - 1]?.id)
+    .map(each => ({ ...each, keys: at(each)[0]?.snapshot.keys ?? 0 }))
+  const sources = begun.map(({ sourceMs }) => ({ timeMs: sourceMs }))
+  const urgent = [
+    losses.at(-1),
+    losses.toSorted(greatestFirst)[0],
+    begun.findLast(({ timeMs }, n) => timeMs - (begun[n - 1]?.timeMs ?? 0) > SERIES_MS),
+    begun.at(-1),
+    sources.at(-1),
+    // The number of keys says little about their worth, and the first mistake is the cause of the others.
+    losses[0],
+    shared.at(-1),
+    shared.toSorted(greatestFirst)[0],
+  ].map(at)
+  const others = [...[...losses, ...begun, ...shared].sort(greatestFirst), ...sources]
+  // That shard has stopped some time before it started.
+  const ofPeers = peers.starts.filter(isRecent).flatMap(at)
   return {
-    points: [...urgent.flatMap(each => each.slice(0, 1)), ...urgent.flat(), ...oldestFirst],
-    restarts: starts.flatMap(at),
+    points: [...urgent.flatMap(each => each.slice(0, 1)), ...urgent.flat(), ...others.flatMap(at)],
+    restarts: [...starts.flatMap(at), ...ofPeers.flatMap(span => [span, ...at({ timeMs: span.fromMs - 1 })])],
   }
 }
 
-/** The span from which that state is rebuilt; and the one before, if the snapshot may be a rival's. */
+function oldestFirst(a: Instant, b: Instant): number {
+  return a.timeMs - b.timeMs
+}
+
+function greatestFirst(a: Loss, b: Loss): number {
+  return b.keys - a.keys
+}
+
+/** The spans from which that state is rebuilt. They are several where a snapshot may be a rival's. */
 function spansFor(
   { timeMs, timeline, offset = 0 }: Instant,
   spans: readonly Span[],
@@ -144,6 +188,8 @@ function spansFor(
   )
   const [before, span] = [spans[at - 1], spans[at]]
   if (span === undefined || span.untilMs < timeMs) return []
+  const own = spans.findLastIndex(({ snapshot }, n) => n <= at && snapshot.timeline === timeline)
+  if (own >= 0) return spans.slice(own, at + 1)
   const isCertain = isSole || span.snapshot.timeline === (timeline ?? before?.snapshot.timeline)
   return isCertain || before?.untilMs !== span.fromMs ? [span] : [span, before]
 }

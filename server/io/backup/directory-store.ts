@@ -53,7 +53,9 @@ export class DirectoryStore implements ObjectStore {
     try {
       this.makeDirectory(this.root)
       this.sweep()
-      failure = this.lackOfRoom(bytes.length) ?? this.write(join(this.root, name), bytes)
+      // Retention records a fact before it can make room.
+      const lack = name.includes('/facts/') ? null : this.lackOfRoom(bytes.length)
+      failure = lack ?? this.write(join(this.root, name), bytes)
     } catch (error) {
       failure = systemReason(error)
     }

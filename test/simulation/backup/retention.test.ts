@@ -1,57 +1,10 @@
 /* What retention keeps, and whose history a deployment reads and deletes. */
 import { expect, test } from 'vitest'
 import { Owners } from '../../../cli/backups/owners.ts'
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
-import { backupProblems } from '../../../cli/tools/status/backups.ts'
-import { stringAt } from '../checkers/data.ts'
-import { Trio } from '../quorum/trio.ts'
 import { EPOCH_MS } from '../world/host.ts'
+import { BRIEF, deployment, SMALL } from './deployment.ts'
 import { restored } from './restored.ts'
-
-const SMALL = 'backup-max-size 64kb'
-const BRIEF = 'backup-retention 1s\nbackup-snapshot-interval 1s\nbackup-max-size 1'
-
-function deployment(config = SMALL, count = 1) {
-  const trio = new Trio(`backup-to s3://bucket\n${config}`, count)
-  const { world, servers } = trio
-  const [primary] = servers
-  const ask = (line, server = primary) => trio.ask(server, line)
-  const info = (server = primary) =>
-    Object.fromEntries(
-      ask('INFO', server)
-        .split('\r\n')
-        .map(line => line.split(/:(.*)/)),
-    )
-  const folder = (server = primary) => server.node.backups.status().folder
-  /** Each second of it takes 12 KiB of the store. */
-  const churn = (seconds, server = primary) => {
-    for (let n = 0; n < seconds; n++, world.run(1000)) ask(`SET churn ${'x'.repeat(10_000)}`, server)
-  }
-  world.run(1500)
-  ask('MSET precious yes a 1 b 2')
-  world.run(1500)
-  return {
-    ...{ trio, world, servers, primary, ask, info, folder, churn, store: world.store },
-    problems: server => [...backupProblems('it', info(server))].map(({ code }) => code),
-    precious: async (atMs = LATEST, more = {}) =>
-      stringAt(await restored(world, atMs, { folder: folder(), ...more }), 'precious'),
-    bytes: () => [...world.store.objects.values()].reduce((sum, { length }) => sum + length, 0),
-    history: async () => (await ShardHistory.allIn(world.store.forTools))[0],
-    /** Another deployment on the same store; with `state`, as a copy of the directory. */
-    other(config, state) {
-      const server = world.boot('10.0.9.1', `backup-to s3://bucket\n${config}\n`)
-      if (state !== undefined) {
-        server.kill()
-        server.disk.install('/backup.state', state)
-        server.boot()
-      }
-      world.run(1000)
-      return server
-    },
-    state: () => primary.disk.text('backup.state'),
-  }
-}
 
 test.each([
   ['alone', SMALL, 1],

@@ -33,6 +33,9 @@ test.each([
   await expect(store.put('main/parts/b', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
     `last ${reserve} MiB free`,
   )
+  disk.bavail = 1
+  await store.put('main/facts/c', Buffer.alloc(0))
+  await store.remove('main/facts/c')
   await store.remove('main/log/a')
   expect(fs.readdirSync(root)).toEqual([])
 })

@@ -1,0 +1,165 @@
+/* Whose history it is in clusters, and in stores of 0.3.0. */
+import { expect, test } from 'vitest'
+import { Owners } from '../../../cli/backups/owners.ts'
+import { LATEST } from '../../../cli/backups/times.ts'
+import { stringAt } from '../checkers/data.ts'
+import { KEY, Scene } from '../cluster-quorum/scene.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { BRIEF, deployment, SMALL } from './deployment.ts'
+import { restored } from './restored.ts'
+
+const UNDO = { beforeFlush: true }
+
+function cluster(...more: string[]) {
+  const scene = new Scene(2, ['backup-to s3://bucket', SMALL, ...more], 2)
+  const { world, servers } = scene
+  const churn = seconds => {
+    for (let n = 0; n < seconds; n++, world.run(1000))
+      for (const [at, key] of scene.keys.entries()) scene.ask(servers[at], `SET ${key} ${'x'.repeat(10_000)}`)
+  }
+  const folder = () => servers[0].node.backups.status().folder
+  const precious = async (atMs, more = {}) =>
+    stringAt(await restored(world, atMs, { folder: folder(), ...more }), KEY)
+  scene.demand(servers[0], `SET ${KEY} yes`)
+  world.run(2000)
+  return { scene, world, servers, churn, folder, precious, store: world.store }
+}
+
+function asOfEarlierRelease({ objects }): void {
+  for (const [name, content] of [...objects]) {
+    objects.delete(name)
+    if (!name.includes('/facts/')) objects.set(name.replace(/^main\.\w+/, 'main'), content)
+  }
+}
+
+test.each(['was empty', 'was not flushed'])('a shard that %s keeps the moment of the flush', async how => {
+  const { scene, servers, churn, precious } = cluster()
+  if (how !== 'was empty') churn(10)
+  for (const server of how === 'was empty' ? servers : [servers[0]]) scene.demand(server, 'FLUSHALL')
+  churn(25)
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+})
+
+test('all shards keep the moment before one of them started empty', async () => {
+  const { world, servers, churn, precious } = cluster('appendonly no')
+  churn(8)
+  const beforeMs = world.time.now
+  servers[0].kill()
+  world.run(1000)
+  servers[0].boot()
+  world.run(3000)
+  churn(30)
+  expect(await precious(beforeMs)).toBe('yes')
+})
+
+test('a cluster that is wiped in place reads its former history, and keeps it for the retention', async () => {
+  const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 60s')
+  const [former, stopMs] = [store.names(''), world.time.now]
+  for (const server of servers) {
+    server.kill()
+    server.replaceDisk(['cluster-enabled yes', ...scene.setup.directives].join('\n'))
+  }
+  scene.form()
+  churn(3)
+  expect(await restored(world, LATEST, { folder: folder() })).toMatchObject({ keys: 2 })
+  churn(40)
+  expect(await precious(stopMs)).toBe('yes')
+  churn(30)
+  expect(former.filter(name => store.objects.has(name))).toEqual([])
+})
+
+test.each(['this release', '0.3.0'])('a second cluster leaves a stopped one of %s alone', async release => {
+  const { scene, world, servers, store, precious } = cluster()
+  for (const server of servers) server.kill()
+  world.run(100)
+  if (release === '0.3.0') asOfEarlierRelease(store)
+  const names = store.names('')
+  const staging = scene.addServer(BRIEF)
+  staging.boot()
+  world.run(500)
+  scene.demand(staging, 'CLUSTER ADDSLOTSRANGE 0 16383')
+  for (let n = 0; n < 70; n++, world.run(1000)) scene.ask(staging, `SET ${KEY} staging`)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  expect(await precious(LATEST)).toBe('yes')
+  await expect(restored(world)).rejects.toThrow('choose one with --history')
+})
+
+test('a cluster goes on in the folders of 0.3.0, and keeps their undo point', async () => {
+  const { scene, world, servers, store, churn, precious } = cluster()
+  scene.demand(servers[0], 'FLUSHALL')
+  world.run(1500)
+  asOfEarlierRelease(store)
+  for (const server of servers) {
+    server.kill()
+    server.boot()
+    world.run(3000)
+    expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
+  }
+  churn(30)
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+})
+
+/** Stopped after a flush. A rolling upgrade leaves `main` in `backup.state`. */
+function earlierRelease(count: number, isRolling = false) {
+  const scene = deployment(SMALL, count)
+  scene.ask('FLUSHALL')
+  scene.world.run(1500)
+  for (const server of scene.servers) {
+    const state = server.disk.text('backup.state').replace(/^\S+/, 'main')
+    server.kill()
+    server.disk.install('/backup.state', isRolling ? state : '')
+  }
+  scene.world.run(100)
+  asOfEarlierRelease(scene.store)
+  return scene
+}
+
+test.each([
+  ['that is rolling', 3, 0],
+  ['with a stop', 3, 0],
+  ['while the store is down', 3, 1],
+  ['and a restart while the store is down', 1, 2],
+])('the history of 0.3.0 goes on after an upgrade %s', async (how, count, starts) => {
+  const { world, servers, store, churn, precious, history } = earlierRelease(count, how.includes('rolling'))
+  store.faultFor = () => (starts > 0 ? 'down' : null)
+  for (let n = 0; n < Math.max(1, starts); n++, world.run(3000)) {
+    for (const server of servers) {
+      if (n > 0) server.kill()
+      server.boot()
+    }
+  }
+  store.faultFor = () => null
+  churn(25)
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+  expect((await (await history()).survey()).damage).toEqual([])
+})
+
+test('staging with copied files does not inherit what production has inherited', async () => {
+  const { world, primary, other, folder, precious } = earlierRelease(1)
+  primary.boot()
+  world.run(70_000)
+  const staging = other(BRIEF, 'main elsewhere')
+  world.run(13_000)
+  await expect(precious(LATEST, { ...UNDO, folder: folder(staging) })).rejects.toThrow('has no FLUSHALL')
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+})
+
+test('a history with two heirs stays for the longer retention', () => {
+  const { world, primary, store, other, state, folder, churn } = deployment('backup-retention 10s')
+  const former = folder()
+  primary.kill()
+  const staging = other(BRIEF, state())
+  primary.replaceDisk('backup-to s3://bucket\n')
+  primary.boot()
+  churn(70, staging)
+  world.run(1000)
+  expect(store.names(`${former}/snapshots/`)).not.toEqual([])
+})
+
+test('a host that joins another deployment later does not bring its history along', async () => {
+  const { store, primary, other, folder } = deployment('')
+  const place = store.names('-place-')[0].split('-').at(-1)
+  primary.kill()
+  store.objects.set(`${folder(other(''))}/facts/${EPOCH_MS + 86_400_000}-place-${place}`, Buffer.alloc(0))
+  expect((await Owners.of(store.forTools)).histories).toHaveLength(2)
+})
