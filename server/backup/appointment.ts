@@ -39,7 +39,8 @@ export function plain(problem: string): string {
 
 export function reportText({ name, heldFrom, uploaded, progress, problem, upkeep }: Report): string {
   const words = [name, heldFrom, uploaded, progress?.offset ?? 0, progress?.snapshotMs ?? 0]
-  return `backup ${words.join(' ')} ${plain(problem)}\t${upkeep.fromMs} ${upkeep.cutMs} ${plain(upkeep.problem)}`
+  const ofUpkeep = [upkeep.fromMs, upkeep.cutMs, plain(upkeep.problem)]
+  return `backup ${words.join(' ')} ${plain(problem)}\t${ofUpkeep.join(' ')}`
 }
 
 interface Candidate extends Report {

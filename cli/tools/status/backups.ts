@@ -59,7 +59,8 @@ export function* backupProblems(where: string, primary: Fields): Problems {
       .map(Number)
       .map(roughly)
     const short = `The backups of ${where} go back ${kept} instead of ${asked}, apart from undo points`
-    yield warning('backup-window-short', where, `${short}; raise backup-max-size, or lower backup-retention.`)
+    const remedy = 'raise backup-max-size and let them grow, or lower backup-retention'
+    yield warning('backup-window-short', where, `${short}; ${remedy}.`)
   }
 }
 
