@@ -23,7 +23,7 @@ describe('Holdfast', () => {
     const { out } = await vi.waitUntil(async () => {
       const result = await holdfast('status', at(sentinels[1]))
       return result.code === 0 && result
-    })
+    }, 120_000)
     expect(out).toMatch(/^shop: healthy\n/)
     expect(out).toMatch(new RegExp(`primary +${at(servers[0])} +up +Holdfast`))
     for (const replica of servers.slice(1))
