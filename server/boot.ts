@@ -118,7 +118,8 @@ async function run(given: Given, build: Build): Promise<void> {
     process.exit(1)
   }
   const backupStore = await openBackupStore(store, log)
-  const configured = cluster === null ? config : { ...config, clusterCode: cluster.clusterCode }
+  const backupCode = backupStore && (await import('./backup/backups.ts'))
+  const configured = { ...config, backupCode, ...(cluster && { clusterCode: cluster.clusterCode }) }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
   const node = createNode(configured, {

@@ -8,6 +8,7 @@ import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
+import type { Backups } from '../backup/backups.ts'
 import type { ClusterCode } from '../cluster/node/cluster-code.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
@@ -25,6 +26,8 @@ export interface NodeConfig {
   readonly chunkMib?: number
   /** Needed for `cluster-enabled`, and not used without. */
   readonly clusterCode?: ClusterCode
+  /** The same for `backup-to`. */
+  readonly backupCode?: { readonly Backups: typeof Backups } | undefined
 }
 
 /** The defaults. */

@@ -8,7 +8,6 @@
 
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
-import { Backups } from '../backup/backups.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
@@ -62,7 +61,7 @@ export interface Node extends Subsystems {
 
 /** Until `start`, the node is an empty primary that serves only the clients that are added to it directly. */
 export function createNode(
-  { store, settings, commands, users, chunkMib, clusterCode }: NodeConfig,
+  { store, settings, commands, users, chunkMib, backupCode, clusterCode }: NodeConfig,
   ports: NodePorts,
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
@@ -122,7 +121,7 @@ export function createNode(
   const clusterSearch = cluster && new ClusterSearch(quorum.parts, cluster, search)
   if (clusterSearch !== null) cron.listeners.push(() => clusterSearch.cron())
   const backups = ports.backupStore
-    ? new Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
+    ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)

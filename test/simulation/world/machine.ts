@@ -1,5 +1,6 @@
 /* A host with a disk, on which one real node runs at a time. */
 
+import { Backups } from '../../../server/backup/backups.ts'
 import { clusterCode } from '../../../server/cluster/node/cluster-code.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
@@ -57,7 +58,7 @@ export class Machine extends Host {
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
-    const config = { ...defaultConfig(this.commands), chunkMib: 1, clusterCode }
+    const config = { ...defaultConfig(this.commands), chunkMib: 1, backupCode: { Backups }, clusterCode }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     const backupStore = config.store.text('backup-to') === '' ? undefined : this.world.store.portOf(life)
     this.node = createNode(config, { ...ports, backupStore })
