@@ -102,7 +102,7 @@ async function run(given: Given, build: Build): Promise<void> {
   const control = store.number('control-port') > 0 ? await import('./io/net/control-plane.ts') : null
   const events = control === null ? null : new control.EventLog(log)
   const metrics = control?.createServerMetrics(() => settings.maxmemoryPolicy)
-  const cluster = store.bool('cluster-enabled') ? await import('./cluster/node/cluster-code.ts') : null
+  const cluster = store.bool('cluster-enabled') ? await import('./node/cluster/cluster-code.ts') : null
   role = () => 'M'
   const descriptors = makeClientRoom(store, log)
   announceMode(log, {

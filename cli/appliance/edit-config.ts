@@ -1,6 +1,6 @@
 /* Changes the files of a node that does not run. */
 import { chmodSync } from 'node:fs'
-import { NEW_PASSWORDS } from '../../server/sharing/state-file.ts'
+import { NEW_PASSWORDS } from '../../server/shared-config/state-file.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { RewriteText } from '../../shared/config/rewrite.ts'
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'

@@ -1,9 +1,9 @@
 /* The directives and users with which a stopped appliance would start: its files, and the shared changes. */
 import { parsed } from '../../server/quorum/shapes.ts'
-import { type Entry, keyOf, listOf, text } from '../../server/sharing/entry.ts'
-import { USUAL } from '../../server/sharing/own-files.ts'
-import { isPasswordEdit } from '../../server/sharing/password-edit.ts'
-import type { SavedState } from '../../server/sharing/state-file.ts'
+import { type Entry, keyOf, listOf, text } from '../../server/shared-config/entry.ts'
+import { USUAL } from '../../server/shared-config/own-files.ts'
+import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
+import type { SavedState } from '../../server/shared-config/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { userWith } from '../tools/settings/user-change.ts'

@@ -1,6 +1,6 @@
 /** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
-import { type Task, waitFor } from '../node/scheduler/task.ts'
-import type { Turns } from '../node/scheduler/turns.ts'
+import { type Task, waitFor } from '../scheduler/task.ts'
+import type { Turns } from '../scheduler/turns.ts'
 import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
 
 const RETRY_MIN_MS = 100

@@ -6,8 +6,8 @@ import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import { SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
-import { keyOf } from '../sharing/entry.ts'
-import { valuesInForce } from '../sharing/in-force.ts'
+import { keyOf } from '../shared-config/entry.ts'
+import { valuesInForce } from '../shared-config/in-force.ts'
 
 let defaults: ReadonlyMap<string, string> | undefined
 

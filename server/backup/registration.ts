@@ -1,6 +1,6 @@
 /** Keeps the facts of an archiver's folder up to date: those that say whose it is (`ownership.ts`). */
 import type { Server } from '../engine/server.ts'
-import type { Task } from '../node/scheduler/task.ts'
+import type { Task } from '../scheduler/task.ts'
 import { type Fact, UNOWNED, valuesOf } from './facts.ts'
 import type { HeldLog } from './held-log.ts'
 import type { Identity } from './identity.ts'

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import type { Task } from '../node/scheduler/task.ts'
+import type { Task } from '../scheduler/task.ts'
 import { type Fact, factName, holesIn, type Interval, valuesOf } from './facts.ts'
 import type { Lane } from './lane.ts'
 import {

@@ -5,11 +5,11 @@
 import { attempt } from '../../shared/disk/attempt.ts'
 import { FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import type { Background } from '../node/scheduler/background.ts'
-import type { Task } from '../node/scheduler/task.ts'
 import type { Disk } from '../persistence/disk.ts'
 import type { ImageFile } from '../persistence/image-file.ts'
 import { beginRdbFile } from '../persistence/open-image.ts'
+import type { Background } from '../scheduler/background.ts'
+import type { Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
 import { StoreError } from './store.ts'
 

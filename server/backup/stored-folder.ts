@@ -1,5 +1,5 @@
 /** One folder of the store, as a server's task reads and deletes it. Each method may throw a StoreError. */
-import type { Task } from '../node/scheduler/task.ts'
+import type { Task } from '../scheduler/task.ts'
 import { type Fact, factName, factsIn, type Interval } from './facts.ts'
 import type { Lane } from './lane.ts'
 import { HOUR_MS, type StoredSnapshot, snapshotsIn, timeIn } from './layout.ts'

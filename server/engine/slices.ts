@@ -1,7 +1,7 @@
 /**
  * Decides how long background work (saves, full syncs, freeing, expiry, large replies) may run before the
  * event loop takes requests again, and which share of the thread it gets. Numbers in, numbers out: the timers
- * are in `server/node/scheduler/background.ts`.
+ * are in `server/scheduler/background.ts`.
  *
  * While requests come, background work has a share of the time, which falls from `SHARE_MAX` to `SHARE_MIN`
  * as requests take more of the thread; `SHARE_MIN` guarantees that every save and every full sync ends. While

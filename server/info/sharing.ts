@@ -1,6 +1,6 @@
 /** The metrics of users and settings that the servers of a deployment must agree on. */
 import { gauge, type InfoField, metricOnly, rows } from '../../shared/info/field.ts'
-import type { Topic } from '../sharing/entry.ts'
+import type { Topic } from '../shared-config/entry.ts'
 import type { Subject } from './subject.ts'
 
 export const SHARING: readonly InfoField<Subject>[] = [

@@ -9,11 +9,11 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Backups } from '../backup/backups.ts'
-import type { ClusterCode } from '../cluster/node/cluster-code.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
 import type { NodeContext } from '../subsystems.ts'
+import type { ClusterCode } from './cluster/cluster-code.ts'
 
 const DUPLICATE_USER = 'Duplicate user found. A user can only be defined once in config files'
 

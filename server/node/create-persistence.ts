@@ -5,11 +5,11 @@ import { Aof } from '../persistence/aof/aof.ts'
 import { reloadAof } from '../persistence/aof/aof-reload.ts'
 import { Persistence } from '../persistence/persistence.ts'
 import type { Replication } from '../replication/replication.ts'
+import type { Background } from '../scheduler/background.ts'
+import type { Turns } from '../scheduler/turns.ts'
 import { AppendFiles } from './disk/append-files.ts'
 import { FileDisk } from './disk/file-disk.ts'
 import type { NodePorts } from './ports.ts'
-import type { Background } from './scheduler/background.ts'
-import type { Turns } from './scheduler/turns.ts'
 
 interface Parts {
   readonly engine: Engine

@@ -1,10 +1,11 @@
 /** The parts of a node that share its users and settings with other servers, or compare them. */
-import { Drift } from '../sharing/drift.ts'
-import { Peers } from '../sharing/peers.ts'
-import { Sharing, type SharingParts } from '../sharing/sharing.ts'
+
+import type { ServerCron } from '../scheduler/server-cron.ts'
+import { Drift } from '../shared-config/drift.ts'
+import { Peers } from '../shared-config/peers.ts'
+import { Sharing, type SharingParts } from '../shared-config/sharing.ts'
 import type { Subsystems } from '../subsystems.ts'
 import type { ConfigFile } from './disk/config-file.ts'
-import type { ServerCron } from './scheduler/server-cron.ts'
 
 export function createSharing(
   parts: SharingParts,

@@ -13,9 +13,9 @@ import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { LinkEvents, ReplicationWorld } from '../replication/wiring.ts'
+import type { Background } from '../scheduler/background.ts'
+import type { Turns } from '../scheduler/turns.ts'
 import type { NodePorts } from './ports.ts'
-import type { Background } from './scheduler/background.ts'
-import type { Turns } from './scheduler/turns.ts'
 
 /** Smaller reads of a payload cost too little to pause afterwards, in bytes. */
 const PACED_READ = 8192

@@ -12,7 +12,7 @@ import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Upkeep } from '../engine/upkeep.ts'
 import { ARENA_BYTES_MAX } from '../memory/arena.ts'
-import type { ServerCron } from './scheduler/server-cron.ts'
+import type { ServerCron } from '../scheduler/server-cron.ts'
 
 type LiveParts = {
   engine: Engine

@@ -17,12 +17,12 @@ import type { WorkerFile } from '../persistence/disk.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
+import type { Turns } from '../scheduler/turns.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { FilePieces } from './disk/file-pieces.ts'
 import type { FileEvents } from './disk/growing-file.ts'
-import type { Turns } from './scheduler/turns.ts'
 import type { Sessions } from './sessions.ts'
 
 export interface NodePorts {

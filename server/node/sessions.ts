@@ -5,7 +5,7 @@ import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
 import { RequestParser } from '../../shared/resp/request-parser.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Replication } from '../replication/replication.ts'
-import type { Turns } from './scheduler/turns.ts'
+import type { Turns } from '../scheduler/turns.ts'
 
 const DENIED = Buffer.from(
   '-DENIED Redis is running in protected mode because protected mode is enabled and no password is ' +

@@ -3,7 +3,7 @@
  * come. So it delays neither the start nor any request by more than a slice.
  */
 import type { Timers } from '../../shared/ports/timers.ts'
-import type { Background } from '../node/scheduler/background.ts'
+import type { Background } from '../scheduler/background.ts'
 
 /** How long to wait when requests come, ms. */
 const WAIT_MS = 100

@@ -2,7 +2,7 @@
 import { systemThreads } from '../../server/io/threads/system-threads.ts'
 import { AppendFiles } from '../../server/node/disk/append-files.ts'
 import { FileDisk } from '../../server/node/disk/file-disk.ts'
-import type { Turns } from '../../server/node/scheduler/turns.ts'
+import type { Turns } from '../../server/scheduler/turns.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 
 const turns = { begin() {} } as Turns

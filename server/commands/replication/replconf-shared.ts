@@ -1,14 +1,14 @@
-/** REPLCONF SHARED-...: what servers ask each other about users and settings; see server/sharing/peers.ts. */
+/** REPLCONF SHARED-...: what servers ask each other about users and settings; see server/shared-config/peers.ts. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { directiveName } from '../../config/shared-directives.ts'
 import { parsed, type Shape } from '../../quorum/shapes.ts'
 import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
-import { CHANGE, type Change } from '../../sharing/change.ts'
-import { type Digests, differencesFrom } from '../../sharing/drift.ts'
-import { type Entry, entries, keyOf, pairsOf, text } from '../../sharing/entry.ts'
-import type { Index } from '../../sharing/other-shards.ts'
-import type { Verb } from '../../sharing/peers.ts'
+import { CHANGE, type Change } from '../../shared-config/change.ts'
+import { type Digests, differencesFrom } from '../../shared-config/drift.ts'
+import { type Entry, entries, keyOf, pairsOf, text } from '../../shared-config/entry.ts'
+import type { Index } from '../../shared-config/other-shards.ts'
+import type { Verb } from '../../shared-config/peers.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const BODIES: Readonly<Record<Verb, Shape>> = {

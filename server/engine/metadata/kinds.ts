@@ -37,7 +37,7 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   restore: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
-  /** These three: server/sharing/entry.ts */
+  /** These three: server/shared-config/entry.ts */
   user: { version: 1, isOfShard: false },
   setting: { version: 1, isOfShard: false },
   script: { version: 1, isOfShard: false },

@@ -14,8 +14,8 @@ import { LAG_SAMPLE_MS } from '../../control/lag-metrics.ts'
 import { createServerMetrics, type ServerMetrics } from '../../control/metrics.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { Subject } from '../../info/subject.ts'
-import type { Turns } from '../../node/scheduler/turns.ts'
 import { watchSentinels } from '../../replication/known-sentinels.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { Subsystems } from '../../subsystems.ts'
 
 interface Parts {

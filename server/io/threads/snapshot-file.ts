@@ -3,9 +3,9 @@
 import { unlink } from 'node:fs'
 import type { Replacement } from '../../../shared/disk/atomic-file.ts'
 import type { FileEvents } from '../../node/disk/growing-file.ts'
-import type { Turns } from '../../node/scheduler/turns.ts'
 import type { WorkerFile } from '../../persistence/disk.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import { ImageThread } from './image-thread.ts'
 import type { ToWorker } from './messages.ts'
 

@@ -5,8 +5,8 @@ import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Files } from '../../../shared/ports/files.ts'
 import type { Disk, NewFile, WorkerFile } from '../../persistence/disk.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { Threads } from '../ports.ts'
-import type { Turns } from '../scheduler/turns.ts'
 import { type FileEvents, GrowingFile } from './growing-file.ts'
 
 /** Size of one read in bytes. */

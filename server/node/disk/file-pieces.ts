@@ -1,7 +1,7 @@
 /** Reads a file in pieces, one ahead of the piece that is being processed. */
 import { type Viewed, viewedBuffer } from '../../../shared/bytes/view.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
-import { type Task, waitFor } from '../scheduler/task.ts'
+import { type Task, waitFor } from '../../scheduler/task.ts'
 
 /** The checksum is computed after each block of this many bytes. */
 export const STEP: number = 64 * 1024

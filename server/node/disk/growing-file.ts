@@ -7,7 +7,7 @@ import { type Replacement, SYNC_EVERY } from '../../../shared/disk/atomic-file.t
 import { BackgroundFile } from '../../../shared/disk/background-file.ts'
 import type { FileError, Files } from '../../../shared/ports/files.ts'
 import type { NewFile } from '../../persistence/disk.ts'
-import type { Turns } from '../scheduler/turns.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 
 /** Size of one write in bytes. */
 const PIECE = 256 * 1024

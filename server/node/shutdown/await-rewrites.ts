@@ -1,6 +1,7 @@
 /** A CONFIG REWRITE that is under way may hold the server's new role, so it is completed first. */
+
+import type { Turns } from '../../scheduler/turns.ts'
 import type { ConfigFile } from '../disk/config-file.ts'
-import type { Turns } from '../scheduler/turns.ts'
 import type { ShutdownStep } from './shutdown.ts'
 
 export function awaitRewrites(file: ConfigFile, turns: Turns): ShutdownStep {

@@ -2,9 +2,9 @@
 import type { Process } from '../../../shared/ports/process.ts'
 import type { Persistence } from '../../persistence/persistence.ts'
 import type { Replication } from '../../replication/replication.ts'
+import { waitFor } from '../../scheduler/task.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { FileDisk } from '../disk/file-disk.ts'
-import { waitFor } from '../scheduler/task.ts'
-import type { Turns } from '../scheduler/turns.ts'
 import type { ShutdownStep } from './shutdown.ts'
 
 export function finalSave(

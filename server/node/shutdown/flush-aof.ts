@@ -5,8 +5,8 @@ import type { Aof } from '../../persistence/aof/aof.ts'
 import { SUPERSEDED } from '../../persistence/aof/append-disk.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { Replication } from '../../replication/replication.ts'
-import { waitFor } from '../scheduler/task.ts'
-import type { Turns } from '../scheduler/turns.ts'
+import { waitFor } from '../../scheduler/task.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { ShutdownStep } from './shutdown.ts'
 
 /**

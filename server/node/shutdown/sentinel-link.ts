@@ -5,7 +5,7 @@ import type { Timers } from '../../../shared/ports/timers.ts'
 import { type ClientLimits, RespClient } from '../../../shared/resp/client.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import { authRequest } from '../../../shared/resp/request.ts'
-import { type Task, waitFor } from '../scheduler/task.ts'
+import { type Task, waitFor } from '../../scheduler/task.ts'
 
 const ANSWER_WITHIN_MS = 1000
 const LIMITS: ClientLimits = { replyBytes: 16 * 1024, requests: 1 }

@@ -4,7 +4,7 @@
  */
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
-import type { Turns } from '../scheduler/turns.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { ShutdownStep } from './shutdown.ts'
 
 /**

@@ -5,8 +5,8 @@ import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Persistence } from '../../persistence/persistence.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { Threads } from '../ports.ts'
-import type { Turns } from '../scheduler/turns.ts'
 
 export interface LoadContext {
   readonly server: Server

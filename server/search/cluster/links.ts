@@ -7,7 +7,7 @@ import { type ErrorReply, isError, type Reply } from '../../../shared/resp/reply
 import { authRequest } from '../../../shared/resp/request.ts'
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Wiring } from '../../replication/wiring.ts'
-import { type Answer, NO_ANSWER } from '../../sharing/peers.ts'
+import { type Answer, NO_ANSWER } from '../../shared-config/peers.ts'
 import { decode, encode, SHAPES, type Verb } from './protocol.ts'
 
 const LIMITS = { replyBytes: 2 ** 29, requests: 2 }

@@ -4,7 +4,7 @@
  * verb.
  */
 import { count, flag, oneOf, orNull, record, type Shape, word } from '../../quorum/shapes.ts'
-import { listOf, pairsOf, text } from '../../sharing/entry.ts'
+import { listOf, pairsOf, text } from '../../shared-config/entry.ts'
 import type { Row } from '../aggregate/value.ts'
 
 export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'CHANGE' | 'OFFSET'
@@ -63,7 +63,7 @@ export interface Change {
   readonly name: string
   /** As in the metadata; null if it was dropped. */
   readonly value: string | null
-  /** As in `server/sharing/entry.ts`; zeros for a definition that was made outside the cluster. */
+  /** As in `server/shared-config/entry.ts`; zeros for a definition that was made outside the cluster. */
   readonly stamp: string
 }
 

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import type { Topology } from '../../cluster/topology.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
-import { DIGITS, stampOf, timeOf } from '../../sharing/entry.ts'
+import { DIGITS, stampOf, timeOf } from '../../shared-config/entry.ts'
 import { partsOf, store } from '../stored.ts'
 import { type Change, DEFINITION_KINDS } from './protocol.ts'
 

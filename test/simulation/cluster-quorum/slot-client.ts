@@ -1,5 +1,5 @@
 /* A cluster client that appends unique elements to one list, reads it, and records what it was told and when. */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import type { Operation } from '../checkers/operation.ts'
 import { PORT, type Shards } from '../cluster/shards.ts'
 import { askSwitching, elementsOf } from '../quorum/list-client.ts'

@@ -2,7 +2,7 @@
  * Follows the moves of slots, from the operator's request until all nodes agree again, and excuses the writes
  * that an accident at one of their ends may take. A move alone excuses nothing.
  */
-import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import type { Excuse } from '../checkers/excuses.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'

@@ -1,7 +1,7 @@
 /* Real nodes that form a cluster, by the commands that an operator would send. */
 import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
-import { runTask, type Task } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { beginStrain, isLimited, Manners, type Strain } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'

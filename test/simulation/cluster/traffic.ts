@@ -2,7 +2,7 @@
  * A cluster client that writes to the keys of one slot. It follows MOVED and ASK, and now and then tries any
  * node.
  */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'

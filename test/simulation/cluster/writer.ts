@@ -2,7 +2,7 @@
  * A cluster client that keeps adding new members to one set: it follows MOVED, and tries any node after an
  * error.
  */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import { PORT, type Shards } from './shards.ts'

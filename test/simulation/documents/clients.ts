@@ -1,5 +1,5 @@
 /* A writer for each shelf, a client that changes the indexes, and one that searches at any server. */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { objectOf, parsed } from '../../unit/commands/search/search-room.ts'
 import { openSlotsAt } from '../cluster/observer.ts'
 import { termOf } from '../quorum/list-client.ts'

@@ -1,5 +1,5 @@
 /* A client that appends unique elements to a few lists, reads them, and records what it was told and when. */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import type { Append, Operation } from '../checkers/operation.ts'
 import { type Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
 import { unpadded } from '../scenarios/strains.ts'

@@ -1,5 +1,5 @@
 /* Real servers under real sentinels, with an init system that starts each process again when it ends. */
-import { runTask } from '../../../server/node/scheduler/task.ts'
+import { runTask } from '../../../server/scheduler/task.ts'
 import { Caller } from '../world/caller.ts'
 import type { Host } from '../world/host.ts'
 import { Life } from '../world/life.ts'

@@ -3,7 +3,7 @@
  * ID to the journal, a string, in one transaction with a change of another key. So a server's journal shows
  * which writes it has, and in which order.
  */
-import { runTask, type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'

@@ -1,6 +1,6 @@
 /* `shared-config` across the shards of a cluster. */
 import { expect, test } from 'vitest'
-import { valuesInForce } from '../../../server/sharing/in-force.ts'
+import { valuesInForce } from '../../../server/shared-config/in-force.ts'
 import { Shards } from '../cluster/shards.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'

@@ -1,6 +1,6 @@
 /* `shared-config` among a primary and its replicas. */
 import { describe, expect, test } from 'vitest'
-import { NEW_PASSWORDS } from '../../../server/sharing/state-file.ts'
+import { NEW_PASSWORDS } from '../../../server/shared-config/state-file.ts'
 import { readConfig } from '../../../shared/config/parse.ts'
 import { configFiles } from '../../../shared/io/disk/config-files.ts'
 import { Trio } from '../quorum/trio.ts'

@@ -1,5 +1,5 @@
 /* A client's connection for code that runs as a task: each call waits for its replies, or gives up. */
-import { type Task, waitFor } from '../../../server/node/scheduler/task.ts'
+import { type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { endOfReply, requests } from './client.ts'

@@ -1,9 +1,9 @@
 /* A host with a disk, on which one real node runs at a time. */
 
 import { Backups } from '../../../server/backup/backups.ts'
-import { clusterCode } from '../../../server/cluster/node/cluster-code.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
+import { clusterCode } from '../../../server/node/cluster/cluster-code.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'

@@ -3,8 +3,8 @@
  * requests, and that all of it is completed.
  */
 import { expect, test } from 'vitest'
-import { Background, type Work } from '../../../server/node/scheduler/background.ts'
-import { Turns } from '../../../server/node/scheduler/turns.ts'
+import { Background, type Work } from '../../../server/scheduler/background.ts'
+import { Turns } from '../../../server/scheduler/turns.ts'
 import { systemClock } from '../../../shared/io/system.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'
 import { ServerRoom } from '../commands/server-room.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Turns } from '../../../server/node/scheduler/turns.ts'
+import { Turns } from '../../../server/scheduler/turns.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import { systemClock } from '../../../shared/io/system.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'

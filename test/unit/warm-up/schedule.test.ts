@@ -1,6 +1,6 @@
 // The warm-up waits while there is a load, and is cancelled when the load does not end.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { Background, Work } from '../../../server/node/scheduler/background.ts'
+import type { Background, Work } from '../../../server/scheduler/background.ts'
 import { scheduleWarmUp } from '../../../server/warm-up/schedule.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'
 

@@ -6,16 +6,16 @@
  * The replication of a member of a sync set follows that instead (`shard-quorum.ts`).
  */
 
+import type { Cluster } from '../../cluster/cluster.ts'
+import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
+import { isPrimaryConfirmed } from '../../cluster/core/detection.ts'
+import type { ClusterState, Facts, MigrationFacts, SyncSetFacts } from '../../cluster/core/state.ts'
+import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
-import type { Turns } from '../../node/scheduler/turns.ts'
 import { addressOf } from '../../replication/lineage-guard.ts'
 import type { Replication } from '../../replication/replication.ts'
-import type { Cluster } from '../cluster.ts'
-import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
-import { isPrimaryConfirmed } from '../core/detection.ts'
-import type { ClusterState, Facts, MigrationFacts, SyncSetFacts } from '../core/state.ts'
-import { dropSlot } from '../routing/drop-slot.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 
 /** The pause has no time limit of its own: it ends with the manual failover, or the lack of a lease. */
 const PAUSE_MS = 1e12

@@ -12,8 +12,8 @@
  *   came.
  */
 
-import type { Timer } from '../../../shared/ports/timers.ts'
-import { nextLoad, SLICE_US, sliceUs } from '../../engine/slices.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
+import { nextLoad, SLICE_US, sliceUs } from '../engine/slices.ts'
 import type { Turns } from './turns.ts'
 
 /**

@@ -8,25 +8,25 @@
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { giveUpShards } from '../../../shared/replication/remedies.ts'
-import type { Engine } from '../../engine/engine.ts'
-import type { Turns } from '../../node/scheduler/turns.ts'
-import { CALLER_MS } from '../../quorum/callers.ts'
-import { FOREIGN } from '../../quorum/founding.ts'
-import type { Leader } from '../../quorum/leader.ts'
-import type { Quorum } from '../../quorum/quorum.ts'
-import type { Shard } from '../../quorum/shard.ts'
-import { usesIpv6, usesTls } from '../client-network.ts'
-import type { Cluster } from '../cluster.ts'
-import { whereIs } from '../core/advice.ts'
-import { primaryOfShard } from '../core/ownership/registers.ts'
+import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { whereIs } from '../../cluster/core/advice.ts'
+import { primaryOfShard } from '../../cluster/core/ownership/registers.ts'
 import {
   isSameRecord,
   keptSlots,
   recordOf,
   type ShardRecord,
   succeed,
-} from '../core/ownership/shard-record.ts'
-import type { ClusterState, Member, SyncSetFacts } from '../core/state.ts'
+} from '../../cluster/core/ownership/shard-record.ts'
+import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
+import type { Engine } from '../../engine/engine.ts'
+import { CALLER_MS } from '../../quorum/callers.ts'
+import { FOREIGN } from '../../quorum/founding.ts'
+import type { Leader } from '../../quorum/leader.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
+import type { Shard } from '../../quorum/shard.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 
 export class ShardQuorum implements Shard, SyncSetFacts {
   /** Set when the core exists. */

@@ -5,10 +5,10 @@
  * the round would take as long as a short command.
  */
 
-import type { Client } from '../../../shared/client/client.ts'
-import type { Clock } from '../../../shared/ports/clock.ts'
-import type { Timer, Timers } from '../../../shared/ports/timers.ts'
-import type { Engine } from '../../engine/engine.ts'
+import type { Client } from '../../shared/client/client.ts'
+import type { Clock } from '../../shared/ports/clock.ts'
+import type { Timer, Timers } from '../../shared/ports/timers.ts'
+import type { Engine } from '../engine/engine.ts'
 import { type Task, waitFor } from './task.ts'
 
 /** Under load, the time between two rounds is shorter than this, microseconds. */

@@ -1,5 +1,5 @@
 /** One timer for many deadlines: begins a turn at the earliest one. */
-import type { Timer } from '../../../shared/ports/timers.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
 import type { Turns } from './turns.ts'
 
 /**

@@ -2,10 +2,10 @@
  * The server's timer: `hz` ticks per second, each in a turn. Longer work that the ticks begin (expiry,
  * eviction, freeing) continues as background work.
  */
-import type { Timer } from '../../../shared/ports/timers.ts'
-import { Cron } from '../../engine/cron.ts'
-import type { Engine } from '../../engine/engine.ts'
-import type { Upkeep } from '../../engine/upkeep.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
+import { Cron } from '../engine/cron.ts'
+import type { Engine } from '../engine/engine.ts'
+import type { Upkeep } from '../engine/upkeep.ts'
 import type { Background } from './background.ts'
 import type { Turns } from './turns.ts'
 

@@ -6,10 +6,10 @@
  * hear of a new owner after the first write to the slot, or after the first deletion at the former owner.
  */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { listMarkers } from '../../cluster/migration/marker.ts'
+import type { Topology } from '../../cluster/topology.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Replication } from '../../replication/replication.ts'
-import { listMarkers } from '../migration/marker.ts'
-import type { Topology } from '../topology.ts'
 
 type Stage = 'importing' | 'offered' | 'taken'
 

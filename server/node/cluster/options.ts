@@ -1,8 +1,8 @@
 /** The directives of the cluster, as its core wants them. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import type { Options } from '../core/options.ts'
-import { TICK_MS } from '../core/step.ts'
-import { BUS_PORT_OFFSET, isAddress, isHumanName, isIpv4, isIpv6 } from '../names.ts'
+import type { Options } from '../../cluster/core/options.ts'
+import { TICK_MS } from '../../cluster/core/step.ts'
+import { BUS_PORT_OFFSET, isAddress, isHumanName, isIpv4, isIpv6 } from '../../cluster/names.ts'
 
 /** The port on which the bus is to listen; it may be out of range. */
 export function busPortOf(store: ConfigStore): number {

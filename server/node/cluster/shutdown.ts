@@ -3,12 +3,12 @@
  * failover; with `safe`, one that still has slots does not shut down.
  */
 
-import { type Task, waitFor } from '../../node/scheduler/task.ts'
-import type { Turns } from '../../node/scheduler/turns.ts'
-import type { ShutdownStep } from '../../node/shutdown/shutdown.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { successors } from '../../cluster/core/manual-failover.ts'
 import type { Replication } from '../../replication/replication.ts'
-import type { Cluster } from '../cluster.ts'
-import { successors } from '../core/manual-failover.ts'
+import { type Task, waitFor } from '../../scheduler/task.ts'
+import type { Turns } from '../../scheduler/turns.ts'
+import type { ShutdownStep } from '../shutdown/shutdown.ts'
 
 /** How long a replica has to begin, before the next one is asked. */
 const ASK_NEXT_MS = 500

@@ -1,5 +1,5 @@
 /** What a node needs for `cluster-enabled yes`. Only then does `boot.ts` load this file. */
-import { Routing } from '../routing/routing.ts'
+import { Routing } from '../../cluster/routing/routing.ts'
 import { ClusterMode } from './cluster-mode.ts'
 
 export interface ClusterCode {

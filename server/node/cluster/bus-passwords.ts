@@ -2,9 +2,9 @@
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { hashOf, type User } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { BusPasswords } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
 import { isMemberUser } from '../../replication/rights.ts'
-import type { BusPasswords } from '../world.ts'
 
 /** Whether the bus has a check of its own, which comes before the first packet. */
 export function hasTlsOrSecret({ store }: Server): boolean {
