@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parsed } from '../../server/quorum/shapes.ts'
+import { parsed } from '../../server/peers/schema.ts'
 import { keyOf, listOf, type Topic, text } from '../../server/shared-config/entry.ts'
 import { NEW_PASSWORDS, parseState, type SavedState } from '../../server/shared-config/state-file.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'

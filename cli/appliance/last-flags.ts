@@ -6,7 +6,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { parsed, record } from '../../server/quorum/shapes.ts'
+import { parsed, record } from '../../server/peers/schema.ts'
 import { listOf, pairsOf, text } from '../../server/shared-config/entry.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { Mistake } from '../mistake.ts'

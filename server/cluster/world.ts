@@ -1,4 +1,4 @@
-/** What a cluster node needs of the server around it; implemented in server/cluster/node. */
+/** What a cluster node needs of the server around it; implemented in server/node/cluster. */
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'

@@ -1,8 +1,9 @@
 /** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
+import { nameOf } from '../peers/address.ts'
 import { absentServers } from '../quorum/founding.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { governs, type Member, majority, nameOf, type SyncSet } from '../quorum/sync-set.ts'
+import { governs, type Member, majority, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
 

@@ -13,6 +13,7 @@ import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
 import { Upkeep } from '../engine/upkeep.ts'
 import { Migrations } from '../migration/migrations.ts'
+import type { Local } from '../peers/local.ts'
 import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
 import { Replication } from '../replication/replication.ts'
@@ -92,6 +93,12 @@ export function createNode(
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after })
   watchDirectives(quorum)
+  const local: Local = {
+    server,
+    replication,
+    now: () => replication.wiring.monotonicMs(),
+    after: (ms, work) => after(ms, () => server.outsideScript(work)),
+  }
   const patterns = new Patterns(ports.loadRe2)
   const search = new Search(engine, ports.search, patterns, work => background.add(work))
   cron.listeners.push(
@@ -118,7 +125,7 @@ export function createNode(
   const ClusterMode = clusterCode?.ClusterMode
   const clusterMode = routing && ClusterMode ? new ClusterMode(clusterParts, routing.router, ports) : null
   const cluster = clusterMode?.cluster ?? null
-  const clusterSearch = cluster && new ClusterSearch(quorum.parts, cluster, search)
+  const clusterSearch = cluster && new ClusterSearch(local, cluster, search)
   if (clusterSearch !== null) cron.listeners.push(() => clusterSearch.cron())
   const backups = ports.backupStore
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
@@ -144,7 +151,7 @@ export function createNode(
     search,
     clusterSearch,
     expressions: new Expressions(ports.loadRe2),
-    ...createSharing({ quorum, scripting, cluster, files }, cron, configFile),
+    ...createSharing({ local, scripting, cluster, files }, cron, configFile),
     migrations,
     routing,
     cluster,

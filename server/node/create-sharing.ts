@@ -12,7 +12,7 @@ export function createSharing(
   cron: ServerCron,
   configFile: ConfigFile,
 ): Pick<Subsystems, 'sharing' | 'drift'> {
-  const { replication, server } = parts.quorum.parts
+  const { replication, server } = parts.local
   const peers = new Peers(replication.wiring)
   const drift = new Drift(replication, parts.cluster, peers)
   const sharing = server.store.bool('shared-config') ? new Sharing(parts, peers) : null

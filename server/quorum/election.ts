@@ -9,20 +9,14 @@
  *
  * It has won when it has that data, and the lease of the old leader has surely ended.
  */
+
+import { type Address, nameOf } from '../peers/address.ts'
 import type { Follower } from './follower.ts'
 import type { MemberLink } from './member-links.ts'
 import { type Report, type Request, readReport } from './messages.ts'
 import { isSelf, type Parts, self } from './parts.ts'
 import { compareData } from './survivors.ts'
-import {
-  type Address,
-  governs,
-  majority,
-  mostMembers,
-  nameOf,
-  type SyncSet,
-  sameAddress,
-} from './sync-set.ts'
+import { governs, majority, mostMembers, type SyncSet, sameAddress } from './sync-set.ts'
 
 interface ElectionEvents {
   won(epoch: number): void

@@ -5,11 +5,12 @@
 
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { QuorumMode } from '../config/settings.ts'
+import { type Address, nameOf } from '../peers/address.ts'
 import type { Term } from './durability.ts'
 import type { Heartbeat, Receipt, Report, RequestVote } from './messages.ts'
 import type { Parts } from './parts.ts'
 import { BLANK } from './state-file.ts'
-import { type Address, governs, nameOf, replaces, type SyncSet, sameAddress } from './sync-set.ts'
+import { governs, replaces, type SyncSet, sameAddress } from './sync-set.ts'
 
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */

@@ -5,6 +5,7 @@
 
 import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
+import { type Address, nameOf } from '../peers/address.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Term } from './durability.ts'
@@ -14,15 +15,7 @@ import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
 import { type Parts, self } from './parts.ts'
 import { Progress } from './progress.ts'
 import { Level } from './state-file.ts'
-import {
-  type Address,
-  MEMBERS_MAX,
-  mostMembers,
-  nameOf,
-  reachedByMajority,
-  type SyncSet,
-  sameAddress,
-} from './sync-set.ts'
+import { MEMBERS_MAX, mostMembers, reachedByMajority, type SyncSet, sameAddress } from './sync-set.ts'
 
 /** The share of the lease time that the leader uses: clocks run at slightly different speeds. */
 const LEASE_USED = 0.95

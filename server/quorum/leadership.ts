@@ -1,10 +1,11 @@
 /** How this server becomes the leader, by an election or with a new sync set, and how it stops being one. */
 import { assert } from '../../shared/bytes/assert.ts'
+import type { Address } from '../peers/address.ts'
 import { Election } from './election.ts'
 import type { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
 import { type Parts, self } from './parts.ts'
-import { type Address, governs, type SyncSet } from './sync-set.ts'
+import { governs, type SyncSet } from './sync-set.ts'
 
 /** How long a replica that was told to take over keeps trying, ms. */
 const CANDIDACY_MS = 5000

@@ -4,10 +4,10 @@ import { REFUSED } from '../../shared/ports/dial.ts'
 import { RespClient } from '../../shared/resp/client.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { authRequest, type Words } from '../../shared/resp/request.ts'
+import { type Address, nameOf } from '../peers/address.ts'
 import { shown } from '../replication/handshake.ts'
 import type { Wiring } from '../replication/wiring.ts'
 import { messageMax, type Request } from './messages.ts'
-import { type Address, nameOf } from './sync-set.ts'
 
 /** Gets the JSON of the answer, or null if there will be none. */
 type Answered = (text: string | null) => void

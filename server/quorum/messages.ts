@@ -3,21 +3,10 @@
  * REPLCONF is a command that the user of a replica may already run.
  */
 import type { Server } from '../engine/server.ts'
-import {
-  address,
-  count,
-  flag,
-  id,
-  member,
-  oneOf,
-  optional,
-  orNull,
-  parsed,
-  record,
-  syncSet,
-  word,
-} from './shapes.ts'
-import type { Address, Member, SyncSet } from './sync-set.ts'
+import type { Address } from '../peers/address.ts'
+import { address, count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
+import { member, syncSet } from './schemas.ts'
+import type { Member, SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
 export interface PreVote {

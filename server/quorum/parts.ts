@@ -1,6 +1,7 @@
 /** What the parts of the quorum share, and the few things that all of them do. */
 
 import type { Server } from '../engine/server.ts'
+import type { Address } from '../peers/address.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Callers } from './callers.ts'
 import type { Durability } from './durability.ts'
@@ -10,7 +11,7 @@ import type { ServerCount } from './server-count.ts'
 import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
 import type { Survivors } from './survivors.ts'
-import type { Address, Member } from './sync-set.ts'
+import type { Member } from './sync-set.ts'
 
 export interface Parts {
   readonly server: Server

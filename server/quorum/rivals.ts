@@ -7,11 +7,13 @@
  * grants leases nor counts in elections. QUORUM ACCEPT-LOSS on either side makes a generation that replaces
  * both. A member without data has nothing to lose, and joins the old set at once, as one that does not count.
  */
+
+import { nameOf } from '../peers/address.ts'
 import { CALLER_MS } from './callers.ts'
 import type { Follower } from './follower.ts'
 import { type Request, readReport } from './messages.ts'
 import { type Parts, self } from './parts.ts'
-import { governs, majority, nameOf, replaces, type SyncSet } from './sync-set.ts'
+import { governs, majority, replaces, type SyncSet } from './sync-set.ts'
 
 /** For how long a set of another origin that has called us is remembered, ms. */
 const HEARD_MS = 60_000

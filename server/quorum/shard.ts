@@ -1,4 +1,4 @@
-/** What a sync set needs of the cluster whose shard it is; implemented in server/cluster/node. */
+/** What a sync set needs of the cluster whose shard it is; implemented in server/node/cluster. */
 import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 
 export interface Shard {

@@ -10,7 +10,8 @@ import { orMissing } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Server } from '../engine/server.ts'
-import { count, flag, id, mode, oneOf, optional, orNull, parsed, record, syncSet, word } from './shapes.ts'
+import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
+import { mode, syncSet } from './schemas.ts'
 import type { SyncSet } from './sync-set.ts'
 
 /** Where a write is before this server confirms it: in memory, written to the file, or synced there. */

@@ -1,6 +1,7 @@
 /** What the sync set means for replication: whose stream this server takes, and how much it confirms. */
 
 import type { Client } from '../../shared/client/client.ts'
+import type { Address } from '../peers/address.ts'
 import type { Consensus } from '../replication/consensus.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { REPORT_BYTES } from '../replication/send-window.ts'
@@ -8,7 +9,7 @@ import type { Follower } from './follower.ts'
 import type { Leadership } from './leadership.ts'
 import { readReport } from './messages.ts'
 import { isSelf, type Parts, self } from './parts.ts'
-import { type Address, governs, sameAddress } from './sync-set.ts'
+import { governs, sameAddress } from './sync-set.ts'
 
 export class QuorumStream implements Consensus {
   /**

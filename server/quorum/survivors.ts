@@ -2,9 +2,11 @@
  * What the other members have lately said of their data. When writes have stopped, this tells which server an
  * operator should go on with: the one that gives the hint may be the one that has lost everything.
  */
+
+import type { Address } from '../peers/address.ts'
 import { CALLER_MS } from './callers.ts'
 import type { Report } from './messages.ts'
-import { type Address, governs, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address

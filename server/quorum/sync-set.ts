@@ -1,11 +1,7 @@
 /** The sync set: the servers of which a majority must have a write, and elects the primary. */
 import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 import type { QuorumMode } from '../config/settings.ts'
-
-export interface Address {
-  readonly host: string
-  readonly port: number
-}
+import type { Address } from '../peers/address.ts'
 
 export interface Member extends Address {
   /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
@@ -68,8 +64,4 @@ export function replaces(a: SyncSet, b: SyncSet): boolean {
 
 export function sameAddress(a: Address, b: Address): boolean {
   return a.host === b.host && a.port === b.port
-}
-
-export function nameOf({ host, port }: Address): string {
-  return `${host}:${port}`
 }

@@ -1,12 +1,13 @@
 /** The states of a server, and what is wrong in them, in words for INFO, the log and NOREPLICAS. */
 
+import { nameOf } from '../peers/address.ts'
 import type { Follower } from './follower.ts'
 import { foreignSentinel, foundingObstacle } from './founding.ts'
 import type { Leader } from './leader.ts'
 import type { Leadership } from './leadership.ts'
 import type { Parts } from './parts.ts'
 import type { Rivals } from './rivals.ts'
-import { majority, nameOf, type SyncSet } from './sync-set.ts'
+import { majority, type SyncSet } from './sync-set.ts'
 
 /** With INFO's names; docs/guarantees.md explains them. */
 export type QuorumState =

@@ -5,7 +5,7 @@ import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { isOneWord } from '../../shared/acl/words.ts'
 import { directiveName, isShared, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
-import { oneOf, record, type Shape } from '../quorum/shapes.ts'
+import { oneOf, record, type Schema } from '../peers/schema.ts'
 import { type Fact, listOf, pairsOf, text } from './entry.ts'
 import { userOf, valueOfUser } from './in-force.ts'
 import { keepsOthersOut, lockOut } from './node-login.ts'
@@ -22,7 +22,7 @@ const RULES = record({ does: oneOf(['rules']), name: text, rules: listOf(text) }
 const PAIRS = record({ does: oneOf(['users', 'config']), pairs: pairsOf(text) })
 
 /** Another server may ask only for what is shared. */
-export const CHANGE: Shape = value => {
+export const CHANGE: Schema = value => {
   if (!RULES(value) && !PAIRS(value)) return false
   const change = value as Change
   const names = change.does === 'rules' ? [change.name] : change.pairs.map(([name]) => name)

@@ -8,7 +8,7 @@
 import { comparable } from '../../shared/acl/words.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Server } from '../engine/server.ts'
-import type { Address } from '../quorum/sync-set.ts'
+import type { Address } from '../peers/address.ts'
 import type { Replication } from '../replication/replication.ts'
 import { keyOf, listOf, type Topic, text, topicOf } from './entry.ts'
 import { digestOf, valuesInForce } from './in-force.ts'

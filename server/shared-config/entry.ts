@@ -1,5 +1,5 @@
 /** The last change of a user, a directive or a script, in the forms in which it is stored and sent. */
-import { oneOf, record, type Shape } from '../quorum/shapes.ts'
+import { oneOf, record, type Schema } from '../peers/schema.ts'
 
 export const SHARED_KINDS = ['setting', 'user', 'script'] as const
 export type SharedKind = (typeof SHARED_KINDS)[number]
@@ -68,22 +68,22 @@ export function parseEntry({ kind, name }: Topic, stored = ''): Entry | null {
 }
 
 /** One character per byte. */
-export const text: Shape = value => typeof value === 'string' && !/[\u0100-\uffff]/.test(value)
+export const text: Schema = value => typeof value === 'string' && !/[\u0100-\uffff]/.test(value)
 
-export function listOf(shape: Shape): Shape {
+export function listOf(shape: Schema): Schema {
   return value => Array.isArray(value) && value.every(shape)
 }
 
-export function pairsOf(second: Shape): Shape {
+export function pairsOf(second: Schema): Schema {
   return listOf(pair => Array.isArray(pair) && text(pair[0]) && second(pair[1]))
 }
 
 const matching =
-  (pattern: RegExp): Shape =>
+  (pattern: RegExp): Schema =>
   value =>
     typeof value === 'string' && pattern.test(value)
 
-export const entries: Shape = listOf(
+export const entries: Schema = listOf(
   record({
     kind: oneOf(SHARED_KINDS),
     name: text,

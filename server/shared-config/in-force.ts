@@ -8,7 +8,7 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { clientState } from '../../shared/client/client.ts'
 import { SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
-import { parsed } from '../quorum/shapes.ts'
+import { parsed } from '../peers/schema.ts'
 import { shown } from '../replication/handshake.ts'
 import { DIGITS, type Fact, keyOf, listOf, text } from './entry.ts'
 

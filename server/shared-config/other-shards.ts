@@ -4,8 +4,8 @@
  */
 import type { Cluster } from '../cluster/cluster.ts'
 import { type ClusterNode, NodeFlag } from '../cluster/cluster-node.ts'
-import type { Parts } from '../quorum/parts.ts'
-import { flag, type Shape } from '../quorum/shapes.ts'
+import type { Local } from '../peers/local.ts'
+import { flag, type Schema } from '../peers/schema.ts'
 import { shown } from '../replication/handshake.ts'
 import { type Entry, keyOf, pairsOf, text } from './entry.ts'
 import { bytesOf, type Ledger } from './ledger.ts'
@@ -14,7 +14,7 @@ import { NO_ANSWER, NOT_SHARING, type Peers } from './peers.ts'
 /** The stamps by key; true if the digests are equal. */
 export type Index = true | [key: string, stamp: string][]
 
-const INDEX: Shape = value => value === true || pairsOf(text)(value)
+const INDEX: Schema = value => value === true || pairsOf(text)(value)
 const ROUND_MS = 1000
 /** The longest that a command waits for other shards. */
 const SPREAD_MS = 1000
@@ -28,13 +28,13 @@ interface Contact {
 }
 
 export class OtherShards {
-  private readonly parts: Parts
+  private readonly parts: Local
   private readonly cluster: Cluster
   private readonly ledger: Ledger
   private readonly peers: Peers
   private readonly contacts = new WeakMap<ClusterNode, Contact>()
 
-  constructor(parts: Parts, cluster: Cluster, ledger: Ledger, peers: Peers) {
+  constructor(parts: Local, cluster: Cluster, ledger: Ledger, peers: Peers) {
     this.parts = parts
     this.cluster = cluster
     this.ledger = ledger

@@ -3,8 +3,8 @@ import { RespClient } from '../../shared/resp/client.ts'
 import { type ErrorReply, isError } from '../../shared/resp/reply.ts'
 import { authRequest } from '../../shared/resp/request.ts'
 import type { ClusterNode } from '../cluster/cluster-node.ts'
-import { parsed, type Shape } from '../quorum/shapes.ts'
-import { type Address, nameOf } from '../quorum/sync-set.ts'
+import { type Address, nameOf } from '../peers/address.ts'
+import { parsed, type Schema } from '../peers/schema.ts'
 import type { Wiring } from '../replication/wiring.ts'
 
 export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE' | 'ELSEWHERE'
@@ -43,7 +43,7 @@ export class Peers {
     to: Address,
     verb: Verb,
     body: unknown,
-    shape: Shape,
+    shape: Schema,
     answered: (answer: Answer<Value>) => void,
   ): void {
     const { wiring } = this

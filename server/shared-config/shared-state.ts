@@ -6,7 +6,7 @@ import type { User } from '../../shared/acl/user.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import type { Quorum } from '../quorum/quorum.ts'
+import type { Local } from '../peers/local.ts'
 import { shown } from '../replication/handshake.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import {
@@ -38,7 +38,7 @@ export class SharedState {
   /** Each user before its last change, which shows that a command has had its effect already. */
   readonly formerUsers = new Map<string, User | undefined>()
   private readonly server: Server
-  private readonly quorum: Quorum
+  private readonly local: Local
   private readonly scripting: Scripting
   private readonly file: StateFile
   private readonly own: OwnFiles
@@ -56,10 +56,10 @@ export class SharedState {
   /** A full sync has replaced the metadata, and the ledger may have changes that were undone. */
   private isSuperseded = false
 
-  constructor(quorum: Quorum, scripting: Scripting, files: Files) {
-    const { server } = quorum.parts
+  constructor(local: Local, scripting: Scripting, files: Files) {
+    const { server } = local
     this.server = server
-    this.quorum = quorum
+    this.local = local
     this.scripting = scripting
     this.file = new StateFile(server, files)
     this.own = new OwnFiles(server)
@@ -101,7 +101,7 @@ export class SharedState {
 
   cron(): void {
     if (!this.isLoaded) return
-    this.wasReplica ||= this.quorum.parts.replication.linkUp()
+    this.wasReplica ||= this.local.replication.linkUp()
     if (!this.isReplica) {
       this.isSuperseded = false
       const replacing = this.edits.all().filter(edit => this.ledger.get(edit) !== undefined)
@@ -256,7 +256,7 @@ export class SharedState {
   private log(): void {
     const { server, unlogged } = this
     const { clients, metadata, pauses, replicationLog } = server
-    const { propagation } = this.quorum.parts.replication.wiring.engine
+    const { propagation } = this.local.replication.wiring.engine
     const announces = this.wasReplica && metadata.get('setting', PROMOTED) === undefined
     if (unlogged.size === 0 && !announces) return
     // A transaction may begin a pause itself, and its reply counts on the log.

@@ -15,7 +15,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { directiveName, isShared } from '../config/shared-directives.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Server } from '../engine/server.ts'
-import type { Quorum } from '../quorum/quorum.ts'
+import type { Local } from '../peers/local.ts'
 import type { Script } from '../scripting/script-cache.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import { type Change, type Pairs, valueIn } from './change.ts'
@@ -29,7 +29,7 @@ import { SharedState } from './shared-state.ts'
 import { replyAfter, Submissions } from './submissions.ts'
 
 export interface SharingParts {
-  readonly quorum: Quorum
+  readonly local: Local
   readonly scripting: Scripting
   readonly cluster: Cluster | null
   readonly files: Files
@@ -43,13 +43,13 @@ export class Sharing implements SharedUsers {
   private readonly submissions: Submissions
   private hasWarnedOfScripts = false
 
-  constructor({ quorum, scripting, cluster, files }: SharingParts, peers: Peers) {
-    const { server, replication } = quorum.parts
+  constructor({ local, scripting, cluster, files }: SharingParts, peers: Peers) {
+    const { server, replication } = local
     this.server = server
     this.ctx = replication.wiring.engine.ctx
-    this.state = new SharedState(quorum, scripting, files)
-    this.shards = cluster && new OtherShards(quorum.parts, cluster, this.state.ledger, peers)
-    this.submissions = new Submissions(quorum.parts, this.state, peers, this.shards)
+    this.state = new SharedState(local, scripting, files)
+    this.shards = cluster && new OtherShards(local, cluster, this.state.ledger, peers)
+    this.submissions = new Submissions(local, this.state, peers, this.shards)
     server.host.sharedUsers = this
     demandLikeWrites(server, replication.wiring.gates)
     server.store.onChange(['masteruser', 'masterauth'], () => provideNodeUser(server))

@@ -8,7 +8,7 @@ import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orMissing } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import { parsed, record } from '../quorum/shapes.ts'
+import { parsed, record } from '../peers/schema.ts'
 import { type Entry, entries, listOf, pairsOf, text } from './entry.ts'
 
 export interface SavedState {

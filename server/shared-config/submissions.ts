@@ -5,8 +5,8 @@
 import { isLocal } from '../../shared/client/local.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Wait } from '../engine/waiting/wait.ts'
-import type { Parts } from '../quorum/parts.ts'
-import { count } from '../quorum/shapes.ts'
+import type { Local } from '../peers/local.ts'
+import { count } from '../peers/schema.ts'
 import { type Change, resolve } from './change.ts'
 import type { Fact } from './entry.ts'
 import { enforceUsers } from './in-force.ts'
@@ -54,12 +54,12 @@ export function replyAfter(
 }
 
 export class Submissions {
-  private readonly parts: Parts
+  private readonly parts: Local
   private readonly state: SharedState
   private readonly peers: Peers
   private readonly shards: OtherShards | null
 
-  constructor(parts: Parts, state: SharedState, peers: Peers, shards: OtherShards | null) {
+  constructor(parts: Local, state: SharedState, peers: Peers, shards: OtherShards | null) {
     this.parts = parts
     this.state = state
     this.peers = peers

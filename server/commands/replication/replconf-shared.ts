@@ -1,8 +1,11 @@
-/** REPLCONF SHARED-...: what servers ask each other about users and settings; see server/shared-config/peers.ts. */
+/**
+ * REPLCONF SHARED-...: what servers ask each other about users and settings; see server/shared-
+ * config/peers.ts.
+ */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { directiveName } from '../../config/shared-directives.ts'
-import { parsed, type Shape } from '../../quorum/shapes.ts'
+import { parsed, type Schema } from '../../peers/schema.ts'
 import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
 import { CHANGE, type Change } from '../../shared-config/change.ts'
 import { type Digests, differencesFrom } from '../../shared-config/drift.ts'
@@ -11,7 +14,7 @@ import type { Index } from '../../shared-config/other-shards.ts'
 import type { Verb } from '../../shared-config/peers.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const BODIES: Readonly<Record<Verb, Shape>> = {
+const BODIES: Readonly<Record<Verb, Schema>> = {
   CHANGE,
   MERGE: entries,
   INDEX: text,

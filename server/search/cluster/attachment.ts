@@ -5,7 +5,7 @@
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { Parts } from '../../quorum/parts.ts'
+import type { Local } from '../../peers/local.ts'
 import type { Search } from '../search.ts'
 import { isReplayed } from '../stored.ts'
 import { changesDefinitions } from './local-search.ts'
@@ -31,7 +31,7 @@ export function verbOf(args: Args): Verb | undefined {
 }
 
 export class ClusterSearch {
-  private readonly node: Parts
+  private readonly node: Local
   private readonly cluster: Cluster
   private readonly search: Search
   /** See `Register`. */
@@ -39,7 +39,7 @@ export class ClusterSearch {
   private hasEntries = false
   private loaded: Shards | null = null
 
-  constructor(node: Parts, cluster: Cluster, search: Search) {
+  constructor(node: Local, cluster: Cluster, search: Search) {
     this.node = node
     this.cluster = cluster
     this.search = search

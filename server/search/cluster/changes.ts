@@ -8,7 +8,7 @@ import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import type { Parts } from '../../quorum/parts.ts'
+import type { Local } from '../../peers/local.ts'
 import { Captured } from '../../scripting/captured.ts'
 import { NO_ANSWER } from '../../shared-config/peers.ts'
 import { type Done, replyAfter } from '../../shared-config/submissions.ts'
@@ -28,7 +28,7 @@ const LOOK_MS = 2
 const NEW_PRIMARY = 'TRYAGAIN The primary has changed meanwhile'
 
 interface Surroundings {
-  readonly node: Parts
+  readonly node: Local
   readonly search: LocalSearch
   readonly map: SlotMap
   readonly links: Links

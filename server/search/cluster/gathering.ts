@@ -9,7 +9,7 @@ import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { formatRanges } from '../../cluster/slot-ranges.ts'
-import type { Parts as NodeParts } from '../../quorum/parts.ts'
+import type { Local } from '../../peers/local.ts'
 import type { Run } from '../aggregate/stages.ts'
 import { bytesOf } from '../aggregate/value.ts'
 import { SearchError } from '../error.ts'
@@ -27,7 +27,7 @@ const PAUSE_MS = 20
 const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
 
 export interface Surroundings {
-  readonly node: NodeParts
+  readonly node: Local
   readonly cluster: Cluster
   readonly map: SlotMap
   readonly links: Links

@@ -3,7 +3,7 @@
  * JSON or an error. A node of another release must understand it, so what changes its meaning gets a new
  * verb.
  */
-import { count, flag, oneOf, orNull, record, type Shape, word } from '../../quorum/shapes.ts'
+import { count, flag, oneOf, orNull, record, type Schema, word } from '../../peers/schema.ts'
 import { listOf, pairsOf, text } from '../../shared-config/entry.ts'
 import type { Row } from '../aggregate/value.ts'
 
@@ -73,11 +73,11 @@ export interface Purge {
 }
 
 const keyRules = orNull(listOf(text))
-const stamp: Shape = value => typeof value === 'string' && /^[0-7][0-9a-f]{23}$/.test(value)
+const stamp: Schema = value => typeof value === 'string' && /^[0-7][0-9a-f]{23}$/.test(value)
 const changes = listOf(record({ kind: oneOf(DEFINITION_KINDS), name: text, value: orNull(text), stamp }))
-const words: Shape = value => listOf(text)(value) && (value as string[]).length >= 2
+const words: Schema = value => listOf(text)(value) && (value as string[]).length >= 2
 const pair =
-  (first: Shape, second: Shape): Shape =>
+  (first: Schema, second: Schema): Schema =>
   value =>
     Array.isArray(value) && first(value[0]) && second(value[1])
 
@@ -89,7 +89,7 @@ const page = record({
   hasMore: flag,
 })
 
-export const SHAPES: Readonly<Record<Verb, { readonly request: Shape; readonly answer: Shape }>> = {
+export const SHAPES: Readonly<Record<Verb, { readonly request: Schema; readonly answer: Schema }>> = {
   ASK: {
     request: record({
       words,
@@ -130,7 +130,7 @@ function revived(_: string, value: unknown): unknown {
 }
 
 /** Undefined unless the text is JSON of that shape. */
-export function decode<Body>(json: string, shape: Shape): Body | undefined {
+export function decode<Body>(json: string, shape: Schema): Body | undefined {
   try {
     const body: unknown = JSON.parse(json, json.includes(`{"${ODD}":`) ? revived : undefined)
     return shape(body) ? (body as Body) : undefined

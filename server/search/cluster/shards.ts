@@ -4,7 +4,7 @@
 import { Args } from '../../../shared/resp/args.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import type { Parts as NodeParts } from '../../quorum/parts.ts'
+import type { Local } from '../../peers/local.ts'
 import type { Run } from '../aggregate/stages.ts'
 import { SearchError } from '../error.ts'
 import { textsOf } from '../words.ts'
@@ -21,7 +21,7 @@ import { Register } from './register.ts'
 import { Spreading } from './spreading.ts'
 
 export class Shards {
-  readonly node: NodeParts
+  readonly node: Local
   readonly cluster: Cluster
   readonly search: LocalSearch
   readonly map: SlotMap
@@ -32,7 +32,7 @@ export class Shards {
   readonly changes: Changes
 
   /** See `Register` for `unstamped`. */
-  constructor(node: NodeParts, cluster: Cluster, search: LocalSearch, unstamped: Map<string, number>) {
+  constructor(node: Local, cluster: Cluster, search: LocalSearch, unstamped: Map<string, number>) {
     const { wiring } = node.replication
     this.node = node
     this.cluster = cluster

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import type { Parts } from '../../quorum/parts.ts'
+import type { Local } from '../../peers/local.ts'
 import { shown } from '../../replication/handshake.ts'
 import { isDown, isRefusal, type Links, reasonOf } from './links.ts'
 import type { Change } from './protocol.ts'
@@ -24,14 +24,14 @@ interface Contact {
 }
 
 export class Spreading {
-  private readonly node: Parts
+  private readonly node: Local
   private readonly cluster: Cluster
   private readonly register: Register
   private readonly links: Links
   private readonly contacts = new WeakMap<ClusterNode, Contact>()
   private cleanedAt = Number.NEGATIVE_INFINITY
 
-  constructor(node: Parts, cluster: Cluster, register: Register, links: Links) {
+  constructor(node: Local, cluster: Cluster, register: Register, links: Links) {
     this.node = node
     this.cluster = cluster
     this.register = register
