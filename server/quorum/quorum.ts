@@ -24,10 +24,11 @@ import { Rivals } from './rivals.ts'
 import { ServerCount } from './server-count.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
+import { type QuorumState, type QuorumStatus, statusOf } from './status.ts'
 import { QuorumStream } from './stream.ts'
 import { Survivors } from './survivors.ts'
 import { governs, type SyncSet } from './sync-set.ts'
-import { type QuorumState, troubleOf } from './trouble.ts'
+import { troubleOf } from './trouble.ts'
 
 interface QuorumWorld {
   readonly files: Files
@@ -107,6 +108,20 @@ export class Quorum {
   /** Whether requests and replies depend on a quorum. */
   get enforced(): boolean {
     return this.state !== 'off' && this.state !== 'pending'
+  }
+
+  /** It looks at every connection of a leader, so it is not for the way of a request. */
+  status(): QuorumStatus {
+    return statusOf(this)
+  }
+
+  /** Whether writes have stopped, as far as this server can tell. */
+  get isStopped(): boolean {
+    const { state } = this
+    if (this.rivals.other !== null) return true
+    if (this.parts.server.loading || state === 'off' || state === 'pending' || state === 'leader')
+      return false
+    return state !== 'follower' || this.follower.leader === null
   }
 
   /** Whether this replica may have the uncommitted writes of a sync set that has not taken it in yet. */

@@ -4,6 +4,7 @@ import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
 export interface Shard {
   /** Whether the bus has this server in the role that the sync set has given it. */
   readonly isSettled: boolean
+  readonly hasSlots: boolean
   /** What keeps this primary from founding a sync set, or null. */
   obstacle(): string | null
   /** Of this primary's shard: the nodes that a new sync set has to wait for, with this one. */

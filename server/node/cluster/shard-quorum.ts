@@ -147,6 +147,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.quorum.parts.replication.isReplica() ? !this.state.myself.isPrimary : this.isEstablished
   }
 
+  get hasSlots(): boolean {
+    return this.state.myself.slotCount > 0
+  }
+
   obstacle(): string | null {
     const foreign = this.state.myself.replicas.find(node => node.claim?.holdfastFlags === null)
     return foreign === undefined ? null : `the replica ${foreign.ip}:${this.portOf(foreign)} ${FOREIGN}`
