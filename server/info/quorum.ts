@@ -1,35 +1,16 @@
 /** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
 import { nameOf } from '../peers/address.ts'
-import { absentServers } from '../quorum/founding.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { governs, type Member, majority, type SyncSet } from '../quorum/sync-set.ts'
+import type { QuorumStatus } from '../quorum/status.ts'
+import { governs, majority, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
 
-/** A member of the sync set. Only the leader knows more than the address. */
-interface MemberInfo extends Member {
-  readonly state: 'leader' | 'online' | 'syncing' | 'down' | 'left' | 'unknown'
-  /** The offset that it has confirmed, or -1. */
-  readonly offset: number
-}
+type MemberInfo = QuorumStatus['members'][number]
 
-function membersOf({ leader, parts, set }: Quorum): MemberInfo[] {
-  if (!governs(set)) return []
-  return set.members.map(member => {
-    if (leader === null) return { ...member, state: 'unknown', offset: -1 }
-    const offset = leader.confirmedBy(member.id)
-    if (member.id === parts.file.state.id) return { ...member, state: 'leader', offset }
-    const contact = leader.contact(member.id)
-    if (contact.hasLeft) return { ...member, state: 'left', offset }
-    if (!leader.isOnline(contact)) return { ...member, state: 'down', offset }
-    const confirms = offset >= 0 && parts.replication.primary.peers.has(contact.peer!)
-    return { ...member, state: confirms ? 'online' : 'syncing', offset }
-  })
-}
-
-function modeOf({ parts, set }: Quorum): string {
-  return governs(set) ? set.mode : parts.server.settings.quorumWrites
+function modeOf({ server, set }: Quorum): string {
+  return governs(set) ? set.mode : server.settings.quorumWrites
 }
 
 /** A field that exists unless quorum writes are off. */
@@ -59,15 +40,15 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   }),
   field(
     'quorum_trouble',
-    ofQuorum(quorum => troubleOf(quorum) ?? quorum.refused.trouble),
+    ofQuorum(quorum => troubleOf(quorum.status()) ?? quorum.founding.refusedReplica),
   ),
   field(
     'quorum_absent_servers',
-    ofQuorum(({ parts }) => absentServers(parts) || null),
+    ofQuorum(({ founding }) => founding.absent || null),
   ),
   field(
     'quorum_rival_members',
-    ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
+    ofQuorum(({ core }) => core.rivals.other?.members.map(nameOf).join(',') ?? null),
   ),
   field(
     'quorum_replaced_backup',
@@ -75,7 +56,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_member_id',
-    ofQuorum(({ parts }) => parts.file.state.id),
+    ofQuorum(({ core }) => core.ctx.state.id),
   ),
   field(
     'quorum_generation',
@@ -84,21 +65,21 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_loss_accepted_time',
-    ofQuorum(({ leadership }) => Math.floor(leadership.lossAcceptedAt / 1000)),
+    ofQuorum(({ lossAcceptedAt }) => Math.floor(lossAcceptedAt / 1000)),
     gauge('holdfast_quorum_loss_accepted_timestamp_seconds', 'The last QUORUM ACCEPT-LOSS here; 0: none.'),
   ),
   field(
     'quorum_epoch',
-    ofSet((_, { parts }) => parts.file.state.epoch),
+    ofSet((_, { core }) => core.ctx.state.epoch),
     gauge('holdfast_quorum_epoch', 'The latest epoch that this server has promised.'),
   ),
   field(
     'quorum_data_epoch',
-    ofSet((_, { parts }) => parts.durability.dataEpoch),
+    ofSet((_, { core }) => core.durability.dataEpoch),
   ),
   field(
     'quorum_intact',
-    ofQuorum(({ parts }) => parts.durability.intact),
+    ofQuorum(({ core }) => core.durability.intact),
     gauge(
       'holdfast_quorum_intact',
       '1 while this server has all that it confirmed, and counts in elections.',
@@ -120,11 +101,11 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_members_online',
-    ofQuorum(quorum => (quorum.leader === null ? null : membersOf(quorum).filter(isUp).length)),
+    ofQuorum(quorum => (quorum.leader === null ? null : quorum.status().members.filter(isUp).length)),
     gauge('holdfast_quorum_members_online', 'On the leader: members that answer and confirm its writes.'),
   ),
   rows<Subject, MemberInfo>({
-    read: s => membersOf(s.context.node.quorum),
+    read: s => (s.context.node.quorum.governs ? s.context.node.quorum.status().members : []),
     line: ({ id, host, port, state, offset }, index) =>
       `quorum_member${index}:id=${id},ip=${host},port=${port},state=${state},offset=${offset}`,
     labels: ({ id }) => ({ id }),
@@ -137,10 +118,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_lease_ms',
-    ofQuorum(({ leader, parts }) => {
-      const left = leader === null ? 0 : leader.leaseUntil - parts.now()
-      return Math.max(0, Math.min(Math.floor(left), parts.file.state.set?.leaseMs ?? 0))
-    }),
+    ofQuorum(quorum => quorum.status().leading?.leaseMs ?? 0),
     gauge(
       'holdfast_quorum_lease_seconds',
       'What is left of the lease; 0 unless it leads.',

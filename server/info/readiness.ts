@@ -8,7 +8,8 @@ import type { Readiness } from '../../shared/info/readiness.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { type QuorumState, troubleOf } from '../quorum/trouble.ts'
+import type { QuorumState } from '../quorum/status.ts'
+import { troubleOf } from '../quorum/trouble.ts'
 import type { PrimaryInfo } from './replication-view.ts'
 import type { Subject } from './subject.ts'
 
@@ -48,8 +49,9 @@ export function conditionOf({ context, server, replication, primary }: Subject):
 
 function outsideQuorum(quorum: Quorum): string | null {
   if (!quorum.enforced || quorum.state === 'leader') return null
-  const counts = quorum.state === 'follower' && quorum.parts.durability.intact
-  const trouble = troubleOf(quorum) ?? (counts ? null : 'it has not caught up with the leader')
+  const status = quorum.status()
+  const counts = quorum.state === 'follower' && status.intact
+  const trouble = troubleOf(status) ?? (counts ? null : 'it has not caught up with the leader')
   return trouble && `quorum state ${quorum.state}: ${trouble}`
 }
 

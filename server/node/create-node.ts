@@ -111,7 +111,7 @@ export function createNode(
   )
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
-  sessions.onClosed = client => quorum.follower.disconnected(client)
+  sessions.onClosed = client => quorum.disconnected(client)
   const clusterParts = {
     engine,
     gates,

@@ -9,9 +9,9 @@ import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
+import type { Server } from '../engine/server.ts'
 import { type Commit, type CommitRule, EVERYTHING, NOTHING } from '../log/commit.ts'
-import type { Parts } from './parts.ts'
-import { governs } from './sync-set.ts'
+import type { Replication } from '../replication/replication.ts'
 
 const CHANGES = flagBit.write | flagBit.may_replicate
 const DATA = READS | CHANGES
@@ -26,6 +26,11 @@ const AHEAD_BYTES = 1 << 20
 const UNAWAITED_AHEAD_BYTES = 32 << 20
 
 interface QuorumFacts {
+  /** Monotonic ms. */
+  now(): number
+  /** Whether this server is in a shard with a sync set; and whether the bus lacks its role there. */
+  governsShard(): boolean
+  awaitsRole(): boolean
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number
   /** Whether this replica cannot know yet what is committed. */
@@ -49,32 +54,34 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   /** Whether it had one when the turn began. */
   private leased = false
   private readonly commit: Commit
-  private readonly parts: Parts
+  private readonly server: Server
+  private readonly replication: Replication
   private readonly facts: QuorumFacts
 
-  constructor(parts: Parts, facts: QuorumFacts) {
-    this.commit = parts.server.confirmation.commit
-    this.parts = parts
+  constructor(replication: Replication, facts: QuorumFacts) {
+    this.commit = replication.server.confirmation.commit
+    this.server = replication.server
+    this.replication = replication
     this.facts = facts
   }
 
   now(): number {
-    return this.parts.now()
+    return this.facts.now()
   }
 
   mayReply(): boolean {
-    return this.parts.replication.isReplica() || this.now() < this.facts.leaseUntil()
+    return this.replication.isReplica() || this.now() < this.facts.leaseUntil()
   }
 
   began(): void {
-    const { replication } = this.parts
+    const { replication } = this
     if (!this.isLogged()) replication.wake()
     // The leader then sends the commit offset as soon as it advances.
     if (replication.isReplica()) replication.link.acknowledge()
   }
 
   wake(): void {
-    this.parts.replication.wake()
+    this.replication.wake()
   }
 
   /**
@@ -86,7 +93,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   isLogged(): boolean {
-    const { busy, clients } = this.parts.server
+    const { busy, clients } = this.server
     return clients.current === null && busy === null
   }
 
@@ -95,14 +102,14 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   turn(): void {
-    this.awaitsRole = this.parts.shard?.isSettled === false
+    this.awaitsRole = this.facts.awaitsRole()
     this.leased = this.mayReply() && !this.awaitsRole && !this.facts.isJoining()
     if (this.leased) this.leaselessMs = 0
   }
 
   /** `elapsedMs` since the last call; the time of a stall does not count, since nothing could be heard. */
   tick(elapsedMs: number): void {
-    const { logger } = this.parts.server
+    const { logger } = this.server
     const hasAdvanced = this.commit.tick(elapsedMs)
     if (!this.leased && !hasAdvanced) this.leaselessMs += elapsedMs
     const closed = this.timedOut(true) ? this.commit.giveUp() : 0
@@ -111,17 +118,17 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   private timedOut(needsCommit: boolean): boolean {
     const stalledMs = needsCommit ? this.commit.stalledMs : 0
-    return Math.max(this.leaselessMs, stalledMs) >= this.parts.server.settings.quorumTimeoutMillis
+    return Math.max(this.leaselessMs, stalledMs) >= this.server.settings.quorumTimeoutMillis
   }
 
   /** The error that a write would get now, or null. */
   writesRefused(): string | null {
-    return !this.parts.replication.isReplica() && this.timedOut(this.byDefault) ? this.error() : null
+    return !this.replication.isReplica() && this.timedOut(this.byDefault) ? this.error() : null
   }
 
   /** The error for a tool that asks for a copy of the data, which has to be committed; or null. */
   copyRefused(): string | null {
-    const isCommitted = this.commit.covers(this.parts.server.replicationLog.end)
+    const isCommitted = this.commit.covers(this.server.replicationLog.end)
     if (!this.facts.isJoining() && (isCommitted || !this.timedOut(true))) return null
     return (
       `NOREPLICAS No quorum: ${this.facts.cause()}. A copy may have writes that will be undone; to take ` +
@@ -130,19 +137,19 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   private error(): string {
-    const isUnheard = this.awaitsRole && this.parts.replication.isReplica()
+    const isUnheard = this.awaitsRole && this.replication.isReplica()
     const trouble = isUnheard ? 'no new primary is heard on the cluster bus' : this.facts.trouble()
     return `NOREPLICAS No quorum: ${trouble}`
   }
 
   /** Whether the request moves slots of a shard with a sync set, or their keys. */
   private reshards({ name }: CommandEntry, flags: number): boolean {
-    if ((flags & (flagBit.admin | flagBit.asking)) === 0 || !governs(this.parts.file.state.set)) return false
+    if ((flags & (flagBit.admin | flagBit.asking)) === 0 || !this.facts.governsShard()) return false
     return (flags & flagBit.asking) !== 0 || OF_SLOTS.test(name)
   }
 
   check(client: Client, entry: CommandEntry, args: Args, flags: number): Verdict | null {
-    if (this.parts.shard !== null && this.reshards(entry, flags)) {
+    if (this.reshards(entry, flags)) {
       // Under `optional` this connection would not wait. But if a failover undid the move of a slot or key,
       // it would lose the confirmed writes of other connections, so resharding always waits.
       client.quorumWrites ??= true
@@ -155,7 +162,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null
     const awaited = waits ? this.awaitedBy(client, entry, args, flags) : NOTHING
-    const mayWrite = (flags & CHANGES) !== 0 && !this.parts.replication.isReplica()
+    const mayWrite = (flags & CHANGES) !== 0 && !this.replication.isReplica()
     if (this.timedOut(waits && (mayWrite || awaited > this.commit.offset))) {
       this.refused++
       return { error: this.error() }
@@ -172,7 +179,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
    */
   private isAhead(client: Client, waits: boolean): boolean {
     const { offset, pace } = this.commit
-    const ahead = this.parts.server.replicationLog.end - offset
+    const ahead = this.server.replicationLog.end - offset
     const most = Math.max(waits ? AHEAD_BYTES : UNAWAITED_AHEAD_BYTES, 2 * pace)
     return ahead > most && client.logged > Math.max(offset, 0)
   }
@@ -188,7 +195,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   private awaitedBy(client: Client, entry: CommandEntry, args: Args, flags: number): number {
     const { changes, offset } = this.commit
     if (changes === null || isLoggedForSure(flags)) return EVERYTHING
-    changes.seal(this.parts.server.replicationLog.end)
+    changes.seal(this.server.replicationLog.end)
     if (entry.name !== 'exec' || client.queue === null)
       return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
     // A transaction that is aborted shows that a watched key has changed.

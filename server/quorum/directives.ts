@@ -1,12 +1,12 @@
 /** CONFIG SET of the directives that quorum writes depend on: a mode that cannot be kept is refused. */
 import type { Objection, Prepared } from '../../shared/config/change.ts'
 import type { QuorumMode } from '../config/settings.ts'
-import { foundingObstacle } from './founding.ts'
+import type { Replication } from '../replication/replication.ts'
 import type { Quorum } from './quorum.ts'
 import { troubleOf } from './trouble.ts'
 
 export function watchDirectives(quorum: Quorum): void {
-  const { replication, server } = quorum.parts
+  const { replication, server } = quorum
   const { store, logger } = server
   store.onPrepare(['quorum-writes', 'appendonly'], changed => prepare(quorum, changed))
   store.onChange('quorum-writes', mode => {
@@ -22,7 +22,7 @@ export function watchDirectives(quorum: Quorum): void {
 }
 
 function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objection {
-  const { replication, server } = quorum.parts
+  const { replication, server } = quorum
   const mode = server.store.text('quorum-writes') as QuorumMode
   if (mode === 'fsync' && !server.store.bool('appendonly')) {
     return { reason: "'quorum-writes fsync' needs 'appendonly yes'" }
@@ -30,19 +30,19 @@ function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objecti
   if (!changed.includes('quorum-writes') || replication.isReplica()) return {}
   const name = 'quorum-writes'
   if (quorum.governs && quorum.state !== 'leader') {
-    return { name, reason: `there is no quorum: ${troubleOf(quorum)}` }
+    return { name, reason: `there is no quorum: ${troubleOf(quorum.status())}` }
   }
   if (mode === 'no') return {}
-  const obstacle = (quorum.governs ? null : foundingObstacle(quorum.parts, mode)) ?? foreseen(quorum, mode)
+  const obstacle = (quorum.governs ? null : quorum.founding.obstacle(mode)) ?? foreseen(replication, mode)
   return obstacle === null ? {} : { name, reason: `quorum writes cannot be promised: ${obstacle}` }
 }
 
 /** What would stop all writes as soon as they need this quorum, or null. */
-function foreseen({ parts: { replication, server } }: Quorum, mode: QuorumMode): string | null {
+function foreseen({ primary, server }: Replication, mode: QuorumMode): string | null {
   if (server.host.users.passwordNeeded && server.store.text('masterauth') === '') {
     return 'the members log in to each other with masterauth, which this server lacks'
   }
-  const peers = [...replication.primary.peers]
+  const peers = [...primary.peers]
   const lacking = mode === 'fsync' ? peers.find(peer => peer.knowsQuorum && !peer.hasFile) : undefined
   return lacking === undefined ? null : `the replica ${lacking.name} has no append only file`
 }

@@ -5,7 +5,7 @@
  */
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import type { Parts } from './parts.ts'
+import type { Server } from '../engine/server.ts'
 
 interface Loaded {
   readonly keys: number
@@ -17,11 +17,11 @@ export class DisplacedData {
   /** What this server has loaded as a primary, until its data counts or it follows another. */
   private loaded: Loaded | null = null
   private keptPath: string | null = null
-  private readonly parts: Parts
+  private readonly server: Pick<Server, 'logger' | 'store'>
   private readonly files: Files
 
-  constructor(parts: Parts, files: Files) {
-    this.parts = parts
+  constructor(server: Pick<Server, 'logger' | 'store'>, files: Files) {
+    this.server = server
     this.files = files
   }
 
@@ -30,30 +30,24 @@ export class DisplacedData {
    * server's own, from before a crash, and only the log tells of it.
    */
   get backup(): string | null {
-    const { files, keptPath, parts } = this
-    return keptPath !== null && parts.server.store.bool('appendonly') && files.existsNow(keptPath)
-      ? keptPath
-      : null
+    const { files, keptPath, server } = this
+    return keptPath !== null && server.store.bool('appendonly') && files.existsNow(keptPath) ? keptPath : null
   }
 
-  started(isSnapshot: boolean): void {
-    const { replication, server } = this.parts
-    const keys = server.keyspace.keys()
-    if (!replication.isReplica() && keys > 0) this.loaded = { keys, isSnapshot }
+  startedAsPrimary(keys: number, isSnapshot: boolean): void {
+    if (keys > 0) this.loaded = { keys, isSnapshot }
   }
 
   /** After each change of the role or the state. */
-  review(isOff: boolean): void {
-    const { loaded, parts } = this
-    if (loaded === null) return
-    const counts = parts.file.state.intact || isOff
-    if (!counts && !parts.replication.isReplica()) return
+  review(counts: boolean, isReplica: boolean): void {
+    const { loaded } = this
+    if (loaded === null || (!counts && !isReplica)) return
     this.loaded = null
     if (!counts) this.displace(loaded)
   }
 
   private displace({ keys, isSnapshot }: Loaded): void {
-    const { logger, store } = this.parts.server
+    const { logger, store } = this.server
     const name = store.path('dbfilename')
     const path = this.files.resolve(`${name}.replaced`)
     const failure = isSnapshot ? failureOf(() => this.files.renameNow(name, path)) : null

@@ -1,64 +1,129 @@
 /**
- * What keeps a primary from founding a sync set: servers and sentinels that cannot keep its promise, and
- * servers that may have the data of an earlier one.
+ * Which servers a sync set can be made of. A primary founds none with servers or sentinels that cannot keep
+ * the promise, and turns such replicas away later.
+ *
+ * Nor does it while a server is missing that may have the data of an earlier set. Three of five servers lose
+ * their disks while the other two are down. To the three it looks like a new deployment, and they would found
+ * an empty set beside the data. Sentinels outlive such a loss, and report how many servers they know.
  */
-
+import { latin1 } from '../../shared/bytes/text.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
-import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
+import { HELLO_CHANNEL, KNOWN_SERVERS, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import type { Replication } from '../replication/replication.ts'
 import { mayChangeRole } from '../replication/rights.ts'
-import type { Parts } from './parts.ts'
+import type { Shard } from './shard.ts'
 
 export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
 const OTHER_USER = "logs in neither as this server's masteruser nor as a user who may run REPLICAOF"
+/** Sentinels connect again within a second, and the members of a set call sooner; ms. */
+const LISTEN_MS = 1250
+const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})$`)
+/** A refused replica tries again every second; one that has not for this long has gone. */
+const REMEMBERED_MS = 3000
+const LOGGED_EVERY_MS = 60_000
 
 /** Whether a sentinel could promote it without an election. Tools that read the stream announce no port. */
 export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean {
   return !knowsQuorum && port !== 0 && !rdbOnly
 }
 
-/** What is wrong with one of the sentinels that watch this server, or null. */
-export function foreignSentinel({ server }: Parts): string | null {
-  for (const client of server.clients.byId.values()) {
-    if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY && mayChangeRole(server, client))
-      return `the sentinel at ${client.addr} ${FOREIGN}`
+export class Founding {
+  /** Null without a cluster. */
+  shard: Shard | null = null
+  /** The most servers that a sentinel has reported; 0 before the first. */
+  private known = 0
+  private listensUntil = 0
+  private refusal = ''
+  private refusedAt = Number.NEGATIVE_INFINITY
+  private loggedAt = Number.NEGATIVE_INFINITY
+  private readonly replication: Pick<Replication, 'primary' | 'server'>
+  private readonly now: () => number
+
+  constructor(replication: Pick<Replication, 'primary' | 'server'>, now: () => number) {
+    this.replication = replication
+    this.now = now
+    replication.server.pubsub.listen(HELLO_CHANNEL, message => {
+      const count = message.length < 64 ? COUNT.exec(latin1(message))?.[1] : undefined
+      if (count !== undefined) this.known = Math.max(this.known, Number(count))
+    })
   }
-  return null
-}
 
-/** Null if nothing does. */
-export function foundingObstacle(parts: Parts, mode: QuorumMode): string | null {
-  const { replication, server } = parts
-  const peers = [...replication.primary.peers]
-  const foreign = peers.find(isForeign)
-  if (foreign?.mayBeMember) return `the replica ${foreign.name} ${OTHER_USER}`
-  if (foreign !== undefined) return `the replica ${foreign.name} ${FOREIGN}`
-  const inCluster = parts.shard?.obstacle() ?? null
-  if (inCluster !== null) return inCluster
-  if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
-  const least = server.store.number('quorum-min-servers')
-  const servers = serversInSync(parts)
-  if (servers < least) return `${servers} of ${least} servers (quorum-min-servers) are in sync`
-  const absent = absentServers(parts)
-  if (absent > 0) {
-    const missing = `${absent} of the ${servers + absent} known servers are missing`
-    return `${missing}, and may have data that this one has lost`
+  /** What keeps this primary from founding a set, or null. */
+  obstacle(mode: QuorumMode): string | null {
+    const { primary, server } = this.replication
+    const foreign = [...primary.peers].find(isForeign)
+    if (foreign !== undefined)
+      return `the replica ${foreign.name} ${foreign.mayBeMember ? OTHER_USER : FOREIGN}`
+    const inCluster = this.shard?.obstacle() ?? null
+    if (inCluster !== null) return inCluster
+    if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
+    const least = server.store.number('quorum-min-servers')
+    const { absent, inSync } = this
+    if (inSync < least) return `${inSync} of ${least} servers (quorum-min-servers) are in sync`
+    if (absent > 0) {
+      const missing = `${absent} of the ${inSync + absent} known servers are missing`
+      return `${missing}, and may have data that this one has lost`
+    }
+    if (this.shard === null && this.known === 0 && this.now() < this.listensUntil)
+      return 'it waits a moment for sentinels and earlier members'
+    return this.foreignSentinel()
   }
-  if (parts.shard === null && parts.serverCount.listens)
-    return 'it waits a moment for sentinels and earlier members'
-  return foreignSentinel(parts)
-}
 
-function serversInSync({ replication }: Parts): number {
-  const peers = [...replication.primary.peers]
-  return 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
-}
+  /** What is wrong with one of the sentinels that watch this server, or null. */
+  foreignSentinel(): string | null {
+    const { server } = this.replication
+    for (const client of server.clients.byId.values()) {
+      if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY && mayChangeRole(server, client))
+        return `the sentinel at ${client.addr} ${FOREIGN}`
+    }
+    return null
+  }
 
-/** On a primary that has started without a sync set: the servers of its deployment that do not follow it. */
-export function absentServers(parts: Parts): number {
-  const { serverCount, shard } = parts
-  return serverCount.isOpen
-    ? Math.max(0, (shard?.knownServers() ?? serverCount.known) - serversInSync(parts))
-    : 0
+  /** This server has started as a primary without a sync set, or has become one. */
+  beginCount(): void {
+    this.listensUntil = this.now() + LISTEN_MS
+  }
+
+  /** It has a set or a primary, or needs none: the count says nothing about a later founding. */
+  endCount(): void {
+    this.listensUntil = 0
+    this.known = 0
+  }
+
+  get isCounting(): boolean {
+    return this.listensUntil > 0
+  }
+
+  /** While it counts: the servers of its deployment that do not follow it. */
+  get absent(): number {
+    return this.isCounting ? Math.max(0, (this.shard?.knownServers() ?? this.known) - this.inSync) : 0
+  }
+
+  private get inSync(): number {
+    const peers = [...this.replication.primary.peers]
+    return 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
+  }
+
+  /**
+   * Returns the error reply for a foreign replica. Redis and Valkey take NOMASTERLINK for "ask again later";
+   * after any other error they try SYNC at once, in a tight loop, and one that gets in that way never
+   * acknowledges an offset.
+   */
+  refuse(name: string): string {
+    const remedy = `"holdfast ${this.shard === null ? '' : 'cluster '}quorum-writes no" lets it in`
+    this.refusal = `the replica ${name} ${FOREIGN}, and is refused while quorum writes are on; ${remedy}`
+    this.refusedAt = this.now()
+    if (this.refusedAt - this.loggedAt >= LOGGED_EVERY_MS) {
+      this.loggedAt = this.refusedAt
+      this.replication.server.logger.warning(`Quorum: ${this.refusal}.`)
+    }
+    return `NOMASTERLINK ${this.refusal}`
+  }
+
+  /** The last refusal, while that replica keeps asking; else null. */
+  get refusedReplica(): string | null {
+    return this.now() - this.refusedAt < REMEMBERED_MS ? this.refusal : null
+  }
 }

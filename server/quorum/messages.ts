@@ -2,11 +2,23 @@
  * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
  * REPLCONF is a command that the user of a replica may already run.
  */
-import type { Server } from '../engine/server.ts'
+import { QUORUM_MODES } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
-import { address, count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
-import { member, syncSet } from './schemas.ts'
-import type { Member, SyncSet } from './sync-set.ts'
+import {
+  address,
+  count,
+  flag,
+  id,
+  oneOf,
+  optional,
+  orNull,
+  parsed,
+  port,
+  record,
+  type Schema,
+  word,
+} from '../peers/schema.ts'
+import { MEMBERS_MAX, type Member, type SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
 export interface PreVote {
@@ -14,7 +26,7 @@ export interface PreVote {
   /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */
   readonly from: Member
   readonly set: SyncSet | null
-  /** See `rivals.ts`. */
+  /** See `core/rivals.ts`. */
   readonly rival?: SyncSet
 }
 
@@ -87,6 +99,48 @@ export interface Report extends Receipt {
   readonly holderGone: boolean
 }
 
+export type Position = Pick<Report, 'dataEpoch' | 'offset'>
+
+/** Positive if `a` has later data than `b`. */
+export function compareData(a: Position, b: Position): number {
+  return a.dataEpoch - b.dataEpoch || a.offset - b.offset
+}
+
+export const mode: Schema = oneOf(QUORUM_MODES)
+const member: Schema = record({ id, host: word, port })
+
+const addressName: Schema = value => typeof value === 'string' && value.length <= 512
+const ranges: Schema = value => typeof value === 'string' && /^[\d -]*$/.test(value)
+const nodeSlots = record({ node: word, slots: ranges })
+const slotsByNode: Schema = list => Array.isArray(list) && list.every(nodeSlots)
+const shardRecord = record({
+  id: word,
+  node: word,
+  configEpoch: value => typeof value === 'string' && /^\d{1,19}$/.test(value),
+  slots: ranges,
+  migrating: slotsByNode,
+  importing: slotsByNode,
+  imported: slotsByNode,
+  entries: optional(value => typeof value === 'string'),
+})
+
+export const syncSet: Schema = record({
+  id,
+  origin: id,
+  generation: count,
+  founders: optional(list => Array.isArray(list) && list.length <= MEMBERS_MAX && list.every(addressName)),
+  absorbed: optional(id),
+  epoch: count,
+  leader: id,
+  version: count,
+  mode,
+  founding: flag,
+  ending: flag,
+  leaseMs: count,
+  members: list => Array.isArray(list) && list.length > 0 && list.length <= MEMBERS_MAX && list.every(member),
+  shard: optional(shardRecord),
+})
+
 const PRE_VOTE = record({
   kind: oneOf(['probe', 'join']),
   from: member,
@@ -125,7 +179,7 @@ const REPORT = record({
 })
 
 /** In bytes. The record of a shard may list every slot, and as open too. */
-export function messageMax({ inCluster }: Server): number {
+export function messageMax({ inCluster }: { readonly inCluster: boolean }): number {
   return (inCluster ? 1024 : 16) * 1024
 }
 

@@ -1,31 +1,33 @@
 /**
- * Quorum writes as a whole (docs/internals/quorum.md): this server's state, and what it means for requests.
- * Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
+ * The shell around the core (docs/internals/quorum.md): turns what happens into events, and performs the
+ * actions. Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
+import { MEMBER_NAME } from '../../shared/client/peers.ts'
 import { flagBit } from '../../shared/command/entry.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import type { Server } from '../engine/server.ts'
+import { PING } from '../replication/keepalives.ts'
+import { hostOf } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
-import { Callers } from './callers.ts'
+import type { Action, Ask, Event, QuorumState } from './core/events.ts'
+import type { Leader } from './core/leader.ts'
+import { firstState } from './core/member-state.ts'
+import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
-import { Durability } from './durability.ts'
-import { Follower } from './follower.ts'
-import { foundingObstacle } from './founding.ts'
-import type { Leader } from './leader.ts'
-import { Leadership } from './leadership.ts'
+import { factsOf } from './facts.ts'
+import { Founding } from './founding.ts'
 import { MemberLinks } from './member-links.ts'
-import type { Parts } from './parts.ts'
-import { RefusedReplicas } from './refused-replicas.ts'
+import { type Heartbeat, type Receipt, type Request, readReceipt, readReport } from './messages.ts'
 import { Remedy } from './remedy.ts'
-import { Retention } from './retention.ts'
-import { Rivals } from './rivals.ts'
-import { ServerCount } from './server-count.ts'
 import type { Shard } from './shard.ts'
 import { StateFile } from './state-file.ts'
-import { type QuorumState, type QuorumStatus, statusOf } from './status.ts'
-import { QuorumStream } from './stream.ts'
+import { type QuorumStatus, statusOf } from './status.ts'
+import { QuorumStream, Retention } from './stream.ts'
 import { Survivors } from './survivors.ts'
 import { governs, type SyncSet } from './sync-set.ts'
 import { troubleOf } from './trouble.ts'
@@ -40,65 +42,81 @@ interface QuorumWorld {
 const UNCONFIRMED = 'the members have not confirmed the last writes'
 const TICKS_PER_LEASE = 8
 const TICK_MAX_MS = 250
+const SETTLE: Event = { type: 'settle' }
+const STALLING: Event = { type: 'stalling' }
 
 export class Quorum {
-  readonly parts: Parts
+  readonly server: Server
+  readonly replication: Replication
   readonly admission: QuorumAdmission
-  readonly follower: Follower
-  readonly leadership: Leadership
-  readonly stream: QuorumStream
-  readonly rivals: Rivals
+  readonly founding: Founding
   readonly displaced: DisplacedData
-  readonly refused: RefusedReplicas
+  readonly links: MemberLinks
+  readonly survivors: Survivors
+  readonly file: StateFile
+  /** As the last `changed` has told them. The core is ahead of these while its actions are performed. */
   state: QuorumState = 'off'
+  set: SyncSet | null = null
+  /** Of the last QUORUM ACCEPT-LOSS, Unix ms; 0: none since the start. */
+  lossAcceptedAt = 0
+  private readonly protocol: Core
+  private readonly world: QuorumWorld
+  private readonly stream: QuorumStream
+  private readonly retention: Retention
   private readonly remedy: Remedy
+  /** Events that actions have caused. */
+  private readonly events: Event[] = []
+  private isStepping = false
+  private lastAnswer: Receipt | null = null
+  /** The last replication ID that had an epoch. */
+  private usedReplid = ''
   private started = false
   private ticking = false
 
   constructor(replication: Replication, world: QuorumWorld) {
-    const { history, server, wiring } = replication
-    const file = new StateFile(server, world.files)
-    const now = (): number => wiring.monotonicMs()
-    this.parts = {
-      server,
-      replication,
-      file,
-      durability: new Durability(server, history, file, world.bootId),
-      links: new MemberLinks(wiring, link => this.leader?.lost(link)),
-      callers: new Callers(now),
-      retention: new Retention(server),
-      survivors: new Survivors(now),
-      serverCount: new ServerCount(server, now),
-      shard: null,
-      seenAs: '',
+    const { server, wiring } = replication
+    const { now } = this
+    this.server = server
+    this.replication = replication
+    this.world = world
+    this.file = new StateFile(server, world.files)
+    this.links = new MemberLinks(wiring, link => this.handle({ type: 'linkLost', link }))
+    this.retention = new Retention(server)
+    this.survivors = new Survivors(now)
+    this.founding = new Founding(replication, now)
+    const first = firstState(server.runId, server.settings.quorumWrites)
+    this.protocol = new Core(factsOf(replication, this.links, this.founding), first)
+    this.stream = new QuorumStream(replication, this.protocol, this)
+    this.displaced = new DisplacedData(server, world.files)
+    this.remedy = new Remedy({ server, now })
+    this.admission = new QuorumAdmission(replication, {
       now,
-      after: (ms, work) => world.after(ms, () => server.outsideScript(work)),
-      changed: () => this.refresh(),
-    }
-    this.refused = new RefusedReplicas(this.parts)
-    this.follower = new Follower(this.parts, () => this.leadership.withdraw())
-    this.leadership = new Leadership(this.parts, this.follower)
-    this.stream = new QuorumStream(this.parts, this.follower, this.leadership)
-    this.rivals = new Rivals(this.parts, this.follower)
-    this.displaced = new DisplacedData(this.parts, world.files)
-    this.remedy = new Remedy(this.parts)
-    this.admission = new QuorumAdmission(this.parts, {
+      governsShard: () => this.shard !== null && this.governs,
+      awaitsRole: () => this.shard?.isSettled === false,
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
-      cause: () => troubleOf(this) ?? UNCONFIRMED,
-      isJoining: () => this.isJoining || file.state.rival !== undefined,
-      tellCommit: () => this.leader?.tellAll(),
+      cause: () => troubleOf(this.status()) ?? UNCONFIRMED,
+      isJoining: () => this.isJoining || this.protocol.ctx.state.rival !== undefined,
+      tellCommit: () => this.leader !== null && this.handle(STALLING),
       trouble: () => this.remedy.explain(this) ?? UNCONFIRMED,
     })
     wiring.consensus = this.stream
     wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
   }
 
-  get leader(): Leader | null {
-    return this.leadership.leader
+  /** Monotonic ms. */
+  readonly now = (): number => this.replication.wiring.monotonicMs()
+
+  /** For reading only. */
+  get core(): Core {
+    return this.protocol.at(this.now())
   }
 
-  get set(): SyncSet | null {
-    return this.parts.file.state.set
+  get leader(): Leader | null {
+    return this.protocol.leadership.leader
+  }
+
+  get shard(): Shard | null {
+    return this.founding.shard
   }
 
   get governs(): boolean {
@@ -110,30 +128,41 @@ export class Quorum {
     return this.state !== 'off' && this.state !== 'pending'
   }
 
-  /** It looks at every connection of a leader, so it is not for the way of a request. */
   status(): QuorumStatus {
     return statusOf(this)
   }
 
   /** Whether writes have stopped, as far as this server can tell. */
   get isStopped(): boolean {
-    const { state } = this
-    if (this.rivals.other !== null) return true
-    if (this.parts.server.loading || state === 'off' || state === 'pending' || state === 'leader')
-      return false
-    return state !== 'follower' || this.follower.leader === null
+    const { core, state } = this
+    if (core.rivals.other !== null) return true
+    if (this.server.loading || !this.enforced || state === 'leader') return false
+    return state !== 'follower' || core.follower.leader === null
   }
 
   /** Whether this replica may have the uncommitted writes of a sync set that has not taken it in yet. */
   private get isJoining(): boolean {
-    return this.state === 'pending' && !this.stream.asynchronous && this.follower.mayJoin(null)
+    const { discovery, follower } = this.protocol
+    return this.state === 'pending' && !discovery.asynchronous && follower.mayJoin(null)
   }
 
-  // Start and end -------------------------------------------------------------------------------------------
+  // Events --------------------------------------------------------------------------------------------------
+
+  /** An event that an action causes waits until the other actions of that step are performed. */
+  handle(event: Event): void {
+    if (this.isStepping) return void this.events.push(event)
+    this.isStepping = true
+    try {
+      for (let next: Event | undefined = event; next !== undefined; next = this.events.shift())
+        for (const action of step(this.protocol, next, this.now())) this.perform(action)
+    } finally {
+      this.isStepping = false
+    }
+  }
 
   /** In cluster mode, before `load`. */
   joinShard(shard: Shard): void {
-    this.parts.shard = shard
+    this.founding.shard = shard
     this.admission.flags |= flagBit.admin
   }
 
@@ -142,145 +171,83 @@ export class Quorum {
    * @throws FileError
    */
   load(): string | null {
-    const { file, server } = this.parts
-    const configured = server.settings.quorumWrites
-    const failure = file.load()
-    const directive = file.state.configured === configured ? file.state.directive : configured
-    file.state = { ...file.state, configured, directive }
-    if (directive !== configured) server.store.put('quorum-writes', [directive])
-    this.follower.restore()
-    this.refresh()
-    return failure
+    const configured = this.server.settings.quorumWrites
+    const state = this.file.read() ?? this.protocol.ctx.state
+    if (typeof state === 'string') return state
+    const directive = state.configured === configured ? state.directive : configured
+    if (directive !== configured) this.server.store.put('quorum-writes', [directive])
+    this.handle({ type: 'loaded', state: { ...state, configured, directive } })
+    return null
   }
 
   /** The data is loaded; from the RDB file if `isSnapshot`. */
   start(isSnapshot: boolean): void {
-    const { serverCount, durability, replication, server } = this.parts
+    const { replication, server } = this
+    const isWhole = server.divergence.command === null && server.skippedKeys === 0
     this.started = true
-    durability.restore(this.governs && !replication.isReplica(), isSnapshot)
-    this.displaced.started(isSnapshot)
-    if (this.state === 'forming') serverCount.begin()
+    this.handle({ type: 'started', bootId: this.world.bootId, isSnapshot, isWhole })
+    if (!replication.isReplica()) this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
+    if (this.state === 'forming') this.founding.beginCount()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
-    this.refresh()
+    this.handle({ type: 'review' })
     if (this.state !== 'off') this.act()
   }
 
-  /** Stores the value of `quorum-writes` after CONFIG SET, and acts on it. */
+  /** Answers another member. Saves end at once, so the answer is there when the event is handled. */
+  answer(sent: Request, client: Client): Receipt {
+    const seen = hostOf(client)
+    const request = { ...sent, from: { ...sent.from, host: sent.from.host || seen } }
+    assert(!this.isStepping, 'no action runs a command')
+    client.name = MEMBER_NAME
+    this.handle({ type: 'request', asked: { request, connection: client.id, seen } })
+    return this.lastAnswer!
+  }
+
+  disconnected(client: Client): void {
+    const hungUp = !client.has(clientState.closed | clientState.closeAfterReply)
+    if (this.set !== null) this.handle({ type: 'disconnected', connection: client.id, hungUp })
+  }
+
+  /** After CONFIG SET quorum-writes. */
   directiveChanged(): void {
-    const { file, replication, server } = this.parts
-    file.save({ directive: server.settings.quorumWrites })
-    if (!replication.isReplica()) this.stream.asynchronous = false
-    this.refresh()
-    this.leader?.reconfigure()
+    this.handle({ type: 'directive', mode: this.server.settings.quorumWrites })
     this.foundIfDue()
   }
 
-  /**
-   * QUORUM LEAVE.
-   * @throws FileError
-   */
-  leave(): void {
-    this.follower.leave()
-    this.parts.server.store.put('quorum-writes', ['no'])
-    this.directiveChanged()
+  acceptLoss(): void {
+    this.lossAcceptedAt = this.server.keyspace.state.now
+    this.handle({ type: 'acceptLoss' })
   }
 
   /**
-   * This node of a cluster leaves its shard, and keeps the directive for the next one.
+   * Forgets the sync set and takes a new ID. A node of a cluster keeps the directive for its next shard.
    * @throws FileError
    */
-  leaveShard(): void {
-    const { replication } = this.parts
+  leave(keepsDirective: boolean): void {
+    const { replication, server } = this
     if (this.set === null) return
     const hasLed = this.leader !== null
-    this.follower.leave()
+    this.file.remove()
+    this.handle({ type: 'left', id: server.random.hex(40) })
     // It stays a primary, and what it logs from now on would look to its former members like more of their
     // epoch's stream. So it takes a new replication ID.
     if (hasLed && !replication.isReplica()) replication.branch(replication.history.id)
-    this.refresh()
-  }
-
-  // State ---------------------------------------------------------------------------------------------------
-
-  private currentState(): QuorumState {
-    const { replication, server } = this.parts
-    if (!this.governs) {
-      if (server.settings.quorumWrites === 'no') return 'off'
-      if (this.stream.asynchronous || replication.isReplica()) return 'pending'
-      const lost = this.parts.callers.list().some(({ set }) => governs(set) && set.id !== this.set?.id)
-      return lost ? 'outsider' : 'forming'
-    }
-    if (this.leader?.hasLease) return 'leader'
-    if (this.leader?.hadLease) return 'isolated'
-    if (this.leader !== null && this.set!.epoch === 1) return 'forming'
-    return this.leadership.election !== null || !replication.isReplica() ? 'candidate' : 'follower'
-  }
-
-  /** Draws the consequences of any change. */
-  refresh(): void {
-    const { admission, parts } = this
-    const { replication, server } = parts
-    const { confirmation, pauses } = server
-    if (this.leadership.takingOver) return
-    this.rivals.review()
-    const { set } = this
-    if (set?.mode === 'no') this.leadership.withdraw()
-    const before = this.state
-    this.state = this.currentState()
-    if (this.state !== 'forming' && this.state !== 'outsider') parts.serverCount.end()
-    else if (before === 'pending' && this.leader === null) parts.serverCount.begin()
-    this.displaced.review(this.state === 'off')
-    const mode = governs(set) ? set.mode : server.settings.quorumWrites
-    admission.byDefault = mode !== 'optional'
-    confirmation.quorumSyncs = set?.mode === 'fsync'
-    // A primary that has lost the lead expires a key, and logs that under its old replication ID. Another
-    // member may have other bytes at that offset, and offsets could not be compared in an election. So its
-    // log stands still.
-    pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
-    if (this.enforced) confirmation.commit.begin(admission)
-    else confirmation.commit.end()
-    if (!this.governs) parts.retention.end()
-    parts.shard?.changed()
-    admission.turn()
-    confirmation.commit.release()
-    const { gates } = replication.wiring
-    const check = this.enforced || this.isJoining ? admission : null
-    if (this.state === before && (this.state === 'off' || gates.quorum === check)) return
-    confirmation.onProgress = this.state === 'off' ? null : () => this.stream.progressed()
-    gates.quorum = check
-    gates.refresh()
-    replication.wake()
-    if (this.state !== before) this.tell(before)
-    this.keepTicking()
-  }
-
-  private tell(before: QuorumState): void {
-    const { logger, pubsub, loading } = this.parts.server
-    if (loading) return
-    const trouble = troubleOf(this)
-    const text = `Quorum: state ${this.state}${trouble === null ? '' : `: ${trouble}`}.`
-    if (before === 'leader' && this.state === 'isolated') logger.warning(text)
-    else logger.notice(text)
-    pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
-  }
-
-  // Time ----------------------------------------------------------------------------------------------------
-
-  private get leaseMs(): number {
-    const { set } = this
-    return governs(set) ? set.leaseMs : this.parts.server.store.number('quorum-lease')
+    if (keepsDirective) return this.handle({ type: 'review' })
+    server.store.put('quorum-writes', ['no'])
+    this.directiveChanged()
   }
 
   private keepTicking(): void {
-    if (this.ticking || !this.started || (this.state === 'off' && this.parts.links.size === 0)) return
+    if (this.ticking || !this.started || (this.state === 'off' && this.links.size === 0)) return
     const ms = Math.min(TICK_MAX_MS, this.leaseMs / TICKS_PER_LEASE)
     this.ticking = true
-    this.parts.after(ms, () => {
+    this.after(ms, () => {
+      const { confirmation, slowWork } = this.server
       this.ticking = false
-      this.parts.links.tick(this.parts.now(), 2 * this.leaseMs)
-      if (this.parts.file.failure !== null) this.parts.file.save()
-      this.refresh()
-      this.leader?.watchProgress()
+      this.links.tick(this.now(), 2 * this.leaseMs)
+      this.handle({ type: 'retrySave' })
+      this.handle({ type: 'review' })
+      if (this.leader !== null) slowWork.announce(confirmation.commit.graceMs)
       if (this.enforced || this.isJoining) this.admission.tick(ms)
       this.remedy.tick(this, ms)
       if (this.state !== 'off') this.act()
@@ -288,35 +255,174 @@ export class Quorum {
     })
   }
 
+  private get leaseMs(): number {
+    return governs(this.set) ? this.set.leaseMs : this.server.store.number('quorum-lease')
+  }
+
+  /** Runs `work` in a turn in `ms`, or after the script that is suspended then. */
+  private after(ms: number, work: () => void): void {
+    this.world.after(ms, () => this.server.outsideScript(work))
+  }
+
   private act(): void {
-    const { leadership } = this
     this.keepTicking()
-    if (this.parts.replication.isReplica() && leadership.election === null) this.stream.tick()
-    else leadership.tick()
-    if (this.state === 'outsider') this.stream.askCallers()
-    this.rivals.tick()
+    this.handle({ type: 'tick' })
     this.foundIfDue()
     this.work()
   }
 
   private foundIfDue(): void {
-    const { replication, server } = this.parts
-    const wanted = (this.state === 'pending' || this.state === 'forming') && !replication.isReplica()
+    const wanted = (this.state === 'pending' || this.state === 'forming') && !this.replication.isReplica()
     if (!wanted || this.leader !== null) return
-    if (foundingObstacle(this.parts, server.settings.quorumWrites) !== null) return
-    this.stream.asynchronous = false
-    this.leadership.found()
+    if (this.founding.obstacle(this.server.settings.quorumWrites) === null) this.handle({ type: 'found' })
   }
 
   /** At the end of a turn in which the log has grown, or after `Replication.wake`. */
   private work(): void {
-    const { durability, server } = this.parts
-    if (server.busy !== null) return
-    const term = this.leader?.term ?? this.follower.term
-    if (term !== null) durability.settle(term)
-    server.confirmation.commit.settle()
+    if (this.server.busy !== null) return
+    this.handle(SETTLE)
+    this.server.confirmation.commit.settle()
     this.stream.progressed()
-    const { election } = this.leadership
-    if (election?.donor) election.decide()
+    const { election } = this.protocol.leadership
+    if (election?.donor) this.handle({ type: 'decide', round: election })
+  }
+
+  // Actions -------------------------------------------------------------------------------------------------
+
+  private perform(action: Action): void {
+    const { replication, server } = this
+    const { commit } = server.confirmation
+    switch (action.type) {
+      case 'commit':
+        commit.advance(action.offset)
+        return this.shard?.committed()
+      case 'ask':
+        return this.ask(action)
+      case 'answer':
+        this.lastAnswer = action.answer
+        return
+      case 'save':
+        return this.handle({ type: 'saved', failure: this.file.write(action.state) })
+      case 'next':
+        return this.handle(action.event)
+      case 'after':
+        return this.handleLater(action.ms, action.event)
+      case 'log':
+        return server.logger[action.level](action.text)
+      case 'changed':
+        return this.refresh(action.state, action.set)
+      case 'setDirective':
+        return void server.store.put('quorum-writes', [action.mode])
+      case 'setReplicaof': {
+        const { host, port } = replication.link
+        if (!action.listed) server.store.put('replicaof', [])
+        else if (replication.isReplica()) server.store.put('replicaof', [host, String(port)])
+        return
+      }
+      case 'follow':
+        return replication.follow(action.address.host, action.address.port)
+      case 'cutStream':
+        return replication.link.suspend()
+      case 'vouch':
+        // Without a place in another history the data is the start of a new one, which others can copy.
+        replication.history.known = true
+        if (action.replid !== null) replication.history.continueFrom(action.replid, server.replicationLog.end)
+        return
+      case 'promote':
+        return this.promote(action.set)
+      case 'elected':
+        return replication.failover.cancel('This server was elected again')
+      case 'deposed':
+        return this.shard?.deposed(action.shard)
+      case 'appendEntry':
+        server.replicationLog.append(PING, 0, PING.length)
+        commit.changes?.addAll()
+        return replication.wake()
+      case 'retain':
+        return this.retention.keepFrom(action.offset)
+      case 'takeOffsets':
+        return this.takeOffsets(action.beat)
+      default:
+        commit[action.type]()
+    }
+  }
+
+  private handleLater(ms: number, event: Event): void {
+    this.after(ms, () => this.handle(event))
+  }
+
+  private ask(ask: Ask): void {
+    const { link, purpose, request } = ask
+    this.links.to(link.address).ask(request, text => {
+      if (purpose === 'lease')
+        return this.handle({ type: 'receipt', ask, receipt: text === null ? null : readReceipt(text) })
+      const report = text === null ? null : readReport(text)
+      if (report !== null && report.id !== request.from.id) this.survivors.note(link.address, report)
+      this.handle({ type: 'report', ask, report })
+    })
+  }
+
+  private promote({ founding, shard: last }: SyncSet): void {
+    const { replication, server } = this
+    const shard = last && this.shard?.succeed(last)
+    if (replication.isReplica()) replication.promote()
+    else if (!founding || !replication.backlogActive()) replication.branch(this.usedReplid)
+    // Without a backlog, the first replica's full sync would begin a new history, and so change the
+    // replication ID that names this epoch. So the history begins here.
+    if (!replication.backlogActive()) server.replicationLog.beginHistory()
+    server.replicationLog.mode({ backlog: true })
+    server.confirmation.commit.stalledMs = 0
+    this.usedReplid = replication.history.id
+    this.handle({ type: 'promoted', shard })
+  }
+
+  private takeOffsets(beat: Heartbeat): void {
+    const { commit } = this.server.confirmation
+    if (this.replication.history.id !== beat.replid) return
+    commit.advance(beat.commit)
+    if (governs(beat.set)) this.retention.keepFrom(beat.needed ?? beat.commit)
+    commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
+  }
+
+  /** Draws the consequences of a change for requests and replies. */
+  private refresh(state: QuorumState, set: SyncSet | null): void {
+    const { admission, founding, replication, server, state: before } = this
+    const { confirmation, pauses } = server
+    this.state = state
+    this.set = set
+    if (state !== 'forming' && state !== 'outsider') founding.endCount()
+    else if (before === 'pending' && this.leader === null) founding.beginCount()
+    this.displaced.review(this.protocol.ctx.state.intact || state === 'off', replication.isReplica())
+    admission.byDefault = (governs(set) ? set.mode : server.settings.quorumWrites) !== 'optional'
+    confirmation.quorumSyncs = set?.mode === 'fsync'
+    // A primary that has lost the lead expires a key, and logs that under its old replication ID. Another
+    // member may have other bytes at that offset, and offsets could not be compared in an election. So its
+    // log stands still.
+    pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
+    if (this.enforced) confirmation.commit.begin(admission)
+    else confirmation.commit.end()
+    if (!this.governs) this.retention.end()
+    this.shard?.changed()
+    admission.turn()
+    confirmation.commit.release()
+    const { gates } = replication.wiring
+    const check = this.enforced || this.isJoining ? admission : null
+    if (state === before && (state === 'off' || gates.quorum === check)) return
+    confirmation.onProgress = state === 'off' ? null : this.stream.progressed
+    gates.quorum = check
+    gates.refresh()
+    replication.wake()
+    if (state !== before) this.tell(before)
+    this.keepTicking()
+  }
+
+  private tell(before: QuorumState): void {
+    const { logger, pubsub, loading } = this.server
+    if (loading) return
+    const trouble = troubleOf(this.status())
+    const text = `Quorum: state ${this.state}${trouble === null ? '' : `: ${trouble}`}.`
+    if (before === 'leader' && this.state === 'isolated') logger.warning(text)
+    else logger.notice(text)
+    pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }
 }

@@ -1,14 +1,22 @@
 /** What ends a stop of the writes that does not end by itself, for the log and for NOREPLICAS. */
 import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
+import type { Server } from '../engine/server.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
-import { absentServers, FOREIGN } from './founding.ts'
-import { memberAhead, type Parts, self } from './parts.ts'
-import { type Condition, failedLink, type QuorumState, troubleOf } from './trouble.ts'
+import { FOREIGN } from './founding.ts'
+import type { QuorumState, QuorumStatus } from './status.ts'
+import { failedLink, troubleOf } from './trouble.ts'
+
+interface Condition {
+  readonly state: QuorumState
+  readonly isStopped: boolean
+  status(): QuorumStatus
+}
 
 /** Followers hear no leader in every failover, and every deployment begins with a primary that is forming. */
 const PATIENCE_MS: Partial<Record<QuorumState, number>> = { follower: 10_000, forming: 30_000 }
 
 export class Remedy {
+  private readonly server: Server
   private readonly sentinels: () => KnownSentinel[]
   /** For how long writes have been stopped, ms. */
   private stoppedMs = 0
@@ -16,52 +24,52 @@ export class Remedy {
   private sentinel: KnownSentinel | undefined
   private logged = ''
 
-  constructor({ server, now }: Parts) {
+  constructor({ server, now }: { server: Server; now: () => number }) {
+    this.server = server
     this.sentinels = watchSentinels(server.pubsub, now)
   }
 
   /** The trouble, and what to do about it. The log gets that once. */
   explain(condition: Condition): string | null {
-    const trouble = troubleOf(condition)
-    const remedy = trouble === null ? null : this.remedyOf(condition, trouble)
+    const status = condition.status()
+    const trouble = troubleOf(status)
+    const remedy = trouble === null || !condition.isStopped ? null : this.remedyOf(status, trouble)
     if (remedy === null) return trouble
     if (remedy !== this.logged)
-      condition.parts.server.logger.warning(`Quorum: writes have stopped: ${trouble}. ${remedy}`)
+      this.server.logger.warning(`Quorum: writes have stopped: ${trouble}. ${remedy}`)
     this.logged = remedy
     return `${trouble}. ${remedy}`
   }
 
   /** Logs a stop that has lasted, also if no request was refused. */
   tick(condition: Condition, elapsedMs: number): void {
-    const { settings } = condition.parts.server
-    this.stoppedMs = isStopped(condition) ? this.stoppedMs + elapsedMs : 0
+    const { settings } = this.server
+    this.stoppedMs = condition.isStopped ? this.stoppedMs + elapsedMs : 0
     if (this.stoppedMs === 0) this.logged = ''
     const patience = Math.max(PATIENCE_MS[condition.state] ?? 0, settings.quorumTimeoutMillis)
     if (this.stoppedMs >= patience) this.explain(condition)
   }
 
-  private remedyOf(condition: Condition, trouble: string): string | null {
-    const { parts, state } = condition
-    const { file, shard } = parts
-    if (!isStopped(condition) || file.failure !== null) return null
+  private remedyOf(status: QuorumStatus, trouble: string): string | null {
+    const { memberAhead: ahead, self: me, shard, state } = status
+    if (status.saveFailure !== null) return null
     // That member runs, so nothing has to be given up.
-    const refusal = failedLink(parts)
+    const refusal = failedLink(status)
     if (refusal !== '') return trouble.includes(refusal) ? null : `A member refuses this server${refusal}.`
-    const me = self(parts)
-    const listed = file.state.set?.members.find(({ id }) => id === me.id)
+    const listed = status.set?.members.find(({ id }) => id === me.id)
     const cli = `holdfast cli ${hostAndPort(me.host || listed?.host || '127.0.0.1', me.port)}`
     const acceptHere = `${cli} quorum accept-loss`
-    if (condition.rivals.other !== null) return `If that is this one, run "${acceptHere}".`
+    if (status.rival !== null) return `If that is this one, run "${acceptHere}".`
     const known = this.sentinels()
     this.sentinel = known.find(each => isSame(each, this.sentinel)) ?? known[0]
     const { sentinel } = this
     if (state === 'forming' && trouble.endsWith(FOREIGN))
       return `Upgrade or remove it, or run "${cli} config set quorum-writes no".`
-    const accept = shard?.givingUp() ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
-    if (state === 'forming' && absentServers(parts) > 0)
+    const accept = shard?.givingUp ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
+    if (state === 'forming' && status.absentServers > 0)
       return `Start the missing servers; if they are gone for good, run "${accept ?? acceptHere}".`
     if (state === 'forming') {
-      if (!trouble.includes('quorum-min-servers') || shard?.describe().slots === '') return null
+      if (!trouble.includes('quorum-min-servers') || shard?.hasSlots === false) return null
       const command = accept ?? `${cli} config set quorum-min-servers 1`
       return `Start the other servers; if there are none, run "${command}".`
     }
@@ -72,10 +80,8 @@ export class Remedy {
     if (accept !== undefined) return `${start}; if that is impossible, run "${accept}".`
     const moved = `If all servers have new addresses, run "holdfast ${RELOCATE} <a sentinel>".`
     if (hasMoved) return moved
-    const own = parts.durability.intact ? me.id : null
-    if (state === 'follower' && parts.survivors.canElect(file.state.set!, own))
+    if (state === 'follower' && status.canElect)
       return `No sentinel calls an election; "${cli} replicaof no one" does.`
-    const ahead = memberAhead(parts)
     const there =
       ahead === null ? acceptHere : `holdfast cli ${hostAndPort(ahead.host, ahead.port)} quorum accept-loss`
     const byHand = `${start}; if that is impossible, run "${there}".`
@@ -85,10 +91,4 @@ export class Remedy {
 
 function isSame({ host, port }: KnownSentinel, other: KnownSentinel | undefined): boolean {
   return host === other?.host && port === other.port
-}
-
-function isStopped({ follower, parts, rivals, state }: Condition): boolean {
-  if (rivals.other !== null) return true
-  if (parts.server.loading || state === 'off' || state === 'pending' || state === 'leader') return false
-  return state !== 'follower' || follower.leader === null
 }

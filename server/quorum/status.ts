@@ -1,23 +1,14 @@
 /** What a server knows of its part in quorum writes, as plain data for INFO, probes and error messages. */
 import type { QuorumMode } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
-import type { Follower } from './follower.ts'
-import { absentServers, foreignSentinel, foundingObstacle } from './founding.ts'
-import type { Leader } from './leader.ts'
-import type { Leadership } from './leadership.ts'
-import { memberAhead, type Parts, self } from './parts.ts'
+import type { QuorumState } from './core/events.ts'
+import type { Core } from './core/step.ts'
+import type { Founding } from './founding.ts'
+import type { MemberLinks } from './member-links.ts'
+import type { Survivors } from './survivors.ts'
 import { governs, type Member, type SyncSet } from './sync-set.ts'
 
-/** With INFO's names; docs/guarantees.md explains them. */
-export type QuorumState =
-  | 'off'
-  | 'pending'
-  | 'forming'
-  | 'outsider'
-  | 'leader'
-  | 'isolated'
-  | 'candidate'
-  | 'follower'
+export type { QuorumState }
 
 /** A member of the sync set. Only the leader knows more than the address. */
 interface MemberStatus extends Member {
@@ -35,6 +26,8 @@ export interface QuorumStatus {
   /** Also one that does not govern; `members` is empty then. */
   readonly set: SyncSet | null
   readonly members: readonly MemberStatus[]
+  /** `quorum-min-servers`. */
+  readonly minServers: number
   readonly epoch: number
   readonly dataEpoch: number
   readonly intact: boolean
@@ -76,65 +69,80 @@ export interface QuorumStatus {
   readonly refusedRequests: number
 }
 
-interface Quorum {
+interface Sources {
   readonly state: QuorumState
-  readonly set: SyncSet | null
-  readonly parts: Parts
-  readonly leader: Leader | null
-  readonly follower: Follower
-  readonly leadership: Leadership
-  readonly refused: { readonly trouble: string | null }
-  readonly rivals: { readonly other: SyncSet | null }
+  readonly core: Core
+  readonly founding: Founding
+  readonly links: Pick<MemberLinks, 'all'>
+  readonly survivors: Survivors
   readonly admission: { readonly refused: number }
+  readonly lossAcceptedAt: number
 }
 
-export function statusOf(quorum: Quorum): QuorumStatus {
-  const { follower, leader, leadership, parts, set, state } = quorum
-  const { durability, file, replication, server, shard } = parts
-  const me = self(parts)
-  const isReplica = replication.isReplica()
-  const founds = !isReplica && (state === 'pending' || state === 'forming')
-  const link = parts.links.all().find(({ failure }) => failure?.startsWith('-'))
+export function statusOf({
+  admission,
+  core,
+  founding,
+  links,
+  lossAcceptedAt,
+  state,
+  survivors,
+}: Sources): QuorumStatus {
+  const { facts, failure, now, self } = core.ctx
+  const { directive, epoch, set } = core.ctx.state
+  const { dataEpoch, intact } = core.durability
+  const { election, leader } = core.leadership
+  const { shard } = founding
+  const founds = !facts.isReplica() && (state === 'pending' || state === 'forming')
+  const link = links.all().find(each => each.failure?.startsWith('-'))
   return {
     state,
-    mode: governs(set) ? set.mode : server.settings.quorumWrites,
-    self: me,
+    mode: governs(set) ? set.mode : directive,
+    self,
     set,
-    members: governs(set) ? set.members.map(member => memberStatus(quorum, member)) : [],
-    epoch: file.state.epoch,
-    dataEpoch: durability.dataEpoch,
-    intact: durability.intact,
-    isReplica,
-    loading: server.loading,
+    members: governs(set) ? set.members.map(member => memberStatus(core, member)) : [],
+    minServers: facts.minServers(),
+    epoch,
+    dataEpoch,
+    intact,
+    isReplica: facts.isReplica(),
+    loading: facts.isLoading(),
     leading: leader && {
       hasLease: leader.hasLease,
-      leaseMs: Math.max(0, Math.min(Math.floor(leader.leaseUntil - parts.now()), set!.leaseMs)),
-      answering: set!.members.filter(({ id }) => id === me.id || leader.isOnline(leader.contact(id))).length,
+      leaseMs: Math.max(0, Math.min(Math.floor(leader.leaseUntil - now), set!.leaseMs)),
+      answering: set!.members.filter(({ id }) => id === self.id || leader.isOnline(leader.contact(id)))
+        .length,
     },
-    leader: follower.leader,
-    saveFailure: file.failure,
-    electionObstacle: leadership.election?.obstacle ?? null,
-    foundingObstacle: founds ? foundingObstacle(parts, server.settings.quorumWrites) : null,
-    foreignSentinel: leader && foreignSentinel(parts),
-    refusedReplica: quorum.refused.trouble,
+    leader: core.follower.leader,
+    saveFailure: failure,
+    electionObstacle: election?.obstacle ?? null,
+    foundingObstacle: founds ? founding.obstacle(directive) : null,
+    // This walks all connections, so only those who read it pay.
+    get foreignSentinel() {
+      return leader && founding.foreignSentinel()
+    },
+    refusedReplica: founding.refusedReplica,
     refusal: link === undefined ? null : { address: link.address, error: link.failure!.slice(1) },
-    rival: quorum.rivals.other,
-    absentServers: absentServers(parts),
-    memberAhead: memberAhead(parts),
-    canElect: set !== null && parts.survivors.canElect(set, durability.intact ? me.id : null),
+    rival: core.rivals.other,
+    absentServers: founding.absent,
+    memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.log.committed }),
+    canElect: set !== null && survivors.canElect(set, intact ? self.id : null),
     shard: shard && { givingUp: shard.givingUp(), hasSlots: shard.hasSlots },
-    lossAcceptedAt: leadership.lossAcceptedAt,
-    refusedRequests: quorum.admission.refused,
+    lossAcceptedAt,
+    refusedRequests: admission.refused,
   }
 }
 
-function memberStatus({ leader, parts }: Quorum, member: Member): MemberStatus {
+function memberStatus({ ctx, leadership: { leader } }: Core, member: Member): MemberStatus {
   if (leader === null) return { ...member, state: 'unknown', offset: -1 }
   const offset = leader.confirmedBy(member.id)
-  if (member.id === parts.file.state.id) return { ...member, state: 'leader', offset }
+  if (member.id === ctx.state.id) return { ...member, state: 'leader', offset }
   const contact = leader.contact(member.id)
   if (contact.hasLeft) return { ...member, state: 'left', offset }
   if (!leader.isOnline(contact)) return { ...member, state: 'down', offset }
-  const confirms = offset >= 0 && parts.replication.primary.peers.has(contact.peer!)
-  return { ...member, state: confirms ? 'online' : 'syncing', offset }
+  return {
+    ...member,
+    state: offset >= 0 && ctx.facts.isConnected(contact.feed) ? 'online' : 'syncing',
+    offset,
+  }
 }

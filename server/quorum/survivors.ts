@@ -4,21 +4,14 @@
  */
 
 import type { Address } from '../peers/address.ts'
-import { CALLER_MS } from './callers.ts'
-import type { Report } from './messages.ts'
+import { CALLER_MS } from './core/context.ts'
+import { compareData, type Position, type Report } from './messages.ts'
 import { governs, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
   readonly report: Report
   readonly at: number
-}
-
-type Position = Pick<Report, 'dataEpoch' | 'offset'>
-
-/** Positive if `a` has later data than `b`. */
-export function compareData(a: Position, b: Position): number {
-  return a.dataEpoch - b.dataEpoch || a.offset - b.offset
 }
 
 export class Survivors {

@@ -15,7 +15,7 @@ export interface SyncSet {
   readonly origin: string
   /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
   readonly generation: number
-  /** The addresses of its first members, and the origin of a rival that it has replaced (`rivals.ts`). */
+  /** The addresses of its first members, and the origin of a rival that it has replaced (`Rivals`). */
   readonly founders?: readonly string[] | undefined
   readonly absorbed?: string | undefined
   /** The epoch and the ID of the leader that made this version. */
@@ -50,9 +50,18 @@ export function mostMembers(set: SyncSet, passes: (id: string) => boolean): bool
   return set.members.filter(({ id }) => passes(id)).length >= majority(set)
 }
 
-/** The greatest value that a majority of the members have reached. */
+const descending = new Float64Array(MEMBERS_MAX)
+
+/** The greatest value that a majority of the members have reached. Allocates nothing: each turn asks. */
 export function reachedByMajority(set: SyncSet, reached: (id: string) => number): number {
-  return set.members.map(({ id }) => reached(id)).sort((a, b) => b - a)[majority(set) - 1]!
+  const { members } = set
+  for (let i = 0; i < members.length; i++) {
+    const value = reached(members[i]!.id)
+    let at = i
+    for (; at > 0 && descending[at - 1]! < value; at--) descending[at] = descending[at - 1]!
+    descending[at] = value
+  }
+  return descending[majority(set) - 1]!
 }
 
 /** Whether `a` replaces `b`. Nothing replaces a dissolved set but a later generation. */

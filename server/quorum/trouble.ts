@@ -1,77 +1,47 @@
-/** The states of a server, and what is wrong in them, in words for INFO, the log and NOREPLICAS. */
+/** What is wrong with quorum writes, in words for INFO, the log and NOREPLICAS. */
 
 import { nameOf } from '../peers/address.ts'
-import type { Follower } from './follower.ts'
-import { foreignSentinel, foundingObstacle } from './founding.ts'
-import type { Leader } from './leader.ts'
-import type { Leadership } from './leadership.ts'
-import type { Parts } from './parts.ts'
-import type { Rivals } from './rivals.ts'
-import { majority, type SyncSet } from './sync-set.ts'
-
-/** With INFO's names; docs/guarantees.md explains them. */
-export type QuorumState =
-  | 'off'
-  | 'pending'
-  | 'forming'
-  | 'outsider'
-  | 'leader'
-  | 'isolated'
-  | 'candidate'
-  | 'follower'
-
-export interface Condition {
-  readonly state: QuorumState
-  readonly parts: Parts
-  readonly follower: Follower
-  readonly leadership: Leadership
-  readonly rivals: Rivals
-}
+import type { QuorumStatus } from './status.ts'
+import { majority } from './sync-set.ts'
 
 /** Null if nothing is. */
-export function troubleOf({ follower, leadership, parts, rivals, state }: Condition): string | null {
-  const { file, replication, server } = parts
-  const { leader } = leadership
+export function troubleOf(status: QuorumStatus): string | null {
+  const { saveFailure, state } = status
   if (state === 'off') return null
-  if (server.loading) return 'the data is being loaded'
-  if (file.failure !== null) return `the state file cannot be written: ${file.failure}`
-  if (rivals.other !== null) {
+  if (status.loading) return 'the data is being loaded'
+  if (saveFailure !== null) return `the state file cannot be written: ${saveFailure}`
+  if (status.rival !== null) {
     return (
       'servers that had lost their disks have founded a second sync set, and both sets have confirmed ' +
       'writes: run QUORUM ACCEPT-LOSS on the server whose data counts'
     )
   }
   if (state === 'outsider') return 'the replicas have a sync set that this server has lost or never had'
-  if (state === 'pending' && replication.isReplica())
-    return 'the primary has not taken this server into a sync set'
+  if (state === 'pending' && status.isReplica) return 'the primary has not taken this server into a sync set'
   if (state === 'pending' || state === 'forming') {
-    return (
-      foundingObstacle(parts, server.settings.quorumWrites) ??
-      `the replicas have not joined the sync set yet${failedLink(parts)}`
-    )
+    return status.foundingObstacle ?? `the replicas have not joined the sync set yet${failedLink(status)}`
   }
-  if (leader !== null) return troubleOfLeader(parts, leader, file.state.set!)
-  if (state === 'candidate') return leadership.election?.obstacle ?? 'another server stands for election'
-  return follower.leader === null ? 'no leader is heard' : null
+  if (status.leading !== null) return troubleOfLeader(status)
+  if (state === 'candidate') return status.electionObstacle ?? 'another server stands for election'
+  return status.leader === null ? 'no leader is heard' : null
 }
 
-function troubleOfLeader(parts: Parts, leader: Leader, set: SyncSet): string | null {
-  const { file, server } = parts
-  const { length } = set.members
-  const heard = set.members.filter(({ id }) => id === file.state.id || leader.isOnline(leader.contact(id)))
-  if (!leader.hasLease) {
-    if (heard.length >= majority(set)) return 'the members have not renewed the lease in time'
-    return `${heard.length} of ${length} members answer, ${majority(set)} are needed${failedLink(parts)}`
+function troubleOfLeader(status: QuorumStatus): string | null {
+  const { answering, hasLease } = status.leading!
+  const { length } = status.set!.members
+  const needed = majority(status.set!)
+  if (!hasLease) {
+    if (answering >= needed) return 'the members have not renewed the lease in time'
+    return `${answering} of ${length} members answer, ${needed} are needed${failedLink(status)}`
   }
-  const least = server.store.number('quorum-min-servers')
+  const least = status.minServers
   if (length < least) return `the sync set has only ${length} of ${least} servers (quorum-min-servers)`
-  return foreignSentinel(parts)
+  return status.foreignSentinel
 }
 
 /** An error that another server has answered, in brackets; or ''. */
-export function failedLink({ links }: Parts): string {
-  const link = links.all().find(({ failure }) => failure?.startsWith('-'))
-  if (link === undefined) return ''
-  const hint = /^-NO(AUTH|PERM)/.test(link.failure!) ? ' See masteruser and masterauth on this server.' : ''
-  return ` (${nameOf(link.address)} answers ${link.failure!.slice(1)}${hint})`
+export function failedLink({ refusal }: QuorumStatus): string {
+  if (refusal === null) return ''
+  const hint = /^NO(AUTH|PERM)/.test(refusal.error) ? ' See masteruser and masterauth on this server.' : ''
+  return ` (${nameOf(refusal.address)} answers ${refusal.error}${hint})`
 }

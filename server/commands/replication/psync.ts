@@ -100,11 +100,12 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     return false
   }
   if (quorum.enforced && isForeign(ReplicaPeer.of(ctx.client))) {
-    ctx.reply.error(quorum.refused.refuse(ReplicaPeer.of(ctx.client).name))
+    ctx.reply.error(quorum.founding.refuse(ReplicaPeer.of(ctx.client).name))
     return false
   }
   // A candidate copies the data of the member that has most.
-  const donates = quorum.follower.backsCandidate && quorum.parts.durability.intact
+  const { durability, follower } = quorum.core
+  const donates = follower.backsCandidate && durability.intact
   const unelected =
     !replication.isReplica() && quorum.leader === null && (quorum.governs || quorum.state === 'outsider')
   if (unelected && !donates && ReplicaPeer.of(ctx.client).knowsQuorum) {

@@ -5,8 +5,6 @@ import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { nameOf } from '../../peers/address.ts'
-import { absentServers } from '../../quorum/founding.ts'
-import { memberAhead } from '../../quorum/parts.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const OFF = 'ERR quorum writes are off on this server (quorum-writes)'
@@ -21,28 +19,27 @@ const acceptLoss = command<NodeContext>({
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run({ node: { quorum }, reply, server }) {
     if (quorum.state === 'off') return reply.error(OFF)
-    const rival = quorum.rivals.other
+    const { absentServers, leader, memberAhead, rival } = quorum.status()
     if (quorum.state === 'leader' && rival === null)
       return reply.error('ERR this server has a quorum: there is no loss to accept')
-    const isLast = absentServers(quorum.parts) > 0 && !quorum.rivals.isCalled
+    const isLast = absentServers > 0 && !quorum.core.rivals.isCalled
     // Its members would take the new set for that of another deployment.
     if (!quorum.governs && quorum.state !== 'outsider' && !isLast) {
       return reply.error(
         'ERR this server knows no sync set: run this on a member, or lower quorum-min-servers',
       )
     }
-    const { leader } = quorum.follower
     if (leader !== null) {
       return reply.error(
         `ERR the sync set has a leader, ${nameOf(leader)}: if that has no quorum, run this there`,
       )
     }
-    const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead(quorum.parts) : null
+    const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead : null
     if (ahead !== null)
       return reply.error(`ERR this server is empty, and ${nameOf(ahead)} has later data: run this there`)
     const refusal = server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
-    quorum.leadership.acceptLoss(rival)
+    quorum.acceptLoss()
     reply.ok()
   },
 })
@@ -60,7 +57,7 @@ const leave = command<NodeContext>({
     if (!replication.isReplica()) {
       return reply.error("ERR a primary can't leave its sync set: hand over first, or set quorum-writes no")
     }
-    const failure = failureOf(() => quorum.leave())
+    const failure = failureOf(() => quorum.leave(false))
     if (failure === null) reply.ok()
     else reply.error(`ERR can't remove the quorum state file: ${failure}`)
   },

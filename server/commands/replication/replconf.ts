@@ -6,9 +6,8 @@ import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { answer } from '../../quorum/answers.ts'
+import type { Level } from '../../quorum/core/member-state.ts'
 import { messageMax, readRequest } from '../../quorum/messages.ts'
-import type { Level } from '../../quorum/state-file.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { maySpeakAsMember, maySpeakAsReplica, notMember, warnOnce } from '../../replication/rights.ts'
@@ -69,7 +68,7 @@ function answerMember({ client, node, reply, server }: NodeContext, args: Args):
   if (server.busy !== null) return reply.error(server.busy)
   const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
   if (request === null) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
-  reply.status(JSON.stringify(answer(node.quorum, request, client)))
+  reply.status(JSON.stringify(node.quorum.answer(request, client)))
 }
 
 /** `ACK offset [FACK offset] [RECEIVED offset] [QUORUM id epoch offset level waiting]`: has no reply. */
@@ -83,12 +82,18 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   const received = next + 1 < args.argc && args.is(next, 'RECEIVED') ? args.integer(next + 1) : -1
   const synced = (peer.hasFile && args.integer(i + 3)) || 0
   replication.primary.acknowledge(peer, offset, synced, received >= 0 ? received : -1)
-  const { leader } = ctx.node.quorum
+  const { quorum } = ctx.node
   const at = args.argc - 6
-  if (leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return
-  const [confirmed, level] = [args.integer(at + 3), args.integer(at + 4) as Level]
-  if (args.integer(at + 2) !== leader.term.epoch || !(confirmed >= 0)) return
-  leader.confirmed(args.text(at + 1, 40), peer, confirmed, level, args.is(at + 5, '1'))
+  if (quorum.leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return
+  quorum.handle({
+    type: 'confirmation',
+    id: args.text(at + 1, 40),
+    feed: peer,
+    epoch: args.integer(at + 2),
+    offset: args.integer(at + 3),
+    level: args.integer(at + 4) as Level,
+    waiting: args.is(at + 5, '1'),
+  })
 }
 
 /** Whether we take an address from this connection. PSYNC has judged a replica by the one that it had. */

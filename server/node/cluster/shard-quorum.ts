@@ -21,9 +21,8 @@ import {
 } from '../../cluster/core/ownership/shard-record.ts'
 import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
 import type { Engine } from '../../engine/engine.ts'
-import { CALLER_MS } from '../../quorum/callers.ts'
+import type { Leader } from '../../quorum/core/leader.ts'
 import { FOREIGN } from '../../quorum/founding.ts'
-import type { Leader } from '../../quorum/leader.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { Shard } from '../../quorum/shard.ts'
 import type { Turns } from '../../scheduler/turns.ts'
@@ -92,14 +91,14 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   mayTakeEpoch(): boolean {
-    return !this.governs || (this.isEstablished && this.established!.hasLease)
+    return !this.governs || (this.isEstablished && this.quorum.core.leadership.leader!.hasLease)
   }
 
   isChangingLeader(): boolean {
-    const { follower, leadership } = this.quorum
+    const { follower, leadership } = this.quorum.core
     const { election, leader } = leadership
     if (!this.governs) return false
-    if (this.isNominated || leadership.takingOver || leader !== null) return true
+    if (this.isNominated || leadership.takingOver !== null || leader !== null) return true
     if (election?.ordered || election?.isCandidate) return true
     return (
       follower.backsCandidate || (follower.leader !== null && this.leaderNode !== this.state.myself.primary)
@@ -118,7 +117,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   /** Returns an error, or null. */
   leave(): string | null {
-    const failure = failureOf(() => this.quorum.leaveShard())
+    const failure = failureOf(() => this.quorum.leave(true))
     return failure === null ? null : `ERR can't remove the quorum state file: ${failure}`
   }
 
@@ -144,7 +143,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   get isSettled(): boolean {
     if (!this.governs) return true
-    return this.quorum.parts.replication.isReplica() ? !this.state.myself.isPrimary : this.isEstablished
+    return this.quorum.replication.isReplica() ? !this.state.myself.isPrimary : this.isEstablished
   }
 
   get hasSlots(): boolean {
@@ -205,8 +204,8 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   // Following the sync set ----------------------------------------------------------------------------------
 
   private get leaderNode(): Member | undefined {
-    const { follower, set } = this.quorum
-    return follower.term === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
+    const { core, set } = this.quorum
+    return core.follower.term === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
   }
 
   /**
@@ -254,14 +253,15 @@ export class ShardQuorum implements Shard, SyncSetFacts {
       if (!this.governs) this.onEstablished(true)
       cluster.request('announce')
     }
-    if (this.isNominated && this.governs) quorum.leadership.stand(true)
+    if (this.isNominated && this.governs) quorum.handle({ type: 'stand', ordered: true })
     this.isNominated = false
     if (!this.governs) {
       this.follow()
       return this.release(Number.POSITIVE_INFINITY)
     }
     this.introduceNodes()
-    if (quorum.leader !== null) this.lead(quorum.leader)
+    const { leader } = quorum.core.leadership
+    if (leader !== null) this.lead(leader)
     else this.follow()
     this.standIfLeaderless()
     quorum.admission.turn()
@@ -302,7 +302,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   private stepDown(): void {
     this.established = null
     // The set was dissolved, or never came about.
-    if (!this.governs && !this.quorum.parts.replication.isReplica()) return this.wake()
+    if (!this.governs && !this.quorum.replication.isReplica()) return this.wake()
     this.awaiting = []
     this.quorum.admission.turn()
     this.turns.outsideScript(() => this.onEstablished(false))
@@ -316,10 +316,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     // Without the lease, a later term has taken our slots: that is nothing for a successor to inherit.
     if (state.usesRegisters && primaryOfShard(state, state.myself.shardId) !== state.myself) return
     const record = this.describe()
-    if (isSameRecord(record, this.quorum.set!.shard)) return
+    if (isSameRecord(record, this.quorum.core.ctx.state.set!.shard)) return
     this.turns.begin()
     this.isRecording = true
-    this.established!.record(record)
+    this.quorum.handle({ type: 'record', shard: record })
   }
 
   private release(committed: number): void {
@@ -340,25 +340,30 @@ export class ShardQuorum implements Shard, SyncSetFacts {
    * candidacy goes on only while no member hears a leader.
    */
   private standIfLeaderless(): void {
-    const { follower, leadership, parts, set } = this.quorum
+    const { core, replication, server, set } = this.quorum
+    const { ctx, follower, leadership } = core
     const { options } = this.state
-    const now = parts.now()
-    if (this.backedAt === null || follower.backs !== '' || !parts.replication.isReplica()) this.backedAt = now
-    else if (leadership.election === null && !options.noFailover && !parts.server.loading) {
+    const { now } = ctx
+    if (this.backedAt === null || follower.backs !== '' || !replication.isReplica()) this.backedAt = now
+    else if (leadership.election === null && !options.noFailover && !server.loading) {
       const isGone = options.fastFailover && follower.isHolderGone
-      if (isGone || now - this.backedAt + set!.leaseMs > options.nodeTimeout) leadership.stand(false)
+      if (isGone || now - this.backedAt + set!.leaseMs > options.nodeTimeout)
+        this.quorum.handle({ type: 'stand', ordered: false })
     }
   }
 
   /** The bus finds nodes whose addresses have all changed; the members could not. */
   private introduceNodes(): void {
-    const { follower, leader, parts, set } = this.quorum
+    const { core, leader, set } = this.quorum
     const { myself } = this.state
     const isHeard = (id: string): boolean => id === set!.leader || leader!.isOnline(leader!.contact(id))
-    if (leader === null ? follower.leader !== null : set!.members.every(({ id }) => isHeard(id))) return
+    if (leader === null ? core.follower.leader !== null : set!.members.every(({ id }) => isHeard(id))) return
     for (const node of this.state.peers()) {
       if (node.shardId !== myself.shardId || node.claim?.holdfastFlags == null || node.ip === '') continue
-      parts.callers.add({ id: node.id, host: node.ip, port: this.portOf(node) }, null, CALLER_MS)
+      this.quorum.handle({
+        type: 'introduced',
+        member: { id: node.id, host: node.ip, port: this.portOf(node) },
+      })
     }
   }
 

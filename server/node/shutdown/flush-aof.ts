@@ -45,7 +45,7 @@ export function flushAof(
     }
     if (error === null) {
       aof.close(replication.place())
-      quorum.parts.durability.close()
+      quorum.handle({ type: 'closed' })
       return true
     }
     log.warning(`Fail to fsync the AOF file: ${error}.`)

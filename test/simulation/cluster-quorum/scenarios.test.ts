@@ -128,7 +128,7 @@ describe('failovers', () => {
     it.demand(it.a[0], `SET ${KEY} 1`)
     for (const loss of ['data', 'state file', 'disk']) {
       const primary = it.leaderOf(0)!
-      if (loss === 'state file') primary.node.quorum.parts.file.remove()
+      if (loss === 'state file') primary.node.quorum.file.remove()
       if (loss === 'disk') it.empty(primary)
       else primary.kill()
       primary.boot()

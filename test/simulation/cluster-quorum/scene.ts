@@ -68,5 +68,5 @@ export class Scene extends QuorumShards {
 }
 
 export function isServing(server: Machine): boolean {
-  return server.isReady && server.node.quorum.state === 'leader' && server.node.quorum.parts.shard!.isSettled
+  return server.isReady && server.node.quorum.state === 'leader' && server.node.quorum.shard!.isSettled
 }

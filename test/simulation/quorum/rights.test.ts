@@ -1,6 +1,5 @@
 /* Who may speak as a replica or as a member, on real servers in virtual time. */
 import { expect, test } from 'vitest'
-import { self } from '../../../server/quorum/parts.ts'
 import type { VirtualClient } from '../world/client.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
@@ -43,7 +42,7 @@ test.each(['backup', 'feed'])('the user %s sends no request of a member', user =
     { kind: 'join', from: ELSEWHERE, set: null },
     { kind: 'probe', from: ELSEWHERE, set },
     { kind: 'fence', from: ELSEWHERE, set, epoch: set.epoch + 1 },
-    { kind: 'take-over', from: self(a.node.quorum.parts), set },
+    { kind: 'take-over', from: a.node.quorum.status().self, set },
   ]
   for (const server of it.servers) {
     const client = loggedIn(it, server, user)
@@ -70,7 +69,7 @@ test.each([
   const writer = it.connect(a)
   writer.send('SET a 1')
   it.world.run(50)
-  const { id, epoch } = b.node.quorum.parts.file.state
+  const { id, epoch } = b.node.quorum.core.ctx.state
   reader.send(`REPLCONF ACK 999999 QUORUM ${id} ${epoch} 999999 2 0`)
   it.world.run(100)
   expect([reader.isClosed, writer.replies]).toEqual([false, []])

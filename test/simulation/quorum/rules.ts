@@ -1,10 +1,10 @@
 /* The rules of docs/internals/quorum.md, each with a change of the servers' code that switches it off. */
 import { Commit } from '../../../server/log/commit.ts'
 import { QuorumAdmission } from '../../../server/quorum/admission.ts'
-import { Durability } from '../../../server/quorum/durability.ts'
-import { Election } from '../../../server/quorum/election.ts'
-import { Follower } from '../../../server/quorum/follower.ts'
-import { Leader } from '../../../server/quorum/leader.ts'
+import { Durability } from '../../../server/quorum/core/durability.ts'
+import { Election } from '../../../server/quorum/core/election.ts'
+import { Follower } from '../../../server/quorum/core/follower.ts'
+import { Leader } from '../../../server/quorum/core/leader.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 
 /** Replaces a method, which may be private; returns a function that restores it. */
@@ -41,9 +41,9 @@ export const SWITCHES: Record<string, () => () => void> = {
         'promise',
         real =>
           function (epoch, candidate) {
-            if (candidate === this.parts.file.state.id) return real.call(this, epoch, candidate)
+            if (candidate === this.ctx.state.id) return real.call(this, epoch, candidate)
             this.promisedTo = candidate
-            this.parts.file.save({ epoch })
+            this.ctx.save({ epoch })
           },
       ),
       replace(
@@ -51,7 +51,7 @@ export const SWITCHES: Record<string, () => () => void> = {
         'follows',
         real =>
           function (term) {
-            return real.call(this, { ...term, epoch: this.file.state.epoch })
+            return real.call(this, { ...term, epoch: this.ctx.state.epoch })
           },
       ),
     ]
@@ -67,7 +67,7 @@ export const SWITCHES: Record<string, () => () => void> = {
       real =>
         function (beat) {
           real.call(this, beat)
-          if (this.parts.file.state.intact) this.parts.file.save({ dataEpoch: beat.set.epoch })
+          if (this.ctx.state.intact) this.ctx.save({ dataEpoch: beat.set.epoch })
         },
     ),
   'a member that may have lost writes does not count': () =>
@@ -78,9 +78,9 @@ export const SWITCHES: Record<string, () => () => void> = {
       'reconfigure',
       real =>
         function () {
-          const { set, parts } = this
+          const { set, ctx } = this
           const members = set.members.filter(({ id }) => {
-            return id === parts.file.state.id || parts.now() - this.contact(id).heardAt < set.leaseMs / 2
+            return id === ctx.state.id || ctx.now - this.contact(id).heardAt < set.leaseMs / 2
           })
           if (members.length > 0 && members.length < set.members.length) this.change({ members })
           else real.call(this)

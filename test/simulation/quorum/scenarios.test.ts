@@ -302,7 +302,7 @@ describe('the sync set', () => {
     for (const text of ['{', 'null', '{"kind":"fence"}', '[]']) {
       expect(it.ask(a, `REPLCONF QUORUM ${text}`)).toBe('-ERR REPLCONF QUORUM: not a request of a member')
     }
-    b.node.quorum.parts.file.files.truncateNow('quorum.state', 20)
+    b.node.quorum.file.files.truncateNow('quorum.state', 20)
     b.kill()
     b.boot()
     it.world.runUntil(() => b.exitCode === 1)

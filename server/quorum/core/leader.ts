@@ -3,46 +3,39 @@
  * what the members confirm, and changes the sync set.
  */
 
-import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
-import { QUORUM_MODES, type QuorumMode } from '../config/settings.ts'
-import { type Address, nameOf } from '../peers/address.ts'
-import { PING } from '../replication/keepalives.ts'
-import type { ReplicaPeer } from '../replication/replica-peer.ts'
-import type { Term } from './durability.ts'
-import type { MemberLink } from './member-links.ts'
-import { type MemberStatus, nextMembers } from './membership.ts'
-import { type Heartbeat, type Receipt, readReceipt } from './messages.ts'
-import { type Parts, self } from './parts.ts'
-import { Progress } from './progress.ts'
-import { Level } from './state-file.ts'
-import { MEMBERS_MAX, mostMembers, reachedByMajority, type SyncSet, sameAddress } from './sync-set.ts'
+import { assert } from '../../../shared/bytes/assert.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
+import { type Address, nameOf } from '../../peers/address.ts'
+import type { Heartbeat, Receipt } from '../messages.ts'
+import { MEMBERS_MAX, mostMembers, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Durability, Term } from './durability.ts'
+import type { Ask, Confirmation, Feed, Link } from './events.ts'
+import { Level } from './member-state.ts'
+import { Contact, nextMembers, Progress, type Standing } from './progress.ts'
+
+export interface LeaderFacts {
+  /** See `Commit`. */
+  readonly commit: Readonly<Record<'offset' | 'recentOffset' | 'target' | 'stalledMs', number>>
+  /** The length of what `appendEntry` logs. */
+  readonly entryBytes: number
+  /** Our replicas that could be members. */
+  replicas(): Address[]
+  isConnected(feed: Feed | null): boolean
+  /** `quorum-lease`, `quorum-min-servers` and `quorum-timeout`. */
+  leaseMs(): number
+  minServers(): number
+  timeoutMs(): number
+  /** See `Shard`. */
+  isShardSettled(): boolean
+  describeShard(): ShardRecord | undefined
+}
 
 /** The share of the lease time that the leader uses: clocks run at slightly different speeds. */
 const LEASE_USED = 0.95
 /** A member is removed when it has not answered for this many lease times. */
 const GONE_LEASES = 10
-
-/** What the leader knows of another server. */
-interface Contact {
-  /** The link on which it last accepted a heartbeat, and when. */
-  link: MemberLink | null
-  heardAt: number
-  /** Until when we have the lease from it. */
-  grantedUntil: number
-  /** The version of the set that it has saved; 0 for none of this epoch. */
-  version: number
-  /** The offset that it has confirmed, at which level, and on which connection. */
-  peer: ReplicaPeer | null
-  confirmed: number
-  level: Level
-  /** It has replies that wait for the commit offset; and the offset that it was last told. */
-  waiting: boolean
-  told: number
-  /** A new server answers at its address. */
-  displaced: boolean
-  /** Another ID answers at its address, even if only to refuse: it has left the set, or lost its state. */
-  hasLeft: boolean
-}
 
 export class Leader {
   readonly term: Term
@@ -50,11 +43,17 @@ export class Leader {
   /** Monotonic ms. */
   leaseUntil = 0
   hadLease = false
-  private readonly parts: Parts
+  /** The version in effect. A later one takes effect when saving it has ended; so does the first. */
+  set: SyncSet
+  private isAnnounced = false
+  private readonly ctx: Context<LeaderFacts>
+  private readonly durability: Durability
   /** A member has promised a later epoch to a candidate that is no longer at work. */
   private readonly outdated: (epoch: number) => void
   private readonly since: number
   private over = false
+  /** The offset of our last `commit`. */
+  private committed = -1
   private readonly progress = new Progress()
   /** The commit offset that `tellAll` has sent last. */
   private toldAll = -1
@@ -67,34 +66,39 @@ export class Leader {
   /** The end of the log when a weaker mode was asked for; -1 if none is. */
   private weakenedAt = -1
 
-  /** The saved set has the new epoch. The replication ID must be one that no earlier epoch has used. */
-  constructor(parts: Parts, outdated: (epoch: number) => void) {
-    const { replicationLog } = parts.server
-    this.parts = parts
+  /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
+  constructor(ctx: Context<LeaderFacts>, durability: Durability, outdated: (epoch: number) => void) {
+    this.ctx = ctx
+    this.durability = durability
     this.outdated = outdated
-    this.since = parts.now()
+    this.since = ctx.now
+    this.set = ctx.state.set!
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
     // epoch (Raft, section 5.4.2).
-    this.logEntry()
-    this.term = { epoch: this.set.epoch, replid: parts.replication.history.id, from: replicationLog.end }
-    this.recordedAt = replicationLog.end
+    this.recordedAt = this.appendEntry()
+    this.term = { epoch: this.set.epoch, replid: ctx.facts.history.id, from: this.recordedAt }
   }
 
-  private get set(): SyncSet {
-    return this.parts.file.state.set!
+  announce(): void {
+    this.isAnnounced = true
+    this.sendHeartbeats(true)
+    this.tick()
   }
 
-  /** Logs an entry that changes no key, and that every read waits for. */
-  private logEntry(): void {
-    const { confirmation, replicationLog } = this.parts.server
-    replicationLog.append(PING, 0, PING.length)
-    confirmation.commit.changes?.addAll()
+  /** Returns the offset after the entry. */
+  private appendEntry(): number {
+    this.ctx.emit({ type: 'appendEntry' })
+    return this.ctx.facts.log.end + this.ctx.facts.entryBytes
+  }
+
+  private get commitOffset(): number {
+    return Math.max(this.committed, this.ctx.facts.commit.offset)
   }
 
   get hasLease(): boolean {
-    return this.parts.now() < this.leaseUntil
+    return this.ctx.now < this.leaseUntil
   }
 
   end(): void {
@@ -102,24 +106,13 @@ export class Leader {
   }
 
   contact(id: string): Contact {
-    return this.contacts.getOrInsertComputed(id, () => ({
-      link: null,
-      heardAt: this.since,
-      grantedUntil: 0,
-      version: 0,
-      peer: null,
-      confirmed: -1,
-      level: Level.memory,
-      waiting: false,
-      told: -1,
-      displaced: false,
-      hasLeft: false,
-    }))
+    return this.contacts.get(id) ?? this.contacts.getOrInsert(id, new Contact(this.since))
   }
 
   // Heartbeats ----------------------------------------------------------------------------------------------
 
   tick(): void {
+    if (!this.isAnnounced) return
     this.retain()
     this.sendHeartbeats(false)
     this.renew()
@@ -131,66 +124,52 @@ export class Leader {
    * member is connected yet, so for one lease time all count: otherwise they would find their place gone.
    */
   private retain(): void {
-    const { parts, set } = this
-    const { commit } = parts.server.confirmation
+    const { ctx, set } = this
     if (set.founding) return
-    const isEarly = parts.now() - this.since < set.leaseMs
+    const isEarly = ctx.now - this.since < set.leaseMs
     const offsets = set.members.map(({ id }) => {
-      if (id === parts.file.state.id) return commit.offset
-      const { peer, confirmed } = this.contact(id)
-      return isEarly || parts.replication.primary.peers.has(peer!) ? confirmed : commit.offset
+      if (id === ctx.state.id) return this.commitOffset
+      const { feed, confirmed } = this.contact(id)
+      return isEarly || ctx.facts.isConnected(feed) ? confirmed : this.commitOffset
     })
     this.needed = Math.min(...offsets)
-    parts.retention.keepFrom(this.needed)
+    ctx.emit({ type: 'retain', offset: this.needed })
   }
 
   /** `anyway`: also where an earlier one is unanswered. */
-  sendHeartbeats(anyway: boolean): void {
-    const { callers, file, links, replication } = this.parts
-    const replicas = [...replication.primary.peers].filter(
-      ({ knowsQuorum, port }) => knowsQuorum && port !== 0,
-    )
-    const targets = [
-      ...this.set.members.filter(({ id }) => id !== file.state.id),
-      ...replicas.map(({ ip, port }) => ({ host: ip, port })),
-      ...callers.members(),
-    ]
-    for (const link of new Set(targets.map(address => links.to(address))))
-      if (anyway || link.idle) this.beat(link)
+  private sendHeartbeats(anyway: boolean): void {
+    const { ctx } = this
+    const members = this.set.members.filter(({ id }) => id !== ctx.state.id)
+    for (const link of ctx.linksTo([...members, ...ctx.facts.replicas(), ...ctx.callers.members()]))
+      if (anyway || ctx.isIdle(link)) this.beat(link)
   }
 
   invite(address: Address): void {
-    const link = this.parts.links.to(address)
-    if (link.idle) this.beat(link)
+    const link = this.ctx.facts.link(address)
+    if (this.isAnnounced && this.ctx.isIdle(link)) this.beat(link)
   }
 
-  private beat(link: MemberLink): void {
-    const { parts, set, term } = this
-    const { confirmation, replicationLog } = parts.server
-    const commit = confirmation.commit.offset
-    const { replid, from: mark } = term
-    const from = self(parts)
+  private beat(link: Link): void {
+    const { commitOffset, ctx, set, term } = this
+    const { commit, log } = ctx.facts
     const beat: Heartbeat = {
       kind: 'heartbeat',
-      from,
+      from: ctx.self,
       set,
-      replid,
-      mark,
-      commit,
-      end: replicationLog.committed,
+      replid: term.replid,
+      mark: term.from,
+      commit: commitOffset,
+      end: log.committed,
       needed: this.needed,
-      stalledMs: Math.ceil(confirmation.commit.stalledMs),
+      stalledMs: commitOffset > commit.offset ? 0 : Math.ceil(commit.stalledMs),
     }
-    const sentAt = parts.now()
-    link.ask(beat, text => {
-      const receipt = text === null ? null : readReceipt(text)
-      if (receipt !== null && !this.over) this.answered(link, beat, receipt, sentAt)
-    })
+    ctx.ask(link, beat, 'lease', this)
   }
 
-  private answered(link: MemberLink, { set, commit }: Heartbeat, receipt: Receipt, sentAt: number): void {
+  answered({ link, request, sentAt }: Ask, receipt: Receipt): void {
+    const { ctx } = this
+    const { set, commit } = request as Heartbeat
     const { id, accepted, epoch, backs } = receipt
-    const { file } = this.parts
     const isMember = this.set.members.some(member => member.id === id)
     const there = this.set.members.find(member => sameAddress(member, link.address))
     if (there !== undefined && !isMember) {
@@ -202,7 +181,7 @@ export class Leader {
     }
     if (!accepted) {
       const isAhead = receipt.setId === set.id && epoch > set.epoch
-      if (isAhead && (backs === '' || backs === file.state.id)) this.outdated(epoch)
+      if (isAhead && (backs === '' || backs === ctx.state.id)) this.outdated(epoch)
       return
     }
     const contact = this.contact(id)
@@ -212,14 +191,14 @@ export class Leader {
     if (contact.link !== link && this.isOnline(contact)) return
     for (const other of this.contacts.values()) if (other.link === link) other.link = null
     contact.link = link
-    contact.heardAt = this.parts.now()
+    contact.heardAt = this.ctx.now
     contact.displaced = false
     contact.hasLeft = false
     contact.version = set.version
     contact.waiting = receipt.waiting
     contact.told = commit
     if (!set.founding) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
-    this.parts.seenAs ||= receipt.seen
+    this.ctx.seenAs ||= receipt.seen
     this.renew()
     if (this.unsaved.length > 0) this.advance()
     this.tellCommit(contact)
@@ -231,7 +210,7 @@ export class Leader {
   }
 
   isHeard({ link, heardAt }: Contact): boolean {
-    return link !== null && this.parts.now() - heardAt < this.set.leaseMs
+    return link !== null && this.ctx.now - heardAt < this.set.leaseMs
   }
 
   /**
@@ -239,7 +218,7 @@ export class Leader {
    * and tells a candidate, which then does not wait for our lease to end (`Election.hasStopped`). So a
    * member's grant ends with the connection on which we got it.
    */
-  lost(link: MemberLink): void {
+  lost(link: Link): void {
     for (const contact of this.contacts.values()) {
       if (contact.link !== link) continue
       contact.grantedUntil = 0
@@ -249,56 +228,57 @@ export class Leader {
   }
 
   private renew(): void {
-    const { file } = this.parts
-    const own = file.failure === null && !this.set.founding ? Number.POSITIVE_INFINITY : 0
-    this.leaseUntil = reachedByMajority(this.set, id => {
-      return id === file.state.id ? own : this.contact(id).grantedUntil
-    })
+    const { failure, state } = this.ctx
+    const own = failure === null && this.isAnnounced && !this.set.founding ? Number.POSITIVE_INFINITY : 0
+    this.leaseUntil = reachedByMajority(this.set, id =>
+      id === state.id ? own : this.contact(id).grantedUntil,
+    )
     this.hadLease ||= this.hasLease
-    this.parts.changed()
+    this.ctx.changed()
   }
 
   // Committing ----------------------------------------------------------------------------------------------
 
-  /** A member's REPLCONF ACK. */
-  confirmed(id: string, peer: ReplicaPeer, offset: number, level: Level, waiting: boolean): void {
+  /** An offset that we have not logged cannot be of our stream, and confirms nothing. */
+  confirmed({ id, feed, epoch, offset, level, waiting }: Confirmation): void {
+    if (epoch !== this.term.epoch || !(offset >= 0 && offset <= this.ctx.facts.log.end)) return
     const contact = this.contact(id)
     const first = contact.confirmed < 0
-    contact.confirmed = Math.min(offset, this.parts.server.replicationLog.end)
-    contact.peer = peer
+    contact.confirmed = offset
+    contact.feed = feed
     contact.level = level
     contact.waiting = waiting
     this.advance()
     this.tellCommit(contact)
-    if (first) this.parts.after(0, () => this.reconfigure())
+    if (first) this.reconfigureSoon()
   }
 
   /** The offset that a server has confirmed as safely as the mode demands, or -1. */
-  confirmedBy(id: string): number {
-    const { file, durability } = this.parts
+  readonly confirmedBy = (id: string): number => {
+    const { ctx, durability } = this
     const needed = this.set.mode === 'fsync' ? Level.synced : Level.memory
-    if (id === file.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
+    if (id === ctx.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
   }
 
   /** After progress of a member, or of our own file. */
   advance(): void {
-    const { commit } = this.parts.server.confirmation
     const { unsaved } = this
     while (unsaved.length > 0 && this.isSaved(unsaved[0]!.version)) unsaved.shift()
-    const confirmed = reachedByMajority(this.set, id => this.confirmedBy(id))
+    const confirmed = reachedByMajority(this.set, this.confirmedBy)
     const offset = Math.min(confirmed, unsaved[0]?.offset ?? confirmed)
-    if (offset <= commit.offset || offset < this.term.from || this.set.founding) return
-    commit.advance(offset)
+    if (offset <= this.commitOffset || offset < this.term.from || this.set.founding) return
+    assert(offset <= this.ctx.facts.log.end, 'a leader commits no more than it has logged')
+    this.committed = offset
+    this.ctx.emit({ type: 'commit', offset })
     for (const contact of this.contacts.values()) this.tellCommit(contact)
-    this.parts.shard?.committed()
-    if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.parts.after(0, () => this.reconfigure())
+    if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.reconfigureSoon()
   }
 
   /** Also to members that have no reply waiting for it. */
   tellAll(): void {
-    const { offset } = this.parts.server.confirmation.commit
+    const offset = this.commitOffset
     if (offset <= this.toldAll) return
     this.toldAll = offset
     for (const { link, told } of this.contacts.values()) if (link !== null && told < offset) this.beat(link)
@@ -306,18 +286,16 @@ export class Leader {
 
   /** At each tick, before the deadlines of requests. */
   watchProgress(): void {
-    const { file, server } = this.parts
-    const { commit } = server.confirmation
-    const advances = this.progress.look(this.set, commit.target, id => {
-      const peer = id === file.state.id ? null : this.contact(id).peer
-      return { received: peer?.received ?? 0, confirmed: this.confirmedBy(id) }
+    const { ctx } = this
+    const advances = this.progress.look(this.set, ctx.facts.commit.target, id => {
+      const feed = id === ctx.state.id ? null : this.contact(id).feed
+      return { received: feed?.received ?? 0, confirmed: this.confirmedBy(id) }
     })
-    if (advances) commit.progressed()
-    server.slowWork.announce(commit.graceMs)
+    if (advances) ctx.emit({ type: 'progressed' })
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {
-    if (waiting && link?.idle && told < this.parts.server.confirmation.commit.offset) this.beat(link)
+    if (waiting && link !== null && told < this.commitOffset && this.ctx.isIdle(link)) this.beat(link)
   }
 
   // The set -------------------------------------------------------------------------------------------------
@@ -328,41 +306,41 @@ export class Leader {
    * that is logged from now on is committed before a majority has saved the record.
    */
   record(shard: ShardRecord): void {
-    const { replication, server } = this.parts
-    const { replicationLog } = server
-    this.unsaved.push({ version: this.set.version + 1, offset: replicationLog.end })
-    this.logEntry()
-    this.recordedAt = replicationLog.end
-    this.parts.file.save({ set: { ...this.set, shard, version: this.set.version + 1 } })
-    this.spread()
-    replication.wake()
+    const latest = this.ctx.state.set!
+    const version = latest.version + 1
+    this.unsaved.push({ version, offset: this.ctx.facts.log.end })
+    this.recordedAt = this.appendEntry()
+    this.propose({ ...latest, shard, version })
   }
 
   /** Whether every later leader will have our record, or a later one. */
   get isRecorded(): boolean {
-    return this.parts.server.confirmation.commit.offset >= this.recordedAt
+    return this.commitOffset >= this.recordedAt
+  }
+
+  private reconfigureSoon(): void {
+    this.ctx.emit({ type: 'after', ms: 0, event: { type: 'reconfigure', round: this } })
   }
 
   /** Makes the next version of the set, if one is due. */
   reconfigure(): void {
-    if (this.over) return
-    const { file, server } = this.parts
-    const { set } = this
+    const { ctx, set } = this
+    if (this.over || !this.isAnnounced || set !== ctx.state.set) return
     const statuses = this.statuses()
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
-    const least = server.store.number('quorum-min-servers')
-    const mode = server.settings.quorumWrites
-    const leaseMs = server.store.number('quorum-lease')
+    const least = ctx.facts.minServers()
+    const mode = ctx.state.directive
+    const leaseMs = ctx.facts.leaseMs()
     if (set.founding) {
       const members = statuses.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
-      const ready = members.length >= least && members.some(({ id }) => id === file.state.id)
+      const ready = members.length >= least && members.some(({ id }) => id === ctx.state.id)
       if (ready || mode === 'no') {
         const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
-        this.change({ founding: false, mode, members: founders, shard: this.parts.shard?.describe() })
+        this.change({ founding: false, mode, members: founders, shard: ctx.facts.describeShard() })
       } else if (mode !== set.mode) this.change({ mode })
       return
     }
-    if (!this.hasLease || this.parts.shard?.isSettled === false || this.owesMode(mode)) return
+    if (!this.hasLease || !ctx.facts.isShardSettled() || this.owesMode(mode)) return
     if (set.ending || mode === 'no') {
       if (!set.ending) this.change({ ending: true })
       else if (this.isSaved()) this.change({ mode: 'no' })
@@ -380,15 +358,14 @@ export class Leader {
    * until the writes before it are committed or given up.
    */
   private owesMode(mode: QuorumMode): boolean {
-    const { confirmation, replicationLog, settings } = this.parts.server
-    const { commit } = confirmation
+    const { facts } = this.ctx
     if (QUORUM_MODES.indexOf(mode) >= QUORUM_MODES.indexOf(this.set.mode) || this.set.ending) {
       this.weakenedAt = -1
       return false
     }
-    if (this.weakenedAt < 0) this.weakenedAt = replicationLog.end
+    if (this.weakenedAt < 0) this.weakenedAt = facts.log.end
     // After the timeout their connections are closed, and the weaker mode may be the way out.
-    if (commit.offset < this.weakenedAt && commit.stalledMs < settings.quorumTimeoutMillis) return true
+    if (this.commitOffset < this.weakenedAt && facts.commit.stalledMs < facts.timeoutMs()) return true
     this.weakenedAt = -1
     return false
   }
@@ -396,8 +373,9 @@ export class Leader {
   /** Whether a majority has saved that version. */
   private isSaved(version = this.set.version): boolean {
     const { set } = this
-    const { failure, state } = this.parts.file
-    return mostMembers(set, id => (id === state.id ? failure === null : this.contact(id).version >= version))
+    const { failure, state } = this.ctx
+    const isOurs = failure === null && set.version >= version
+    return mostMembers(set, id => (id === state.id ? isOurs : this.contact(id).version >= version))
   }
 
   /**
@@ -406,27 +384,26 @@ export class Leader {
    * version has saved that version and holds all that is committed.
    */
   private mayChangeMembers(): boolean {
-    const { offset } = this.parts.server.confirmation.commit
+    const offset = this.commitOffset
     const hasAll = (id: string): boolean => this.confirmedBy(id) >= offset
     return offset >= this.term.from && this.isSaved() && mostMembers(this.set, hasAll)
   }
 
-  private statuses(): MemberStatus[] {
-    const { parts, set } = this
-    const me = self(parts)
+  private statuses(): Standing[] {
+    const { ctx, set } = this
+    const me = ctx.self
     const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
-    const host = me.host || parts.seenAs || (listed(me.id)?.host ?? '')
-    const { commit } = parts.server.confirmation
+    const host = me.host || ctx.seenAs || (listed(me.id)?.host ?? '')
     // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
     // up.
-    const target = Math.max(this.term.from, commit.recentOffset)
+    const target = Math.max(this.term.from, ctx.facts.commit.recentOffset)
     const statuses = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
     for (const id of new Set([...set.members.map(member => member.id), ...this.contacts.keys()])) {
       if (id === me.id) continue
       const contact = this.contact(id)
       const heard = this.isHeard(contact)
       const address = heard ? contact.link!.address : listed(id)
-      const gone = contact.displaced || parts.now() - contact.heardAt > GONE_LEASES * set.leaseMs
+      const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
       const caughtUp = heard && !gone && this.confirmedBy(id) >= target
       if (address !== undefined) {
         statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
@@ -436,18 +413,23 @@ export class Leader {
   }
 
   private change(changes: Partial<SyncSet>): void {
-    const { file, server } = this.parts
+    const { ctx } = this
     const set = { ...this.set, ...changes, version: this.set.version + 1 }
-    const isGrowing = (set.founders?.length ?? 0) < server.store.number('quorum-min-servers')
+    const isGrowing = (set.founders?.length ?? 0) < ctx.facts.minServers()
     if (isGrowing && !set.founding) set.founders = set.members.map(nameOf)
-    file.save({ set })
+    this.propose(set)
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
-    server.logger.notice(`Quorum: version ${set.version} of the sync set, ${mode}: ${members}.`)
-    this.spread()
+    ctx.log('notice', `version ${set.version} of the sync set, ${mode}: ${members}.`)
   }
 
-  private spread(): void {
+  private propose(set: SyncSet): void {
+    this.ctx.save({ set })
+    this.ctx.whenSaved({ type: 'spread', round: this, set })
+  }
+
+  spread(set: SyncSet): void {
+    this.set = set
     this.sendHeartbeats(true)
     this.renew()
     if (!this.over) this.advance()

@@ -3,14 +3,23 @@
  * the stream of the epoch that it has promised.
  */
 
-import { type Client, clientState } from '../../shared/client/client.ts'
-import type { QuorumMode } from '../config/settings.ts'
-import { type Address, nameOf } from '../peers/address.ts'
-import type { Term } from './durability.ts'
-import type { Heartbeat, Receipt, Report, RequestVote } from './messages.ts'
-import type { Parts } from './parts.ts'
-import { BLANK } from './state-file.ts'
-import { governs, replaces, type SyncSet, sameAddress } from './sync-set.ts'
+import type { QuorumMode } from '../../config/settings.ts'
+import { type Address, nameOf } from '../../peers/address.ts'
+import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
+import { governs, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Durability, Term } from './durability.ts'
+import { BLANK } from './member-state.ts'
+
+export interface FollowerFacts {
+  /** Where a replica takes its stream from, and whether it does. */
+  readonly primary: Address
+  isLinkUp(): boolean
+  /** `replica-announced`. */
+  isAnnounced(): boolean
+  /** The number of replies that wait for the commit offset. */
+  readonly commit: { readonly waiting: number }
+}
 
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
@@ -20,17 +29,18 @@ export class Follower {
   /** Who has our promise for the current epoch; '' if we do not remember. */
   private promisedTo = ''
   /** The ID of the set that we have left, until the next REPLICAOF. */
-  private left = ''
+  left = ''
   /** The last lease that we granted, and the connection on which we did. */
-  private lease: { holder: string; until: number; client: Client | null; hungUp: boolean }
-  private readonly parts: Parts
+  private lease = { holder: '', until: 0, connection: -1, hungUp: false }
+  private readonly ctx: Context<FollowerFacts>
+  private readonly durability: Durability
   /** Another server has our promise, or leads: we must neither lead nor stand. */
   private readonly superseded: () => void
 
-  constructor(parts: Parts, superseded: () => void) {
-    this.parts = parts
+  constructor(ctx: Context<FollowerFacts>, durability: Durability, superseded: () => void) {
+    this.ctx = ctx
     this.superseded = superseded
-    this.lease = { holder: '', until: 0, client: null, hungUp: false }
+    this.durability = durability
   }
 
   /**
@@ -38,13 +48,13 @@ export class Follower {
    * that heard of no lease from us would then serve beside the old leader. So we assume a whole one.
    */
   restore(): void {
-    const { set } = this.parts.file.state
+    const { set } = this.ctx.state
     if (!governs(set)) return
-    this.lease = { holder: set.leader, until: this.parts.now() + set.leaseMs, client: null, hungUp: false }
+    this.lease = { holder: set.leader, until: this.ctx.now + set.leaseMs, connection: -1, hungUp: false }
   }
 
   get backs(): string {
-    return this.parts.now() < this.backed.until ? this.backed.id : ''
+    return this.ctx.now < this.backed.until ? this.backed.id : ''
   }
 
   /** The leader, if it was heard within the lease time. */
@@ -70,34 +80,24 @@ export class Follower {
 
   /** Takes a version of the set that replaces ours. */
   learn(set: SyncSet | null): void {
-    const ours = this.parts.file.state.set
+    const ours = this.ctx.state.set
     if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours)) this.adopt(set)
   }
 
   /** Makes this our set. Promises and data of another one mean nothing in it. */
   adopt(set: SyncSet, epoch = 0): void {
-    const { file, replication, server } = this.parts
-    const before = file.state.set
+    const { ctx } = this
+    const before = ctx.state.set
     const same = before?.id === set.id
     if (!same || set.mode === 'no') this.release()
-    if (!same) server.confirmation.commit.forget()
+    if (!same) ctx.emit({ type: 'forget' })
     // A later leader has dissolved the set, and may not have what we could not commit.
-    else if (set.mode === 'no' && !replication.isReplica()) server.confirmation.commit.giveUp()
+    else if (set.mode === 'no' && !ctx.facts.isReplica()) ctx.emit({ type: 'giveUp' })
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
-    const directive = mode(before) === mode(set) ? server.settings.quorumWrites : mode(set)!
-    const state = same ? file.state : BLANK
-    file.save({ ...(same ? {} : BLANK), set, directive, epoch: Math.max(state.epoch, epoch) })
-    if (directive !== server.settings.quorumWrites) server.store.put('quorum-writes', [directive])
-    this.parts.changed()
-  }
-
-  /** @throws FileError */
-  leave(): void {
-    const { file } = this.parts
-    const { id } = file.state.set!
-    file.remove()
-    this.left = id
-    this.release()
+    const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
+    if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
+    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: Math.max(same ? ctx.state.epoch : 0, epoch) })
+    ctx.changed()
   }
 
   /** We neither back nor follow anybody. */
@@ -110,18 +110,28 @@ export class Follower {
 
   // Elections -----------------------------------------------------------------------------------------------
 
-  /** Returns whether the candidate has our vote. */
+  /** Returns whether we have promised; the vote counts when that is saved and `hasVotedFor` agrees. */
   vote({ from, set, epoch }: RequestVote): boolean {
-    const { file, server } = this.parts
-    if (!governs(file.state.set) || set.id !== file.state.set.id) return false
-    if (epoch > file.state.epoch) {
-      server.logger.notice(`Quorum: voting for ${nameOf(from)}, the candidate for epoch ${epoch}.`)
+    const { ctx } = this
+    if (!governs(ctx.state.set) || set.id !== ctx.state.set.id) return false
+    if (epoch > ctx.state.epoch) {
+      ctx.log('notice', `voting for ${nameOf(from)}, the candidate for epoch ${epoch}.`)
       this.superseded()
       this.promise(epoch, from.id)
     }
-    if (epoch !== file.state.epoch || this.promisedTo !== from.id) return false
+    if (epoch !== ctx.state.epoch || this.promisedTo !== from.id) return false
     this.back(from.id)
-    return file.failure === null
+    return true
+  }
+
+  hasVotedFor({ from, set, epoch }: RequestVote): boolean {
+    return this.isIn(set, epoch) && this.promisedTo === from.id
+  }
+
+  /** Whether that is still our epoch, and no save has failed. */
+  private isIn(set: SyncSet, epoch: number): boolean {
+    const { failure, state } = this.ctx
+    return failure === null && state.set?.id === set.id && state.epoch === epoch
   }
 
   /**
@@ -132,118 +142,115 @@ export class Follower {
   promise(epoch: number, candidate: string): void {
     this.term = null
     this.promisedTo = candidate
-    this.parts.replication.link.suspend()
-    this.parts.file.save({ epoch })
+    this.ctx.emit({ type: 'cutStream' })
+    this.ctx.save({ epoch })
     this.back(candidate)
   }
 
   back(id: string): void {
-    this.backed = { id, until: this.parts.now() + this.parts.file.state.set!.leaseMs }
+    this.backed = { id, until: this.ctx.now + this.ctx.state.set!.leaseMs }
   }
 
   // The leader ----------------------------------------------------------------------------------------------
 
-  /** Returns whether the leader has the lease from us. */
-  heartbeat(beat: Heartbeat, client: Client): boolean {
-    const { file, server } = this.parts
+  /** Returns whether we follow its sender. */
+  heartbeat(beat: Heartbeat): boolean {
+    const { ctx } = this
     const { from, set } = beat
     if (set.mode === 'no') {
-      if (!server.loading) this.learn(set)
+      if (!ctx.facts.isLoading()) this.learn(set)
       return false
     }
-    if (server.loading || from.id === file.state.id || !this.accepts(beat)) return false
-    const ours = file.state.set
+    if (ctx.facts.isLoading() || from.id === ctx.state.id || !this.accepts(beat)) return false
+    const ours = ctx.state.set
     const fresh = ours?.id !== set.id || this.term?.replid !== beat.replid
     if (fresh) this.superseded()
-    if (ours?.id !== set.id || replaces(set, ours) || set.epoch > file.state.epoch) this.adopt(set, set.epoch)
+    if (ours?.id !== set.id || replaces(set, ours) || set.epoch > ctx.state.epoch) this.adopt(set, set.epoch)
     if (fresh) this.enter(beat)
-    else if (this.strays(from)) this.parts.replication.follow(from.host, from.port)
+    else if (this.strays(from)) ctx.emit({ type: 'follow', address: from })
     this.back(from.id)
-    if (this.parts.replication.history.id === beat.replid) {
-      const { commit } = server.confirmation
-      commit.advance(beat.commit)
-      if (governs(set)) this.parts.retention.keepFrom(beat.needed ?? beat.commit)
-      commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
-    }
-    if (file.failure !== null) return false
-    const until = Math.max(this.lease.until, this.parts.now() + set.leaseMs)
-    this.lease = { holder: from.id, until, client, hungUp: false }
+    ctx.emit({ type: 'takeOffsets', beat })
+    return true
+  }
+
+  /** The heartbeat's set is saved. A candidate that got our promise meanwhile must hear of every lease. */
+  grantLease({ from, set }: Heartbeat, connection: number): boolean {
+    if (!this.isIn(set, set.epoch)) return false
+    const until = Math.max(this.lease.until, this.ctx.now + set.leaseMs)
+    this.lease = { holder: from.id, until, connection, hungUp: false }
     return true
   }
 
   private accepts({ set, replid }: Heartbeat): boolean {
-    const { file, replication } = this.parts
-    const { set: ours, epoch, rival } = file.state
+    const { facts, state } = this.ctx
+    const { set: ours, epoch, rival } = state
     if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch && rival === undefined
     if (governs(ours)) return replaces(set, ours)
     // A member of another deployment had our address, and its leader still calls it. So a server without a
     // set joins only the leader whose stream it is taking already.
-    return replication.history.id === replid && replication.linkUp() && this.mayJoin(set)
+    return facts.history.id === replid && facts.isLinkUp() && this.mayJoin(set)
   }
 
   mayJoin(set: SyncSet | null): boolean {
-    return set?.id !== this.left && this.parts.server.store.bool('replica-announced')
+    return set?.id !== this.left && this.ctx.facts.isAnnounced()
   }
 
   /** The first heartbeat of a leader, or the first since REPLICAOF. */
   private enter({ from, set, replid, mark, end }: Heartbeat): void {
-    const { file, replication, server } = this.parts
+    const { ctx } = this
     // We have confirmed writes and lost them in a crash. The leader may have committed them on our word, so
     // we count again only when we have all that it has logged by now, not just its first entry.
-    this.term = { epoch: set.epoch, replid, from: file.state.intact ? mark : end, leader: from }
+    this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
-    server.logger.notice(`Quorum: following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
-    if (set.shard !== undefined && !replication.isReplica()) this.parts.shard?.deposed(set.shard)
-    if (!replication.linkUp() || replication.history.id !== replid)
-      this.parts.replication.follow(from.host, from.port)
-    this.parts.changed()
+    ctx.log('notice', `following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
+    if (set.shard !== undefined && !ctx.facts.isReplica()) ctx.emit({ type: 'deposed', shard: set.shard })
+    // The change of the role is an event of its own.
+    if (ctx.facts.isLinkUp() && ctx.facts.history.id === replid) ctx.changed()
+    else ctx.emit({ type: 'follow', address: from })
   }
 
   /** Whether the link leads elsewhere and is down. One that works may use another name of the leader. */
   private strays(leader: Address): boolean {
-    const { replication } = this.parts
-    return !replication.linkUp() && !sameAddress(replication.link, leader)
+    const { facts } = this.ctx
+    return !facts.isLinkUp() && !sameAddress(facts.primary, leader)
   }
 
-  /** A connection has ended, and not because we closed it. */
-  disconnected(client: Client): void {
-    if (client !== this.lease.client) return
-    this.lease.client = null
-    this.lease.hungUp = !client.has(clientState.closed | clientState.closeAfterReply)
+  disconnected(connection: number, hungUp: boolean): void {
+    if (connection === this.lease.connection) this.lease = { ...this.lease, connection: -1, hungUp }
   }
 
   // Answers -------------------------------------------------------------------------------------------------
 
   receipt(accepted: boolean, seen: string): Receipt {
-    const { file, server } = this.parts
-    const { id, epoch, set } = file.state
+    const { ctx } = this
+    const { id, epoch, set } = ctx.state
     return {
       id,
       accepted,
       setId: set?.id ?? '',
       epoch,
       backs: this.backs,
-      waiting: server.confirmation.commit.waiting > 0,
+      waiting: ctx.facts.commit.waiting > 0,
       seen,
     }
   }
 
   /** As a server that does not lead. */
   report(accepted: boolean, seen: string): Report {
-    const { file, durability, replication, server } = this.parts
+    const { ctx, durability } = this
     const { holder, until, hungUp } = this.lease
     return {
       ...this.receipt(accepted, seen),
-      set: file.state.set,
+      set: ctx.state.set,
       leader: this.leader,
       leading: false,
       asynchronous: false,
       intact: durability.intact,
       dataEpoch: durability.dataEpoch,
-      replid: replication.history.id,
-      offset: server.replicationLog.committed,
+      replid: ctx.facts.history.id,
+      offset: ctx.facts.log.committed,
       leaseHolder: holder,
-      leaseLeftMs: Math.max(0, Math.ceil(until - this.parts.now())),
+      leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,
     }
   }

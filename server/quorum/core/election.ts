@@ -10,30 +10,31 @@
  * It has won when it has that data, and the lease of the old leader has surely ended.
  */
 
-import { type Address, nameOf } from '../peers/address.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import { type Address, nameOf } from '../../peers/address.ts'
+import { compareData, type Report, type Request } from '../messages.ts'
+import { governs, majority, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Ask, Link } from './events.ts'
 import type { Follower } from './follower.ts'
-import type { MemberLink } from './member-links.ts'
-import { type Report, type Request, readReport } from './messages.ts'
-import { isSelf, type Parts, self } from './parts.ts'
-import { compareData } from './survivors.ts'
-import { governs, majority, mostMembers, type SyncSet, sameAddress } from './sync-set.ts'
 
-interface ElectionEvents {
-  won(epoch: number): void
-  /** Another server leads. */
-  found(leader: Address): void
+export interface ElectionFacts {
+  readonly random: Pick<Random, 'below' | 'hex'>
+  /** Our disk refuses writes, so we could take no stream. */
+  waitsForDisk(): boolean
 }
 
 interface ElectionOptions {
   readonly ordered: boolean
   /** An epoch that some server has promised already. */
   readonly after: number
+  won(epoch: number): void
 }
 
 interface Answer {
   readonly report: Report
   /** Null for this server. */
-  readonly link: MemberLink | null
+  readonly link: Link | null
   readonly at: number
 }
 
@@ -48,26 +49,24 @@ export class Election {
   /** Why it has not won yet. */
   obstacle = 'asking the members'
   /** 0 during the PreVote. */
-  private epoch = 0
-  private readonly after: number
+  epoch = 0
   private notBefore = 0
   private over = false
   /** Answers to requests of an earlier round are ignored. */
   private answers = new Map<string, Answer>()
-  private readonly parts: Parts
+  private readonly ctx: Context<ElectionFacts>
   private readonly follower: Follower
-  private readonly events: ElectionEvents
+  private readonly options: ElectionOptions
 
-  constructor(parts: Parts, follower: Follower, { ordered, after }: ElectionOptions, events: ElectionEvents) {
-    this.parts = parts
+  constructor(ctx: Context<ElectionFacts>, follower: Follower, options: ElectionOptions) {
+    this.ctx = ctx
     this.follower = follower
-    this.ordered = ordered
-    this.after = after
-    this.events = events
+    this.ordered = options.ordered
+    this.options = options
   }
 
   private get set(): SyncSet {
-    return this.parts.file.state.set!
+    return this.ctx.state.set!
   }
 
   /** Whether the PreVote is over, and the members have been asked for their votes. */
@@ -85,43 +84,43 @@ export class Election {
 
   /** Asks every member again, which also shows them that we are still at work. */
   tick(): void {
-    const { donor, parts } = this
-    const now = parts.now()
+    const { donor, ctx } = this
+    const now = ctx.now
     const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
     if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.restart()
     if (now < this.notBefore) return
-    if (this.isCandidate) this.follower.back(parts.file.state.id)
+    if (this.isCandidate) this.follower.back(ctx.state.id)
     else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
-    for (const link of this.links()) if (link.idle) this.ask(link)
+    for (const link of this.links()) if (ctx.isIdle(link)) this.ask(link)
     this.decide()
   }
 
-  private links(): Set<MemberLink> {
-    const { callers, links } = this.parts
+  private links(): Set<Link> {
+    const { ctx } = this
     // After a restart of all servers, the addresses in the set may be stale, ours too. So those that have
     // called us are asked as well.
-    const addresses = [...this.set.members, ...callers.members()]
-    return new Set(addresses.filter(each => !isSelf(this.parts, each)).map(address => links.to(address)))
+    const addresses = [...this.set.members, ...ctx.callers.members()]
+    return ctx.linksTo(addresses.filter(each => !ctx.isSelf(each)))
   }
 
-  private ask(link: MemberLink): void {
-    const { answers, epoch, parts, set } = this
-    const from = self(parts)
+  private ask(link: Link): void {
+    const { answers, epoch, ctx, set } = this
+    const from = ctx.self
     const request: Request = this.isCandidate
       ? { kind: 'fence', from, set, epoch }
       : { kind: 'probe', from, set }
-    link.ask(request, text => {
-      if (this.over || answers !== this.answers) return
-      const report = text === null ? null : readReport(text)
-      if (report !== null && report.id !== from.id) this.hear({ report, link, at: parts.now() })
-      this.decide()
-    })
+    ctx.ask(link, request, 'election', answers)
+  }
+
+  answered({ link, round }: Ask, report: Report | null): void {
+    if (round !== this.answers) return
+    if (report !== null && report.id !== this.ctx.state.id) this.hear({ report, link, at: this.ctx.now })
+    this.decide()
   }
 
   private hear(answer: Answer): void {
     const { report } = answer
-    this.parts.seenAs ||= report.seen
-    this.parts.survivors.note(answer.link!.address, report)
+    this.ctx.seenAs ||= report.seen
     this.follower.learn(report.set)
     if (report.set?.id !== this.set.id) return
     const earlier = this.answers.get(report.id)
@@ -137,18 +136,19 @@ export class Election {
     this.epoch = 0
     this.donor = null
     this.answers = new Map()
-    this.notBefore = this.parts.now() + this.parts.server.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
+    this.notBefore = this.ctx.now + this.ctx.facts.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
   }
 
   /** Goes on as far as possible. */
   decide(): void {
-    if (this.over || !governs(this.set) || this.parts.now() < this.notBefore) return
+    if (this.over || !governs(this.set) || this.ctx.now < this.notBefore) return
     if (!this.isCandidate && this.mayStand()) this.requestVotes()
-    if (!this.isCandidate || this.over) return
+    if (!this.isCandidate || !this.answers.has(this.ctx.state.id)) return
     const promised = [...this.answers.values()].filter(({ report }) => report.accepted)
     const voters = this.intactMembers(promised)
     if (voters.length >= majority(this.set)) {
-      if (this.hasDataOf(voters.reduce(moreAdvanced)) && this.leaseIsOver(promised)) this.win()
+      if (this.hasDataOf(voters.reduce(moreAdvanced)) && this.leaseIsOver(promised))
+        this.options.won(this.epoch)
     } else if (
       [...this.answers.values()].some(({ report }) => !report.accepted && report.epoch >= this.epoch)
     ) {
@@ -173,63 +173,71 @@ export class Election {
   }
 
   private mayStand(): boolean {
-    const { id } = this.parts.file.state
+    const { id } = this.ctx.state
     this.answers.set(id, this.own(false))
     const answers = [...this.answers.values()]
     const rival = answers.find(({ report }) => report.leading || (report.backs !== '' && report.backs !== id))
     if (rival !== undefined && !this.ordered) {
       const leader = rival.report.leading ? rival.link!.address : rival.report.leader
       this.obstacle = 'another server leads or stands for election'
-      if (leader !== null) this.events.found(leader)
+      if (leader !== null) this.ctx.emit({ type: 'follow', address: leader })
       return false
     }
-    if (this.parts.replication.link.waitsForDisk) {
+    if (this.ctx.facts.waitsForDisk()) {
       this.obstacle = 'its disk does not accept writes'
       return false
     }
     const voters = this.intactMembers(answers)
     this.obstacle = this.lackOf(voters)
-    return voters.length >= majority(this.set) && this.parts.file.failure === null
+    return voters.length >= majority(this.set) && this.ctx.failure === null
   }
 
   private own(accepted: boolean): Answer {
-    return { report: this.follower.report(accepted, ''), link: null, at: this.parts.now() }
+    return { report: this.follower.report(accepted, ''), link: null, at: this.ctx.now }
   }
 
   private requestVotes(): void {
-    const { file, server } = this.parts
-    this.epoch = 1 + Math.max(this.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
+    const { ctx } = this
+    this.epoch =
+      1 + Math.max(this.options.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
     this.answers = new Map()
-    server.logger.notice(`Quorum: standing for election in epoch ${this.epoch}.`)
+    ctx.log('notice', `standing for election in epoch ${this.epoch}.`)
     // The others save their promises while we save ours.
     for (const link of this.links()) this.ask(link)
-    this.follower.promise(this.epoch, file.state.id)
-    if (file.failure === null) this.answers.set(file.state.id, this.own(true))
-    else this.restart()
+    this.follower.promise(this.epoch, ctx.state.id)
+    ctx.whenSaved({ type: 'voted', round: this.answers })
+  }
+
+  /** Saving our own promise has ended. Nothing is decided before. */
+  voted(round: object): void {
+    if (round !== this.answers) return
+    if (this.ctx.failure !== null) return this.restart()
+    this.answers.set(this.ctx.state.id, this.own(true))
+    this.decide()
   }
 
   private hasDataOf(best: Answer): boolean {
-    const { parts } = this
-    const own = this.answers.get(parts.file.state.id)!
+    const { ctx } = this
+    const own = this.answers.get(ctx.state.id)!
     const source = this.donor ?? (own.report.intact ? own : null)
     if (source === null || moreAdvanced(source, best) !== source) {
       this.donor = best
       this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
-      parts.server.logger.notice(`Quorum: ${this.obstacle}, which has more than this server.`)
-      parts.replication.follow(best.link!.address.host, best.link!.address.port)
+      ctx.log('notice', `${this.obstacle}, which has more than this server.`)
+      ctx.emit({ type: 'follow', address: best.link!.address })
       return false
     }
-    const { history } = parts.replication
+    const { history, log } = ctx.facts
     const { replid, offset } = source.report
-    return history.known && history.id === replid && parts.server.replicationLog.committed >= offset
+    return history.known && history.id === replid && log.committed >= offset
   }
 
   private leaseIsOver(promised: Answer[]): boolean {
     const ends = promised.map(({ report, at }) => (this.hasStopped(report) ? 0 : at + report.leaseLeftMs))
-    const left = Math.max(...ends) - this.parts.now()
+    const left = Math.max(...ends) - this.ctx.now
     if (left <= 0) return true
     this.obstacle = 'waiting for the end of the old lease'
-    this.parts.after(left, () => this.decide())
+    this.ctx.emit({ type: 'after', ms: left, event: { type: 'decide', round: this } })
     return false
   }
 
@@ -241,12 +249,7 @@ export class Election {
   private hasStopped({ leaseHolder, leaseLeftMs, holderGone }: Report): boolean {
     if (leaseLeftMs === 0 || this.answers.get(leaseHolder)?.report.leading === false) return true
     const holder = this.set.members.find(({ id }) => id === leaseHolder)
-    return holderGone && holder !== undefined && this.parts.links.to(holder).refused
-  }
-
-  private win(): void {
-    this.over = true
-    this.events.won(this.epoch)
+    return holderGone && holder !== undefined && this.ctx.facts.link(holder).refused
   }
 }
 

@@ -8,12 +8,18 @@
  * both. A member without data has nothing to lose, and joins the old set at once, as one that does not count.
  */
 
-import { nameOf } from '../peers/address.ts'
-import { CALLER_MS } from './callers.ts'
+import { nameOf } from '../../peers/address.ts'
+import type { Request } from '../messages.ts'
+import { governs, majority, replaces, type SyncSet } from '../sync-set.ts'
+import { CALLER_MS, type Context } from './context.ts'
 import type { Follower } from './follower.ts'
-import { type Request, readReport } from './messages.ts'
-import { type Parts, self } from './parts.ts'
-import { governs, majority, replaces, type SyncSet } from './sync-set.ts'
+
+export interface RivalsFacts {
+  /** It has neither keys nor functions. */
+  isEmpty(): boolean
+  /** It is a primary outside a cluster that has had no set since it started. */
+  mayHaveLostSet(): boolean
+}
 
 /** For how long a set of another origin that has called us is remembered, ms. */
 const HEARD_MS = 60_000
@@ -27,43 +33,43 @@ export class Rivals {
   private stranger: Heard | null = null
   /** A set that has ours as its rival. */
   private challenger: Heard | null = null
-  private readonly parts: Parts
+  private readonly ctx: Context<RivalsFacts>
   private readonly follower: Follower
 
-  constructor(parts: Parts, follower: Follower) {
-    this.parts = parts
+  constructor(ctx: Context<RivalsFacts>, follower: Follower) {
+    this.ctx = ctx
     this.follower = follower
   }
 
   /** The set that disputes the deployment with ours, whichever of them is older; or null. */
   get other(): SyncSet | null {
-    const { challenger, parts } = this
-    const isCalling = challenger !== null && parts.now() - challenger.at < CALLER_MS
-    const isOver = challenger?.set.origin === parts.file.state.set?.absorbed
-    return parts.file.state.rival ?? (isCalling && !isOver ? challenger.set : null)
+    const { challenger, ctx } = this
+    const isCalling = challenger !== null && ctx.now - challenger.at < CALLER_MS
+    const isOver = challenger?.set.origin === ctx.state.set?.absorbed
+    return ctx.state.rival ?? (isCalling && !isOver ? challenger.set : null)
   }
 
   /** Whether a member of a set that is not ours has just called. */
   get isCalled(): boolean {
-    return this.stranger !== null && this.parts.now() - this.stranger.at < CALLER_MS
+    return this.stranger !== null && this.ctx.now - this.stranger.at < CALLER_MS
   }
 
   /** Before a request is answered. */
   hear(request: Request): void {
-    const { parts } = this
+    const { ctx } = this
     const { set } = request
-    const ours = parts.file.state.set
+    const ours = ctx.state.set
     const rival = request.kind === 'join' ? request.rival : undefined
-    if (!governs(set) || parts.server.loading) return
+    if (!governs(set) || ctx.facts.isLoading()) return
     if (set.id === ours?.id) {
-      if (rival !== undefined) this.meet(rival)
+      if (rival !== undefined && rival.id !== set.id) this.meet(rival)
     } else if (rival !== undefined && rival.origin === ours?.origin) {
-      this.challenger = { set, at: parts.now() }
+      this.challenger = { set, at: ctx.now }
     } else if (request.kind === 'heartbeat' && this.isInvitedTo(set)) {
       this.stranger = null
       this.follower.adopt(set)
     } else if (set.origin !== ours?.origin) {
-      this.stranger = { set, at: parts.now() }
+      this.stranger = { set, at: ctx.now }
       this.review()
     }
   }
@@ -74,48 +80,42 @@ export class Rivals {
    * stop calling; so we join theirs. In a cluster the bus tells us whom to follow.
    */
   private isInvitedTo(set: SyncSet): boolean {
-    const { serverCount, file, shard } = this.parts
-    if (!serverCount.isOpen || governs(file.state.set) || shard !== null || !this.isCalled) return false
+    const { facts, state } = this.ctx
+    if (!facts.mayHaveLostSet() || governs(state.set) || !this.isCalled) return false
     return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
   }
 
   /** After each change of our set, so that a new one is stopped before it has confirmed anything. */
   review(): void {
-    const { parts, stranger } = this
-    const { set } = parts.file.state
+    const { ctx, stranger } = this
+    const { set } = ctx.state
     if (stranger === null || !governs(set) || !isFoundedOn(set, stranger.set)) return
     this.stranger = null
-    if (parts.now() - stranger.at < HEARD_MS) this.meet(stranger.set)
+    if (ctx.now - stranger.at < HEARD_MS) this.meet(stranger.set)
   }
 
   /** A member with a rival tells both sets, and so hears of the generation that ends the dispute. */
   tick(): void {
-    const { parts } = this
-    const { rival, set } = parts.file.state
+    const { ctx } = this
+    const { rival, set } = ctx.state
     if (rival === undefined || set === null) return
-    for (const link of new Set([...set.members, ...rival.members].map(member => parts.links.to(member)))) {
-      if (!link.idle) continue
-      link.ask({ kind: 'join', from: self(parts), set, rival }, text => {
-        if (text !== null) this.follower.learn(readReport(text)?.set ?? null)
-      })
-    }
+    for (const link of ctx.linksTo([...set.members, ...rival.members]))
+      if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set, rival }, 'rival')
   }
 
   private meet(rival: SyncSet): void {
-    const { file, server } = this.parts
-    if (!governs(file.state.set) || file.state.rival !== undefined) return
+    const { ctx } = this
+    if (!governs(ctx.state.set) || ctx.state.rival !== undefined) return
     const members = rival.members.map(nameOf).join(', ')
-    if (server.keyspace.keys() === 0 && server.functions.codes().length === 0) {
-      server.logger.warning(
-        `Quorum: this empty server gives up its sync set for the earlier one of ${members}.`,
-      )
+    if (ctx.facts.isEmpty()) {
+      ctx.log('warning', `this empty server gives up its sync set for the earlier one of ${members}.`)
       this.follower.adopt(rival)
       return
     }
-    server.logger.warning(`Quorum: an earlier sync set of these addresses still exists: ${members}.`)
-    file.save({ rival })
+    ctx.log('warning', `an earlier sync set of these addresses still exists: ${members}.`)
+    ctx.save({ rival })
     this.follower.release()
-    this.parts.changed()
+    this.ctx.changed()
   }
 }
 

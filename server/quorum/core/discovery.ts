@@ -1,0 +1,100 @@
+/** How a server that does not lead finds its leader, or learns that it has none. */
+import type { Address } from '../../peers/address.ts'
+import type { Report } from '../messages.ts'
+import { governs, sameAddress } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Ask } from './events.ts'
+import type { Follower, FollowerFacts } from './follower.ts'
+
+export interface DiscoveryFacts extends Pick<FollowerFacts, 'primary' | 'isLinkUp'> {
+  /** Identifies the present connection to our primary. */
+  primaryConnection(): unknown
+  inCluster(): boolean
+}
+
+export class Discovery {
+  /**
+   * Whether the primary that we follow, or followed until we became one, takes writes without a quorum. Then
+   * so do we, until a sync set can be founded: a rolling change of `quorum-writes` does not stop them.
+   */
+  asynchronous = false
+  /** The last connection found to lead to the leader under another name, and the last in question. */
+  private direct: unknown = null
+  private doubted: { readonly term: Follower['term']; readonly connection: unknown } | null = null
+  private readonly ctx: Context<DiscoveryFacts>
+  private readonly follower: Follower
+
+  constructor(ctx: Context<DiscoveryFacts>, follower: Follower) {
+    this.ctx = ctx
+    this.follower = follower
+  }
+
+  /** On a replica that does not stand for election. */
+  tick(): void {
+    const { ctx, follower } = this
+    const { set } = ctx.state
+    if (governs(set) && follower.leader !== null) return this.leaveChain()
+    if (!governs(set) && this.asynchronous) return
+    this.join(ctx.facts.primary)
+    // Our address may have changed, or the leader may have removed us.
+    if (governs(set)) for (const member of set.members) if (!ctx.isSelf(member)) this.join(member)
+  }
+
+  /**
+   * We follow A; B is elected, and A becomes its replica. B's stream now reaches us through A, but our
+   * confirmations end at A and never count. The link's address may also be just another name of B. So we ask
+   * the server there whether it leads, and turn to the leader if it does not.
+   */
+  private leaveChain(): void {
+    const { ctx } = this
+    const { facts } = ctx
+    const { term } = this.follower
+    const connection = facts.primaryConnection()
+    if (!facts.isLinkUp() || connection === this.direct || sameAddress(facts.primary, term!.leader)) return
+    const link = facts.link(facts.primary)
+    if (!ctx.isIdle(link)) return
+    this.doubted = { term, connection }
+    ctx.ask(link, { kind: 'join', from: ctx.self, set: ctx.state.set }, 'chain', this.doubted)
+  }
+
+  chainAnswered({ round }: Ask, { leading }: Report): void {
+    const { ctx, doubted } = this
+    const { term } = this.follower
+    if (round !== doubted || term !== doubted!.term) return
+    if (ctx.facts.primaryConnection() !== doubted!.connection) return
+    if (leading) this.direct = doubted!.connection
+    else ctx.emit({ type: 'follow', address: term!.leader })
+  }
+
+  /** On an outsider: finds out what the members have that call it. */
+  askCallers(): void {
+    const { ctx } = this
+    for (const { member, set } of ctx.callers.list()) {
+      const link = ctx.facts.link(member)
+      if (governs(set) && ctx.isIdle(link))
+        ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
+    }
+  }
+
+  /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */
+  join(address: Address): void {
+    const { ctx } = this
+    const link = ctx.facts.link(address)
+    if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set: ctx.state.set }, 'join')
+  }
+
+  joinAnswered({ link }: Ask, report: Report | null): void {
+    const { ctx, follower } = this
+    const { facts } = ctx
+    if (!facts.isReplica()) return
+    ctx.seenAs ||= report?.seen ?? ''
+    follower.learn(report?.set ?? null)
+    if (governs(ctx.state.set) || !sameAddress(link.address, facts.primary)) return
+    // We are new, and were configured with the address of a primary that has been replaced since. That
+    // server knows the leader, so we turn there.
+    if (report?.leader && !facts.inCluster() && follower.mayJoin(report.set))
+      ctx.emit({ type: 'follow', address: report.leader })
+    this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
+    ctx.changed()
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * What this server holds for its sync set: how much of the leader's stream it may confirm, and whether after
+ * a restart it still has all that it confirmed.
+ *
+ * A member confirms a write that is only in its memory, crashes, and restarts without it. If it then voted as
+ * one that has everything, a majority could elect a leader without a committed write. So the state file has
+ * the level at which we confirm (memory, written, synced), and never claims more than is true: a higher level
+ * is saved when everything confirmed so far has it, a lower one before anything is confirmed at it.
+ */
+import { assert } from '../../../shared/bytes/assert.ts'
+import { governs } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Started } from './events.ts'
+import { Level, type MemberState } from './member-state.ts'
+
+export interface DurabilityFacts {
+  /** The append only file, with the offsets up to which it is written and synced. */
+  readonly aof: {
+    readonly file: {
+      readonly enabled: boolean
+      readonly suspect: boolean
+      readonly progress: { readonly offset: number } | null
+    }
+    readonly synced: number
+  }
+}
+
+/** One leader's time: its epoch, and its stream. */
+export interface Term {
+  readonly epoch: number
+  readonly replid: string
+  /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
+  readonly from: number
+}
+
+const EARLIER_EPOCHS_MAX = 8
+
+export class Durability {
+  /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
+  private confirmed = -1
+  private closed = false
+  private readonly ctx: Context<DurabilityFacts>
+
+  constructor(ctx: Context<DurabilityFacts>) {
+    this.ctx = ctx
+  }
+
+  /** Whether this server may answer for its data in an election. */
+  get intact(): boolean {
+    const { intact, rival } = this.ctx.state
+    return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+  }
+
+  /**
+   * The latest epoch whose first entry the data has. A leader is elected, saves its epoch, and loses its
+   * power and most of its file: by the saved epoch it would pass for the member with the latest data, and an
+   * operator who accepts the loss would replace the others' data by its own.
+   */
+  get dataEpoch(): number {
+    const { intact, dataEpoch } = this.ctx.state
+    if (intact) return dataEpoch
+    const { committed } = this.ctx.facts.log
+    return this.milestones().findLast(({ offset }) => offset <= committed)?.epoch ?? Math.min(dataEpoch, 1)
+  }
+
+  private milestones(): NonNullable<MemberState['earlierData']> {
+    const { dataEpoch, dataOffset, earlierData = [] } = this.ctx.state
+    return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset }]
+  }
+
+  /** Finds out what has survived. */
+  restore(started: Started): void {
+    const { ctx } = this
+    const { epoch, dataEpoch, replid, set } = ctx.state
+    const intact = ctx.state.intact && this.survived(ctx.state, started)
+    // We were the primary, have restarted with all our data, and have promised no later epoch. So our data is
+    // still that epoch's stream, and our replicas can continue without a full sync.
+    const continues = governs(set) && !ctx.facts.isReplica() && epoch === dataEpoch
+    if (intact) ctx.emit({ type: 'vouch', replid: continues ? replid : null })
+    else if (ctx.state.intact) {
+      ctx.log(
+        'warning',
+        'this server may have lost writes that it had confirmed. It does not count in elections ' +
+          'until it has caught up with a primary.',
+      )
+    }
+    ctx.save({ intact, bootId: started.bootId, closedAt: -1, level: this.wanted() })
+  }
+
+  private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {
+    const { aof, log } = this.ctx.facts
+    const { end } = log
+    if (!started.isWhole) return false
+    if (closedAt >= 0) return closedAt === end
+    // A snapshot that was loaded for lack of an append only file is older, or of other data.
+    if (!aof.file.enabled || started.isSnapshot || end < dataOffset) return false
+    // What was written survives the process, but not the operating system.
+    return level === Level.synced || (level === Level.written && bootId !== '' && bootId === started.bootId)
+  }
+
+  /** The process ends, and its files are complete. */
+  close(): void {
+    this.closed = true
+    if (this.intact) this.ctx.save({ closedAt: this.ctx.facts.log.end })
+  }
+
+  /** A full sync has replaced the data, and with it the meaning of offsets. */
+  replaced(): void {
+    this.confirmed = -1
+  }
+
+  /** The level of what is confirmed now. */
+  get level(): Level {
+    return Math.max(this.wanted(), this.ctx.state.level, this.ctx.saved.level) as Level
+  }
+
+  private wanted(): Level {
+    const { file } = this.ctx.facts.aof
+    const { set, level } = this.ctx.state
+    if (!file.enabled) return Level.memory
+    if (set?.mode === 'fsync') return Level.synced
+    // A file that was just switched on has no base yet; writes do not wait for that.
+    const beginning = file.progress === null && level === Level.memory && this.confirmed >= 0
+    return beginning || file.suspect ? Level.memory : Level.written
+  }
+
+  private offsetAt(level: Level): number {
+    const { aof, log } = this.ctx.facts
+    if (level === Level.synced) return aof.synced
+    return level === Level.written ? (aof.file.progress?.offset ?? -1) : log.committed
+  }
+
+  /**
+   * Saves what has to be saved before `confirm` can go on; not while a command runs. It waits for any other
+   * save, so that the file has no level but that of `state` or `saved`.
+   */
+  settle(term: Term | null): void {
+    const { ctx } = this
+    if (term === null || !this.follows(term) || ctx.failure !== null || ctx.isSaving) return
+    const level = this.wanted()
+    const held = this.offsetAt(level)
+    const { state } = ctx
+    if (!counts(state, term) && held >= term.from) {
+      ctx.save({
+        intact: true,
+        dataEpoch: term.epoch,
+        replid: term.replid,
+        dataOffset: term.from,
+        earlierData: this.milestones().slice(-EARLIER_EPOCHS_MAX),
+        level,
+      })
+    } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
+      ctx.save({ level })
+    }
+  }
+
+  /** The offset up to which we have that stream, at `level`; -1 while we do not count. */
+  confirm(term: Term): number {
+    const { facts, failure, saved, state } = this.ctx
+    if (!this.follows(term) || failure !== null || !counts(state, term) || !counts(saved, term)) return -1
+    const offset = this.offsetAt(this.level)
+    assert(offset <= facts.log.end, 'a member confirms no more than it has')
+    this.confirmed = Math.max(this.confirmed, offset)
+    return offset
+  }
+
+  private follows({ epoch, replid }: Term): boolean {
+    const { history } = this.ctx.facts
+    return !this.closed && this.ctx.state.epoch === epoch && history.known && history.id === replid
+  }
+}
+
+function counts({ intact, dataEpoch }: MemberState, { epoch }: Term): boolean {
+  return intact && dataEpoch === epoch
+}

@@ -1,0 +1,50 @@
+/** What a member remembers across restarts. */
+import type { QuorumMode } from '../../config/settings.ts'
+import type { SyncSet } from '../sync-set.ts'
+
+/** Where a write is before this server confirms it: in memory, written to the file, or synced there. */
+export const Level = { memory: 0, written: 1, synced: 2 } as const
+export type Level = (typeof Level)[keyof typeof Level]
+
+export interface MemberState {
+  readonly format: 1
+  readonly id: string
+  readonly set: SyncSet | null
+  /** An earlier set of the same deployment, which stops ours until an operator decides (`rivals.ts`). */
+  readonly rival?: SyncSet | undefined
+  /** The latest epoch that it has promised. */
+  readonly epoch: number
+  /** The latest epoch whose first entry its data has, its replication ID, and an offset that it had. */
+  readonly dataEpoch: number
+  readonly replid: string
+  readonly dataOffset: number
+  /** The same for the epochs before, oldest first: a crash may take the data back to one of them. */
+  readonly earlierData?: readonly { readonly epoch: number; readonly offset: number }[] | undefined
+  /** It has everything that it ever confirmed. */
+  readonly intact: boolean
+  /** All of that has at least this level. */
+  readonly level: Level
+  readonly bootId: string
+  /** The offset of the data at an orderly shutdown, or -1. */
+  readonly closedAt: number
+  /** The value of `quorum-writes`, and what the configuration had at the start: an edit there counts. */
+  readonly directive: QuorumMode
+  readonly configured: QuorumMode
+}
+
+/** The fields of a server that has promised and confirmed nothing. */
+export const BLANK = {
+  rival: undefined,
+  epoch: 0,
+  dataEpoch: 0,
+  replid: '',
+  dataOffset: 0,
+  earlierData: undefined,
+  intact: false,
+  level: Level.memory,
+} as const
+
+/** Of a server without a state file. */
+export function firstState(id: string, directive: QuorumMode): MemberState {
+  return { ...BLANK, format: 1, id, set: null, bootId: '', closedAt: -1, directive, configured: directive }
+}

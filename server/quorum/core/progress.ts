@@ -1,0 +1,89 @@
+/** What the leader knows of the other servers, and what follows from that for the set and for timeouts. */
+import { MEMBERS_MAX, type Member, mostMembers, type SyncSet } from '../sync-set.ts'
+import type { Feed, Link } from './events.ts'
+import { Level } from './member-state.ts'
+
+export class Contact {
+  /** The link on which it last accepted a heartbeat, and when. */
+  link: Link | null = null
+  heardAt: number
+  /** Until when we have the lease from it. */
+  grantedUntil = 0
+  /** The version of the set that it has saved; 0 for none of this epoch. */
+  version = 0
+  /** The offset that it has confirmed, at which level, and on which connection. */
+  feed: Feed | null = null
+  confirmed = -1
+  level: Level = Level.memory
+  /** It has replies that wait for the commit offset; and the offset that it was last told. */
+  waiting = false
+  told = -1
+  /** A new server answers at its address. */
+  displaced = false
+  /** Another ID answers at its address, even if only to refuse: it has left the set, or lost its state. */
+  hasLeft = false
+
+  constructor(since: number) {
+    this.heardAt = since
+  }
+}
+
+/** The offsets up to which a member has got the stream, and has confirmed it. */
+interface Position {
+  readonly received: number
+  readonly confirmed: number
+}
+
+/**
+ * Whether a majority is getting closer to the next commit. A large value or a slow link keeps the commit
+ * offset still for long, and only a real standstill may use up `quorum-timeout`.
+ *
+ * Progress is measured towards one offset until that is committed. Otherwise a member that receives every new
+ * write and can confirm none would look busy for ever.
+ */
+export class Progress {
+  /** The furthest that each member has come, as the sum of its two offsets. */
+  private readonly furthest = new Map<string, number>()
+  /** The members that have moved since `look` was last true. */
+  private readonly moved = new Set<string>()
+
+  /** Whether a majority has reached `target` or come closer to it, since the last time that it had. */
+  look(set: SyncSet, target: number, positionOf: (id: string) => Position): boolean {
+    const { furthest, moved } = this
+    const arrived = new Set<string>()
+    for (const { id } of set.members) {
+      const { received, confirmed } = positionOf(id)
+      const reached = Math.min(received, target) + Math.min(confirmed, target)
+      if (confirmed >= target) arrived.add(id)
+      if (reached <= (furthest.get(id) ?? -1)) continue
+      furthest.set(id, reached)
+      if (confirmed < target) moved.add(id)
+    }
+    const advances = moved.size > 0 && mostMembers(set, id => arrived.has(id) || moved.has(id))
+    if (advances) moved.clear()
+    return advances
+  }
+}
+
+export interface Standing {
+  /** With its current address. */
+  readonly member: Member
+  /** It answers, and has the committed writes. */
+  readonly caughtUp: boolean
+  /** It has not answered for long, or a new server answers at its address. */
+  readonly gone: boolean
+}
+
+/**
+ * The members of the next version; null if they stay. A set grows before it shrinks, and never shrinks below
+ * `least`. If ABC became ABCDE in one step, A and B could commit by the old version while C, D and E elect by
+ * the new one. So each version differs from the last by one member, and their majorities overlap.
+ */
+export function nextMembers({ members }: SyncSet, statuses: Standing[], least: number): Member[] | null {
+  const isMember = ({ member }: Standing): boolean => members.some(({ id }) => id === member.id)
+  const newcomer = statuses.find(status => status.caughtUp && !isMember(status))
+  if (newcomer !== undefined && members.length < MEMBERS_MAX) return [...members, newcomer.member]
+  const gone = statuses.find(status => status.gone && isMember(status))
+  const spare = members.length > least || newcomer !== undefined
+  return gone !== undefined && spare ? members.filter(({ id }) => id !== gone.member.id) : null
+}

@@ -1,0 +1,255 @@
+/**
+ * The protocol as a function: takes an event and a time, returns actions, and changes the core in place
+ * (docs/internals/quorum.md).
+ */
+import { assert } from '../../../shared/bytes/assert.ts'
+import type { QuorumMode } from '../../config/settings.ts'
+import type { Report } from '../messages.ts'
+import { governs, type SyncSet } from '../sync-set.ts'
+import { Context, type ServerFacts } from './context.ts'
+import { Discovery, type DiscoveryFacts } from './discovery.ts'
+import { Durability, type DurabilityFacts } from './durability.ts'
+import type { Action, Ask, Asked, Event, QuorumState, Sequel } from './events.ts'
+import { Follower, type FollowerFacts } from './follower.ts'
+import { Leadership, type LeadershipFacts } from './leadership.ts'
+import { BLANK, type MemberState } from './member-state.ts'
+import { Rivals, type RivalsFacts } from './rivals.ts'
+
+export type Facts = ServerFacts &
+  DiscoveryFacts &
+  DurabilityFacts &
+  FollowerFacts &
+  LeadershipFacts &
+  RivalsFacts
+
+export class Core {
+  readonly ctx: Context<Facts>
+  readonly durability: Durability
+  readonly follower: Follower
+  readonly leadership: Leadership
+  readonly discovery: Discovery
+  readonly rivals: Rivals
+  state: QuorumState = 'off'
+
+  constructor(facts: Facts, state: MemberState) {
+    const ctx = new Context<Facts>(facts, state, () => this.changed())
+    this.ctx = ctx
+    this.durability = new Durability(ctx)
+    this.follower = new Follower(ctx, this.durability, () => this.leadership.withdraw())
+    this.leadership = new Leadership(ctx, this.follower, this.durability)
+    this.discovery = new Discovery(ctx, this.follower)
+    this.rivals = new Rivals(ctx, this.follower)
+  }
+
+  /** For reading between steps: leases and the like are judged by that time. */
+  at(now: number): this {
+    this.ctx.now = now
+    return this
+  }
+
+  /** The replication ID of the leader, or of the member whose data we copy as a candidate. */
+  get expectedStream(): string | undefined {
+    return this.leadership.election?.donor?.report.replid ?? this.follower.term?.replid
+  }
+
+  get mayConnect(): boolean {
+    return !governs(this.ctx.state.set) || this.expectedStream !== undefined
+  }
+
+  private changed(): void {
+    const { ctx, leadership } = this
+    if (leadership.takingOver !== null) return
+    this.rivals.review()
+    if (ctx.state.set?.mode === 'no') leadership.withdraw()
+    this.state = this.currentState()
+    ctx.emit({ type: 'changed', state: this.state, set: ctx.state.set })
+  }
+
+  private currentState(): QuorumState {
+    const { callers, facts, state } = this.ctx
+    const { election, leader } = this.leadership
+    const ours = state.set?.id
+    if (!governs(state.set)) {
+      if (state.directive === 'no') return 'off'
+      if (this.discovery.asynchronous || facts.isReplica()) return 'pending'
+      return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
+    }
+    if (leader?.hasLease) return 'leader'
+    if (leader?.hadLease) return 'isolated'
+    if (leader !== null && state.set.epoch === 1) return 'forming'
+    return election !== null || !facts.isReplica() ? 'candidate' : 'follower'
+  }
+}
+
+/** `now`: monotonic ms. The actions must be performed in order, and all of them before the next step. */
+export function step(core: Core, event: Event, now: number): readonly Action[] {
+  dispatch(core.at(now), event)
+  checkInvariants(core)
+  return core.ctx.take()
+}
+
+/** Nothing that another server sends may break these. Those of offsets and saves are where they change. */
+function checkInvariants({ ctx, follower, leadership: { election, leader } }: Core): void {
+  const { epoch, set } = ctx.state
+  if (leader !== null) {
+    assert(election === null && follower.term === null, 'a leader neither stands nor follows')
+    assert(leader.term.epoch === epoch, 'a leader has promised no later epoch')
+    assert(leader.set.id === set?.id, 'a leader is in the set that it leads')
+  } else if (election?.isCandidate) {
+    assert(election.epoch === epoch && follower.term === null, 'a candidate keeps its own promise')
+  }
+}
+
+function dispatch(core: Core, event: Event): void {
+  const { ctx, discovery, durability, follower, leadership } = core
+  const { leader } = leadership
+  switch (event.type) {
+    case 'confirmation':
+      return leader?.confirmed(event)
+    case 'settle':
+      return durability.settle(leader?.term ?? follower.term)
+    case 'progress':
+      return leader?.advance()
+    case 'stalling':
+      return leader?.tellAll()
+    case 'request':
+      return ctx.whenSaved({ type: 'answer', asked: event.asked, agreed: consider(core, event.asked) })
+    case 'receipt':
+      if (event.receipt !== null && event.ask.round === leader) leader!.answered(event.ask, event.receipt)
+      return
+    case 'report':
+      return reported(core, event.ask, event.report)
+    case 'linkLost':
+      return leader?.lost(event.link)
+    case 'disconnected':
+      return follower.disconnected(event.connection, event.hungUp)
+    case 'saved':
+      return ctx.endSave(event.failure)
+    case 'retrySave':
+      if (ctx.failure !== null && !ctx.isSaving) ctx.save({})
+      return
+    case 'review':
+      ctx.changed()
+      return leadership.leader?.watchProgress()
+    case 'tick':
+      if (ctx.facts.isReplica() && leadership.election === null) discovery.tick()
+      else leadership.tick()
+      if (core.state === 'outsider') discovery.askCallers()
+      return core.rivals.tick()
+    case 'loaded':
+      ctx.state = event.state
+      follower.restore()
+      return ctx.changed()
+    case 'started':
+      return durability.restore(event)
+    case 'closed':
+      return durability.close()
+    case 'roleChanged':
+      return roleChanged(core)
+    case 'dataReplaced':
+      return durability.replaced()
+    case 'foreignStream':
+      if (ctx.state.intact) ctx.save({ intact: false })
+      return
+    case 'directive':
+      return setDirective(core, event.mode)
+    case 'found':
+      discovery.asynchronous = false
+      return leadership.found()
+    case 'acceptLoss':
+      return leadership.acceptLoss(core.rivals.other)
+    case 'stand':
+      return leadership.stand(event.ordered)
+    case 'promoted':
+      return leadership.promoted(event.shard)
+    case 'transferLeadership':
+      return leadership.transferLeadership(event.successor)
+    case 'left':
+      follower.left = ctx.state.set!.id
+      ctx.save({ ...BLANK, id: event.id, set: null })
+      return follower.release()
+    case 'record':
+      return leader?.record(event.shard)
+    case 'introduced':
+      return ctx.callers.add(event.member, null)
+    default:
+      return resume(core, event)
+  }
+}
+
+/** Anything may have happened since the decision began. */
+function resume(core: Core, event: Sequel): void {
+  if (event.type === 'answer') return answer(core, event.asked, event.agreed)
+  const { election, leader } = core.leadership
+  if (event.type === 'voted') election?.voted(event.round)
+  else if (event.round === election) {
+    if (event.type === 'campaign') election.tick()
+    else election.decide()
+  } else if (event.round === leader) {
+    if (event.type === 'spread') leader.spread(event.set)
+    else if (event.type === 'announce') leader.announce()
+    else leader.reconfigure()
+  }
+}
+
+function roleChanged(core: Core): void {
+  const { ctx, leadership } = core
+  const { primary } = ctx.facts
+  if (ctx.facts.isReplica()) {
+    if (!leadership.election?.pullsFrom(primary)) leadership.withdraw()
+    core.follower.pointedAt(primary)
+    if (!core.mayConnect && !ctx.facts.isLoading()) core.discovery.join(primary)
+  }
+  ctx.changed()
+}
+
+function setDirective({ ctx, discovery, leadership }: Core, directive: QuorumMode): void {
+  ctx.save({ directive })
+  if (!ctx.facts.isReplica()) discovery.asynchronous = false
+  ctx.changed()
+  if (leadership.leader !== null) ctx.whenSaved({ type: 'reconfigure', round: leadership.leader })
+}
+
+/** The versions of a leader's set are its own business. */
+function learn({ follower, leadership }: Core, set: SyncSet | null): void {
+  if (set?.id !== leadership.leader?.set.id) follower.learn(set)
+}
+
+function reported(core: Core, ask: Ask, report: Report | null): void {
+  const { discovery, leadership } = core
+  if (ask.purpose === 'election') leadership.election?.answered(ask, report)
+  else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
+  else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
+  else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
+}
+
+/** Acts on a request, and returns whether we agree to it, provided that what we have noted can be saved. */
+function consider(core: Core, { request }: Asked): boolean {
+  const { ctx, follower, leadership, rivals } = core
+  rivals.hear(request)
+  if (request.kind === 'heartbeat') return follower.heartbeat(request)
+  const { kind, from, set } = request
+  if (ctx.facts.isLoading() || from.id === ctx.state.id) return false
+  learn(core, set)
+  const ours = ctx.state.set
+  const related = set !== null && set.origin === ours?.origin
+  if (kind === 'join' || (kind === 'probe' && (related || !governs(ours)))) ctx.callers.add(from, set)
+  if (kind === 'join') leadership.leader?.invite(from)
+  if (kind === 'take-over' && set?.id === ours?.id && governs(ours)) leadership.stand(true)
+  return request.kind === 'fence' && follower.vote(request)
+}
+
+function answer(core: Core, { request, connection, seen }: Asked, agreed: boolean): void {
+  const { ctx, follower, state } = core
+  if (request.kind === 'heartbeat') {
+    const accepted = agreed && follower.grantLease(request, connection)
+    if (accepted) core.discovery.asynchronous = false
+    return ctx.emit({ type: 'answer', connection, answer: follower.receipt(accepted, seen) })
+  }
+  const report: Report = {
+    ...follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen),
+    leading: core.leadership.leader !== null,
+    asynchronous: !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
+  }
+  ctx.emit({ type: 'answer', connection, answer: report })
+}
