@@ -13,7 +13,7 @@ import {
   type Note,
   type Progress,
   type Restore,
-  textOfNote,
+  recordOfNote,
 } from '../log/backup-notes.ts'
 import { FileDisk } from '../node/disk/file-disk.ts'
 import type { NodePorts } from '../node/ports.ts'
@@ -385,7 +385,7 @@ export class Backups {
       progress: this.progress,
       folder,
     }
-    const bytes = encodeRequest(['PING', textOfNote(mark)])
+    const bytes = encodeRequest(recordOfNote(mark))
     replicationLog.append(bytes, 0, bytes.length)
     this.parts.replication.wake()
     this.take(mark, replicationLog.end)
@@ -417,7 +417,7 @@ export class Backups {
 
   private note(event: Flush | Restore): void {
     const db = Math.max(0, this.server.replicationLog.selected)
-    this.parts.engine.propagation.write(db, Args.of('PING', textOfNote(event)))
+    this.parts.engine.propagation.write(db, Args.ofList(recordOfNote(event)))
     this.held.addEvent(event)
   }
 

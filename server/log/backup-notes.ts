@@ -1,6 +1,5 @@
 /**
- * What a primary adds to its log for backups (docs/internals/backups.md). A note changes no data, and other
- * servers pass over it:
+ * The control records of backups (docs/internals/backups.md). A note changes no data:
  *
  *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time folder"
  *   PING "holdfast-backup flush time offset db keys"
@@ -8,10 +7,11 @@
  *
  * A reader ignores other notes, and further words.
  */
+import { latin1 } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { controlBody, controlRecord, type Word } from './control-records.ts'
 
-const PREFIX = 'holdfast-backup '
-const TEXT_MAX = 256
+const TEXT_MAX = 240
 const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})(?: (main\.[0-9a-f]{8}))?/
 const FLUSH = /^flush (\d{1,15}) (\d{1,16}) (-1|\d{1,10}) (\d{1,15})/
 const RESTORE = /^restore (\d{1,15}) (\d{1,16}) (\d{1,15}) (\w{8}) (begin|end)/
@@ -77,18 +77,14 @@ function wordsOf(note: Note): (string | number)[] {
   ]
 }
 
-/** The argument of its PING. */
-export function textOfNote(note: Note): string {
-  return `${PREFIX}${note.kind} ${note.timeMs} ${wordsOf(note).join(' ')}`
+export function recordOfNote(note: Note): Word[] {
+  return controlRecord('backup', `${note.kind} ${note.timeMs} ${wordsOf(note).join(' ')}`)
 }
 
-export function isNote(args: Args): boolean {
-  return args.argc === 2 && args.is(0, 'PING') && args.text(1, PREFIX.length) === PREFIX
-}
-
-/** For a request for which `isNote` holds. */
+/** For a control record of the kind `backup`. */
 export function readNote(args: Args): Note | null {
-  const text = args.text(1, TEXT_MAX).slice(PREFIX.length)
+  const body = controlBody(args, 'backup')
+  const text = latin1(body, 0, Math.min(body.length, TEXT_MAX))
   const flush = FLUSH.exec(text)?.map(Number)
   if (flush) return { kind: 'flush', timeMs: flush[1]!, offset: flush[2]!, db: flush[3]!, keys: flush[4]! }
   const restore = RESTORE.exec(text)

@@ -4,17 +4,21 @@
  * Logged as itself, an unknown command would make an older replica abort the whole transaction around it, and
  * an older server refuse the append only file.
  *
- * Where EVAL is renamed, and for what only Holdfast reads, the command is packed into the one argument of a
- * PING, which other servers pass over: `PING "holdfast 7:XCFGSET1:s..."`.
+ * Where EVAL is renamed, and for what only Holdfast reads, the command is packed into a control record:
+ * `PING "holdfast 7:XCFGSET1:s..."`.
  *
  * Holdfast recognises both forms by their text and runs the command directly, so it needs neither Lua nor
  * EVAL for its log. Logs contain these texts: they must be recognised for ever.
  */
-import { latin1 } from '../../shared/bytes/text.ts'
-import { Args } from '../../shared/resp/args.ts'
-
-/** A string holds bytes, as Latin-1. */
-export type Word = string | Uint8Array
+import type { Args } from '../../shared/resp/args.ts'
+import {
+  controlBody,
+  controlKind,
+  controlRecord,
+  packWords,
+  unpackWords,
+  type Word,
+} from './control-records.ts'
 
 export const OPTIONAL = 'redis.pcall(unpack(ARGV))'
 
@@ -32,51 +36,19 @@ export const NACK_IDS_MAX = 1024
 /** EVAL, the script, and the number of keys. */
 const WRAPPING = 3
 
-/** Begins the argument of such a PING. */
-const PACKED = 'holdfast '
-const COLON = 58
-/** The most digits of a length. */
-const DIGITS_MAX = 10
-
 /** The request that carries a command: an EVAL of `script`, or without one a PING. */
 export function wrapOptional(script: string | null, command: readonly Word[]): Word[] {
   if (script !== null) return ['EVAL', script, '0', ...command]
-  return ['PING', packWords(PACKED, command)]
-}
-
-/** `prefix`, and then each word as its length, a colon, and its bytes. */
-export function packWords(prefix: string, words: readonly Word[]): Buffer {
-  const pieces = [prefix, ...words.flatMap(word => [`${word.length}:`, word])]
-  return Buffer.concat(pieces.map(each => (typeof each === 'string' ? Buffer.from(each, 'latin1') : each)))
+  return controlRecord('command', packWords(command))
 }
 
 /** The command inside a request of the log that has one of these forms; otherwise the request itself. */
 export function unwrapOptional(args: Args): Args {
-  if (args.argc === 2 && args.is(0, 'PING')) return unpack(args.view(1)) ?? args
+  if (controlKind(args) === 'command') return unpackWords(controlBody(args, 'command')) ?? args
   if (args.argc <= WRAPPING) return args
   const length = args.len[1]
   if (length !== OPTIONAL.length && length !== OPTIONAL_NACK.length) return args
   if (!args.is(0, 'EVAL') || !args.is(2, '0')) return args
   const script = args.text(1)
   return script === OPTIONAL || script === OPTIONAL_NACK ? args.from(WRAPPING) : args
-}
-
-/** Null if the bytes are no packed command. */
-function unpack(bytes: Uint8Array): Args | null {
-  if (bytes.length <= PACKED.length || latin1(bytes, 0, PACKED.length) !== PACKED) return null
-  return unpackWords(bytes, PACKED.length)
-}
-
-/** The words of `packWords`, which begin at `from`; null if they are malformed. */
-export function unpackWords(bytes: Uint8Array, from: number): Args | null {
-  const words: Uint8Array[] = []
-  for (let at = from; at < bytes.length; ) {
-    const digits = bytes.subarray(at, at + DIGITS_MAX + 1).indexOf(COLON)
-    const length = digits > 0 ? latin1(bytes, at, digits) : ''
-    const start = at + digits + 1
-    at = start + Number(length)
-    if (!/^\d+$/.test(length) || at > bytes.length) return null
-    words.push(bytes.subarray(start, at))
-  }
-  return Args.ofList(words)
 }

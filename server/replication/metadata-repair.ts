@@ -7,6 +7,7 @@
  * with another than its primary's, the primary logs all entries again. That is needless, and harmless, when
  * the replica is merely behind.
  */
+import { mayAppend } from '../engine/admission/may-append.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -25,10 +26,9 @@ export class MetadataRepair {
 
   /** At the end of a turn, outside scripts. A replica keeps the debt until it is a primary. */
   work(): void {
-    if (!this.isDue) return
-    const { keyspace, loading, metadata, pauses, replicationLog } = this.wiring.server
+    if (!this.isDue || !mayAppend(this.wiring.server)) return
+    const { metadata, replicationLog } = this.wiring.server
     const { propagation } = this.wiring.engine
-    if (keyspace.state.isReplica || loading || pauses.frozen || pauses.until !== 0) return
     this.isDue = false
     propagation.begin()
     for (const request of metadata.restatement())

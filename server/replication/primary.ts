@@ -3,9 +3,11 @@
  * the command log, whose blocks go to the sockets without copying. A replica may have replicas of its own:
  * then this side runs next to the link to our primary, and the log holds our primary's stream.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { mayAppend } from '../engine/admission/may-append.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { MetadataRepair } from './metadata-repair.ts'
@@ -338,8 +340,8 @@ export class Primary {
 
   /** Adds a keepalive to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
-    const { pauses, replicationLog } = this.wiring.server
-    if (this.around.isReplica() || this.peers.size === 0 || pauses.frozen) return
+    const { replicationLog } = this.wiring.server
+    if (this.peers.size === 0 || !mayAppend(this.wiring.server, 'admitted')) return
     replicationLog.append(bytes, 0, bytes.length)
     replicationLog.inertBytes += bytes.length
     this.wiring.wake()

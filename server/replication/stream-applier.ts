@@ -10,8 +10,9 @@ import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
-import { type Change, isMetadata, MALFORMED, readRequest } from '../engine/metadata/format.ts'
-import { isNote, type Note, readNote } from '../log/backup-notes.ts'
+import { type Change, MALFORMED, readRequest } from '../engine/metadata/format.ts'
+import { type Note, readNote } from '../log/backup-notes.ts'
+import { controlKind } from '../log/control-records.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
 import { shown } from './handshake.ts'
 import type { Wiring } from './wiring.ts'
@@ -93,8 +94,9 @@ export class StreamApplier {
         wrong = `an inline command, '${parser.args.text(0, 64)}'`
         break
       }
-      if (isMetadata(parser.args)) wrong = this.note(readRequest(parser.args))
-      else if (isNote(parser.args)) this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
+      const control = controlKind(parser.args)
+      if (control === 'metadata') wrong = this.note(readRequest(parser.args))
+      else if (control === 'backup') this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
       else this.run(unwrapOptional(parser.args), isChecked)
       if (wrong !== null || server.divergence.command !== null) break
       if (client.has(clientState.multi)) continue

@@ -7,8 +7,10 @@
  *
  * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
  */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const TEXT_MAX = 1024
@@ -43,13 +45,11 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
 }
 
 function refusal({ node: { quorum, replication }, server }: NodeContext): string | null {
-  const { pauses } = server
   if (replication.wiring.engine.propagation.inTransaction)
     return 'ERR A restore cannot be announced in a transaction'
   if (server.loading) return errors.loading
   if (replication.isReplica()) return errors.readOnly
-  const isPaused = pauses.frozen || pauses.until !== 0
-  if (isPaused || (quorum.enforced && quorum.state !== 'leader'))
+  if (!mayAppend(server) || (quorum.enforced && quorum.state !== 'leader'))
     return 'TRYAGAIN This server takes no writes now'
   return server.busy
 }

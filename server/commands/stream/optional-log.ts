@@ -1,7 +1,8 @@
 /** Logs the state of streams that servers before Redis 8.8 lack; see `log/optional-commands.ts`. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { OPTIONAL, type Word, wrapOptional } from '../../log/optional-commands.ts'
+import type { Word } from '../../log/control-records.ts'
+import { OPTIONAL, wrapOptional } from '../../log/optional-commands.ts'
 import { mayLogEval } from '../../log/renamed-commands.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 

@@ -5,15 +5,15 @@
  *   DEL kind name
  *   CLEAR
  *
- * In the log a change is `PING "holdfast-metadata <words>"`, which Redis and Valkey pass over. So does
- * release 0.1.0, which would fail on an unknown command in the form of `log/optional-commands.ts`. In RDB
+ * In the log a change is the control record `PING "holdfast-metadata <words>"`. It has a kind of its own,
+ * because release 0.1.0 would fail on an unknown command in the form of `log/optional-commands.ts`. In RDB
  * an entry is an auxiliary field `holdfast-metadata` with the words of its SET.
  *
  * These three changes are all that a reader knows, for ever: what is new goes into kinds and versions.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
-import { packWords, unpackWords } from '../../log/optional-commands.ts'
+import { controlBody, controlRecord, packWords, unpackWords } from '../../log/control-records.ts'
 
 /** Its texts hold bytes, as Latin-1. */
 export interface Entry {
@@ -29,7 +29,6 @@ export type Change =
   | { readonly does: 'CLEAR' }
 
 export const METADATA_FIELD = 'holdfast-metadata'
-const PREFIX = `${METADATA_FIELD} `
 
 /** The words of an error, for whatever has the name of metadata and is no change. */
 export const MALFORMED = 'an entry of the metadata is malformed'
@@ -41,8 +40,8 @@ function wordsOf(change: Change): string[] {
 }
 
 /** Null if the bytes are malformed. */
-function changeIn(bytes: Uint8Array, from: number): Change | null {
-  const words = unpackWords(bytes, from)
+function changeIn(bytes: Uint8Array): Change | null {
+  const words = unpackWords(bytes)
   if (words === null) return null
   if (words.argc === 1 && words.is(0, 'CLEAR')) return { does: 'CLEAR' }
   if (words.argc < 3) return null
@@ -54,26 +53,21 @@ function changeIn(bytes: Uint8Array, from: number): Change | null {
 
 /** The request that carries a change in the log. */
 export function requestOf(change: Change): Args {
-  return Args.of('PING', packWords(PREFIX, wordsOf(change)))
+  return Args.ofList(controlRecord('metadata', packWords(wordsOf(change))))
 }
 
-/** Whether a request of the log is about metadata. */
-export function isMetadata(args: Args): boolean {
-  return args.argc === 2 && args.is(0, 'PING') && args.text(1, PREFIX.length) === PREFIX
-}
-
-/** The change in a request for which `isMetadata` holds; null if it is malformed. */
+/** The change in a control record of the kind `metadata`; null if it is malformed. */
 export function readRequest(args: Args): Change | null {
-  return changeIn(args.view(1), PREFIX.length)
+  return changeIn(controlBody(args, 'metadata'))
 }
 
 /** The value of an entry's auxiliary field. */
 export function fieldOf(entry: Entry): string {
-  return packWords('', wordsOf({ does: 'SET', ...entry })).toString('latin1')
+  return packWords(wordsOf({ does: 'SET', ...entry })).toString('latin1')
 }
 
 /** Null if the field is malformed. */
 export function readField(value: string): Entry | null {
-  const change = changeIn(latin1Bytes(value), 0)
+  const change = changeIn(latin1Bytes(value))
   return change?.does === 'SET' ? change : null
 }

@@ -1,10 +1,12 @@
 /** Atomic slot migration as a part of a node. */
+
 import type { Dial } from '../../../shared/ports/dial.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Patience, ShardLog } from '../../cluster/migration/safe-point.ts'
 import { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
+import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { OffsetWaiter } from '../../log/confirmation.ts'
 import { mayLogEval } from '../../log/renamed-commands.ts'
@@ -77,9 +79,9 @@ function shardLogOf(
   cluster: Cluster,
   shard: ShardQuorum,
 ): ShardLog {
-  const { confirmation, pauses, replicationLog, settings } = server
+  const { confirmation, replicationLog, settings } = server
   return {
-    mayLog: () => !replication.isReplica() && !server.loading && pauses.until === 0 && shard.mayTakeEpoch(),
+    mayLog: () => mayAppend(server) && shard.mayTakeEpoch(),
     secure(patience, done) {
       if (shard.governs) return shard.whenCommitted(done)
       const isThorough = patience === 'thorough'

@@ -14,9 +14,10 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
-import { type Change, isMetadata, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
+import { type Change, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
 import { pushCopy } from '../../engine/queued-copy.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
+import { controlKind } from '../../log/control-records.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { DOES_NOT_FIT, NoRoom } from '../../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
@@ -226,7 +227,7 @@ export class AofLoader implements EntryTaker {
   }
 
   takeCommand(args: Args, end: number): void {
-    if (isMetadata(args)) this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
+    if (controlKind(args) === 'metadata') this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
     else this.take(unwrapOptional(args))
     if (this.changes.length > 0 && this.queue === null)
       this.engine.server.metadata.apply(this.changes.splice(0))

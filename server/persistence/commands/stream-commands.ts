@@ -2,13 +2,8 @@
  * The commands that recreate a stream: XADD for each entry, XSETID, XGROUP, and XCLAIM for each pending
  * entry. XNACK, XCFGSET and XIDMPRECORD have the form that older servers pass over.
  */
-import {
-  NACK_IDS_MAX,
-  OPTIONAL,
-  OPTIONAL_NACK,
-  type Word,
-  wrapOptional,
-} from '../../log/optional-commands.ts'
+import type { Word } from '../../log/control-records.ts'
+import { NACK_IDS_MAX, OPTIONAL, OPTIONAL_NACK, wrapOptional } from '../../log/optional-commands.ts'
 import type { StreamSink, StreamState } from '../../rdb/stream/stream-sink.ts'
 import type { EntryHead } from '../../rdb/write/image.ts'
 import type { Limits } from '../../values/limits.ts'

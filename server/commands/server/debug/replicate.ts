@@ -1,5 +1,5 @@
 /** DEBUG REPLICATE: sends a command to the replicas without running it here. */
-import { isMetadata } from '../../../engine/metadata/format.ts'
+import { controlKind } from '../../../log/control-records.ts'
 import type { DebugSubcommand } from './subcommand.ts'
 
 export const debugReplicate: DebugSubcommand = {
@@ -10,7 +10,8 @@ export const debugReplicate: DebugSubcommand = {
   summary: 'Sends a command to the replicas without running it here, so their data may differ.',
   run({ host, reply }, args) {
     const request = args.from(2)
-    if (isMetadata(request)) return reply.error('ERR Only the server itself can replicate its metadata')
+    if (controlKind(request) === 'metadata')
+      return reply.error('ERR Only the server itself can replicate its metadata')
     host.replicate(request)
     reply.ok()
   },

@@ -1,0 +1,70 @@
+/**
+ * What a primary adds to its log for other Holdfast servers. A control record is a PING with one argument,
+ * which Redis, Valkey and earlier releases pass over; its prefix names the kind, and the rest is the body.
+ * Logs contain these prefixes, so they must be recognised for ever.
+ */
+import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { Args } from '../../shared/resp/args.ts'
+
+const PREFIXES = {
+  /** A command that other servers lack (optional-commands.ts). */
+  command: 'holdfast ',
+  /** A change of the metadata (engine/metadata/format.ts). */
+  metadata: 'holdfast-metadata ',
+  /** A note for backups (backup-notes.ts). */
+  backup: 'holdfast-backup ',
+} as const
+
+type ControlKind = keyof typeof PREFIXES
+
+/** A string holds bytes, as Latin-1. */
+export type Word = string | Uint8Array
+
+const KINDS = Object.keys(PREFIXES) as ControlKind[]
+const PREFIX_MAX = Math.max(...KINDS.map(kind => PREFIXES[kind].length))
+const COLON = 58
+/** The most digits of a length. */
+const DIGITS_MAX = 10
+
+/** The words of its request. */
+export function controlRecord(kind: ControlKind, body: Word): Word[] {
+  return ['PING', joined([PREFIXES[kind], body])]
+}
+
+/** Null for any other request. */
+export function controlKind(args: Args): ControlKind | null {
+  if (args.argc !== 2 || !args.is(0, 'PING')) return null
+  return kindIn(args.text(1, PREFIX_MAX))
+}
+
+function kindIn(text: string): ControlKind | null {
+  return KINDS.find(kind => text.startsWith(PREFIXES[kind])) ?? null
+}
+
+/** Of a record of that kind; valid as long as `args`. */
+export function controlBody(args: Args, kind: ControlKind): Uint8Array {
+  return args.view(1).subarray(PREFIXES[kind].length)
+}
+
+/** A body for words of any bytes: each as its length, a colon, and its bytes. */
+export function packWords(words: readonly Word[]): Buffer {
+  return joined(words.flatMap(word => [`${word.length}:`, word]))
+}
+
+/** Null if there are no words, or they are malformed. */
+export function unpackWords(bytes: Uint8Array): Args | null {
+  const words: Uint8Array[] = []
+  for (let at = 0; at < bytes.length; ) {
+    const digits = bytes.subarray(at, at + DIGITS_MAX + 1).indexOf(COLON)
+    const length = digits > 0 ? latin1(bytes, at, digits) : ''
+    const start = at + digits + 1
+    at = start + Number(length)
+    if (!/^\d+$/.test(length) || at > bytes.length) return null
+    words.push(bytes.subarray(start, at))
+  }
+  return words.length === 0 ? null : Args.ofList(words)
+}
+
+function joined(pieces: readonly Word[]): Buffer {
+  return Buffer.concat(pieces.map(each => (typeof each === 'string' ? latin1Bytes(each) : each)))
+}
