@@ -12,6 +12,7 @@ import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { Replication } from './replication/replication.ts'
+import type { ShutdownOptions } from './scheduler/shutdown-step.ts'
 import type { Scripting } from './scripting/scripting.ts'
 import type { ClusterSearch } from './search/cluster/attachment.ts'
 import type { Search } from './search/search.ts'
@@ -56,19 +57,6 @@ export interface ConfigRewriter {
   rewriteNow(all: boolean): string | null
   /** Clients are served meanwhile. */
   rewrite(done: (failure: string | null) => void): void
-}
-
-export interface ShutdownOptions {
-  save: boolean | null
-  now: boolean
-  force: boolean
-  /**
-   * A primary first hands over to a replica, through the sentinels that watch it or, if there are none, by
-   * itself.
-   */
-  failover: boolean
-  /** A primary of a cluster refuses to shut down while it has slots. */
-  safe?: boolean
 }
 
 export interface ShutdownControl {

@@ -2,6 +2,10 @@
  * Continuous backups as a part of a node (docs/internals/backups.md). A primary puts marks into its log and
  * appoints an archiver; every server holds the log that is not archived yet; the appointed one uploads it.
  */
+
+import type { Files } from '../../shared/ports/files.ts'
+import type { Process } from '../../shared/ports/process.ts'
+import type { Timers } from '../../shared/ports/timers.ts'
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -15,12 +19,11 @@ import {
   type Restore,
   recordOfNote,
 } from '../log/backup-notes.ts'
-import { FileDisk } from '../node/disk/file-disk.ts'
-import type { NodePorts } from '../node/ports.ts'
-import type { ShutdownStep } from '../node/shutdown/shutdown.ts'
+import { FileDisk, type FileThreads } from '../persistence/files/file-disk.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Background } from '../scheduler/background.ts'
+import type { ShutdownStep } from '../scheduler/shutdown-step.ts'
 import type { Task } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import { Appointment, plain, REPORT_MS, reportText } from './appointment.ts'
@@ -56,6 +59,13 @@ interface Parts {
   readonly background: Background
 }
 
+interface Ports {
+  readonly files: Files
+  readonly threads: FileThreads | null
+  readonly timers: Timers
+  readonly process: Pick<Process, 'hostName'>
+}
+
 export class Backups {
   private readonly parts: Parts & ArchiverParts
   private readonly server: Server
@@ -84,7 +94,7 @@ export class Backups {
   /** A shutdown has passed its last upload. */
   private isClosed = false
 
-  constructor(parts: Parts, ports: NodePorts, store: StorePort) {
+  constructor(parts: Parts, ports: Ports, store: StorePort) {
     const { files, threads, timers } = ports
     const { background, cluster, engine, replication, turns } = parts
     const { server } = engine

@@ -17,10 +17,10 @@ import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { FileError } from '../../shared/ports/files.ts'
 import type { Engine } from '../engine/engine.ts'
-import { cutOff } from '../node/disk/cut-off.ts'
 import { AofError } from '../persistence/aof/aof-error.ts'
 import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
+import { cutOff } from '../persistence/files/cut-off.ts'
 
 const CHECK_USAGE =
   'Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>\n'

@@ -5,7 +5,7 @@ import { Drift } from '../shared-config/drift.ts'
 import { Peers } from '../shared-config/peers.ts'
 import { Sharing, type SharingParts } from '../shared-config/sharing.ts'
 import type { Subsystems } from '../subsystems.ts'
-import type { ConfigFile } from './disk/config-file.ts'
+import type { ConfigFile } from './config-file.ts'
 
 export function createSharing(
   parts: SharingParts,

@@ -2,7 +2,6 @@
  * Everything that a node gets from the outside. The ports belong to that one node, which closes them.
  * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
  */
-import type { Replacement } from '../../shared/disk/atomic-file.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -13,7 +12,8 @@ import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { StorePort } from '../backup/store.ts'
-import type { WorkerFile } from '../persistence/disk.ts'
+import type { FileThreads } from '../persistence/files/file-disk.ts'
+import type { FilePieces } from '../persistence/files/file-pieces.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -21,8 +21,6 @@ import type { Turns } from '../scheduler/turns.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
-import type { FilePieces } from './disk/file-pieces.ts'
-import type { FileEvents } from './disk/growing-file.ts'
 import type { Sessions } from './sessions.ts'
 
 export interface NodePorts {
@@ -70,16 +68,9 @@ export interface Listeners {
 }
 
 /** Work that other threads can take over. Each call returns null when none is available or worth it. */
-export interface Threads {
+export interface Threads extends FileThreads {
   /** Bytes of records that were copied before a change and wait for a snapshot's worker. */
   readonly copiedBytes: number
-  /** A snapshot that a worker writes to a file, which it creates after `open`. */
-  imageFile(
-    turns: Turns,
-    order: ImageOrder,
-    place: Replacement,
-    events: FileEvents,
-  ): (WorkerFile & { open(): void }) | null
   /** A snapshot that a worker sends to replicas. */
   imageStream(
     turns: Turns,

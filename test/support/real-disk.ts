@@ -1,7 +1,7 @@
 /** The disks of a node on the real file system, without the node. */
 import { systemThreads } from '../../server/io/threads/system-threads.ts'
-import { AppendFiles } from '../../server/node/disk/append-files.ts'
-import { FileDisk } from '../../server/node/disk/file-disk.ts'
+import { AppendFiles } from '../../server/persistence/files/append-files.ts'
+import { FileDisk } from '../../server/persistence/files/file-disk.ts'
 import type { Turns } from '../../server/scheduler/turns.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 

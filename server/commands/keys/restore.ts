@@ -16,12 +16,12 @@ import {
 import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
 import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
 import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
-import { logRestored } from '../../replication/log-restored.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
 import { allowanceFor } from '../memory-limit.ts'
 import { isPastAlready } from '../past-already.ts'
+import { logRestored } from './log-restored.ts'
 
 /** The latest time that a record can hold: the double below 2^63. */
 export const LATEST: number = 2 ** 63 - 1024

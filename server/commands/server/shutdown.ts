@@ -3,7 +3,8 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { NodeContext, ShutdownOptions } from '../../subsystems.ts'
+import type { ShutdownOptions } from '../../scheduler/shutdown-step.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 export const shutdown = command<NodeContext>({
   name: 'SHUTDOWN',

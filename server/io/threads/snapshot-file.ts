@@ -2,8 +2,8 @@
 
 import { unlink } from 'node:fs'
 import type { Replacement } from '../../../shared/disk/atomic-file.ts'
-import type { FileEvents } from '../../node/disk/growing-file.ts'
 import type { WorkerFile } from '../../persistence/disk.ts'
+import type { FileEvents } from '../../persistence/files/growing-file.ts'
 import type { ImageOrder } from '../../persistence/worker-image.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { ImageThread } from './image-thread.ts'

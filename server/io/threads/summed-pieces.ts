@@ -6,7 +6,7 @@ import type { Worker } from 'node:worker_threads'
 import { withView } from '../../../shared/bytes/view.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import type { OpenFile } from '../../../shared/ports/files.ts'
-import { type FilePieces, PIECE, type Piece, PlainPieces, STEP } from '../../node/disk/file-pieces.ts'
+import { type FilePieces, PIECE, type Piece, PlainPieces, STEP } from '../../persistence/files/file-pieces.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 
 /** How many pieces the thread may read ahead. */

@@ -6,9 +6,9 @@
 import type { Cluster } from '../../cluster/cluster.ts'
 import { successors } from '../../cluster/core/manual-failover.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { ShutdownStep } from '../shutdown/shutdown.ts'
 
 /** How long a replica has to begin, before the next one is asked. */
 const ASK_NEXT_MS = 500

@@ -1,8 +1,8 @@
 /** A CONFIG REWRITE that is under way may hold the server's new role, so it is completed first. */
 
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { ConfigFile } from '../disk/config-file.ts'
-import type { ShutdownStep } from './shutdown.ts'
+import type { ConfigFile } from '../config-file.ts'
 
 export function awaitRewrites(file: ConfigFile, turns: Turns): ShutdownStep {
   return function* ({ force }, abandoned) {

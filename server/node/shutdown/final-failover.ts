@@ -19,11 +19,11 @@ import type { Network } from '../../../shared/ports/network.ts'
 import { type KnownSentinel, watchSentinels } from '../../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import type { Listeners } from '../ports.ts'
 import { type Answer, SentinelError, SentinelLink } from './sentinel-link.ts'
-import type { ShutdownStep } from './shutdown.ts'
 import { PAUSE_MARGIN_MS } from './wait-for-replicas.ts'
 
 /** Redis's sentinels announce a new primary only some time after they name it, so they are asked. */

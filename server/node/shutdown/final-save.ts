@@ -1,11 +1,11 @@
 /** Saves the data set before the process ends, if SHUTDOWN SAVE asks for it or there are save points. */
 import type { Process } from '../../../shared/ports/process.ts'
+import type { FileDisk } from '../../persistence/files/file-disk.ts'
 import type { Persistence } from '../../persistence/persistence.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { FileDisk } from '../disk/file-disk.ts'
-import type { ShutdownStep } from './shutdown.ts'
 
 export function finalSave(
   persistence: Persistence,

@@ -5,9 +5,9 @@ import type { Aof } from '../../persistence/aof/aof.ts'
 import { SUPERSEDED } from '../../persistence/aof/append-disk.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { ShutdownStep } from './shutdown.ts'
 
 /**
  * While the first base is incomplete, no file contains the data yet, and as in Redis the process goes on.

@@ -11,13 +11,11 @@ import type { Log } from '../../../shared/ports/log.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
 import { HELLO_CHANNEL, SHUTTING_DOWN } from '../../../shared/replication/hello.ts'
 import type { Server } from '../../engine/server.ts'
+import type { ShutdownOptions, ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { runTask, type Task, waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { ShutdownControl, ShutdownOptions } from '../../subsystems.ts'
+import type { ShutdownControl } from '../../subsystems.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
-
-/** Something to do before the process ends; returns false when it failed and the process should go on. */
-export type ShutdownStep = (options: ShutdownOptions, abandoned: () => boolean) => Task<boolean>
 
 export class Shutdown implements ShutdownControl {
   /** Run in this order. */

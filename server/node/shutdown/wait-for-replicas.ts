@@ -4,8 +4,8 @@
  */
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
+import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { ShutdownStep } from './shutdown.ts'
 
 /**
  * The pause is longer than the wait, so that nothing is written between its end and the end of the process.

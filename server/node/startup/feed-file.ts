@@ -4,10 +4,10 @@
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import type { FileError, OpenFile } from '../../../shared/ports/files.ts'
+import { PlainPieces, STEP } from '../../persistence/files/file-pieces.ts'
 import type { LoadProgress } from '../../persistence/persistence.ts'
 import { perKeyUs } from '../../rdb/key-delay.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
-import { PlainPieces, STEP } from '../disk/file-pieces.ts'
 import type { LoadContext } from './load-context.ts'
 
 /** The longest time that other clients wait for their LOADING error, ms. */

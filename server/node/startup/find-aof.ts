@@ -30,7 +30,7 @@ import {
   partsAmong,
   unnamed,
 } from '../../persistence/aof/part-names.ts'
-import { NOT_REGULAR } from '../disk/append-files.ts'
+import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
 import { Fatal } from './load-context.ts'
 
 export class FindAof {

@@ -6,12 +6,12 @@
 import { orMissing } from '../../../shared/disk/attempt.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'
+import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
 import { isInvalid, reportRdb } from '../../persistence/load-report.ts'
 import { RdbLoader } from '../../persistence/rdb-loader.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
 import { RdbError } from '../../rdb/rdb-error.ts'
 import type { Task } from '../../scheduler/task.ts'
-import { NOT_REGULAR } from '../disk/append-files.ts'
 import { feedFile, openToRead } from './feed-file.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 

@@ -16,8 +16,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as round } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { FileDisk } from '../../../server/node/disk/file-disk.ts'
 import type { NewFile } from '../../../server/persistence/disk.ts'
+import type { FileDisk } from '../../../server/persistence/files/file-disk.ts'
 import { idle, realDisk } from '../../support/real-disk.ts'
 
 const MIB = 1024 * 1024

@@ -6,7 +6,12 @@ import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemThreads } from '../../../server/io/threads/system-threads.ts'
-import { type FilePieces, type Piece, PlainPieces, STEP } from '../../../server/node/disk/file-pieces.ts'
+import {
+  type FilePieces,
+  type Piece,
+  PlainPieces,
+  STEP,
+} from '../../../server/persistence/files/file-pieces.ts'
 import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { SystemFiles } from '../../../shared/io/disk/files.ts'

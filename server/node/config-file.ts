@@ -1,11 +1,11 @@
 /** The configuration file, as CONFIG REWRITE replaces it: completely and durably, or not at all. */
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
-import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
-import { directoryOf, orNull } from '../../../shared/disk/attempt.ts'
-import type { Server } from '../../engine/server.ts'
-import type { Turns } from '../../scheduler/turns.ts'
-import type { ConfigRewriter } from '../../subsystems.ts'
-import type { NodePorts } from '../ports.ts'
+import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { AtomicFile } from '../../shared/disk/atomic-file.ts'
+import { directoryOf, orNull } from '../../shared/disk/attempt.ts'
+import type { Server } from '../engine/server.ts'
+import type { Turns } from '../scheduler/turns.ts'
+import type { ConfigRewriter } from '../subsystems.ts'
+import type { NodePorts } from './ports.ts'
 
 export class ConfigFile implements ConfigRewriter {
   /** Number of rewrites that wait for the disk. */

@@ -3,11 +3,20 @@ import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import { AtomicFile, type Replacement } from '../../../shared/disk/atomic-file.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Files } from '../../../shared/ports/files.ts'
-import type { Disk, NewFile, WorkerFile } from '../../persistence/disk.ts'
-import type { ImageOrder } from '../../persistence/worker-image.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { Threads } from '../ports.ts'
+import type { Disk, NewFile, WorkerFile } from '../disk.ts'
+import type { ImageOrder } from '../worker-image.ts'
 import { type FileEvents, GrowingFile } from './growing-file.ts'
+
+export interface FileThreads {
+  /** A snapshot that a worker writes to a file, which it creates after `open`; null if none is free. */
+  imageFile(
+    turns: Turns,
+    order: ImageOrder,
+    place: Replacement,
+    events: FileEvents,
+  ): (WorkerFile & { open(): void }) | null
+}
 
 /** Size of one read in bytes. */
 const PIECE = 256 * 1024
@@ -21,13 +30,13 @@ interface Queued {
 export class FileDisk implements Disk {
   private readonly turns: Turns
   private readonly files: Files
-  private readonly threads: Threads | null
+  private readonly threads: FileThreads | null
   /** Whether growing files are synced periodically (`rdb-save-incremental-fsync`). */
   private readonly syncsEarly: () => boolean
   /** An abandoned file with the same name as the next may still be about to be removed. */
   private readonly queue: Queued[]
 
-  constructor(turns: Turns, files: Files, threads: Threads | null, syncsEarly: () => boolean) {
+  constructor(turns: Turns, files: Files, threads: FileThreads | null, syncsEarly: () => boolean) {
     this.turns = turns
     this.files = files
     this.threads = threads

@@ -6,8 +6,8 @@ import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import { type Replacement, SYNC_EVERY } from '../../../shared/disk/atomic-file.ts'
 import { BackgroundFile } from '../../../shared/disk/background-file.ts'
 import type { FileError, Files } from '../../../shared/ports/files.ts'
-import type { NewFile } from '../../persistence/disk.ts'
 import type { Turns } from '../../scheduler/turns.ts'
+import type { NewFile } from '../disk.ts'
 
 /** Size of one write in bytes. */
 const PIECE = 256 * 1024

@@ -6,8 +6,8 @@ import { latin1 } from '../../../shared/bytes/text.ts'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { attempt, directoryOf, failureOf, orMissing } from '../../../shared/disk/attempt.ts'
 import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
-import { type AppendDisk, type AppendFile, type Opened, Refused } from '../../persistence/aof/append-disk.ts'
 import type { Turns } from '../../scheduler/turns.ts'
+import { type AppendDisk, type AppendFile, type Opened, Refused } from '../aof/append-disk.ts'
 
 /**
  * Disk space that a file has beyond its end, and how much may be left of it before more is reserved. Thus

@@ -2,13 +2,13 @@
  * Logs a RESTORE in a form that every reader of the log accepts. One log feeds all replicas and the append
  * only file, and each server refuses a payload of a version that it does not know.
  */
-import type { Args } from '../../shared/resp/args.ts'
-import { fileTarget } from '../persistence/file-dialect.ts'
-import { lacking, TARGETS, type Target } from '../rdb/dialect.ts'
-import { dumpValue } from '../rdb/dump-payload.ts'
-import { featuresOfValue } from '../rdb/features.ts'
-import type { NodeContext } from '../subsystems.ts'
-import { targetOf } from './replica-dialect.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { fileTarget } from '../../persistence/file-dialect.ts'
+import { lacking, TARGETS, type Target } from '../../rdb/dialect.ts'
+import { dumpValue } from '../../rdb/dump-payload.ts'
+import { featuresOfValue } from '../../rdb/features.ts'
+import { targetOf } from '../../replication/replica-dialect.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 /**
  * Logs the key of argument 1, which has just been restored, and expires at `expireAt` or never (-1).
