@@ -1,6 +1,6 @@
 /* The directives and users with which a stopped appliance would start: its files, and the shared changes. */
-import { parsed } from '../../server/peers/schema.ts'
-import { type Entry, keyOf, listOf, text } from '../../server/shared-config/entry.ts'
+import { listOf, parsed, text } from '../../server/peers/schema.ts'
+import { type Entry, keyOf } from '../../server/shared-config/entry.ts'
 import { USUAL } from '../../server/shared-config/own-files.ts'
 import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
 import type { SavedState } from '../../server/shared-config/state-file.ts'

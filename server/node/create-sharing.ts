@@ -1,8 +1,9 @@
 /** The parts of a node that share its users and settings with other servers, or compare them. */
 
+import { Peers } from '../peers/peers.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
 import { Drift } from '../shared-config/drift.ts'
-import { Peers } from '../shared-config/peers.ts'
+import { SHARED_PROTOCOL, SILENCE_MS } from '../shared-config/protocol.ts'
 import { Sharing, type SharingParts } from '../shared-config/sharing.ts'
 import type { Subsystems } from '../subsystems.ts'
 import type { ConfigFile } from './config-file.ts'
@@ -13,12 +14,12 @@ export function createSharing(
   configFile: ConfigFile,
 ): Pick<Subsystems, 'sharing' | 'drift'> {
   const { replication, server } = parts.local
-  const peers = new Peers(replication.wiring)
+  const peers = new Peers(replication.wiring, SHARED_PROTOCOL)
   const drift = new Drift(replication, parts.cluster, peers)
   const sharing = server.store.bool('shared-config') ? new Sharing(parts, peers) : null
   if (sharing !== null) configFile.onRewrite = () => sharing.rewrites()
   cron.listeners.push(() => {
-    peers.cron()
+    peers.tick(SILENCE_MS + server.settings.quorumTimeoutMillis)
     drift.cron()
     sharing?.cron()
   })

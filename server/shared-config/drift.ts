@@ -8,11 +8,11 @@
 import { comparable } from '../../shared/acl/words.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Server } from '../engine/server.ts'
-import type { Address } from '../peers/address.ts'
+import { type Peer, type Peers, UNKNOWN_VERB } from '../peers/peers.ts'
 import type { Replication } from '../replication/replication.ts'
-import { keyOf, listOf, type Topic, text, topicOf } from './entry.ts'
+import { keyOf, type SharedKind, type Topic, topicOf } from './entry.ts'
 import { digestOf, valuesInForce } from './in-force.ts'
-import { NOT_SHARING, type Peers } from './peers.ts'
+import type { Verb } from './protocol.ts'
 
 export type Digests = [key: string, digest: string][]
 
@@ -45,12 +45,12 @@ export function differencesFrom(server: Server, digests: Digests): string[] {
 export class Drift {
   private readonly replication: Replication
   private readonly cluster: Cluster | null
-  private readonly peers: Peers
+  private readonly peers: Peers<Verb>
   private found: Topic[] = []
   private isWanted = false
   private dueAt = 0
 
-  constructor(replication: Replication, cluster: Cluster | null, peers: Peers) {
+  constructor(replication: Replication, cluster: Cluster | null, peers: Peers<Verb>) {
     this.replication = replication
     this.cluster = cluster
     this.peers = peers
@@ -72,20 +72,21 @@ export class Drift {
       return
     }
     this.dueAt = Infinity
-    this.peers.ask<string[]>(model, 'COMPARE', digestsOf(server), listOf(text), answer => {
-      const isUnknown = 'error' in answer && answer.error.startsWith(NOT_SHARING)
+    this.peers.ask<string[]>(model, 'COMPARE', digestsOf(server), answer => {
+      const isUnknown = 'error' in answer && answer.error.startsWith(UNKNOWN_VERB)
       this.dueAt = wiring.monotonicMs() + (isUnknown ? AFTER_REFUSAL_MS : AGAIN_MS)
-      if ('value' in answer) this.found = [...new Set(answer.value)].slice(0, DIFFERENCES_MAX).map(topicOf)
+      if ('value' in answer)
+        this.found = [...new Set(answer.value)].slice(0, DIFFERENCES_MAX).map(topicOf<SharedKind>)
       // A password that was set only there keeps us out, while the stream still flows.
       else this.found = /^NOAUTH|unauthenticated/.test(answer.error) ? [LOGIN] : []
     })
   }
 
-  private model(): Address | null {
+  private model(): Peer | null {
     const { replication, cluster } = this
     const { host, port } = replication.link
     if (replication.isReplica()) return replication.linkUp() ? { host, port } : null
     const first = cluster?.ranges()[0]?.owner
-    return first === undefined || first === cluster!.topology.myself ? null : this.peers.addressOf(first)
+    return first === undefined || first === cluster!.topology.myself ? null : first
   }
 }

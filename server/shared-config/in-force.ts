@@ -6,11 +6,12 @@ import { hashOf, type User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER, type Users } from '../../shared/acl/users.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { clientState } from '../../shared/client/client.ts'
+import { DIGITS } from '../catalog/stamp.ts'
 import { SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
-import { parsed } from '../peers/schema.ts'
+import { listOf, parsed, text } from '../peers/schema.ts'
 import { shown } from '../replication/handshake.ts'
-import { DIGITS, type Fact, keyOf, listOf, text } from './entry.ts'
+import { type Fact, keyOf } from './entry.ts'
 
 export function valueOfUser(user: User | undefined): string {
   return user === undefined ? '' : JSON.stringify(user.rules())

@@ -1,38 +1,32 @@
-/** The latest entry about each topic. Ledgers that have merged the same entries, in any order, are equal. */
+/** The catalog's map for users, directives and scripts: it knows SCRIPT FLUSH, and how much room is left. */
+import { assert } from '../../shared/bytes/assert.ts'
+import { DIGITS } from '../catalog/stamp.ts'
+import { keyOf, StampedMap } from '../catalog/stamped-map.ts'
 import { ENTRY_BYTES_MAX, KIND_BYTES_MAX } from '../engine/metadata/metadata.ts'
-import { DIGITS, type Entry, type Fact, FLUSH, keyOf, type Topic } from './entry.ts'
+import { type Entry, type Fact, FLUSH, type Topic } from './entry.ts'
 
 /** More than an entry takes in the metadata beyond its name and value. */
 const OVERHEAD_BYTES = 200
 
-export function bytesOf(fact: Fact | undefined): number {
+function bytesOf(fact: Fact | undefined): number {
   return fact === undefined ? 0 : OVERHEAD_BYTES + fact.name.length + fact.value.length
 }
 
-export class Ledger {
-  private readonly byKey = new Map<string, Entry>()
+export class Ledger extends StampedMap<Entry> {
   private readonly bytes = { setting: 0, user: 0, script: 0 }
   private sum = 0n
-
-  get size(): number {
-    return this.byKey.size
-  }
 
   get digest(): string {
     return this.sum.toString(16)
   }
 
-  get(topic: Topic): Entry | undefined {
-    return this.byKey.get(keyOf(topic))
+  override floor(topic: Topic): string {
+    return super.floor(topic) || (topic.kind === 'script' ? super.floor(FLUSH) : '')
   }
 
-  all(): Entry[] {
-    return [...this.byKey.values()]
-  }
-
-  /** The stamp that an entry about this topic has to exceed. */
-  floor(topic: Topic): string {
-    return (this.get(topic) ?? (topic.kind === 'script' ? this.get(FLUSH) : undefined))?.stamp ?? ''
+  /** Passwords do not wait behind scripts. */
+  override newerThan(theirs: ReadonlyMap<string, string>): Entry[] {
+    return super.newerThan(theirs).sort((a, b) => Number(a.kind === 'script') - Number(b.kind === 'script'))
   }
 
   /** For facts of one kind. Half of the metadata's room is left for what other shards take meanwhile. */
@@ -44,22 +38,27 @@ export class Ledger {
 
   /** Returns the topics that have changed: none if the entry is outdated. */
   merge(entry: Entry): Topic[] {
-    if (entry.stamp <= this.floor(entry)) return []
+    if (!this.isNews(entry)) return []
     const isFlushed = ({ kind, stamp }: Entry): boolean => kind === 'script' && stamp < entry.stamp
-    const changed = [entry, ...(keyOf(entry) === keyOf(FLUSH) ? this.all().filter(isFlushed) : [])]
-    for (const topic of changed) this.remove(topic)
-    this.byKey.set(keyOf(entry), entry)
-    this.count(entry, 1)
-    return changed
+    const flushed = keyOf(entry) === keyOf(FLUSH) ? this.all().filter(isFlushed) : []
+    for (const topic of flushed) this.put(topic, undefined)
+    this.put(entry, entry)
+    assert(
+      flushed.every(each => !this.isNews(each)),
+      'a flushed script cannot come back',
+    )
+    return [entry, ...flushed]
   }
 
-  remove(topic: Topic): void {
-    const entry = this.get(topic)
-    if (this.byKey.delete(keyOf(topic))) this.count(entry!, -1)
+  protected versionOf({ stamp }: Entry): string {
+    return stamp
   }
 
-  private count(entry: Entry, sign: 1 | -1): void {
-    this.bytes[entry.kind] += sign * bytesOf(entry)
-    this.sum ^= BigInt(`0x${entry.stamp.slice(DIGITS)}`)
+  protected replaced(before: Entry | undefined, after: Entry | undefined): void {
+    for (const entry of [before, after]) if (entry) this.sum ^= BigInt(`0x${entry.stamp.slice(DIGITS)}`)
+    const kind = (before ?? after)?.kind
+    if (kind !== undefined) this.bytes[kind] += bytesOf(after) - bytesOf(before)
+    const { setting, user, script } = this.bytes
+    assert(this.size > 0 || (this.sum === 0n && setting + user + script === 0), 'the sums follow the entries')
   }
 }

@@ -2,9 +2,10 @@
  * What this server's configuration says about the shared topics, and which of them a person has edited. What
  * CONFIG REWRITE and ACL SAVE write is no edit, and neither is putting back what they have replaced.
  */
+import { DIGITS } from '../catalog/stamp.ts'
 import { directives } from '../config/table.ts'
 import type { Server } from '../engine/server.ts'
-import { DIGITS, type Fact, keyOf, type SharedKind, type Topic, topicOf } from './entry.ts'
+import { type Fact, keyOf, type SharedKind, type Topic, topicOf } from './entry.ts'
 import { digestOf, userOf, valueOfUser, valuesInForce } from './in-force.ts'
 import { passwordEditOf, rightsOf } from './password-edit.ts'
 import { NEW_PASSWORDS, type SavedState } from './state-file.ts'
@@ -41,7 +42,7 @@ export class OwnFiles {
     const edits: Fact[] = []
     this.allChannels = allChannels
     for (const key of new Set([...values.keys(), ...this.unedited.keys()])) {
-      const topic = topicOf(key)
+      const topic = topicOf<SharedKind>(key)
       if (!kinds.includes(topic.kind)) continue
       const isUser = topic.kind === 'user'
       // Another release shares other directives.
@@ -108,7 +109,7 @@ export class OwnFiles {
   expect(kinds: readonly SharedKind[], values: ReadonlyMap<string, string>): (() => void) | null {
     const next = new Map<string, string[]>()
     for (const key of new Set([...values.keys(), ...this.unedited.keys()])) {
-      const topic = topicOf(key)
+      const topic = topicOf<SharedKind>(key)
       if (!kinds.includes(topic.kind)) continue
       const value = this.normal(topic, values.get(key) ?? '')
       const known = this.unedited.get(key) ?? ['']

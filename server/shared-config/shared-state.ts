@@ -2,27 +2,27 @@
  * Keeps three things in line with the ledger: what is in force, the metadata, and the state file
  * (docs/internals/shared-config.md). Entries come from commands, the metadata, other shards and edited files.
  */
+
 import type { User } from '../../shared/acl/user.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Files } from '../../shared/ports/files.ts'
+import { logTogether } from '../catalog/logging.ts'
+import { follows, stampOf, timeOf } from '../catalog/stamp.ts'
+import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import type { Local } from '../peers/local.ts'
 import { shown } from '../replication/handshake.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import {
-  DIGITS,
   type Entry,
   type Fact,
   FLUSH,
-  follows,
   formatEntry,
   keyOf,
   parseEntry,
   SHARED_KINDS,
   type SharedKind,
-  stampOf,
   type Topic,
-  timeOf,
 } from './entry.ts'
 import { enforceSetting, enforceUsers, valuesInForce, warnOf } from './in-force.ts'
 import { Ledger } from './ledger.ts'
@@ -158,7 +158,7 @@ export class SharedState {
   }
 
   private stamp(topic: Topic, ms: number): string {
-    return stampOf(ms, this.server.random.hex(DIGITS), this.ledger.floor(topic))
+    return stampOf(ms, this.server.random, this.ledger.floor(topic))
   }
 
   /** Later than everything that the change replaces, whatever the clocks say. */
@@ -201,7 +201,7 @@ export class SharedState {
       this.isSuperseded && metadata.entries('user').length + metadata.entries('setting').length > 0
     const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
     if (undoes) this.isSuperseded = false
-    for (const entry of undone) ledger.remove(entry)
+    for (const entry of undone) ledger.put(entry, undefined)
     const found = [...topics, ...undone].flatMap(topic => stored(topic) ?? [])
     this.changed([...undone, ...found.flatMap(entry => ledger.merge(entry))], isWhole)
     for (const topic of topics) {
@@ -255,27 +255,24 @@ export class SharedState {
   /** Brings the metadata up to date, in one transaction, if this server may add to the log now. */
   private log(): void {
     const { server, unlogged } = this
-    const { clients, metadata, pauses, replicationLog } = server
-    const { propagation } = this.local.replication.wiring.engine
+    const { metadata } = server
     const announces = this.wasReplica && metadata.get('setting', PROMOTED) === undefined
     if (unlogged.size === 0 && !announces) return
     // A transaction may begin a pause itself, and its reply counts on the log.
-    const isAdmitted = clients.current !== null && propagation.inTransaction
-    if (this.isReplica || server.loading || pauses.frozen || (pauses.until !== 0 && !isAdmitted)) return
-    const wraps = !propagation.inTransaction
-    if (wraps) propagation.begin()
-    if (announces) metadata.set('setting', PROMOTED, '')
-    for (const topic of [...unlogged.values()]) {
-      const entry = this.ledger.get(topic)
-      if (entry === undefined) metadata.delete(topic.kind, topic.name)
-      else if (metadata.get(topic.kind, topic.name) !== formatEntry(entry)) {
-        const error = metadata.set(topic.kind, topic.name, formatEntry(entry))
-        if (error !== null) server.logger.warning(`Shared config: replicas miss a change: ${error}`)
+    const { inTransaction } = this.local.replication.wiring.engine.propagation
+    if (!mayAppend(server, inTransaction && server.clients.current !== null ? 'admitted' : 'change')) return
+    logTogether(this.local, () => {
+      if (announces) metadata.set('setting', PROMOTED, '')
+      for (const topic of [...unlogged.values()]) {
+        const entry = this.ledger.get(topic)
+        if (entry === undefined) metadata.delete(topic.kind, topic.name)
+        else if (metadata.get(topic.kind, topic.name) !== formatEntry(entry)) {
+          const error = metadata.set(topic.kind, topic.name, formatEntry(entry))
+          if (error !== null) server.logger.warning(`Shared config: replicas miss a change: ${error}`)
+        }
       }
-    }
-    unlogged.clear()
-    if (wraps) propagation.commit()
-    if (clients.current !== null && replicationLog.active) clients.current.logged = replicationLog.end
+      unlogged.clear()
+    })
   }
 
   private save(): void {

@@ -11,22 +11,23 @@ import { latin1 } from '../../shared/bytes/text.ts'
 import { isLocal } from '../../shared/client/local.ts'
 import type { SharedUsers, UserFile } from '../../shared/command/context.ts'
 import type { Files } from '../../shared/ports/files.ts'
+import { AntiEntropy } from '../catalog/anti-entropy.ts'
+import { afterForwarding, type Done, replyAfter } from '../catalog/forwarding.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { directiveName, isShared } from '../config/shared-directives.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Server } from '../engine/server.ts'
 import type { Local } from '../peers/local.ts'
+import { isRefusal, type Peers, UNKNOWN_VERB } from '../peers/peers.ts'
 import type { Script } from '../scripting/script-cache.ts'
 import type { Scripting } from '../scripting/scripting.ts'
-import { type Change, type Pairs, valueIn } from './change.ts'
+import { type Change, type Pairs, resolve, valueIn } from './change.ts'
 import { demandLikeWrites } from './demands.ts'
-import { type Fact, FLUSH } from './entry.ts'
-import { valueOfUser } from './in-force.ts'
+import { type Entry, type Fact, FLUSH } from './entry.ts'
+import { enforceUsers, valueOfUser } from './in-force.ts'
 import { admitsAsNode, lockOut, provideNodeUser } from './node-login.ts'
-import { OtherShards } from './other-shards.ts'
-import type { Peers } from './peers.ts'
+import { codecOf, type Verb } from './protocol.ts'
 import { SharedState } from './shared-state.ts'
-import { replyAfter, Submissions } from './submissions.ts'
 
 export interface SharingParts {
   readonly local: Local
@@ -39,17 +40,19 @@ export class Sharing implements SharedUsers {
   readonly state: SharedState
   private readonly server: Server
   private readonly ctx: ServerContext
-  private readonly shards: OtherShards | null
-  private readonly submissions: Submissions
+  private readonly local: Local
+  private readonly peers: Peers<Verb>
+  private readonly shards: AntiEntropy<Entry>
   private hasWarnedOfScripts = false
 
-  constructor({ local, scripting, cluster, files }: SharingParts, peers: Peers) {
+  constructor({ local, scripting, cluster, files }: SharingParts, peers: Peers<Verb>) {
     const { server, replication } = local
+    this.local = local
+    this.peers = peers
     this.server = server
     this.ctx = replication.wiring.engine.ctx
     this.state = new SharedState(local, scripting, files)
-    this.shards = cluster && new OtherShards(local, cluster, this.state.ledger, peers)
-    this.submissions = new Submissions(local, this.state, peers, this.shards)
+    this.shards = new AntiEntropy(local, cluster, codecOf(this.state, peers))
     server.host.sharedUsers = this
     demandLikeWrites(server, replication.wiring.gates)
     server.store.onChange(['masteruser', 'masterauth'], () => provideNodeUser(server))
@@ -66,7 +69,7 @@ export class Sharing implements SharedUsers {
 
   cron(): void {
     this.state.cron()
-    this.shards?.cron()
+    this.shards.cron()
   }
 
   /** CONFIG REWRITE begins. Returns what to call when the file is replaced. */
@@ -76,7 +79,7 @@ export class Sharing implements SharedUsers {
 
   /** See `replyAfter` for `result`. */
   submit(change: Change, result?: () => string | number): void {
-    replyAfter(this.ctx, done => this.submissions.submit(this.ctx, change, done), result)
+    replyAfter(this.ctx, done => this.make(change, done), result)
   }
 
   setUser(name: string, rules: readonly string[]): void {
@@ -109,7 +112,7 @@ export class Sharing implements SharedUsers {
     const names = [...new Set([...before.keys(), ...loaded.keys()])].filter(name => name !== NODE_USER)
     const pairs: Pairs = names.map(name => [name, valueOfUser(loaded.get(name))])
     replyAfter(this.ctx, done =>
-      this.submissions.submit(this.ctx, { does: 'users', pairs }, failure => {
+      this.make({ does: 'users', pairs }, failure => {
         if (failure !== null) return done(failure)
         taken()
         done(nodeUser ? this.putNodeUser(nodeUser) : null)
@@ -139,15 +142,11 @@ export class Sharing implements SharedUsers {
     if (refusal !== null) return ctx.reply.error(refusal)
     const password = valueIn(pairs, 'requirepass')
     replyAfter(ctx, done =>
-      this.submissions.submit(
-        ctx,
-        { does: 'config', pairs: pairs.filter(([name]) => isShared(name)) },
-        error => {
-          if (error !== null) store.set(previous)
-          else if (password !== undefined) store.put('requirepass', [password])
-          done(error)
-        },
-      ),
+      this.make({ does: 'config', pairs: pairs.filter(([name]) => isShared(name)) }, error => {
+        if (error !== null) store.set(previous)
+        else if (password !== undefined) store.put('requirepass', [password])
+        done(error)
+      }),
     )
   }
 
@@ -160,7 +159,7 @@ export class Sharing implements SharedUsers {
     if (ledger.hasRoom([fact]))
       return replyAfter(
         ctx,
-        done => this.submissions.record([fact], done),
+        done => this.record([fact], done),
         () => name,
       )
     if (!this.hasWarnedOfScripts)
@@ -172,9 +171,44 @@ export class Sharing implements SharedUsers {
   flushScripts(): void {
     this.hasWarnedOfScripts = false
     if (!this.server.keyspace.state.isReplica)
-      return replyAfter(this.ctx, done => this.submissions.record([{ ...FLUSH, value: '' }], done))
+      return replyAfter(this.ctx, done => this.record([{ ...FLUSH, value: '' }], done))
     this.state.resetScripts()
     this.ctx.reply.ok()
+  }
+
+  /** A replica passes the change to its primary. */
+  private make(change: Change, done: Done): void {
+    const { ctx, local, peers, server } = this
+    if (!server.keyspace.state.isReplica) {
+      const facts = resolve(server, this.state, change, isLocal(ctx.client))
+      return typeof facts === 'string' ? done(facts) : this.record(facts, done)
+    }
+    if (!ctx.mayWait())
+      return done('READONLY Only the primary changes shared users and settings inside a transaction')
+    const { host, port } = local.replication.link
+    const explain = (error: string): string =>
+      `Users and shared settings are changed by the primary ${host}:${port}, which ` +
+      (isRefusal(error) ? `refuses masteruser: ${error}` : `has not answered: ${peers.reasonOf(error)}`)
+    peers.ask<number>({ host, port }, 'CHANGE', change, answer => {
+      if ('error' in answer && answer.error.startsWith(UNKNOWN_VERB)) done(this.makeAlone(change))
+      else afterForwarding(local, answer, explain, done)
+    })
+  }
+
+  /** On a primary. */
+  private record(facts: readonly Fact[], done: Done): void {
+    this.shards.spread(this.state.record(facts), done)
+  }
+
+  /** Under a primary that shares nothing, every server is changed by itself. */
+  private makeAlone(change: Change): string | null {
+    const { server } = this
+    const facts = resolve(server, this.state, change, false)
+    if (typeof facts === 'string') return facts
+    const users = facts.filter(({ kind }) => kind === 'user').map(fact => ({ ...fact, sinceMs: Infinity }))
+    enforceUsers(server, users)
+    server.logger.warning("Shared config: a change stays on this server: its primary lacks 'shared-config'.")
+    return null
   }
 
   /** Returns the error, or null. */

@@ -8,8 +8,8 @@ import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orMissing } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import { parsed, record } from '../peers/schema.ts'
-import { type Entry, entries, listOf, pairsOf, text } from './entry.ts'
+import { listOf, pairsOf, parsed, record, text } from '../peers/schema.ts'
+import { type Entry, entries } from './entry.ts'
 
 export interface SavedState {
   readonly entries: readonly Entry[]

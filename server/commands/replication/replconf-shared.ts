@@ -1,35 +1,25 @@
-/**
- * REPLCONF SHARED-...: what servers ask each other about users and settings; see server/shared-
- * config/peers.ts.
- */
+/** REPLCONF SHARED-...: what servers ask each other about users and settings (server/shared-config). */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { directiveName } from '../../config/shared-directives.ts'
-import { parsed, type Schema } from '../../peers/schema.ts'
+import { verbIn } from '../../peers/peers.ts'
 import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
-import { CHANGE, type Change } from '../../shared-config/change.ts'
+import type { Change } from '../../shared-config/change.ts'
 import { type Digests, differencesFrom } from '../../shared-config/drift.ts'
-import { type Entry, entries, keyOf, pairsOf, text } from '../../shared-config/entry.ts'
-import type { Index } from '../../shared-config/other-shards.ts'
-import type { Verb } from '../../shared-config/peers.ts'
+import type { Entry } from '../../shared-config/entry.ts'
+import { SHARED_PROTOCOL, type Verb } from '../../shared-config/protocol.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const BODIES: Readonly<Record<Verb, Schema>> = {
-  CHANGE,
-  MERGE: entries,
-  INDEX: text,
-  COMPARE: pairsOf(text),
-  ELSEWHERE: text,
-}
 /** These need neither the directive nor the right to change users. */
 const QUESTIONS: readonly Verb[] = ['COMPARE', 'ELSEWHERE']
 
 /** Returns false, without a reply, for a request that this server does not know. */
 export function answerShared(ctx: NodeContext, args: Args): boolean {
-  const verb = (Object.keys(BODIES) as Verb[]).find(each => args.is(1, `SHARED-${each}`))
+  const { prefix, verbs, decode } = SHARED_PROTOCOL
+  const verb = verbIn(args, prefix, verbs)
   if (verb === undefined || (!QUESTIONS.includes(verb) && ctx.node.sharing === null)) return false
   const error = refusal(ctx, verb)
-  const body = error === null ? parsed(args.text(2), BODIES[verb]) : null
+  const body = error === null ? decode(args.text(2), verbs[verb].request) : null
   if (body === null) ctx.reply.error(error ?? `ERR REPLCONF SHARED-${verb}: not a request of a server`)
   else answer(ctx, verb, body)
   return true
@@ -50,7 +40,7 @@ function refusal({ client, node, server }: NodeContext, verb: Verb): string | nu
 }
 
 function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: unknown): void {
-  const send = (value: Index | string[] | boolean): void => reply.bulkText(JSON.stringify(value))
+  const send = (value: unknown): void => reply.bulkText(JSON.stringify(value))
   if (verb === 'COMPARE') return send(differencesFrom(server, body as Digests))
   if (verb === 'ELSEWHERE') {
     const name = directiveName(body as string)
@@ -58,13 +48,10 @@ function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: 
   }
   const sharing = node.sharing!
   const { ledger } = sharing.state
-  if (verb === 'INDEX')
-    return send(
-      body === ledger.digest || ledger.all().map((each): [string, string] => [keyOf(each), each.stamp]),
-    )
+  if (verb === 'INDEX') return send(ledger.compare(body as string))
   if (verb === 'MERGE') {
     sharing.state.merge(body as Entry[])
-    return send(true)
+    return send(!(body as Entry[]).some(entry => ledger.overrules(entry)))
   }
   // Under `quorum-writes optional` the replica's client may have asked for it.
   client.quorumWrites = true

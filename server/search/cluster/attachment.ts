@@ -6,6 +6,7 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { Local } from '../../peers/local.ts'
+import { verbIn } from '../../peers/peers.ts'
 import type { Search } from '../search.ts'
 import { isReplayed } from '../stored.ts'
 import { changesDefinitions } from './local-search.ts'
@@ -25,9 +26,7 @@ const VERBS: Readonly<Record<Verb, number>> = {
 
 /** The verb of a REPLCONF, if it is one of ours. */
 export function verbOf(args: Args): Verb | undefined {
-  return args.argc === 3
-    ? (Object.keys(VERBS) as Verb[]).find(verb => args.is(1, `SEARCH-${verb}`))
-    : undefined
+  return verbIn(args, 'SEARCH', VERBS)
 }
 
 export class ClusterSearch {

@@ -3,37 +3,33 @@
  * until the other shards have the change. A replica passes the command to its primary, and waits until the
  * stream has brought it back.
  */
+
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import type { AntiEntropy } from '../../catalog/anti-entropy.ts'
+import { afterForwarding, type Done, NEW_PRIMARY, replyAfter } from '../../catalog/forwarding.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
+import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Local } from '../../peers/local.ts'
+import type { Peers } from '../../peers/peers.ts'
 import { Captured } from '../../scripting/captured.ts'
-import { NO_ANSWER } from '../../shared-config/peers.ts'
-import { type Done, replyAfter } from '../../shared-config/submissions.ts'
 import { SearchError } from '../error.ts'
 import { textsOf } from '../words.ts'
 import type { SlotMap } from './coverage.ts'
 import { keyRulesOf, keyTestOf } from './key-rules.ts'
-import { isRefusal, type Links, reasonOf } from './links.ts'
 import type { LocalSearch } from './local-search.ts'
-import type { Change, Purge } from './protocol.ts'
+import type { Change, Purge, Verb } from './protocol.ts'
 import type { Register } from './register.ts'
-import type { Spreading } from './spreading.ts'
-
-/** The longest that a reply waits for a replica's own stream, and how often that is looked at. */
-const STREAM_MS = 1000
-const LOOK_MS = 2
-const NEW_PRIMARY = 'TRYAGAIN The primary has changed meanwhile'
 
 interface Surroundings {
-  readonly node: Local
+  readonly local: Local
   readonly search: LocalSearch
   readonly map: SlotMap
-  readonly links: Links
+  readonly peers: Peers<Verb>
   readonly register: Register
-  readonly spreading: Spreading
+  readonly antiEntropy: AntiEntropy<Change>
 }
 
 /** FT.DROPINDEX with DD, and FT.DROP without KEEPDOCS. Clients send an empty argument for none. */
@@ -53,20 +49,21 @@ export class Changes {
 
   /** `name` is the command's standard name; `plain` runs it on this node and replies OK or an error. */
   run(ctx: ServerContext, name: string, args: Args, plain: () => void): void {
-    const { node, register, spreading } = this.around
+    const { register, antiEntropy } = this.around
+    const { isReplica } = ctx.server.keyspace.state
     const words = [name, ...textsOf(args, 1)]
     if (!ctx.mayWait()) {
       if (deletesDocuments(words) && !this.around.map.isAlone)
         throw new SearchError('ERR In a cluster, documents cannot be dropped in a transaction or script')
-      return node.replication.isReplica() ? plain() : spreading.spread(register.record(plain))
+      return isReplica ? plain() : antiEntropy.spread(register.record(plain))
     }
     if (deletesDocuments(words)) return this.dropWithDocuments(ctx, args)
-    if (node.replication.isReplica()) return replyAfter(ctx, done => this.forward(words, done))
+    if (isReplica) return replyAfter(ctx, done => this.forward(words, done))
     let error: string | null = null
     const changes = register.record(() => {
       error = this.errorOf(ctx, plain)
     })
-    replyAfter(ctx, done => this.spread(changes, failure => done(error ?? failure)))
+    replyAfter(ctx, done => antiEntropy.spread(changes, failure => done(error ?? failure)))
   }
 
   /** PURGE: deletes the documents of this shard. A key that is on its way would survive at the other end. */
@@ -80,7 +77,7 @@ export class Changes {
 
   /** The index goes last, so that after a failure the same command deletes what is left. */
   private dropWithDocuments(ctx: ServerContext, args: Args): void {
-    const { links, map, search } = this.around
+    const { map, peers, search } = this.around
     const { myself } = map.topology
     const purge = {
       index: search.indexes.get(args.text(1), 'Unknown Index name').name,
@@ -93,7 +90,7 @@ export class Changes {
       const end = (): void => (failure === null ? this.drop(purge.index, done) : done(failure))
       if (left.size === 0) end()
       for (const node of [...left]) {
-        links.ask(node, 'PURGE', purge, answer => {
+        peers.ask(node, 'PURGE', purge, answer => {
           if ('error' in answer) failure ??= this.notPurged(node, answer.error)
           if (left.delete(node) && left.size === 0) end()
         })
@@ -103,28 +100,20 @@ export class Changes {
 
   private notPurged(node: ClusterNode, error: string): string {
     const code = error.startsWith('NOPERM') ? 'NOPERM' : 'TRYAGAIN'
-    const shard = this.around.links.nameOf(node)
-    return `${code} The index stays: the shard at ${shard} has kept its documents: ${reasonOf(error)}`
+    const { peers } = this.around
+    const shard = peers.nameOf(node)
+    return `${code} The index stays: the shard at ${shard} has kept its documents: ${peers.reasonOf(error)}`
   }
 
   private drop(index: string, done: Done): void {
-    const { node, register, search } = this.around
-    if (node.replication.isReplica()) return this.forward(['FT.DROPINDEX', index], done)
-    if (!register.mayLog)
+    const { antiEntropy, local, register, search } = this.around
+    if (local.server.keyspace.state.isReplica) return this.forward(['FT.DROPINDEX', index], done)
+    if (!mayAppend(local.server))
       return done('TRYAGAIN The documents are deleted, but writes are paused: the index stays')
     const { catalog } = search
-    this.spread(
+    antiEntropy.spread(
       register.record(() => catalog.has(index) && catalog.drop(index)),
       done,
-    )
-  }
-
-  private spread(changes: readonly Change[], done: Done): void {
-    const { state } = this.around.node.server.keyspace
-    const followed = state.primariesFollowed
-    // The commit offset of another primary says nothing about this change.
-    this.around.spreading.spread(changes, () =>
-      done(state.primariesFollowed === followed ? null : NEW_PRIMARY),
     )
   }
 
@@ -141,24 +130,16 @@ export class Changes {
   }
 
   private forward(words: readonly string[], done: Done): void {
-    const { links, map, node } = this.around
+    const { local, map, peers } = this.around
     const { primary } = map.topology.myself
     if (primary === null) return done(NEW_PRIMARY)
-    const fail = (error: string): void => {
-      const why = `Indexes are changed by the primary ${links.nameOf(primary)}: ${reasonOf(error)}`
-      done(error.startsWith(NO_ANSWER) ? `MASTERDOWN ${why}` : isRefusal(error) ? `ERR ${why}` : error)
-    }
-    links.ask(primary, 'CHANGE', words, changed => {
-      if ('error' in changed) return fail(changed.error)
-      links.ask<number>(primary, 'OFFSET', true, offset =>
-        'error' in offset ? done(null) : this.awaitStream(offset.value, node.now() + STREAM_MS, done),
+    const explain = (error: string): string =>
+      `Indexes are changed by the primary ${peers.nameOf(primary)}: ${peers.reasonOf(error)}`
+    peers.ask(primary, 'CHANGE', words, changed => {
+      if ('error' in changed) return afterForwarding(local, changed, explain, done)
+      peers.ask<number>(primary, 'OFFSET', true, offset =>
+        'error' in offset ? done(null) : afterForwarding(local, offset, explain, done),
       )
     })
-  }
-
-  private awaitStream(offset: number, deadline: number, done: Done): void {
-    const { server, now, after } = this.around.node
-    if (server.replicationLog.end >= offset || now() >= deadline) done(null)
-    else after(LOOK_MS, () => this.awaitStream(offset, deadline, done))
   }
 }

@@ -10,14 +10,14 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { formatRanges } from '../../cluster/slot-ranges.ts'
 import type { Local } from '../../peers/local.ts'
+import { type Answer, isRefusal, type Peers } from '../../peers/peers.ts'
 import type { Run } from '../aggregate/stages.ts'
 import { bytesOf } from '../aggregate/value.ts'
 import { SearchError } from '../error.ts'
 import { Pace, type Steps, type Task } from '../steps.ts'
 import { type SlotMap, slotsIn } from './coverage.ts'
-import { isDown, isRefusal, type Links, reasonOf } from './links.ts'
 import type { Parts } from './parts.ts'
-import type { Ask, Item, Page, Part } from './protocol.ts'
+import type { Ask, Item, Page, Part, Verb } from './protocol.ts'
 import type { Found, Question } from './question.ts'
 
 /** For how long slots are asked for again; it covers a slot's commit and a fast failover. */
@@ -27,10 +27,10 @@ const PAUSE_MS = 20
 const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
 
 export interface Surroundings {
-  readonly node: Local
+  readonly local: Local
   readonly cluster: Cluster
   readonly map: SlotMap
-  readonly links: Links
+  readonly peers: Peers<Verb>
   readonly parts: Parts
 }
 
@@ -70,15 +70,15 @@ export class Gathering {
   }
 
   *gather(): Task<Found> {
-    const { node } = this.around
+    const { local } = this.around
     try {
       yield* this.round(this.firstErrands())
       if (this.open.size === 0) return this.joined()
-      const deadline = node.now() + PATIENCE_MS
+      const deadline = local.now() + PATIENCE_MS
       while (this.open.size > 0) {
         if (this.open.values().every(({ target }) => target === null)) {
-          if (node.now() >= deadline) throw new SearchError(`TRYAGAIN ${this.trouble}`)
-          yield wake => node.after(PAUSE_MS, wake)
+          if (local.now() >= deadline) throw new SearchError(`TRYAGAIN ${this.trouble}`)
+          yield wake => local.after(PAUSE_MS, wake)
         }
         yield* this.round(this.laterErrands())
       }
@@ -139,14 +139,14 @@ export class Gathering {
   }
 
   private send(errand: Errand): void {
-    const { links, node } = this.around
-    if (isDown(errand.node)) {
+    const { local, peers } = this.around
+    if (peers.isDown(errand.node)) {
       errand.outcome = 'NOANSWER it is down'
       return
     }
     const pages: Page[] = []
-    const timeoutMs = this.question.timeoutMs ?? node.server.store.number('search-timeout')
-    const answered = (answer: { value: Page } | { error: string }): boolean => {
+    const timeoutMs = this.question.timeoutMs ?? local.server.store.number('search-timeout')
+    const answered = (answer: Answer<Page>): boolean => {
       if (this.isOver) return false
       errand.outcome = 'error' in answer ? answer.error : this.keep(pages, answer.value)
       if (errand.outcome === null) return true
@@ -155,7 +155,8 @@ export class Gathering {
       wake?.()
       return false
     }
-    links.ask(errand.node, 'ASK', errand.ask, answered, timeoutMs || Infinity)
+    const workMs = timeoutMs || Infinity
+    peers.submit({ to: errand.node, verb: 'ASK', body: errand.ask, next: 'MORE', workMs, answered })
   }
 
   /** Returns the part when it is whole, or an error. */
@@ -172,13 +173,15 @@ export class Gathering {
   }
 
   private take({ node, ask, outcome }: Errand): void {
-    const { cluster, links } = this.around
+    const { cluster, peers } = this.around
     const part = typeof outcome === 'string' ? null : outcome!
     if (part !== null) this.found.push(part)
     if (part?.claims === null) return
     const why =
-      part === null ? reasonOf(outcome as string).replace(/^TRYAGAIN /, '') : 'its slots are changing hands'
-    const trouble = `The shard at ${links.nameOf(node)} cannot answer: ${why}`
+      part === null
+        ? peers.reasonOf(outcome as string).replace(/^TRYAGAIN /, '')
+        : 'its slots are changing hands'
+    const trouble = `The shard at ${peers.nameOf(node)} cannot answer: ${why}`
     if (typeof outcome === 'string' && !PASSING.test(outcome))
       throw new SearchError(isRefusal(outcome) ? `ERR ${trouble}` : outcome)
     const claimed = new Uint8Array(SLOT_COUNT)

@@ -1,10 +1,21 @@
-/**
- * What the nodes of a cluster ask each other about search: `REPLCONF SEARCH-<verb> <JSON>`, answered with
- * JSON or an error. A node of another release must understand it, so what changes its meaning gets a new
- * verb.
- */
-import { count, flag, oneOf, orNull, record, type Schema, word } from '../../peers/schema.ts'
-import { listOf, pairsOf, text } from '../../shared-config/entry.ts'
+/** What the nodes of a cluster ask each other about search. */
+import { stamp } from '../../catalog/stamp.ts'
+import { versions } from '../../catalog/stamped-map.ts'
+import { NodeFlag } from '../../cluster/cluster-node.ts'
+import type { Protocol } from '../../peers/peers.ts'
+import {
+  count,
+  flag,
+  listOf,
+  oneOf,
+  orNull,
+  pairsOf,
+  parsed,
+  record,
+  type Schema,
+  text,
+  word,
+} from '../../peers/schema.ts'
 import type { Row } from '../aggregate/value.ts'
 
 export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'CHANGE' | 'OFFSET'
@@ -63,7 +74,7 @@ export interface Change {
   readonly name: string
   /** As in the metadata; null if it was dropped. */
   readonly value: string | null
-  /** As in `server/shared-config/entry.ts`; zeros for a definition that was made outside the cluster. */
+  /** Zeros for a definition that was made outside the cluster. */
   readonly stamp: string
 }
 
@@ -73,23 +84,18 @@ export interface Purge {
 }
 
 const keyRules = orNull(listOf(text))
-const stamp: Schema = value => typeof value === 'string' && /^[0-7][0-9a-f]{23}$/.test(value)
 const changes = listOf(record({ kind: oneOf(DEFINITION_KINDS), name: text, value: orNull(text), stamp }))
 const words: Schema = value => listOf(text)(value) && (value as string[]).length >= 2
-const pair =
-  (first: Schema, second: Schema): Schema =>
-  value =>
-    Array.isArray(value) && first(value[0]) && second(value[1])
 
 const page = record({
-  claims: orNull(record({ settled: text, arriving: text, leaving: listOf(pair(count, word)) })),
+  claims: orNull(record({ settled: text, arriving: text, leaving: pairsOf(word, count) })),
   total: count,
   keys: listOf(text),
-  items: listOf(pair(orNull(text), Array.isArray)),
+  items: pairsOf(Array.isArray, orNull(text)),
   hasMore: flag,
 })
 
-export const SHAPES: Readonly<Record<Verb, { readonly request: Schema; readonly answer: Schema }>> = {
+const verbs: Protocol<Verb>['verbs'] = {
   ASK: {
     request: record({
       words,
@@ -103,8 +109,7 @@ export const SHAPES: Readonly<Record<Verb, { readonly request: Schema; readonly 
     answer: page,
   },
   MORE: { request: flag, answer: page },
-  /** A digest of all definitions; true if it is ours, else the version of each. */
-  VERSIONS: { request: word, answer: value => value === true || pairsOf(text)(value) },
+  VERSIONS: { request: word, answer: versions },
   /** The answer has the later changes that overrule some of them. */
   MERGE: { request: changes, answer: changes },
   PURGE: { request: record({ index: text, keys: keyRules }), answer: flag },
@@ -129,12 +134,18 @@ function revived(_: string, value: unknown): unknown {
   return value[ODD] === 'undefined' ? undefined : Number(value[ODD])
 }
 
-/** Undefined unless the text is JSON of that shape. */
-export function decode<Body>(json: string, shape: Schema): Body | undefined {
-  try {
-    const body: unknown = JSON.parse(json, json.includes(`{"${ODD}":`) ? revived : undefined)
-    return shape(body) ? (body as Body) : undefined
-  } catch {
-    return undefined
-  }
+export function decode<Body>(json: string, schema: Schema): Body | null {
+  return parsed(json, schema, json.includes(`{"${ODD}":`) ? revived : undefined)
+}
+
+export const SEARCH_PROTOCOL: Protocol<Verb> = {
+  prefix: 'SEARCH',
+  verbs,
+  encode,
+  decode,
+  replyBytes: 2 ** 29,
+  // A query blocks its connection at the other end.
+  linksMax: 16,
+  downFlags: NodeFlag.handshake | NodeFlag.noAddress | NodeFlag.pfail | NodeFlag.fail,
+  unsupported: 'it is no Holdfast with search',
 }

@@ -1,10 +1,15 @@
 /**
  * Search in a cluster as a whole (docs/internals/search-cluster.md): for clients, and for the other nodes.
  */
+
 import { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import { AntiEntropy } from '../../catalog/anti-entropy.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
+import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Local } from '../../peers/local.ts'
+import { Peers } from '../../peers/peers.ts'
 import type { Run } from '../aggregate/stages.ts'
 import { SearchError } from '../error.ts'
 import { textsOf } from '../words.ts'
@@ -12,43 +17,62 @@ import { Changes } from './changes.ts'
 import { SlotMap } from './coverage.ts'
 import { Gathering } from './gathering.ts'
 import { keyRulesOf } from './key-rules.ts'
-import { Links } from './links.ts'
 import { changesDefinitions, type LocalSearch } from './local-search.ts'
 import { Parts } from './parts.ts'
-import { type Ask, type Change, decode, encode, type Purge, SHAPES, type Verb } from './protocol.ts'
+import { type Ask, type Change, decode, encode, type Purge, SEARCH_PROTOCOL, type Verb } from './protocol.ts'
 import { readQuestion } from './questions.ts'
 import { Register } from './register.ts'
-import { Spreading } from './spreading.ts'
+
+/** The bus notices a node that is down much sooner. This is for one that hears it, and does not answer us. */
+const SILENCE_MS = 30_000
+const UNUSED_MS = 10_000
+const CLEANING_MS = 60_000
 
 export class Shards {
-  readonly node: Local
+  readonly local: Local
   readonly cluster: Cluster
   readonly search: LocalSearch
   readonly map: SlotMap
-  readonly links: Links
+  readonly peers: Peers<Verb>
   readonly register: Register
-  readonly spreading: Spreading
+  readonly antiEntropy: AntiEntropy<Change>
   readonly parts: Parts
   readonly changes: Changes
+  private cleanedAt = Number.NEGATIVE_INFINITY
 
   /** See `Register` for `unstamped`. */
-  constructor(node: Local, cluster: Cluster, search: LocalSearch, unstamped: Map<string, number>) {
-    const { wiring } = node.replication
-    this.node = node
+  constructor(local: Local, cluster: Cluster, search: LocalSearch, unstamped: Map<string, number>) {
+    this.local = local
     this.cluster = cluster
     this.search = search
-    this.map = new SlotMap(node.server, cluster.topology)
-    this.links = new Links(wiring)
-    this.register = new Register(wiring.engine, cluster.topology, unstamped)
-    this.spreading = new Spreading(node, cluster, this.register, this.links)
-    this.parts = new Parts(node.server, search, this.map, this.register)
+    this.map = new SlotMap(local.server, cluster.topology)
+    this.peers = new Peers(local.replication.wiring, SEARCH_PROTOCOL)
+    this.register = new Register(local, cluster.topology, unstamped)
+    this.antiEntropy = new AntiEntropy(local, cluster, {
+      map: this.register,
+      peers: this.peers,
+      // A query fails on a shard without the index.
+      skipsFailed: false,
+      merge: changes => this.register.merge(changes),
+      refusedBy: name => `Search: the primary ${name} takes no indexes`,
+      askVersions: (node, digest, answered) => this.peers.ask(node, 'VERSIONS', digest, answered),
+      askMerge: (node, changes, answered) => this.peers.ask(node, 'MERGE', changes, answered),
+    })
+    this.parts = new Parts(local.server, search, this.map, this.register)
     this.changes = new Changes(this)
   }
 
   cron(): void {
-    this.links.cron()
+    const { antiEntropy, local, register } = this
+    this.peers.tick(SILENCE_MS, UNUSED_MS)
     this.parts.cron()
-    this.spreading.cron()
+    if (!mayAppend(local.server)) return
+    antiEntropy.spread(register.stampFlush())
+    if (local.now() >= this.cleanedAt + CLEANING_MS) {
+      this.cleanedAt = local.now()
+      register.forgetOldDrops()
+    }
+    antiEntropy.cron()
   }
 
   /** A client's request that reads an index. `name` is the command's standard name; `plain` asks only us. */
@@ -74,8 +98,8 @@ export class Shards {
   answer(ctx: ServerContext, verb: Verb, json: string): void {
     const { client, reply, server } = ctx
     const { parts, register, search } = this
-    const body = decode(json, SHAPES[verb].request)
-    if (body === undefined) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: not a request of a node`)
+    const body = decode(json, SEARCH_PROTOCOL.verbs[verb].request)
+    if (body === null) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: not a request of a node`)
     switch (verb) {
       case 'ASK': {
         const question = parts.read(body as Ask)
@@ -84,8 +108,10 @@ export class Shards {
       case 'MORE':
         return reply.bulkText(parts.nextPage(client))
       case 'VERSIONS':
-        return reply.bulkText(encode(body === register.digest || [...register.versions]))
+        return reply.bulkText(encode(register.compare(body as string)))
       case 'MERGE':
+        // The gates let it pass with `replica-read-only no`.
+        if (server.keyspace.state.isReplica) return reply.error(errors.readOnly)
         return reply.bulkText(encode(register.merge(body as Change[])))
       case 'PURGE':
         this.changes.purge(ctx, body as Purge)

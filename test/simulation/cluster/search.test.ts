@@ -221,6 +221,12 @@ test('all primaries have a change when its reply comes; a returning or new one c
   expect(shards.lists()).toEqual(Array(4).fill('i'))
 })
 
+test('a writable replica takes definitions only from its stream', () => {
+  const shards = new Searched(3, 4, 'replica-read-only no')
+  const drop = JSON.stringify([{ kind: 'index', name: 'i', value: null, stamp: '1'.repeat(24) }])
+  expect(shards.say(shards.servers[3]!, `REPLCONF SEARCH-MERGE ${drop}`)).toMatch(/^-READONLY/)
+})
+
 test('key patterns, pages, cursors, transactions, and dropping documents', () => {
   const shards = new Searched(3, 4).fill()
   const [a, b, , replica] = shards.servers as Machine[]

@@ -58,6 +58,25 @@ test('of two changes in a partition the later one wins', () => {
   )
 })
 
+test('a change is not undone by an earlier one from a shard whose clock is ahead', () => {
+  const shards = formed(2, 3)
+  const { world, servers } = shards
+  const [a, , c] = servers as [Machine, Machine, Machine]
+  c.skewMs += 60_000
+  a.kill()
+  admin(world, c, 'CONFIG SET timeout 70', 'ACL SETUSER shop', 'SCRIPT FLUSH')
+  // The others hear of its return later than its clients.
+  a.boot()
+  world.runUntil(() => a.isReady)
+  const script = admin(world, a, 'CONFIG SET timeout 80', 'ACL DELUSER shop', 'SCRIPT LOAD return(1)')!
+  world.run(4000)
+  expect([settingOf(servers, 'timeout').join(), knows(servers, 'shop').join()]).toEqual([
+    '80,80,80',
+    'false,false,false',
+  ])
+  for (const server of servers) expect(admin(world, server, `EVALSHA ${script.slice(-40)} 0`)).toBe(':1')
+})
+
 test.each([
   ['nopass', 'PING', ['one', 'two']],
   ['>old', 'AUTH holdfast-node old', ['one']],

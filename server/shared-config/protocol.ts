@@ -1,0 +1,57 @@
+/** What servers ask each other about users and settings, and how the ledger travels between shards. */
+import type { Codec } from '../catalog/anti-entropy.ts'
+import { stamp } from '../catalog/stamp.ts'
+import { keyOf, type Versions, versions } from '../catalog/stamped-map.ts'
+import { NodeFlag } from '../cluster/cluster-node.ts'
+import type { Peers, Protocol } from '../peers/peers.ts'
+import { count, flag, listOf, pairsOf, parsed, text } from '../peers/schema.ts'
+import { CHANGE } from './change.ts'
+import { type Entry, entries, FLUSH } from './entry.ts'
+import type { SharedState } from './shared-state.ts'
+
+export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE' | 'ELSEWHERE'
+
+/** A link is closed when it has been silent or unused for so long beyond `quorum-timeout`. */
+export const SILENCE_MS = 5000
+
+export const SHARED_PROTOCOL: Protocol<Verb> = {
+  prefix: 'SHARED',
+  verbs: {
+    CHANGE: { request: CHANGE, answer: count },
+    /** False if some entry is overruled. Release 0.3.0 always answers true, and takes false for true. */
+    MERGE: { request: entries, answer: flag },
+    INDEX: { request: text, answer: versions },
+    COMPARE: { request: pairsOf(text), answer: listOf(text) },
+    ELSEWHERE: { request: text, answer: flag },
+  },
+  encode: JSON.stringify,
+  decode: parsed,
+  replyBytes: 64 * 2 ** 20,
+  linksMax: 1,
+  // A primary that is back keeps the flag `fail` for a while, and its passwords must not wait for that.
+  downFlags: NodeFlag.handshake | NodeFlag.noAddress | NodeFlag.pfail,
+  unsupported: "it lacks 'shared-config yes'",
+}
+
+export function codecOf(state: SharedState, peers: Peers<Verb>): Codec<Entry> {
+  return {
+    map: state.ledger,
+    peers,
+    skipsFailed: true,
+    merge: batch => state.merge(batch),
+    refusedBy: name => `Shared config: the primary ${name} takes no changes`,
+    askVersions: (node, digest, answered) => peers.ask(node, 'INDEX', digest, answered),
+    // The answer has no stamps, so they take a second request.
+    askMerge: (node, batch, answered) =>
+      peers.ask<boolean>(node, 'MERGE', batch, merged => {
+        if ('error' in merged || merged.value) return answered('error' in merged ? merged : { value: [] })
+        peers.ask<Versions>(node, 'INDEX', state.ledger.digest, index => {
+          if ('error' in index) return answered(index)
+          const theirs = new Map(index.value === true ? [] : index.value.filter(([, each]) => stamp(each)))
+          const floor = (entry: Entry): string | undefined =>
+            theirs.get(keyOf(entry)) ?? (entry.kind === 'script' ? theirs.get(keyOf(FLUSH)) : undefined)
+          answered({ value: batch.map(entry => ({ ...entry, stamp: floor(entry) ?? '' })) })
+        })
+      }),
+  }
+}
