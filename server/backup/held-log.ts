@@ -39,6 +39,8 @@ export class HeldLog implements LogReader {
   private readonly marks: HeldMark[] = []
   /** The next mark gives each its timeline. */
   private events: ((Flush | Restore) & { timeline: string })[] = []
+  /** The log's `inertBytes` at the last mark. */
+  private inertAtMark = 0
   private readonly log: CommandLog
 
   constructor(log: CommandLog) {
@@ -47,6 +49,15 @@ export class HeldLog implements LogReader {
 
   get last(): HeldMark | undefined {
     return this.marks.at(-1)
+  }
+
+  /** Whether the data is as at the last mark. */
+  get isMarked(): boolean {
+    return this.last?.offset === this.log.end - this.inertSinceMark
+  }
+
+  get inertSinceMark(): number {
+    return this.log.inertBytes - this.inertAtMark
   }
 
   get hasFlushes(): boolean {
@@ -62,6 +73,7 @@ export class HeldLog implements LogReader {
   addMark(mark: Mark, offset: number): void {
     const { progress, timeline } = mark
     this.marks.push({ ...mark, offset })
+    this.inertAtMark = this.log.inertBytes
     if (progress !== null) this.events = this.events.filter(event => event.offset >= progress.offset)
     for (const event of this.events) event.timeline ||= timeline
     this.hasAllEvents ||= progress !== null && this.hasMarkAt(progress.offset)

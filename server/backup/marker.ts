@@ -1,0 +1,161 @@
+/** A primary's part in backups: it logs marks, which appoint the archiver, and notes of events. */
+import { Args } from '../../shared/resp/args.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { mayAppend } from '../engine/admission/may-append.ts'
+import type { Server } from '../engine/server.ts'
+import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
+import { Appointment } from './appointment.ts'
+import type { Archiver, ArchiverParts } from './archiver.ts'
+import type { HeldLog } from './held-log.ts'
+import { IDLE_MARK_MS } from './layout.ts'
+import { OwnConfig } from './own-config.ts'
+import { logClaim } from './slot-claim.ts'
+
+/** Messages and keepalives are held like writes, so this many bytes of them cause a mark too. */
+const INERT_BYTES_MAX = 64 * 1024
+/** Times go on rising after a clock was set back by less than this. After more, a new history begins. */
+const SET_BACK_MAX_MS = 60_000
+
+export interface MarkerParts
+  extends Pick<ArchiverParts, 'engine' | 'replication' | 'turns' | 'held' | 'identity'> {
+  readonly quorum: { readonly state: string; readonly enforced: boolean }
+  readonly cluster: Cluster | null
+}
+
+/** What the primary knows and does like every other server. */
+export interface Member {
+  readonly name: string
+  readonly shard: string | undefined
+  readonly archiver: Archiver | null
+  readonly progress: Progress | null
+  readonly archived: number | null
+  take(mark: Mark, end: number): void
+  forget(): void
+}
+
+export class Marker {
+  readonly appointment: Appointment
+  /** Of this time as a primary; null before its first mark. */
+  tenure: { readonly timeline: string; readonly sinceMs: number; markedAt: number } | null = null
+  private readonly parts: MarkerParts
+  private readonly member: Member
+  private readonly server: Server
+  private readonly held: HeldLog
+  private readonly ownConfig: OwnConfig
+  /** The clients that have announced a restore. */
+  private readonly restorers = new WeakSet<object>()
+  private claimedVersion = -1
+
+  constructor(parts: MarkerParts, member: Member) {
+    this.parts = parts
+    this.member = member
+    this.server = parts.engine.server
+    this.held = parts.held
+    this.ownConfig = new OwnConfig(this.server)
+    this.appointment = new Appointment(parts.replication.primary.peers)
+  }
+
+  private get nowMs(): number {
+    return Math.floor(this.server.keyspace.state.now)
+  }
+
+  endTenure(): void {
+    this.tenure = null
+    this.claimedVersion = -1
+    this.appointment.replica = null
+  }
+
+  /** Not on a primary whose data or slots may be out of date. */
+  mayMark(): boolean {
+    const { cluster, quorum } = this.parts
+    const { keyspace } = this.server
+    if (!mayAppend(this.server, 'mark') || (quorum.enforced && quorum.state !== 'leader')) return false
+    if (cluster === null) return true
+    const { facts, myself } = cluster.state
+    if (!myself.isPrimary || !facts.migrations.isRecovered || !facts.syncSet.mayTakeEpoch()) return false
+    return (
+      this.member.shard !== undefined ||
+      myself.slotCount + keyspace.keys() + cluster.topology.importing.size > 0
+    )
+  }
+
+  lead(): void {
+    const { appointment, held, server } = this
+    const { archiver } = this.member
+    const { cluster, turns } = this.parts
+    const now = turns.nowMs()
+    if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
+    if (cluster !== null) this.claim(cluster)
+    this.ownConfig.log()
+    this.tenure ??= { timeline: server.random.hex(16), sinceMs: this.nowMs, markedAt: -Infinity }
+    const safeUntil = held.safeUntil(server.confirmation.commit.offset)
+    const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
+    appointment.review({ now, archived: this.member.archived, safeUntil, isBusy })
+    const chosen = appointment.report?.name ?? this.member.name
+    // The first segment and the first snapshot each wait for a mark.
+    const isFailing = Boolean((appointment.report ?? archiver)?.problem)
+    const isAwaited = (this.member.progress === null || !held.last?.progress) && !isFailing
+    const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || held.inertSinceMark >= INERT_BYTES_MAX
+    const isDue = !held.isMarked || held.last!.archiver !== chosen || isOld
+    if (!isDue && !isAwaited) return
+    this.tenure.markedAt = now
+    this.mark(this.tenure.timeline, chosen)
+  }
+
+  private claim({ topology }: Cluster): void {
+    if (topology.version === this.claimedVersion && this.member.shard === topology.myself.shardId) return
+    this.claimedVersion = topology.version
+    logClaim(this.server.metadata, topology)
+  }
+
+  private mark(timeline: string, archiver: string): void {
+    const { confirmation, replicationLog } = this.server
+    const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
+    const needsQuorum = confirmation.commit.isEnforced
+    const { folder } = this.parts.identity
+    const mark: Mark = {
+      kind: 'mark',
+      timeMs,
+      timeline,
+      archiver,
+      needsQuorum,
+      progress: this.member.progress,
+      folder,
+    }
+    const bytes = encodeRequest(recordOfNote(mark))
+    replicationLog.append(bytes, 0, bytes.length)
+    this.parts.replication.wake()
+    this.member.take(mark, replicationLog.end)
+  }
+
+  noteFlush(db: number, keys: number): void {
+    const { loading, metadata, replicationLog } = this.server
+    if (this.restorers.has(this.server.clients.current!)) return
+    // Even without keys, a shard with slots drops the indexes of the whole cluster.
+    const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
+    const dropsIndexes = hasSlots && db <= 0 && metadata.entries('index').length > 0
+    if ((keys === 0 && !dropsIndexes) || loading || this.parts.replication.isReplica()) return
+    const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
+    this.note({ kind: 'flush', timeMs, offset: replicationLog.committed, db, keys })
+  }
+
+  /** For the running client, outside a transaction. Returns its time; 0 if there can be no mark now. */
+  noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number {
+    const { held, server, tenure } = this
+    if (restore.isEnd) this.restorers.delete(server.clients.current!)
+    else this.restorers.add(server.clients.current!)
+    if (tenure === null || held.last === undefined || !this.mayMark()) return 0
+    if (this.parts.cluster !== null) this.claim(this.parts.cluster)
+    this.mark(tenure.timeline, held.last.archiver)
+    const { timeMs, offset } = held.last
+    this.note({ ...restore, kind: 'restore', timeMs, offset })
+    return timeMs
+  }
+
+  private note(event: Flush | Restore): void {
+    const db = Math.max(0, this.server.replicationLog.selected)
+    this.parts.engine.propagation.write(db, Args.ofList(recordOfNote(event)))
+    this.held.addEvent(event)
+  }
+}
