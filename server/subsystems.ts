@@ -7,6 +7,7 @@ import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
+import type { ThreadFigures } from './engine/stats.ts'
 import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
@@ -28,6 +29,8 @@ export interface Subsystems {
   /** Null without `backup-to`. */
   readonly backups: {
     status(): BackupStatus
+    /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. */
+    noteFlush(db: number, keys: number): void
     noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number
   } | null
   readonly scripting: Scripting
@@ -45,11 +48,19 @@ export interface Subsystems {
   readonly routing: Routing | null
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
+  readonly serving: Serving
   readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl
 }
 
 export type NodeContext = ServerContext<Subsystems>
+
+/** How the network serves connections. */
+export interface Serving {
+  /** The threads beside the main one. */
+  ioThreads(): readonly ThreadFigures[]
+  multiplexing(): 'epoll' | 'io_uring'
+}
 
 /** Writes the configuration back to its file. The result is null, or the system's reason for a failure. */
 export interface ConfigRewriter {

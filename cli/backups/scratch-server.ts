@@ -43,8 +43,8 @@ export function beginRdb(sink: RdbSink, only?: Server): RdbWriter {
   return writer
 }
 
-export function writeFunctions({ functions }: Server, writer: RdbWriter): void {
-  for (const code of functions.codes()) writer.functionLibrary(code)
+export function writeFunctions({ scripts }: Server, writer: RdbWriter): void {
+  for (const code of scripts.functions().codes()) writer.functionLibrary(code)
 }
 
 /** Writes the key whose record `db` has loaded. */

@@ -84,7 +84,6 @@ export class Backups implements Member {
     this.location = to.startsWith('s3://') ? to : files.resolve(to)
     server.replicationLog.mode({ exports: server.replicationLog.exports + 1 })
     server.replicationLog.onReset.push(() => this.forget())
-    server.beforeFlush = (db, keys) => this.noteFlush(db, keys)
     replication.wiring.onNote = (note, end) => this.take(note, end)
     replication.wiring.onReport = (peer, text) => this.marker.appointment.hear(peer, text, turns.nowMs())
     replication.onRole.push(() => this.marker.endTenure())

@@ -92,7 +92,6 @@ export class Engine<Parts extends object = object> {
     this.clientEviction = new ClientEviction(server)
     this.closing = new Closing(this, gates, this.postponed)
     this.commandsBefore = 0
-    server.onBackpressure = this.closing.checkOutput
     this.timer.onSlow = (entry, usec, client, args) =>
       this.observer.slow(entry, usec, client, args, this.time.last)
     server.keyspace.state.events.log = this.propagation
@@ -177,7 +176,8 @@ export class Engine<Parts extends object = object> {
   }
 
   private send(): void {
-    const { batch, clients } = this.server
+    const { clients } = this.server
+    const { batch } = this.server.outbox
     this.reply.spill()
     batch.open()
     clients.drain(this.closing.checkOutput)
@@ -228,7 +228,8 @@ export class Engine<Parts extends object = object> {
     }
     if (this.router !== null) nextRequest(client)
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
-    const request = (state & clientState.debugging) === 0 ? args : this.server.debugRequest(client, args)
+    const request =
+      (state & clientState.debugging) === 0 ? args : this.server.scripts.debugRequest(client, args)
     this.executeGuarded(client, request === args ? entry : this.find(request), request)
   }
 

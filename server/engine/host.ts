@@ -19,6 +19,7 @@ import type { Waiting } from './waiting/waiting.ts'
 interface HostEngine {
   readonly waiting: Waiting
   readonly propagation: Propagation
+  readonly closing: { checkOutput(client: Client): void }
   stopMonitor(client: Client): void
   replicate(args: Args, isMessage: boolean): void
 }
@@ -77,14 +78,18 @@ export class ServerHost implements CommandHost {
     return this.engine.waiting.unblock(client, withError)
   }
 
+  checkOutput(client: Client): void {
+    this.engine.closing.checkOutput(client)
+  }
+
   reset(client: Client): void {
     this.gates.discard(client)
     this.engine.stopMonitor(client)
   }
 
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
-    const { broadcast } = this.server
-    if (message === undefined || broadcast === null) this.engine.replicate(args, message !== undefined)
-    else broadcast(message === 'sharded', args.view(1), args.view(2))
+    const { inCluster, links } = this.server
+    if (message === undefined || !inCluster) this.engine.replicate(args, message !== undefined)
+    else links.broadcast(message === 'sharded', args.view(1), args.view(2))
   }
 }

@@ -9,16 +9,14 @@ import { Clients } from '../../shared/client/clients.ts'
 import type { CommandHost } from '../../shared/command/context.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
-import { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
 import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
-import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
-import { REPLY_BUFFER, type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
+import { REPLY_BUFFER, ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
@@ -29,27 +27,20 @@ import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
 import { Monitors } from '../observability/monitors.ts'
+import type { Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Divergence } from './divergence.ts'
-import type { FunctionLibraries } from './function-libraries.ts'
 import { Metadata } from './metadata/metadata.ts'
 import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
+import { Outbox } from './outbox.ts'
 import { Rates } from './rates.ts'
 import type { Router } from './router.ts'
 import { SlowWork } from './slow-work.ts'
-import { Stats, type ThreadFigures } from './stats.ts'
-import { hasPopped } from './waiting/consumers.ts'
+import { Stats } from './stats.ts'
 import { Watches } from './watches.ts'
-
-/** One connection's replies of this turn, `[start, end)` of the reply buffer. */
-interface Piece {
-  client: Client | null
-  start: number
-  end: number
-}
 
 /** What the engine needs from the outside world, beyond time and randomness. */
 export interface World {
@@ -72,6 +63,19 @@ type ServerParts = {
   log: Log
   observe: Observe
   world: World
+  scripts: Scripts
+  links: ServerLinks
+}
+
+/** Set with DEBUG, for tests. */
+interface DebugSwitches {
+  activeExpire: boolean
+  /** The timer's ticks do nothing. */
+  cronPaused: boolean
+  /** Of RDB files and of RESTORE's payloads. */
+  skipChecksums: boolean
+  /** Scripts may call commands with the flag `noscript`. */
+  allowsAllToScripts: boolean
 }
 
 /** The read buffers of clients and of links, 64 KiB each. */
@@ -82,18 +86,20 @@ export const STARTUP_MEMORY: number = READ_BUFFERS + REPLY_BUFFER
 /** What does not count while a restore is connected, so that a full server can take its own keys again. */
 const [RESTORE_SHARE, RESTORE_BYTES] = [0.1, 32 * 2 ** 20]
 
-export class Server implements ReplySink {
+export class Server {
   readonly parts: ServerParts
   readonly store: ConfigStore
   readonly settings: Settings
   readonly random: Random
   readonly logger: Log
+  readonly scripts: Scripts
+  readonly links: ServerLinks
   readonly keyspace: Keyspace
   readonly metadata: Metadata
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter
-  readonly batch: SendBatch = new SendBatch()
+  readonly outbox: Outbox = new Outbox(this)
   readonly clients: Clients
   readonly buffers: ClientBuffers
   readonly heapRoom: HeapRoom
@@ -114,68 +120,38 @@ export class Server implements ReplySink {
   readonly inCluster: boolean
   /** Null without a cluster. Set by `createNode`, before the engine is created. */
   router: Router | null = null
-  /** Sends a message of pub/sub to the other nodes of the cluster; null without a bus. */
-  broadcast: ((sharded: boolean, channel: Uint8Array, message: Uint8Array) => void) | null = null
-  /** The threads that serve connections. Set by the network. */
-  ioThreads: () => readonly ThreadFigures[] = () => []
-  /** How the network learns of new requests. Set by it. */
-  multiplexing: () => 'epoll' | 'io_uring' = () => 'epoll'
   /** The client that has last announced a restore. */
   restorer: Client | null = null
-  /** Called before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Set by backups. */
-  beforeFlush: (db: number, keys: number) => void = () => {}
-  /** Set by scripting. */
-  functions!: FunctionLibraries
-  /** Called after the whole data set was replaced; `why` names the reason. Set by persistence. */
-  onReplaced: (why: string) => void
-  /** Called before the data set is removed for another that is not complete yet. Set by persistence. */
-  onEmptying: (why: string) => void
   /** Set by the engine. */
-  host!: CommandHost
+  host!: CommandHost & { checkOutput(client: Client): void }
   readonly runId: string
   /** Wall-clock ms. */
   readonly startedAt: number
   /** Changes since the last save. */
-  dirty: number
-  loading: boolean
+  dirty = 0
+  loading = false
   /** When the last successful save ended, wall-clock ms; before the first one, when the server started. */
   lastSave: number
-  shuttingDown: boolean
+  shuttingDown = false
   /** Until when a shutdown waits for replicas, wall-clock ms; 0 when none does. */
-  waitsUntil: number
+  waitsUntil = 0
   readonly pauses: Pauses
-  activeExpire: boolean
+  readonly debug: DebugSwitches = {
+    activeExpire: true,
+    cronPaused: false,
+    skipChecksums: false,
+    allowsAllToScripts: false,
+  }
   /** The error that other clients get while a slow script is suspended; null otherwise. */
-  busy: string | null
-  /** Called when `busy` begins and ends. */
-  onBusy: (busy: boolean) => void
-  /** DEBUG PAUSE-CRON: the timer's ticks do nothing. */
-  cronPaused: boolean
-  /** DEBUG SET-SKIP-CHECKSUM-VALIDATION: of RDB files and of RESTORE's payloads. */
-  skipChecksums: boolean
+  busy: string | null = null
   /** Number of keys that `skip-unsupported-keys` left out of the last load or full sync. */
-  skippedKeys: number
+  skippedKeys = 0
   /** Whether the data was first loaded from a file of Valkey 9, in this run or an earlier one. */
-  startedOnValkeyFiles: boolean
-  /** DEBUG SET-DISABLE-DENY-SCRIPTS: scripts may call commands with the flag `noscript`. */
-  allowsAllToScripts: boolean
-  /** Bytes of the stored scripts and libraries, without the interpreters. */
-  scriptMemory: () => number
-  /** What to run for a request of a client that debugs a script. */
-  debugRequest: (client: Client, args: Args) => Args
+  startedOnValkeyFiles = false
   /** Called by CONFIG RESETSTAT, to reset counters that are kept elsewhere. */
-  readonly onResetStats: (() => void)[]
-  /** Called when the kernel did not accept everything that was sent to a client. */
-  onBackpressure: (client: Client) => void
-  /** Passes what is logged to the replicas; called before replies leave. */
-  passOn: () => void
-  /** The log offset at the last call of `passOn`. */
-  private passedOn: number
-  /** Replies that the next `flush` sends: the first `pieceCount` entries; the objects are reused. */
-  private readonly pieces: Piece[]
-  private pieceCount: number
+  readonly onResetStats: (() => void)[] = []
   /** See `outsideScript`. */
-  private readonly deferred: Set<() => void>
+  private readonly deferred = new Set<() => void>()
 
   constructor(parts: ServerParts) {
     this.parts = parts
@@ -183,14 +159,16 @@ export class Server implements ReplySink {
     this.settings = parts.settings
     this.random = parts.random
     this.logger = parts.log
+    this.scripts = parts.scripts
+    this.links = parts.links
     const inCluster = parts.store.bool('cluster-enabled')
     this.inCluster = inCluster
     const databases = inCluster ? 1 : parts.store.number('databases')
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.metadata = new Metadata()
     this.replicationLog = new CommandLog()
-    this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log, this.batch)
-    this.reply = new ReplyWriter(this)
+    this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log, this.outbox.batch)
+    this.reply = new ReplyWriter(this.outbox)
     this.clients = new Clients(this.reply)
     this.buffers = new ClientBuffers(this.clients)
     this.heapRoom = new HeapRoom(parts.clock)
@@ -214,8 +192,6 @@ export class Server implements ReplySink {
       )
       this.logger.warning(`Current errors code list: ${words.join(', ')}`)
     }
-    this.onReplaced = () => {}
-    this.onEmptying = () => {}
     this.rates = new Rates()
     this.monitors = new Monitors(this.clients, parts.clock)
     this.callLogs = new CallLogs()
@@ -223,82 +199,14 @@ export class Server implements ReplySink {
     this.latency = new LatencyMonitor()
     this.runId = parts.random.hex(40)
     this.startedAt = parts.clock.wallMs()
-    this.dirty = 0
-    this.loading = false
     this.lastSave = this.startedAt
-    this.shuttingDown = false
-    this.waitsUntil = 0
-    this.pauses = new Pauses(this.keyspace.state)
-    this.activeExpire = true
-    this.cronPaused = false
-    this.busy = null
-    this.onBusy = () => {}
-    this.skipChecksums = false
-    this.startedOnValkeyFiles = false
-    this.skippedKeys = 0
-    this.allowsAllToScripts = false
-    this.scriptMemory = () => 0
-    this.debugRequest = (_, args) => args
-    this.onResetStats = []
-    this.onBackpressure = () => {}
-    this.deferred = new Set()
-    this.passOn = () => {}
-    this.passedOn = 0
-    this.pieces = []
-    this.pieceCount = 0
-  }
-
-  /** See ReplySink. */
-  piece(start: number, end: number): void {
-    const count = this.pieceCount++
-    if (count === this.pieces.length) this.pieces.push({ client: null, start: 0, end: 0 })
-    const piece = this.pieces[count]!
-    piece.client = this.clients.current
-    piece.start = start
-    piece.end = end
-  }
-
-  /** See ReplySink. */
-  flush(buf: Uint8Array, start: number, end: number): Uint8Array {
-    let free =
-      this.replicationLog.backlog && this.replicationLog.committed !== this.passedOn
-        ? this.sendAhead(buf)
-        : true
-    this.batch.open()
-    for (let i = 0; i < this.pieceCount; i++) {
-      const piece = this.pieces[i]!
-      if (piece.client !== null) free = this.send(piece.client, buf, piece.start, piece.end) && free
-      piece.client = null
-    }
-    this.pieceCount = 0
-    if (end > start && this.clients.current !== null)
-      free = this.send(this.clients.current, buf, start, end) && free
-    this.batch.close()
-    return free ? buf : replyBuffer()
-  }
-
-  /**
-   * The process may be killed between any two writes to sockets. So a popped element leaves before the
-   * replicas hear that it is gone, and they get every write before it is confirmed. Returns like `send`.
-   */
-  private sendAhead(buf: Uint8Array): boolean {
-    let free = true
-    for (let i = 0; i < this.pieceCount; i++) {
-      const piece = this.pieces[i]!
-      if (!hasPopped(piece.client!)) continue
-      free = this.send(piece.client!, buf, piece.start, piece.end) && free
-      piece.client = null
-    }
-    this.passedOn = this.replicationLog.committed
-    this.confirmation.writeAhead()
-    this.passOn()
-    return free
+    this.pauses = new Pauses(state)
   }
 
   /** Called when a slow script is first suspended, and with null when it has ended. */
   setBusy(reply: string | null): void {
     this.busy = reply
-    this.onBusy(reply !== null)
+    this.links.pause(reply !== null)
   }
 
   /**
@@ -325,17 +233,6 @@ export class Server implements ReplySink {
     this.keyspace.state.loading = loading
   }
 
-  /** Sends reply bytes; false when the transport keeps `buf`. */
-  send(client: Client, buf: Uint8Array, start: number, end: number): boolean {
-    if (client.has(clientState.closed)) return true
-    client.bytesOut += end - start
-    this.stats.netOut += end - start
-    this.stats.writes++
-    const free = client.transport.send(buf, start, end)
-    if (client.transport.pending() > 0) this.onBackpressure(client)
-    return free
-  }
-
   /** CONFIG RESETSTAT. */
   resetStats(commands: CommandTable): void {
     this.stats.reset()
@@ -354,7 +251,7 @@ export class Server implements ReplySink {
   usedMemory(): number {
     const { keyspace, metadata, replicationLog } = this
     const data = keyspace.arena.used + keyspace.state.labelBytes + metadata.bytes
-    return STARTUP_MEMORY + data + replicationLog.memory() + this.scriptMemory()
+    return STARTUP_MEMORY + data + replicationLog.memory() + this.scripts.bytes()
   }
 
   /** used_memory: `usedMemory` plus the memory of connections. */

@@ -60,7 +60,7 @@ export class Upkeep {
   /** Begins a new expire cycle; called every 1000 / hz ms, in a turn. */
   tick(): void {
     if (this.expiring) this.finish(true)
-    this.expiring = this.server.activeExpire
+    this.expiring = this.server.debug.activeExpire
     this.spentUs = 0
     const { arena, state } = this.server.keyspace
     if (Math.abs(state.now - this.trimmedAt) < TRIM_MS) return

@@ -54,7 +54,7 @@ export function measureMemory(server: Server, persistence: Persistence): MemoryU
   const used = server.totalMemory()
   stats.peakMemory = Math.max(stats.peakMemory, used)
   const others =
-    STARTUP_MEMORY + server.buffers.total + server.replicationLog.memory() + server.scriptMemory()
+    STARTUP_MEMORY + server.buffers.total + server.replicationLog.memory() + server.scripts.bytes()
   const overhead = tables + others
   const active = Math.min(rss, keyspace.arena.active() + others)
   return {

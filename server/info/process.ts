@@ -30,7 +30,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
   field('os', s => s.process.os),
   field('arch_bits', () => 64),
   field('monotonic_clock', () => 'POSIX clock_gettime'),
-  field('multiplexing_api', s => s.server.multiplexing()),
+  field('multiplexing_api', s => s.context.node.serving.multiplexing()),
   field('atomicvar_api', () => 'c11-builtin'),
   field('gcc_version', () => '0.0.0'),
   field('process_id', s => s.process.pid, gauge('redis_process_id', 'Process ID.')),
@@ -47,7 +47,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
   field('config_file', s => fromUtf8(s.process.configFile)),
   field(
     'io_threads_active',
-    s => s.server.ioThreads().length > 0,
+    s => s.context.node.serving.ioThreads().length > 0,
     gauge('redis_io_threads_active', '1 while threads serve connections.'),
   ),
   field('availability_zone', s => s.server.store.text('availability-zone')),

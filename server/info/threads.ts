@@ -1,15 +1,14 @@
 /** INFO about I/O threads: the section Threads of Redis 8, and the fields of Valkey. */
 import { field, type InfoField, rows } from '../../shared/info/field.ts'
-import type { Server } from '../engine/server.ts'
 import type { ThreadFigures } from '../engine/stats.ts'
 import type { Subject } from './subject.ts'
 
 type Served = Omit<ThreadFigures, 'activeSeconds'>
 
 /** The main thread is number 0, and has what the others have not. */
-function allThreads(server: Server): Served[] {
+function allThreads({ context, server }: Subject): Served[] {
   const { stats } = server
-  const others = server.ioThreads()
+  const others = context.node.serving.ioThreads()
   const clients = others.reduce((rest, thread) => rest - thread.clients, server.clients.byId.size)
   const main = {
     number: 0,
@@ -22,7 +21,7 @@ function allThreads(server: Server): Served[] {
 
 export const THREADS: readonly InfoField<Subject>[] = [
   rows({
-    read: (s: Subject) => allThreads(s.server),
+    read: allThreads,
     line: ({ number, clients, reads, writes }) =>
       `io_thread_${number}:clients=${clients},reads=${reads},writes=${writes}`,
     labels: () => ({}),
@@ -39,7 +38,7 @@ export const THREADED_WORK: readonly InfoField<Subject>[] = [
 
 /** A part of the section CPU. */
 export const THREAD_TIMES: InfoField<Subject> = rows({
-  read: (s: Subject) => s.server.ioThreads(),
+  read: (s: Subject) => s.context.node.serving.ioThreads(),
   line: ({ number, activeSeconds }) => `used_active_time_io_thread_${number}:${activeSeconds.toFixed(6)}`,
   labels: () => ({}),
   metrics: [],

@@ -2,8 +2,8 @@
  * A whole data server, built on ports. Nothing here or below touches the world, so any number of nodes can
  * live in one process, and one whose ports fall silent is as good as killed.
  *
- * The parts are created from the bottom up. Where a lower one has to call a higher one, it has a hook, which
- * is set here once both exist.
+ * The parts are created from the bottom up. Where a lower one has to call a higher one, it declares a narrow
+ * interface, which is implemented here.
  */
 
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
@@ -66,7 +66,25 @@ export function createNode(
   ports: NodePorts,
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
-  const server = new Server({ store, settings, clock, random, log, observe, world: worldOf(ports) })
+  const server: Server = new Server({
+    store,
+    settings,
+    clock,
+    random,
+    log,
+    observe,
+    world: worldOf(ports),
+    scripts: {
+      functions: () => scripting.functions,
+      bytes: () => scripting.cache.bytes + scripting.functions.bytes,
+      debugRequest: (client, args) => scripting.sessions.wrap(client, args),
+    },
+    links: {
+      passOn: () => replication.primary.feedAhead(),
+      pause: paused => links.pause(paused),
+      broadcast: (sharded, channel, message) => clusterMode!.broadcast(sharded, channel, message),
+    },
+  })
   const routing = store.bool('cluster-enabled') ? new clusterCode!.Routing(server) : null
   server.router = routing?.router ?? null
   if (chunkMib !== undefined) server.keyspace.arena.pool.setChunkSize(chunkMib)
@@ -82,9 +100,10 @@ export function createNode(
   engine.largeReplies.onWork = background.add({ slice: us => engine.largeReplies.slice(us), eager: true })
 
   const links = new Links(turns, background, replication, ports)
-  replication.attach(engine, gates, links)
-  server.onBusy = links.pause
-  server.passOn = () => replication.primary.feedAhead()
+  replication.attach(engine, gates, links, {
+    cancel: why => persistence.saver.cancel(why),
+    replaced: why => persistence.replaced(why),
+  })
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   routing?.attach(engine)
   const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
@@ -156,6 +175,7 @@ export function createNode(
     routing,
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
+    serving: listeners,
     configFile,
     shutdown,
   }

@@ -45,6 +45,8 @@ export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo 
       dial: () => new NullTransport(),
       listeners: () => ({
         isClosed: true,
+        ioThreads: () => [],
+        multiplexing: () => 'epoll',
         open: nothing,
         close: nothing,
         drainRelays: nothing,

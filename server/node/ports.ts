@@ -20,6 +20,7 @@ import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
+import type { Serving } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { Sessions } from './sessions.ts'
 
@@ -54,7 +55,7 @@ export interface BusPort {
   accept(connection: Accepted): void
 }
 
-export interface Listeners {
+export interface Listeners extends Serving {
   /** Opens all sockets; calls `done` with null, or the reason why not, which is not logged yet. */
   open(done: (failure: string | null) => void): void
   /** True from a call of `close` or `closeAfterRelaying` until `open`. */

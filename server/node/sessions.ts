@@ -109,7 +109,7 @@ export class Sessions {
       data: (chunk, n) => turns.receive(client, chunk, n),
       stalled: () => {
         turns.begin()
-        engine.server.onBackpressure(client)
+        engine.closing.checkOutput(client)
       },
       closed: () => {
         this.replication.disconnected(client)

@@ -127,7 +127,7 @@ function commandImage(server: Server): Opening {
       writer.request(2, 'PING')
       writer.bytes(request.buf, request.off[1]!, request.len[1]!)
     }
-    for (const code of server.functions.codes()) {
+    for (const code of server.scripts.functions().codes()) {
       writer.request(3, 'FUNCTION')
       writer.text('LOAD')
       writer.bytes(code, 0, code.length)

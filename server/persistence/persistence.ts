@@ -79,8 +79,6 @@ export class Persistence {
       aof.rewriter.history.begun = 0
     })
     this.savedWhenReplaced = -1
-    server.onEmptying = why => this.saver.cancel(why)
-    server.onReplaced = why => this.replaced(why)
   }
 
   /** Called periodically, in a turn. */
@@ -139,7 +137,7 @@ export class Persistence {
    * The data set was replaced. The old data must not come back: a running save is cancelled, and if there are
    * save points a new one begins after the turn, not inside a transaction.
    */
-  private replaced(why: string): void {
+  replaced(why: string): void {
     const { saver } = this
     saver.cancel(why)
     if (!this.savesByItself()) return

@@ -5,7 +5,7 @@
 
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
-import type { FunctionLibraries } from '../engine/function-libraries.ts'
+import type { FunctionLibraries } from '../engine/above.ts'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../engine/metadata/format.ts'
 import { entriesOfIndex } from '../engine/metadata/redis-indexes.ts'
 import type { Server } from '../engine/server.ts'
@@ -94,7 +94,7 @@ export class RdbLoader implements RdbHandler {
     this.detached = server.keyspace.newDetached()
     this.builder = new ValueBuilder(this.detached, server.keyspace.values, server.keyspace.limits)
     this.reader = new RdbReader(this, {
-      checksum: server.store.bool('rdbchecksum') && !server.skipChecksums,
+      checksum: server.store.bool('rdbchecksum') && !server.debug.skipChecksums,
       onUnsupported: server.store.bool('skip-unsupported-keys')
         ? found => this.skipped.add(found, this.db.index)
         : undefined,
@@ -280,7 +280,7 @@ export class RdbLoader implements RdbHandler {
   }
 
   functionLibrary(code: Uint8Array): void {
-    this.libraries ??= this.server.functions.beside()
+    this.libraries ??= this.server.scripts.functions().beside()
     const wrong = this.libraries.take([code], 'append')
     if (wrong !== null) {
       const words = `Failed loading library, ${wrong}`
@@ -290,7 +290,7 @@ export class RdbLoader implements RdbHandler {
 
   /** After a complete stream: replaces the server's functions by those of the stream. */
   takeLibraries(): void {
-    this.server.functions.adopt(this.libraries)
+    this.server.scripts.functions().adopt(this.libraries)
   }
 
   end(): void {

@@ -72,7 +72,7 @@ export function openRdb(
   const log = server.replicationLog
   if (aofBase && log.replicated) writer.aux('aof-offset', String(log.end))
   for (const entry of server.metadata.all()) writer.aux(METADATA_FIELD, fieldOf(entry))
-  for (const code of server.functions.codes()) writer.functionLibrary(code)
+  for (const code of server.scripts.functions().codes()) writer.functionLibrary(code)
   return writer
 }
 

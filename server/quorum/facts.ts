@@ -30,7 +30,7 @@ export function factsOf(replication: Replication, links: MemberLinks, founding: 
         .filter(({ knowsQuorum, port }) => knowsQuorum && port !== 0)
         .map(({ ip, port }) => ({ host: ip, port })),
     isConnected: feed => primary.peers.has(feed as ReplicaPeer),
-    isEmpty: () => server.keyspace.keys() === 0 && server.functions.codes().length === 0,
+    isEmpty: () => server.keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
     mayHaveLostSet: () => founding.isCounting && founding.shard === null,
     isAnnounced: () => store.bool('replica-announced'),
     leaseMs: () => store.number('quorum-lease'),

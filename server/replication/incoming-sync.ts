@@ -40,7 +40,8 @@ export class IncomingSync {
     const what =
       'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
     server.logger.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
-    this.payload = new Payload(framing, new SyncLoader(server, () => this.oldDataGone()))
+    const cancelSave = (): void => this.wiring.saves.cancel('a full sync')
+    this.payload = new Payload(framing, new SyncLoader(server, () => this.oldDataGone(), cancelSave))
     server.logger.notice('MASTER <-> REPLICA sync: Loading DB in memory')
   }
 

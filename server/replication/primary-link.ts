@@ -293,11 +293,11 @@ export class PrimaryLink {
   }
 
   private loaded(streamDb: number): void {
-    const { gates, server } = this.wiring
+    const { gates, saves } = this.wiring
     this.streamDb = streamDb
     this.connected()
     gates.refresh()
-    server.onReplaced('a full sync')
+    saves.replaced('a full sync')
   }
 
   // The stream ----------------------------------------------------------------------------------------------

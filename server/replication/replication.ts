@@ -5,7 +5,7 @@
  * How `createNode` connects it:
  *
  *   const replication = new Replication(server)      // before the gates, which call isReplica() and others
- *   replication.attach(engine, gates, links)         // server/node/links.ts
+ *   replication.attach(engine, gates, links, saves)  // server/node/links.ts
  *   replication.takeRole()                           // before loading: a replica must report its role
  *   replication.restore(place)                       // after loading, if the data's position is known
  *   replication.start()                              // now `replicaof` takes effect
@@ -29,7 +29,7 @@ import type { History } from './history.ts'
 import { checkInvariants } from './invariants.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
-import { type ReplicationWorld, Wiring } from './wiring.ts'
+import { type ReplicationWorld, type Saves, Wiring } from './wiring.ts'
 
 export class Replication {
   readonly wiring: Wiring
@@ -82,12 +82,13 @@ export class Replication {
   }
 
   /** Connects the parts that are created after this object. */
-  attach(engine: Engine, gates: Gates, world: ReplicationWorld): void {
+  attach(engine: Engine, gates: Gates, world: ReplicationWorld, saves: Saves): void {
     const { server, wiring } = this
     const { store } = server
     wiring.engine = engine
     wiring.gates = gates
     wiring.world = world
+    wiring.saves = saves
     engine.propagation.onGrown.push(() => this.work())
     this.primary.fullSync.delayed = store.given('repl-diskless-sync-delay')
     store.onChange('repl-diskless-sync-delay', () => {

@@ -22,13 +22,15 @@ export class SyncLoader {
   private readonly mode: string
   /** Called when the old data is removed before the new is complete. */
   private readonly onFlush: () => void
+  private readonly beforeFlush: () => void
   private flushed: boolean
   private readonly fresh: Database[]
 
-  constructor(server: Server, onFlush: () => void) {
+  constructor(server: Server, onFlush: () => void, beforeFlush: () => void = () => {}) {
     this.server = server
     this.mode = server.store.text('repl-diskless-load')
     this.onFlush = onFlush
+    this.beforeFlush = beforeFlush
     this.flushed = false
     this.fresh = freshDatabases(server)
     const onHeader = (): void => {
@@ -119,8 +121,8 @@ export class SyncLoader {
     const { server } = this
     server.setLoading(true)
     this.flushed = true
-    // A running snapshot would keep the old data in memory. `onFlush` ends those of rewrites and replicas.
-    server.onEmptying('a full sync')
+    // A running snapshot would keep the old data in memory. This ends a save, and `onFlush` the others.
+    this.beforeFlush()
     server.keyspace.state.events.asOneFlush(() => server.keyspace.flushAll())
     server.metadata.forgetShard()
     this.onFlush()

@@ -54,12 +54,20 @@ export interface ReplicationWorld {
   later(ms: number): void
 }
 
+/** What a full sync tells persistence; `why` is for the log. */
+export interface Saves {
+  /** The data set is about to be removed for another that is not complete yet. */
+  cancel(why: string): void
+  replaced(why: string): void
+}
+
 export class Wiring {
   readonly server: Server
   readonly history: History
   engine!: Engine
   gates!: Gates
   world!: ReplicationWorld
+  saves!: Saves
   consensus: Consensus = NO_CONSENSUS
   /** Whether our primary is known to be at its address; set in cluster mode. */
   isPrimaryConfirmed: () => boolean = () => true

@@ -47,7 +47,7 @@ export class ServerCron {
 
   private readonly tick = (): void => {
     this.turns.begin()
-    if (this.engine.server.cronPaused) return
+    if (this.engine.server.debug.cronPaused) return
     const { now } = this.engine.ctx
     this.cron.tick(now)
     // While a script is suspended, nothing else may change the data.

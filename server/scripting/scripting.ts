@@ -63,8 +63,6 @@ export class Scripting {
     this.world = world
     this.random = new ScriptRandom()
     this.evaluator = null
-    engine.server.functions = this.functions
-    engine.server.scriptMemory = () => this.cache.bytes + this.functions.bytes
     engine.server.onResetStats.push(() => {
       this.cache.evicted = 0
     })

@@ -38,6 +38,7 @@ const floors: Record<string, string[][]> = {
     ['search'],
     ['backup'],
     ['health'],
+    ['subsystems.ts'],
     ['info'],
     ['commands'],
     ['node'],
@@ -47,12 +48,13 @@ const floors: Record<string, string[][]> = {
   sentinel: [['core'], ['config'], ['engine'], ['info'], ['commands'], ['node'], ['control'], ['io']],
 }
 
-/** For a file in a part's directory: the part and the number of its floor, -1 if the directory has none. */
+/** The part and the number of a file's floor; -1 if its directory has none. A part's entry points are on top. */
 function floorOf(path: string): { part: string; floor: number } | undefined {
   const [part = '', directory = '', file] = path.split('/')
   const storeys = floors[part]
-  if (storeys === undefined || file === undefined) return undefined
+  if (storeys === undefined) return undefined
   const floor = (name: string): number => storeys.findIndex(storey => storey.includes(name))
+  if (file === undefined) return { part, floor: floor(directory) === -1 ? storeys.length : floor(directory) }
   const own = floor(`${directory}/${file}`)
   return { part, floor: own === -1 ? floor(directory) : own }
 }

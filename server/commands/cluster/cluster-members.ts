@@ -167,7 +167,7 @@ function leave(ctx: NodeContext, cluster: Cluster, ...request: Request): void {
     replication.primary.dropAll()
     replication.history.renew()
     server.replicationLog.reset(0)
-    server.onReplaced('CLUSTER RESET')
+    ctx.node.persistence.replaced('CLUSTER RESET')
   }
   ctx.node.slotMigrations!.leaveShard()
   replyWhenSaved(ctx, cluster)

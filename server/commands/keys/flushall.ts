@@ -20,11 +20,11 @@ export const flushall = command<NodeContext>({
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
     const { keyspace } = ctx.server
-    ctx.server.beforeFlush(-1, keyspace.keys())
+    ctx.node.backups?.noteFlush(-1, keyspace.keys())
     ctx.node.search.dropAll()
     ctx.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-    ctx.server.onReplaced('FLUSHALL')
+    ctx.node.persistence.replaced('FLUSHALL')
     ctx.reply.ok()
   },
 })

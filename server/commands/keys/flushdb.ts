@@ -19,7 +19,7 @@ export const flushdb = command<NodeContext>({
   ],
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
-    ctx.server.beforeFlush(ctx.db.index, ctx.db.table.count)
+    ctx.node.backups?.noteFlush(ctx.db.index, ctx.db.table.count)
     if (ctx.db.index === 0) ctx.node.search.dropAll()
     ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1
     ctx.reply.ok()

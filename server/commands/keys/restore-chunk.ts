@@ -91,7 +91,7 @@ export const restoreFinish = command<NodeContext>({
     if (list === -1) return
     if (list === 0) return reply.error('ERR There is no such list of chunks')
     const allowance = allowanceFor(ctx, db.records.footprint(list, ctx.values), replaced)
-    const value = server.keyspace.chunks.finish(db, args.view(1), !server.skipChecksums, allowance)
+    const value = server.keyspace.chunks.finish(db, args.view(1), !server.debug.skipChecksums, allowance)
     if (typeof value === 'string') return reply.error(value)
     db.write(args, 1)
     db.remove()

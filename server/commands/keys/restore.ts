@@ -139,7 +139,7 @@ function readValue(
   const { buf } = args
   let off = args.off[3]!
   let len = args.len[3]!
-  if (!verifyDumpPayload(buf, off, len, !ctx.server.skipChecksums)) {
+  if (!verifyDumpPayload(buf, off, len, !ctx.server.debug.skipChecksums)) {
     return refuse(ctx, WRONG_FOOTER)
   }
   const lacked = unsupportedType(buf, off, len)

@@ -73,7 +73,7 @@ export class ScriptChecks {
   /** The error that forbids the running script to call a command, or null. Sets `wrote`. */
   call(client: Client, entry: CommandEntry, args: Args, terms: ScriptTerms): string | null {
     const { flags } = entry
-    if ((flags & flagBit.noscript) !== 0 && !this.server.allowsAllToScripts)
+    if ((flags & flagBit.noscript) !== 0 && !this.server.debug.allowsAllToScripts)
       return 'This Redis command is not allowed from script'
     const obeyed = client.has(clientState.master)
     if ((flags & flagBit.stale) === 0 && !obeyed && this.stale()) {

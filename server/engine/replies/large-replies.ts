@@ -213,7 +213,7 @@ export class LargeReplies {
   private send(buf: Uint8Array, start: number, end: number): Uint8Array {
     const large = this.current!
     large.bytes += end - start
-    return this.server.send(large.client, buf, start, end) ? buf : replyBuffer()
+    return this.server.outbox.send(large.client, buf, start, end) ? buf : replyBuffer()
   }
 
   /**

@@ -7,6 +7,7 @@ import { ListeningSockets } from '../../../shared/io/net/listening-sockets.ts'
 import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
 import { Handshakes } from '../../../shared/io/tls/handshakes.ts'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
+import type { ThreadFigures } from '../../engine/stats.ts'
 import type { BusPort, Listeners } from '../../node/ports.ts'
 import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
@@ -20,6 +21,7 @@ export class SystemListeners implements Listeners {
   private readonly parts: ConstructorParameters<typeof IoThreads>[0]
   private readonly primaryPort: PrimaryPort
   private readonly sockets: ListeningSockets
+  private readonly uring: IoUring
   private started = false
 
   /** `isTight`: descriptors are few. */
@@ -35,6 +37,7 @@ export class SystemListeners implements Listeners {
     const handshakes = new Handshakes(store, logger, tls, policy.limit)
     this.parts = { server: replication.server, sessions, handshakes, tls }
     const uring = new IoUring(replication.server, sessions, isTight)
+    this.uring = uring
     this.sockets = new ListeningSockets({
       store,
       log: logger,
@@ -49,6 +52,14 @@ export class SystemListeners implements Listeners {
     })
     store.onPrepare(['port', 'tls-port', 'bind'], changed => this.sockets.prepare(changed))
     store.onChange('io-threads', () => void this.resizeThreads())
+  }
+
+  ioThreads(): readonly ThreadFigures[] {
+    return this.threads?.figures() ?? []
+  }
+
+  multiplexing(): 'epoll' | 'io_uring' {
+    return this.uring.isUsed ? 'io_uring' : 'epoll'
   }
 
   private async resizeThreads(): Promise<void> {

@@ -62,11 +62,12 @@ export class ClusterMode implements BusPort {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
       return leave(options, abandoned)
     }
-    server.broadcast = (sharded, channel, message) => {
-      if (sharded) this.router.stats.published(channel, message)
-      cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
-    }
     server.onResetStats.push(() => cluster.bus.resetStats())
+  }
+
+  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
+    if (sharded) this.router.stats.published(channel, message)
+    this.cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
   }
 
   /** Reads nodes.conf and begins to talk to the other nodes. Returns null, or the reason to exit. */
@@ -92,7 +93,9 @@ export class ClusterMode implements BusPort {
     }
     refresh()
     store.onCommit(refresh)
-    this.ports.timers.every(TICK_MS, () => cluster.handle({ kind: server.cronPaused ? 'review' : 'tick' }))
+    this.ports.timers.every(TICK_MS, () =>
+      cluster.handle({ kind: server.debug.cronPaused ? 'review' : 'tick' }),
+    )
     return null
   }
 

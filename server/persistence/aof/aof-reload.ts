@@ -48,7 +48,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   const { current } = clients
   engine.server.setLoading(true)
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-  engine.server.functions.adopt(null)
+  engine.server.scripts.functions().adopt(null)
   engine.server.metadata.replace([])
   let loader: AofLoader | null = null
   let name = ''

@@ -16,6 +16,7 @@ import { Server } from '../../engine/server.ts'
 import { Captured } from '../captured.ts'
 
 const NOTHING = (): void => {}
+const NO_LINKS = { passOn: NOTHING, pause: NOTHING, broadcast: NOTHING }
 const NOWHERE: Transport = {
   send: () => true,
   pending: () => 0,
@@ -28,7 +29,7 @@ const NOWHERE: Transport = {
 function privateEngine(real: Engine): Engine {
   const { store, settings } = createServerConfig()
   store.put('databases', [String(real.server.keyspace.databases.length)])
-  const server = new Server({ ...real.server.parts, store, settings })
+  const server = new Server({ ...real.server.parts, store, settings, links: NO_LINKS })
   const gates = new Gates(server, {
     isReplica: () => false,
     primary: () => '',

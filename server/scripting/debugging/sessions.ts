@@ -73,7 +73,6 @@ export class Sessions {
   constructor(engine: Engine, make: (source: string) => DebuggedLua) {
     this.engine = engine
     this.make = make
-    engine.server.debugRequest = (client, args) => this.wrap(client, args)
   }
 
   setMode(client: Client, mode: 'no' | 'yes' | 'sync'): void {
@@ -83,7 +82,7 @@ export class Sessions {
   }
 
   /** A command of the debugger passes the same checks as EVAL, and reaches its session through it. */
-  private wrap(client: Client, args: Args): Args {
+  wrap(client: Client, args: Args): Args {
     if (!(this.of.get(client) instanceof Session)) return args
     return Args.ofList([
       ...WRAPPER,

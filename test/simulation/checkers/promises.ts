@@ -73,10 +73,10 @@ export class PromiseChecker implements HistoryWatch {
         () => `${server.host} lost ${id} (${why}), and has ${tail(journal)}`,
       )
     }
-    const { onReplaced } = node.server
-    node.server.onReplaced = why => {
+    const replaced = node.persistence.replaced.bind(node.persistence)
+    node.persistence.replaced = why => {
       newEra()
-      onReplaced(why)
+      replaced(why)
     }
     store.onChange('appendonly', newEra)
     node.replication.onRole.push(() => this.look(server))

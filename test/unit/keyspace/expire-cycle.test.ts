@@ -126,11 +126,11 @@ describe('upkeep', () => {
     const upkeep = new Upkeep(room.server)
     fill(100, 'PX 1')
     room.pass(2)
-    room.server.activeExpire = false
+    room.server.debug.activeExpire = false
     upkeep.tick()
     while (upkeep.slice());
     expect(room.say('DBSIZE')).toBe(':100')
-    room.server.activeExpire = true
+    room.server.debug.activeExpire = true
     for (let i = 0; i < 20; i++) {
       upkeep.tick()
       while (upkeep.slice());

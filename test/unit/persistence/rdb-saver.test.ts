@@ -26,7 +26,7 @@ describe('a background save', () => {
       subject.fill(1)
       const scene = new SavingScene(room)
       // A FLUSHALL among the changes would cancel the save.
-      room.server.onReplaced = () => {}
+      scene.persistence.replaced = () => {}
       const then = digest(room)
       scene.persistence.saver.begin()
       let slices = 0

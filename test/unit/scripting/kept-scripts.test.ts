@@ -30,17 +30,17 @@ test('of scripts that came by EVAL the 500 used last are kept, of others all', (
 test('texts of scripts and libraries count as memory in use, until they are flushed', () => {
   const { server } = room
   room.raw(['SCRIPT', 'FLUSH'])
-  const before = server.scriptMemory()
+  const before = server.scripts.bytes()
   const text = `--${'x'.repeat(100_000)}`
   load(`return 1 ${text}`)
   const register = "redis.register_function('f', function() return 1 end)"
   expect(room.raw(['FUNCTION', 'LOAD', `#!lua name=long\n${register} ${text}`])).toBe('$4\r\nlong\r\n')
-  const taken = server.scriptMemory() - before
+  const taken = server.scripts.bytes() - before
   expect(taken).toBeGreaterThan(200_000)
   expect(taken).toBeLessThan(210_000)
   room.raw(['SCRIPT', 'FLUSH'])
   room.raw(['FUNCTION', 'FLUSH'])
-  expect(server.scriptMemory()).toBe(before)
+  expect(server.scripts.bytes()).toBe(before)
 })
 
 test('what a script used up is back with the system when it has replied, and scripts and functions go on', () => {

@@ -10,7 +10,7 @@ export const switches: DebugSubcommand[] = [
     usage: '<0|1>',
     summary: "With 1, the server's periodic work is suspended.",
     run({ reply, server }, args) {
-      server.cronPaused = isOn(args, 2)
+      server.debug.cronPaused = isOn(args, 2)
       reply.ok()
     },
   },
@@ -21,7 +21,7 @@ export const switches: DebugSubcommand[] = [
     usage: '<0|1>',
     summary: 'With 0, an expired key stays until a request comes across it.',
     run({ reply, server }, args) {
-      server.activeExpire = isOn(args, 2)
+      server.debug.activeExpire = isOn(args, 2)
       reply.ok()
     },
   },
@@ -32,7 +32,7 @@ export const switches: DebugSubcommand[] = [
     usage: '<0|1>',
     summary: 'With 1, scripts may call the commands that are closed to them.',
     run({ reply, server }, args) {
-      server.allowsAllToScripts = isOn(args, 2)
+      server.debug.allowsAllToScripts = isOn(args, 2)
       reply.ok()
     },
   },
@@ -43,7 +43,7 @@ export const switches: DebugSubcommand[] = [
     usage: '<0|1>',
     summary: 'With 1, snapshots and payloads of DUMP are loaded whatever their checksum.',
     run({ reply, server }, args) {
-      server.skipChecksums = isOn(args, 2)
+      server.debug.skipChecksums = isOn(args, 2)
       reply.ok()
     },
   },

@@ -57,7 +57,6 @@ export class IoThreads implements Pool {
     const { server, sessions } = parts
     this.parts = parts
     this.stats = server.stats
-    server.ioThreads = () => this.figures()
     server.onResetStats.push(() => {
       for (const thread of this.threads) thread.reads = thread.writes = 0
     })
@@ -121,7 +120,7 @@ export class IoThreads implements Pool {
     this.bell.ring()
   }
 
-  private figures(): ThreadFigures[] {
+  figures(): ThreadFigures[] {
     return this.threads
       .map(({ number, size, reads, writes, activeSeconds }) => {
         return { number, clients: size, reads, writes, activeSeconds }

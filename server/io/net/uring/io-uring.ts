@@ -28,7 +28,10 @@ export class IoUring {
     this.isTight = isTight
     this.server = server
     this.sessions = sessions
-    server.multiplexing = () => (this.rings !== null && this.mode !== 'no' ? 'io_uring' : 'epoll')
+  }
+
+  get isUsed(): boolean {
+    return this.rings !== null && this.mode !== 'no'
   }
 
   private get mode(): string {
@@ -46,7 +49,8 @@ export class IoUring {
   }
 
   private start(mode: string): void {
-    const { batch, logger } = this.server
+    const { logger } = this.server
+    const { batch } = this.server.outbox
     try {
       if (!IS_POSSIBLE) throw new Error('this system does not have it')
       const doubt = mode === 'auto' ? this.doubt() : null
