@@ -96,7 +96,7 @@ export class Quorum {
       leaseUntil: () => this.leader?.leaseUntil ?? 0,
       cause: () => troubleOf(this.status()) ?? UNCONFIRMED,
       isJoining: () => this.isJoining || this.protocol.ctx.state.rival !== undefined,
-      tellCommit: () => this.leader !== null && this.handle(STALLING),
+      tellCommit: () => this.leader?.hasNews && this.handle(STALLING),
       trouble: () => this.remedy.explain(this) ?? UNCONFIRMED,
     })
     wiring.consensus = this.stream

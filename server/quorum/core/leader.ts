@@ -276,10 +276,14 @@ export class Leader {
     if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.reconfigureSoon()
   }
 
+  /** Whether the commit offset has advanced since `tellAll`. Requests ask this, so that few take a step. */
+  get hasNews(): boolean {
+    return this.commitOffset > this.toldAll
+  }
+
   /** Also to members that have no reply waiting for it. */
   tellAll(): void {
     const offset = this.commitOffset
-    if (offset <= this.toldAll) return
     this.toldAll = offset
     for (const { link, told } of this.contacts.values()) if (link !== null && told < offset) this.beat(link)
   }
