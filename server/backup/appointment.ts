@@ -18,6 +18,8 @@ const SILENCE_MS = 3 * REPORT_MS
 /** An archiver that fails or stands still for this long is replaced, and not chosen again for a while. */
 const PATIENCE_MS = 10_000
 const BARRED_MS = 60_000
+/** The same for one whose copy is this much older than the primary's data. */
+export const LAG_MAX_MS = 5000
 const PROBLEM_MAX = 440
 const FORM = /^backup (\w{8}) (\d{1,16}) (-1|\d{1,16}) (\d{1,16}) (\d{1,15}) ([ -~]*)/
 const UPKEEP = /\t(\d{1,15}) (\d{1,15}) ([ -~]*)/
@@ -55,6 +57,8 @@ interface Situation {
   readonly archived: number | null
   /** The end of the last mark that can be archived. */
   readonly safeUntil: number
+  /** A replica that has not acknowledged this offset lags. */
+  readonly overdue: number
   /** It is in the middle of work that a successor would have to repeat. */
   readonly isBusy: boolean
 }
@@ -96,20 +100,23 @@ export class Appointment {
     return this.replica === null || !this.isAvailable(this.replica, now)
   }
 
-  review({ now, archived, safeUntil, isBusy }: Situation): void {
-    if (this.replica === null ? isBusy : this.keeps(this.replica, now, safeUntil)) return
+  review(situation: Situation): void {
+    const { now, archived, overdue, isBusy } = situation
+    if (this.replica === null ? isBusy : this.keeps(this.replica, situation)) return
     const fits = (peer: ReplicaPeer): boolean =>
-      this.isAvailable(peer, now) && this.candidates.get(peer)!.heldFrom <= (archived ?? Infinity)
+      this.isAvailable(peer, now) &&
+      peer.ackOffset >= overdue &&
+      this.candidates.get(peer)!.heldFrom <= (archived ?? Infinity)
     this.replica = this.peers.values().find(fits) ?? null
     this.well = { at: now, uploaded: -1 }
   }
 
-  private keeps(peer: ReplicaPeer, now: number, safeUntil: number): boolean {
+  private keeps(peer: ReplicaPeer, { now, safeUntil, overdue }: Situation): boolean {
     const candidate = this.candidates.get(peer)!
     const { problem, uploaded } = candidate
     if (problem === '' && (uploaded > this.well.uploaded || uploaded >= safeUntil))
       this.well = { at: now, uploaded }
-    if (now - this.well.at > PATIENCE_MS) candidate.barredUntil = now + BARRED_MS
+    if (now - this.well.at > PATIENCE_MS || peer.ackOffset < overdue) candidate.barredUntil = now + BARRED_MS
     return this.isAvailable(peer, now)
   }
 

@@ -3,6 +3,7 @@
  * the deletion of old ones holds up the log.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { assert } from '../../shared/bytes/assert.ts'
 import { flagBit } from '../../shared/command/entry.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
@@ -33,7 +34,7 @@ import { BLOCK_BYTES, StoredFolder } from './stored-folder.ts'
 const SEGMENT_MS = 1000
 const EARLY_SHARE = 1 / 8
 const BEHIND_SHARE = 1 / 4
-/** The log waits in memory meanwhile. */
+/** The log piles up meanwhile. */
 const SEGMENT_RETRY_MAX_MS = 500
 const PART_BYTES = 8 * 2 ** 20
 /** A new primary archives until a replica is ready, and leaves a snapshot that is due to that one. */
@@ -99,6 +100,12 @@ export class Archiver {
     if (this.taken !== null) this.taken.mark ??= this.parts.held.markAfter(this.taken.offset)
     this.parts.file.tick()
     for (const lane of Object.values(this.lanes)) lane.tick()
+  }
+
+  check(): void {
+    const { progress, uploaded } = this
+    assert(this.parts.held.hasMarkAt(uploaded), 'an archiver holds all that it has not uploaded')
+    assert((progress?.offset ?? 0) <= uploaded, 'only what is uploaded counts as archived')
   }
 
   stop(): void {
@@ -177,7 +184,8 @@ export class Archiver {
     const { shard, lanes } = this
     yield* this.registration.update()
     const isFirst = this.segments === 0 && this.snapshot === null
-    const { segment, content, events } = this.parts.held.cut(this.uploaded, limit, isFirst)
+    const { segment, content, events } = yield* this.parts.held.cut(lanes.log, this.uploaded, limit, isFirst)
+    assert(segment.start < segment.end && segment.end <= limit, 'the store only advances, to safe marks')
     yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
     for (const name of events) yield* lanes.log.ask('put', `${shard}/${name}`, Buffer.alloc(0))
     return segment.end

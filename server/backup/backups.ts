@@ -16,10 +16,12 @@ import { REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
 import { Identity } from './identity.ts'
+import { Lane } from './lane.ts'
 import { isShardFolder } from './layout.ts'
 import { Marker, type MarkerParts, type Member } from './marker.ts'
 import { claimant } from './slot-claim.ts'
 import { SnapshotFile } from './snapshot-file.ts'
+import { MEMORY_SHARE, Spool } from './spool.ts'
 import { type BackupStatus, NO_UPKEEP } from './status.ts'
 import type { StorePort } from './store.ts'
 import { Troubles } from './troubles.ts'
@@ -31,6 +33,8 @@ const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
 /** Of a full buffer, on a server that does not archive. */
 const KEPT_SHARE = 0.75
+/** The time that the spool has to bring a burst, such as one large value, back within the buffer. */
+const BURST_MS = 2000
 
 interface Parts extends Omit<MarkerParts, 'held' | 'identity'> {
   readonly background: Background
@@ -54,6 +58,7 @@ export class Backups implements Member {
   private readonly marker: Marker
   private readonly troubles: Troubles
   private restorableMs = 0
+  private withinBoundAt = 0
   private reported = { text: '', at: 0 }
   /** A shutdown has passed its last upload. */
   private isClosed = false
@@ -69,7 +74,7 @@ export class Backups implements Member {
         .filter(node => isShardFolder(node.shardId) && (which === 'all' || node.slotCount > 0))
         .map(node => node.shardId)
     this.server = server
-    this.held = new HeldLog(server.replicationLog)
+    this.held = new HeldLog(server.replicationLog, new Spool(server, files, new Lane(store, turns)))
     this.parts = {
       ...parts,
       store,
@@ -113,6 +118,7 @@ export class Backups implements Member {
       lastGapMs,
       isArchiving: this.archiver !== null,
       heldBytes: this.held.bytes,
+      spooledBytes: this.held.spool.diskBytes,
       shard: leads ? shard : null,
     }
   }
@@ -167,6 +173,8 @@ export class Backups implements Member {
     if (this.marker.mayMark()) this.marker.lead()
     this.obey()
     if (isReplica) this.report()
+    this.held.check()
+    this.archiver?.check()
   }
 
   // Every server --------------------------------------------------------------------------------------------
@@ -242,22 +250,28 @@ export class Backups implements Member {
   }
 
   /**
-   * What is held only for a successor goes first. A replica that lags hears late of its own progress, so it
-   * may hold much of that.
+   * What is held only for a successor goes first: a replica that lags hears late of its own progress, so it
+   * may hold much of that. Then the spool takes what a snapshot leads to. The rest is given up.
    */
   private bound(): void {
     const { archiver, held } = this
-    const bytesMax = this.server.store.number('backup-buffer-size')
+    const { logger, replicationLog, store } = this.server
+    const bytesMax = store.number('backup-buffer-size')
+    const now = this.parts.turns.nowMs()
+    const isNeeded = archiver ? archiver.progress !== null || archiver.isSnapshotting : this.archived !== null
+    const isCrowded = (): boolean => held.bytes > MEMORY_SHARE * bytesMax
+    if (isCrowded() && archiver !== null) held.releaseUntil(archiver.uploaded)
+    if (isCrowded() && isNeeded) held.spool.spill(isCrowded)
+    if (held.bytes <= bytesMax) this.withinBoundAt = now
+    const { isWriting, problem } = held.spool
+    if (held.bytes <= bytesMax || (isWriting && problem === '' && now - this.withinBoundAt < BURST_MS)) return
+    const why = problem || 'The spool does not keep up'
+    if (isNeeded) logger.warning(`Backup: more than backup-buffer-size waits here, and is given up. ${why}.`)
+    if (archiver === null)
+      held.releaseUntil(held.markAfter(replicationLog.end - KEPT_SHARE * bytesMax)?.offset ?? -1)
     if (held.bytes <= bytesMax) return
-    const recent = held.markAfter(this.server.replicationLog.end - KEPT_SHARE * bytesMax)
-    held.releaseUntil(archiver?.uploaded ?? recent?.offset ?? -1)
-    if (held.bytes <= bytesMax) return
-    if (this.archiver !== null && this.archived !== null)
-      this.server.logger.warning(
-        'Backup: more than backup-buffer-size is waiting for the store, and is given up.',
-      )
     this.relieve()
-    this.held.giveUp()
+    held.giveUp()
   }
 
   /** The log is no longer the history of the data. */

@@ -2,9 +2,13 @@
  * The part of the log that may not be in the store yet, with its notes. Every server holds it, so that any of
  * them can go on where the archiver has stopped. It begins at the end of its first mark.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import type { Flush, Mark, Restore } from '../log/backup-notes.ts'
-import type { CommandLog, LogReader } from '../log/command-log.ts'
+import type { CommandLog } from '../log/command-log.ts'
+import type { Task } from '../scheduler/task.ts'
+import type { Lane } from './lane.ts'
 import { flushName, hourOf, restoreName, type Segment, type SegmentIndex } from './layout.ts'
+import type { Spool } from './spool.ts'
 
 /** A segment ends at the first mark after this many bytes. They are copied in one step. */
 export const SEGMENT_BYTES: number = 16 * 2 ** 20
@@ -31,11 +35,12 @@ function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): bool
   return index === all.length - 1 || timeMs - (all[index - FLUSHES_PER_SECOND]?.timeMs ?? 0) >= 1000
 }
 
-export class HeldLog implements LogReader {
+export class HeldLog {
   /** -1 while nothing is held. */
   offset = -1
   /** Whether each flush and restore is here or in the store, also across a gap. */
   hasAllEvents = false
+  readonly spool: Spool
   private readonly marks: HeldMark[] = []
   /** The next mark gives each its timeline. */
   private events: ((Flush | Restore) & { timeline: string })[] = []
@@ -43,7 +48,8 @@ export class HeldLog implements LogReader {
   private inertAtMark = 0
   private readonly log: CommandLog
 
-  constructor(log: CommandLog) {
+  constructor(log: CommandLog, spool: Spool) {
+    this.spool = spool
     this.log = log
   }
 
@@ -64,14 +70,16 @@ export class HeldLog implements LogReader {
     return this.events.some(({ kind }) => kind === 'flush')
   }
 
+  /** In memory. */
   get bytes(): number {
     if (this.offset < 0) return 0
-    return this.log.end - this.offset + NOTE_BYTES * (this.marks.length + this.events.length)
+    return this.spool.memoryBytes + NOTE_BYTES * (this.marks.length + this.events.length)
   }
 
   /** `offset` must still be in the log. */
   addMark(mark: Mark, offset: number): void {
     const { progress, timeline } = mark
+    assert(offset > (this.last?.offset ?? -1), 'marks follow each other')
     this.marks.push({ ...mark, offset })
     this.inertAtMark = this.log.inertBytes
     if (progress !== null) this.events = this.events.filter(event => event.offset >= progress.offset)
@@ -79,7 +87,7 @@ export class HeldLog implements LogReader {
     this.hasAllEvents ||= progress !== null && this.hasMarkAt(progress.offset)
     if (this.offset >= 0) return
     this.offset = offset
-    this.log.addReader(this)
+    this.spool.begin(offset)
   }
 
   addEvent(event: Flush | Restore): void {
@@ -99,13 +107,21 @@ export class HeldLog implements LogReader {
     return this.marks.find(mark => mark.offset > offset)
   }
 
+  /** The end of the last mark up to that time, or -1. */
+  offsetAt(timeMs: number): number {
+    return this.marks.findLast(mark => mark.timeMs <= timeMs)?.offset ?? -1
+  }
+
   /** The end of the last mark that no failover can undo, as far as the mode promises that; or -1. */
   safeUntil(committed: number): number {
     return this.marks.findLast(mark => !mark.needsQuorum || mark.offset <= committed)?.offset ?? -1
   }
 
-  /** The next segment. There must be a mark at `start`, and a later one at `limit`. */
-  cut(start: number, limit: number, isFirst: boolean): Cut {
+  /**
+   * The next segment. There must be a mark at `start`, and a later one at `limit`.
+   * @throws StoreError
+   */
+  *cut(lane: Lane, start: number, limit: number, isFirst: boolean): Task<Cut> {
     const { marks } = this
     const from = marks.findIndex(mark => mark.offset > start)
     const { timeline, timeMs: firstMs } = marks[from]!
@@ -115,13 +131,15 @@ export class HeldLog implements LogReader {
     while (belongs(marks[to + 1]) && marks[to]!.offset - start < SEGMENT_BYTES) to++
     const { offset: end, timeMs: lastMs } = marks[to]!
     const index: SegmentIndex = marks.slice(from, to + 1).map(mark => [mark.timeMs, mark.offset])
-    const pieces: Uint8Array[] = [Buffer.from(`${JSON.stringify(index)}\n`)]
-    for (let at = start; at < end; at += pieces.at(-1)!.length) pieces.push(this.log.read(at, end - at))
+    const parent = marks[from - 1]!.timeline
+    const head = `${JSON.stringify(index)}\n`
+    const content = Buffer.allocUnsafeSlow(head.length + end - start)
     const events = this.events.filter(({ offset }) => (isFirst || offset >= start) && offset < end)
     const flushes = events.filter(event => event.kind === 'flush').filter(isListed)
+    yield* this.spool.read(lane, start, content.subarray(content.write(head)))
     return {
-      segment: { firstMs, lastMs, timeline, start, end, parent: marks[from - 1]!.timeline, isFirst },
-      content: Buffer.concat(pieces),
+      segment: { firstMs, lastMs, timeline, start, end, parent, isFirst },
+      content,
       events: [
         ...flushes.map(flushName),
         ...events.filter(event => event.kind === 'restore').map(restoreName),
@@ -132,22 +150,26 @@ export class HeldLog implements LogReader {
   /** Nothing before the mark at that offset is needed any more. */
   releaseUntil(offset: number): void {
     if (offset <= this.offset || !this.hasMarkAt(offset)) return
-    const step = offset - this.offset
     this.marks.splice(
       0,
       this.marks.findIndex(mark => mark.offset === offset),
     )
     this.offset = offset
-    this.log.readerStepped(this, step)
+    this.spool.releaseUntil(offset)
   }
 
   /** The last events stay: an undo must not take an earlier flush for the last. */
   giveUp(): void {
-    if (this.offset >= 0) this.log.removeReader(this, this.offset)
+    this.spool.clear()
     this.offset = -1
     this.marks.length = 0
     this.hasAllEvents &&= this.events.length <= EVENTS_KEPT
     this.events = this.events.slice(-EVENTS_KEPT)
+  }
+
+  check(): void {
+    assert(this.offset === (this.marks[0]?.offset ?? -1), 'the held log begins at its first mark')
+    this.spool.check(this.offset)
   }
 
   clear(): void {

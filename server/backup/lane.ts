@@ -1,4 +1,5 @@
 /** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
+import { FileError, type OpenFile } from '../../shared/ports/files.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
@@ -50,6 +51,21 @@ export class Lane {
     const result = yield* this.wait<StoreResults[V] | StoreError>(done => this.store(verb, name, bytes, done))
     if (result instanceof StoreError) throw result
     return result
+  }
+
+  /**
+   * Fills `bytes` from a local file, which is `what` in the message.
+   * @throws StoreError
+   */
+  *read(file: OpenFile, position: number, bytes: Uint8Array, what: string): Task {
+    for (let filled = 0; filled < bytes.length; ) {
+      const read = yield* this.wait<number | FileError>(resume =>
+        file.read(bytes.subarray(filled), position + filled, (error, n) => resume(error ?? n)),
+      )
+      if (read instanceof FileError) throw new StoreError(`Cannot read ${what}: ${read.message}`)
+      if (read === 0) throw new StoreError(`Cannot read ${what}: its file has become shorter`)
+      filled += read
+    }
   }
 
   /** Repeats a step until it throws no StoreError, with pauses that grow up to `pauseMaxMs`. */

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
-import { Appointment } from './appointment.ts'
+import { Appointment, LAG_MAX_MS } from './appointment.ts'
 import type { Archiver, ArchiverParts } from './archiver.ts'
 import type { HeldLog } from './held-log.ts'
 import { IDLE_MARK_MS } from './layout.ts'
@@ -91,7 +91,8 @@ export class Marker {
     this.tenure ??= { timeline: server.random.hex(16), sinceMs: this.nowMs, markedAt: -Infinity }
     const safeUntil = held.safeUntil(server.confirmation.commit.offset)
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
-    appointment.review({ now, archived: this.member.archived, safeUntil, isBusy })
+    const overdue = held.offsetAt(this.nowMs - LAG_MAX_MS)
+    appointment.review({ now, archived: this.member.archived, safeUntil, overdue, isBusy })
     const chosen = appointment.report?.name ?? this.member.name
     // The first segment and the first snapshot each wait for a mark.
     const isFailing = Boolean((appointment.report ?? archiver)?.problem)

@@ -128,6 +128,9 @@ export class Pruning {
     const [front, ...inner] = kept
       .map((span, at) => ({ fromMs: kept[at - 1]?.untilMs ?? 0, untilMs: span.fromMs }))
       .filter(({ fromMs, untilMs }) => fromMs < untilMs) as [Interval, ...Interval[]]
+    const spares = ({ fromMs, untilMs }: Interval): boolean =>
+      kept.every(span => span.untilMs <= fromMs || untilMs <= span.fromMs)
+    assert([front, ...inner].every(spares), 'no log is deleted that a kept snapshot leads to')
     const isYoung = spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0
     const holes = (isYoung ? inner : [front, ...inner]).map(factOf)
     // Until a hole is recorded, only its first snapshot tells where it begins, and a lack of log is damage.

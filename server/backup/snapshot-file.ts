@@ -13,6 +13,11 @@ import type { Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
 import { StoreError } from './store.ts'
 
+/** Servers may share a directory; and the next start replaces what a crash has left. */
+export function scratchName({ store }: Server, files: Files): string {
+  return files.resolve(`temp-backup-${store.number('port') || store.number('tls-port')}`)
+}
+
 export class SnapshotFile {
   private readonly server: Server
   private readonly disk: Disk
@@ -44,10 +49,7 @@ export class SnapshotFile {
    */
   *write(lane: Lane): Task<number> {
     const { disk, files, server, wake } = this
-    // Servers may share a directory; and the next start replaces what a crash has left.
-    const name = files.resolve(
-      `temp-backup-${server.store.number('port') || server.store.number('tls-port')}`,
-    )
+    const name = scratchName(server, files)
     const failure = yield* lane.wait<string | null>(ended => {
       this.image = beginRdbFile(
         server,
@@ -71,14 +73,7 @@ export class SnapshotFile {
   /** @throws StoreError */
   *read(lane: Lane, position: number, length: number): Task<Uint8Array> {
     const bytes = Buffer.allocUnsafeSlow(length)
-    for (let filled = 0; filled < length; ) {
-      const read = yield* lane.wait<number | FileError>(resume =>
-        this.file!.read(bytes.subarray(filled), position + filled, (error, n) => resume(error ?? n)),
-      )
-      if (read instanceof FileError) throw new StoreError(`Cannot read the snapshot: ${read.message}`)
-      if (read === 0) throw new StoreError('Cannot read the snapshot: its file has become shorter')
-      filled += read
-    }
+    yield* lane.read(this.file!, position, bytes, 'the snapshot')
     return bytes
   }
 

@@ -2,6 +2,7 @@
  * What retention keeps, as a pure decision (docs/backups.md, "What is kept"). The unit is a span: a snapshot
  * with the log up to the next one.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { type Fact, holesIn, type Interval } from './facts.ts'
 import { HOUR_MS, QUIET_MS, type StoredFlush, type StoredRestore, type StoredSnapshot } from './layout.ts'
 
@@ -121,6 +122,10 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
   const isOutside = (span: Span): boolean => span.fromMs < (window[0]?.fromMs ?? 0)
   const wanted = [...new Set(points)].filter(isOutside)
   const pinned = withinBound(bytesMax, wanted, [...searched, ...restarts].filter(isOutside))
+  assert(
+    wanted.slice(0, UNDO_FACTOR).every(span => pinned.has(span)),
+    'the most needed undo points are kept',
+  )
   const leap = leapIn(spans, limits)
   return {
     kept: spans.filter(span => !isOutside(span) || span === leap || pinned.has(span)),

@@ -22,7 +22,9 @@ export interface BackupStatus {
   /** Within it; null in a cluster before the shard has had slots. */
   readonly folder: string | null
   readonly isArchiving: boolean
+  /** Of the log that may not be in the store yet: in memory, and on the local disk. */
   readonly heldBytes: number
+  readonly spooledBytes: number
   /** Why archiving fails; '' if it does not. A primary also tells that of its replica. */
   readonly problem: string
   /** The gaps that this process has seen begin, and the time of the last. */

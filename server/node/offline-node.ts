@@ -99,6 +99,7 @@ function noFiles(): Files {
     syncDirectory: nothing,
     rename: nothing,
     remove: nothing,
+    freeBytes: nothing,
     close: nothing,
   }
 }

@@ -31,10 +31,10 @@ export interface FileInfo {
 }
 
 /**
- * The two that create fail if the name exists. The two that append write at the end, wherever that is after a
+ * Those that create fail if the name exists. The two that append write at the end, wherever that is after a
  * truncation, and do not wait for the reader of a pipe.
  */
-export type OpenMode = 'read' | 'append' | 'create' | 'create-append'
+export type OpenMode = 'read' | 'append' | 'create' | 'create-append' | 'create-read'
 
 /** Of a new file, less the umask: those of the file `like` if there is one, otherwise `bits`, or 0644. */
 export interface Permissions {
@@ -103,6 +103,8 @@ export interface Files {
   syncDirectory(path: string, done: Done): void
   rename(from: string, to: string, done: Done): void
   remove(path: string, done: Done): void
+  /** What this process may still write to the file system of that path. */
+  freeBytes(path: string, done: Result<number>): void
   /** Closes all files and releases the lock; no callbacks follow. */
   close(): void
 }

@@ -118,6 +118,12 @@ export const backup = [
     default: '128mb',
     about: 'the most memory, outside `maxmemory`, for the log that waits for the store',
   }),
+  directive({
+    name: 'backup-spool-size',
+    kind: memory(0),
+    default: '4gb',
+    about: 'the most room in `dir` for waiting log that outgrows half of `backup-buffer-size`; 0 for none',
+  }),
 ]
 
 /** Those that are set and have no effect, with the reason. */

@@ -24,6 +24,7 @@ import {
   renameSync,
   type Stats,
   stat,
+  statfs,
   statSync,
   truncateSync,
   unlink,
@@ -52,13 +53,14 @@ import { syncDirectory, syncDirectoryNow } from './sync-directory.ts'
 
 type Failure = NodeJS.ErrnoException | null
 
-const { O_RDONLY, O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK } = constants
+const { O_RDONLY, O_WRONLY, O_RDWR, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK } = constants
 const APPEND = O_WRONLY | O_APPEND | O_NONBLOCK
 const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: O_RDONLY,
   append: APPEND,
   create: O_WRONLY | O_CREAT | O_EXCL,
   'create-append': APPEND | O_CREAT | O_EXCL,
+  'create-read': O_RDWR | O_CREAT | O_EXCL,
 }
 const PERMISSIONS = 0o644
 const PIECE = 256 * 1024
@@ -193,6 +195,10 @@ export class SystemFiles implements Files {
 
   remove(path: string, done: Done): void {
     unlink(path, error => this.report(done, error?.code === 'ENOENT' ? null : error, null))
+  }
+
+  freeBytes(path: string, done: Result<number>): void {
+    statfs(path, (error, disk) => this.report(done, error, error === null ? disk.bavail * disk.bsize : 0))
   }
 
   close(): void {

@@ -9,6 +9,8 @@ import { EPOCH_MS } from '../world/host.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { restored } from './restored.ts'
 
+const SMALL_BUFFER = 'backup-buffer-size 1mb'
+
 function archiving(config = 'quorum-writes receipt', count = 3) {
   const trio = new Trio(`backup-to s3://bucket\n${config}`, count)
   const { world, servers } = trio
@@ -158,25 +160,38 @@ test.each(['down', 'hanging'])('a replica for which the store is %s is replaced'
   expect(await periods()).toHaveLength(1)
 })
 
-test('a dead store is reported, takes bounded memory, and leaves a gap that a restore refuses', async () => {
-  const { trio, world, servers, store, status, count, counted, periods } = archiving('backup-buffer-size 1mb')
-  store.faultFor = () => 'down'
-  for (let n = 0; n < 8; n++) {
-    expect(trio.ask(servers[0], `SET large ${'x'.repeat(300_000)}`)).toBe('+OK')
-    count(servers[0], 500)
-    for (const server of servers) expect(status(server).heldBytes).toBeLessThan(2 ** 20)
-  }
-  const inGap = world.time.now - 2000
-  expect(trio.ask(servers[0], 'INFO persistence')).toMatch(
-    /backup_status:err\r\nbackup_problem:The store is down/,
-  )
-  expect(status(servers[0]).shard.ageMs).toBeGreaterThan(4000)
-  store.faultFor = () => null
-  count(servers[0], 6000)
-  expect(status(servers[0]).problem).toBe('')
-  expect(await periods()).toHaveLength(2)
-  await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
-})
+test.each([
+  ['backup-spool-size 0', Infinity, 0],
+  ['backup-spool-size 512kb', Infinity, 2 ** 19],
+  ['backup-spool-size 4gb', 2 ** 30, 0],
+])(
+  'a dead store is reported, and leaves a gap that a restore refuses: %s, %d free',
+  async (size, room, most) => {
+    const { trio, world, servers, store, status, count, counted, periods } = archiving(
+      `${SMALL_BUFFER}\n${size}`,
+    )
+    for (const { disk } of servers) disk.room = room
+    store.faultFor = () => 'down'
+    for (let n = 0; n < 8; n++) {
+      expect(trio.ask(servers[0], `SET large ${'x'.repeat(300_000)}`)).toBe('+OK')
+      count(servers[0], 500)
+      for (const server of servers) {
+        expect(status(server).heldBytes).toBeLessThan(2 ** 20)
+        expect(status(server).spooledBytes).toBeLessThanOrEqual(most)
+      }
+    }
+    const inGap = world.time.now - 2000
+    expect(trio.ask(servers[0], 'INFO persistence')).toMatch(
+      /backup_status:err\r\nbackup_problem:The store is down/,
+    )
+    expect(status(servers[0]).shard.ageMs).toBeGreaterThan(4000)
+    store.faultFor = () => null
+    count(servers[0], 6000)
+    expect(status(servers[0]).problem).toBe('')
+    expect(await periods()).toHaveLength(2)
+    await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
+  },
+)
 
 test('an archiver that hears late of its own progress leaves no gap', async () => {
   const { trio, world, servers, archivers, periods } = archiving('backup-buffer-size 1mb')
@@ -189,7 +204,7 @@ test('an archiver that hears late of its own progress leaves no gap', async () =
 })
 
 test('after an outage, the archiver of an idle shard may finish a slow snapshot', () => {
-  const { trio, world, servers, store, status, archivers } = archiving('backup-buffer-size 1mb')
+  const { trio, world, servers, store, status, archivers } = archiving(`${SMALL_BUFFER}\nbackup-spool-size 0`)
   store.faultFor = () => 'down'
   trio.ask(servers[0], `SET large ${'x'.repeat(1_200_000)}`)
   world.run(3000)

@@ -162,7 +162,7 @@ test('a store that refuses to delete is a failure on the primary, and no reason 
 
 test('a gap is counted once on every server, and what led to a flush in it is kept', async () => {
   const { world, servers, store, ask, info, churn, precious, problems } = deployment(
-    `${SMALL}\nbackup-buffer-size 1mb`,
+    `${SMALL}\nbackup-buffer-size 1mb\nbackup-spool-size 1mb`,
     3,
   )
   const beforeMs = world.time.now - 1300

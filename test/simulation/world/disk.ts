@@ -224,7 +224,7 @@ export class VirtualFiles implements Files {
   }
 
   openNow(path: string, mode: OpenMode): OpenFile {
-    if (mode === 'create' || mode === 'create-append') {
+    if (mode.startsWith('create')) {
       if (this.existsNow(path)) fail('EEXIST')
       this.link(path, new Inode())
     }
@@ -290,6 +290,10 @@ export class VirtualFiles implements Files {
 
   remove(path: string, done: Done): void {
     this.later(() => this.removeNow(path), done)
+  }
+
+  freeBytes(_path: string, done: Result<number>): void {
+    this.later(() => this.disk.room, done)
   }
 
   close(): void {

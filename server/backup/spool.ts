@@ -1,0 +1,198 @@
+/**
+ * The bytes of the held log. The newest are in the command log's memory. When the store or the archiver falls
+ * behind, the oldest move to files without a name, which end with the process and need no sync.
+ */
+import { assert } from '../../shared/bytes/assert.ts'
+import { FileError, type Files, type OpenFile, type Result } from '../../shared/ports/files.ts'
+import type { Server } from '../engine/server.ts'
+import type { CommandLog, LogReader } from '../log/command-log.ts'
+import { runTask, type Task } from '../scheduler/task.ts'
+import type { Lane } from './lane.ts'
+import { scratchName } from './snapshot-file.ts'
+
+/** Shares of `backup-buffer-size`: what stays in memory, and what is written at once. */
+export const MEMORY_SHARE = 1 / 2
+const PIECE_SHARE = 1 / 8
+const PIECE_BYTES_MAX = 16 * 2 ** 20
+/** Room is given back file by file, and `backup-spool-size` is divided into this many. */
+const FILES = 16
+/** Of the disk, it leaves this much free, and room for two copies of the data. */
+const FREE_BYTES_MIN = 2 ** 30
+
+/** A file with the log between two offsets. */
+interface Extent {
+  readonly file: OpenFile
+  readonly start: number
+  end: number
+  isOpenEnded: boolean
+}
+
+export class Spool implements LogReader {
+  /** Of the first byte that is not in a file; -1 while nothing is held. */
+  offset = -1
+  /** Why the last piece was not written; '' if it was, or if the store has taken log since. */
+  problem = ''
+  isWriting = false
+  private readonly server: Server
+  private readonly log: CommandLog
+  private readonly files: Files
+  private readonly lane: Lane
+  private readonly extents: Extent[] = []
+  /** Rises when the bytes that are being written may no longer be those at their offset. */
+  private clearings = 0
+
+  constructor(server: Server, files: Files, lane: Lane) {
+    this.server = server
+    this.log = server.replicationLog
+    this.files = files
+    this.lane = lane
+  }
+
+  get memoryBytes(): number {
+    return this.offset < 0 ? 0 : this.log.end - this.offset
+  }
+
+  get diskBytes(): number {
+    return this.offset - (this.extents[0]?.start ?? this.offset)
+  }
+
+  /** `offset` must still be in the log. */
+  begin(offset: number): void {
+    this.offset = offset
+    this.log.addReader(this)
+  }
+
+  releaseUntil(offset: number): void {
+    while (this.extents.length > 0 && this.extents[0]!.end <= offset) this.extents.shift()!.file.close()
+    this.leaveMemory(offset)
+    this.problem = ''
+  }
+
+  clear(): void {
+    for (const { file } of this.extents.splice(0)) file.close()
+    if (this.offset >= 0) this.log.removeReader(this, this.offset)
+    this.offset = -1
+    this.problem = ''
+    this.clearings++
+  }
+
+  /**
+   * Fills `bytes` with the log from `start` on, which must stay held meanwhile.
+   * @throws StoreError
+   */
+  *read(lane: Lane, start: number, bytes: Uint8Array): Task {
+    for (let filled = 0; filled < bytes.length; ) {
+      const at = start + filled
+      const extent = this.extents.find(({ end }) => at < end)
+      if (extent === undefined) return this.copy(at, bytes.subarray(filled))
+      const piece = bytes.subarray(filled, extent.end - start)
+      yield* lane.read(extent.file, at - extent.start, piece, 'the spooled log')
+      filled += piece.length
+    }
+  }
+
+  /** Moves the oldest bytes to the disk, in the background, for as long as `isDue`. */
+  spill(isDue: () => boolean): void {
+    if (!this.isWriting) runTask(this.writePieces(isDue))
+  }
+
+  /** That the bytes from `offset` to the end of the log are here, each in one place. */
+  check(offset: number): void {
+    let at = this.extents[0]?.start ?? this.offset
+    assert(at <= offset && offset <= this.offset, 'the spool has the beginning of the held log')
+    for (const { start, end } of this.extents) {
+      assert(start === at && end > offset, 'the files of the spool follow each other, and are needed')
+      at = end
+    }
+    assert(at === this.offset && at <= this.log.end, 'memory goes on where the files of the spool end')
+  }
+
+  private leaveMemory(until: number): void {
+    const step = until - this.offset
+    if (step <= 0) return
+    this.offset = until
+    this.log.readerStepped(this, step)
+  }
+
+  private copy(start: number, bytes: Uint8Array): void {
+    for (let filled = 0; filled < bytes.length; ) {
+      const view = this.log.read(start + filled, bytes.length - filled)
+      assert(view.length > 0, 'only logged bytes are read')
+      bytes.set(view, filled)
+      filled += view.length
+    }
+  }
+
+  private *writePieces(isDue: () => boolean): Task {
+    const length = Math.min(
+      PIECE_BYTES_MAX,
+      Math.floor(PIECE_SHARE * this.server.store.number('backup-buffer-size')),
+    )
+    this.isWriting = true
+    try {
+      for (let bytes: Uint8Array | undefined; isDue() && this.memoryBytes >= length; ) {
+        yield* this.expectRoom(length)
+        bytes ??= Buffer.allocUnsafeSlow(length)
+        if (this.memoryBytes >= length) yield* this.writePiece(bytes)
+        this.problem = ''
+      }
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error
+      this.problem = error.message
+    }
+    this.isWriting = false
+  }
+
+  private *expectRoom(length: number): Task {
+    const { server } = this
+    if (this.diskBytes + length > server.store.number('backup-spool-size'))
+      throw new FileError('ENOSPC', 'backup-spool-size is reached')
+    const free = yield* this.call<number>(done => this.files.freeBytes('.', done))
+    if (free - length < FREE_BYTES_MIN + 2 * server.keyspace.arena.used)
+      throw new FileError('ENOSPC', 'Too little of the disk is free')
+  }
+
+  private *writePiece(bytes: Uint8Array): Task {
+    const { clearings, extents, offset: start } = this
+    const end = start + bytes.length
+    this.copy(start, bytes)
+    const last = extents.at(-1)?.isOpenEnded ? extents.at(-1) : undefined
+    const extent = last ?? { file: yield* this.create(), start, end, isOpenEnded: false }
+    extent.isOpenEnded = false
+    try {
+      const written = yield* this.call<number>(done => extent.file.write(bytes, 0, bytes.length, done))
+      if (written < bytes.length) throw new FileError('ENOSPC', 'The disk is full')
+      // Meanwhile the store may have taken these bytes, or the ones before them.
+      if (
+        clearings !== this.clearings ||
+        this.offset >= end ||
+        extents.includes(extent) !== (extent === last)
+      )
+        return
+      if (extent !== last) extents.push(extent)
+      extent.end = end
+      extent.isOpenEnded = end - extent.start < this.server.store.number('backup-spool-size') / FILES
+      this.leaveMemory(end)
+    } finally {
+      if (extent !== last && !extents.includes(extent)) extent.file.close()
+    }
+  }
+
+  private *create(): Task<OpenFile> {
+    const { files } = this
+    const name = `${scratchName(this.server, files)}.spool`
+    yield* this.call(done => files.remove(name, error => done(error, null)))
+    const file = yield* this.call<OpenFile>(done => files.open(name, 'create-read', done, { bits: 0o600 }))
+    yield* this.lane.wait<unknown>(done => files.remove(name, done))
+    return file
+  }
+
+  /** @throws FileError */
+  private *call<T>(begin: (done: Result<T>) => void): Task<T> {
+    const result = yield* this.lane.wait<T | FileError>(resume =>
+      begin((error, value) => resume(error ?? value)),
+    )
+    if (result instanceof FileError) throw result
+    return result
+  }
+}
