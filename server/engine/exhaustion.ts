@@ -2,16 +2,14 @@
  * A command that runs into a limit of the arena or of JavaScript. That is no broken invariant: it becomes an
  * error reply, unless data may be half changed.
  */
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
 import { flagBit } from '../../shared/command/entry.ts'
-import { NoRoom } from '../memory/reserve.ts'
+import { isLackOfRoom, NoRoom } from '../memory/reserve.ts'
 import type { ServerContext } from './context.ts'
 import type { Server } from './server.ts'
 
 const TOO_LONG = 'ERR the reply to this request would be a text of more than 512 MB'
 const TOO_LARGE = 'OOM command not allowed when it needs more memory than the server can allocate.'
-/** How V8 says that an allocation has failed or is beyond its limits. */
-const FAILED_ALLOCATION = /allocation failed|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
 
 /**
  * Ends a command that has thrown. A client that has got a part of its reply is disconnected.
@@ -24,7 +22,10 @@ export function refuseExhausted(ctx: ServerContext, flags: number, error: unknow
   const refusal = refusalFor(error, onlyReads)
   // Its lookups may have sent messages, of misses and expired keys, but no reply.
   const mayReply = silent || error instanceof NoRoom
-  if (refusal === null || ctx.dirty > 0 || !(mayReply || (onlyReads && !ctx.inScript))) throw error
+  // After an error a replica counts as diverged, and its data is replaced.
+  const mayChange = error instanceof NoRoom && ctx.client.has(clientState.master)
+  if (refusal === null || (ctx.dirty > 0 && !mayChange) || !(mayReply || (onlyReads && !ctx.inScript)))
+    throw error
   const { client, server } = ctx
   if (server.keyspace.detached.held) server.keyspace.detached.discard()
   if (mayReply) ctx.reply.error(refusal)
@@ -45,5 +46,5 @@ function refusalFor(error: unknown, onlyReads: boolean): string | null {
   if (error instanceof NoRoom) return error.message
   if (!(error instanceof Error)) return null
   if (/^(Invalid string length|Cannot create a string longer)/.test(error.message)) return TOO_LONG
-  return onlyReads && error instanceof RangeError && FAILED_ALLOCATION.test(error.message) ? TOO_LARGE : null
+  return onlyReads && isLackOfRoom(error) ? TOO_LARGE : null
 }

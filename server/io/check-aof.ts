@@ -17,6 +17,7 @@ import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { FileError } from '../../shared/ports/files.ts'
 import type { Engine } from '../engine/engine.ts'
+import { DOES_NOT_FIT } from '../memory/reserve.ts'
 import { AofError } from '../persistence/aof/aof-error.ts'
 import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
@@ -113,9 +114,8 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   const reason = load(path, loader)
   asked.isDated ||= loader.firstTimestamp > 0
   if (reason instanceof AofError) {
-    say(
-      `${path} holds data that Holdfast lacks: ${reason.message}. That is no damage, and nothing is cut off.`,
-    )
+    const what = lacksRoom(reason) ? 'cannot be checked' : 'holds data that Holdfast lacks'
+    say(`${path} ${what}: ${reason.message}. That is no damage, and nothing is cut off.`)
     return false
   }
   const { valid, image } = loader
@@ -196,10 +196,14 @@ function load(path: string, loader: AofLoader): string | AofError | null {
     return loader.finish().torn && !loader.done ? 'it ends inside a command or a transaction' : null
   } catch (error) {
     if (!(error instanceof AofError)) throw error
-    if (isForeign(error)) return error
+    if (isForeign(error) || lacksRoom(error)) return error
     const remedy = error.remedy === null ? '' : `. ${error.remedy}.`
     return `${error.message} at byte offset ${error.offset}${remedy}`
   }
+}
+
+function lacksRoom({ message }: AofError): boolean {
+  return message.startsWith(DOES_NOT_FIT)
 }
 
 /** Whether the file is sound, but has a version, a type or a command that only Redis or Valkey knows. */

@@ -20,6 +20,19 @@ export const leaves = {
 
 export const ARENA_FULL = 'OOM command not allowed when the server has no room for more data.'
 export const DOES_NOT_FIT = 'The data is more than this server has room for'
+export const ROOM_ADVICE =
+  'The data is not damaged. A server has room for 32 GiB, or less under ulimit -v or ulimit -d: raise such a ' +
+  'limit, or divide the data among shards.'
+/** How V8 says that an allocation has failed or is beyond its limits. */
+const FAILED_ALLOCATION = /allocation failed|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
 
-/** Thrown before a command has changed or replied anything. The message is the error reply. */
+/**
+ * Thrown before a command has replied or changed anything; for what a primary or a file has accepted, also
+ * between two changes. The message is the error reply.
+ */
 export class NoRoom extends Error {}
+
+/** Whether the arena has refused, or a buffer could not be allocated. */
+export function isLackOfRoom(error: unknown): boolean {
+  return error instanceof NoRoom || (error instanceof RangeError && FAILED_ALLOCATION.test(error.message))
+}

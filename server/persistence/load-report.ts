@@ -3,32 +3,35 @@
  * redis-server, the last of which tools search for.
  */
 
-import { type RdbError, redisLines } from '../rdb/rdb-error.ts'
+import { ROOM_ADVICE } from '../memory/reserve.ts'
+import { type RdbError, type RdbFault, redisLines } from '../rdb/rdb-error.ts'
 import type { AofError } from './aof/aof-error.ts'
 
 type Warn = { warning(text: string): void }
 
-const ADVICE = 'Remove such keys at the source, or set skip-unsupported-keys to yes to load the others.'
+const SKIP = 'Remove such keys at the source, or set skip-unsupported-keys to yes to load the others.'
+/** What to do about sound data that this server cannot store. */
+const ADVICE: Partial<Record<RdbFault, string>> = { unsupported: SKIP, room: ROOM_ADVICE }
 
 /** For an RDB stream; `what` names it. */
 export function reportRdb(log: Warn, what: string, error: RdbError): void {
   reportKept(log, what, error)
-  if (error.fault === 'corrupt' || error.fault === 'unsupported')
+  if (error.fault === 'corrupt' || error.fault in ADVICE)
     log.warning('Terminating server after rdb file reading failure.')
 }
 
 /** For a stream without which the server can continue. */
 export function reportKept(log: Warn, what: string, error: RdbError): void {
   log.warning(`${what} cannot be loaded: ${error.message}`)
-  if (error.fault === 'unsupported') log.warning(ADVICE)
+  if (error.fault in ADVICE) log.warning(ADVICE[error.fault]!)
   for (const line of redisLines(error)) log.warning(line)
 }
 
 /** For a stream from a link; redis-server would end, and this server continues. */
 export function reportStream(log: Warn, error: RdbError): void {
-  if (error.fault === 'unsupported') {
+  if (error.fault in ADVICE) {
     log.warning(`The data of the master cannot be loaded: ${error.message}`)
-    log.warning(ADVICE)
+    log.warning(ADVICE[error.fault]!)
     return
   }
   const lines = redisLines(error)
@@ -53,7 +56,7 @@ export function reportAof(log: Warn, name: string, error: AofError, repair: stri
     return
   }
   log.warning(`The append only file ${name} cannot be loaded: ${message} at byte offset ${offset}`)
-  if (error.isUnsupported) log.warning(ADVICE)
+  if (error.isUnsupported) log.warning(SKIP)
   const advice = error.remedy ?? repair
   if (error.isDamage && advice !== null) log.warning(advice)
   log.warning(error.lastWords(name))

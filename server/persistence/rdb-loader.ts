@@ -12,7 +12,7 @@ import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { DetachedRecord } from '../keyspace/detached-record.ts'
 import { CLOCK_MASK } from '../keyspace/records.ts'
-import { DOES_NOT_FIT, NoRoom } from '../memory/reserve.ts'
+import { DOES_NOT_FIT, isLackOfRoom } from '../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../rdb/rdb-error.ts'
 import { ValueBuilder } from '../rdb/read/build-value.ts'
 import type { RdbEntry } from '../rdb/read/rdb-codec.ts'
@@ -164,7 +164,7 @@ export class RdbLoader implements RdbHandler {
     try {
       return this.reader.push(chunk, off, len, sum)
     } catch (error) {
-      throw error instanceof NoRoom ? new RdbError(DOES_NOT_FIT, this.offset, 'unsupported') : error
+      throw isLackOfRoom(error) ? new RdbError(DOES_NOT_FIT, this.offset, 'room') : error
     } finally {
       state.applying = false
     }
@@ -226,7 +226,8 @@ export class RdbLoader implements RdbHandler {
   string(key: ByteSlice, value: ByteSlice, expireAtMs: number, idleSeconds: number, freq: number): void {
     if (this.isExpired(expireAtMs)) return
     const { db } = this
-    this.server.keyspace.arena.demand()
+    const { arena } = this.server.keyspace
+    if (arena.crowded) arena.demand(arena.roomFor(key.len + value.len))
     db.writeKey(key.bytes, key.off, key.len)
     db.set(value.bytes, value.off, value.len, expireAtMs)
     this.keys++

@@ -3,7 +3,7 @@
 /**
  * How Redis reports it: the stream is not RDB (`signature`) or has an unknown version; it is truncated; its
  * checksum is wrong; it contains an unknown type, or more databases than the server has; it is valid, but has
- * a key that this server cannot store; anything else.
+ * a key that this server cannot store, or more data than it has room for; anything else.
  */
 export type RdbFault =
   | 'signature'
@@ -13,6 +13,7 @@ export type RdbFault =
   | 'type'
   | 'databases'
   | 'unsupported'
+  | 'room'
   | 'corrupt'
 
 export class RdbError extends Error {
@@ -48,6 +49,7 @@ export function redisLines({ fault, words, offset }: RdbError): string[] {
     case 'version':
     case 'databases':
     case 'unsupported':
+    case 'room':
       return [words]
     case 'short':
       return [

@@ -24,7 +24,7 @@ import { arityError } from '../../engine/admission/unknown-command.ts'
 import { slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
-import { NoRoom } from '../../memory/reserve.ts'
+import { DOES_NOT_FIT, isLackOfRoom, NoRoom } from '../../memory/reserve.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { SlotAcceptance } from './acceptance.ts'
 import type { MigrationParts } from './job.ts'
@@ -100,7 +100,12 @@ export class SlotImport extends SlotAcceptance {
 
   private applyAll(bytes: Uint8Array): string | null {
     const { parser } = this.applier
-    parser.feed(bytes, bytes.length)
+    try {
+      parser.feed(bytes, bytes.length)
+    } catch (error) {
+      if (isLackOfRoom(error)) return DOES_NOT_FIT
+      throw error
+    }
     let found = parser.next()
     for (; found === REQUEST; found = parser.next()) {
       const error = parser.args.argc === 0 ? null : this.apply(parser.args)

@@ -22,7 +22,7 @@ import { type Path, parsePath } from '../../values/json/path.ts'
 import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { type Family, family } from '../family.ts'
-import { hasLimits } from '../has-limits.ts'
+import { hasLimits, hasRoom } from '../has-limits.ts'
 import { exceedsMaxmemory, OVER_MAXMEMORY } from '../memory-limit.ts'
 
 export const NO_KEY = "ERR could not perform this operation on a key that doesn't exist"
@@ -90,7 +90,7 @@ export function checkGrowth(ctx: NodeContext, text: JsonText, growth: number): v
   if (growth > 0 && text.length + growth > DOCUMENT_BYTES_MAX && hasLimits(ctx)) throw tooLarge()
   if (exceedsMaxmemory(ctx, growth, text.length)) throw new JsonError(OVER_MAXMEMORY)
   // Pages that have split are half full.
-  if (growth > 0 && !ctx.server.keyspace.arena.allows(2 * growth)) throw new JsonError(ARENA_FULL)
+  if (growth > 0 && !hasRoom(ctx, 2 * growth)) throw new JsonError(ARENA_FULL)
 }
 
 /** Makes the edits in the open document; false if there are none. */

@@ -5,7 +5,7 @@
 import type { ServerContext } from '../../engine/context.ts'
 import { ARENA_FULL } from '../../memory/reserve.ts'
 import { ARRAY_BYTES_MAX } from '../../values/paged/flat-array.ts'
-import { hasLimits } from '../has-limits.ts'
+import { hasLimits, hasRoom } from '../has-limits.ts'
 import { exceedsMaxmemory, OVER_MAXMEMORY } from '../memory-limit.ts'
 import { Refusal } from './sketch-command.ts'
 
@@ -16,10 +16,9 @@ const TOO_LARGE = `ERR Insufficient memory: a filter or sketch may have at most 
 
 /** The error for `bytes` more in a value that has `present`; null if there is room. */
 export function lackOfRoom(ctx: ServerContext, bytes: number, present: number): string | null {
-  const { server } = ctx
   const isLimited = hasLimits(ctx)
   if (!(isLimited ? present + bytes <= VALUE_BYTES_MAX : bytes <= ARRAY_BYTES_MAX)) return TOO_LARGE
-  if (!server.keyspace.arena.allows(bytes)) return ARENA_FULL
+  if (!hasRoom(ctx, bytes)) return ARENA_FULL
   return exceedsMaxmemory(ctx, bytes, present) ? OVER_MAXMEMORY : null
 }
 

@@ -19,7 +19,7 @@ import { pushCopy } from '../../engine/queued-copy.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
 import { controlKind } from '../../log/control-records.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
-import { DOES_NOT_FIT, NoRoom } from '../../memory/reserve.ts'
+import { DOES_NOT_FIT, isLackOfRoom, ROOM_ADVICE } from '../../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
 import { RdbLoader } from '../rdb-loader.ts'
@@ -220,6 +220,10 @@ export class AofLoader implements EntryTaker {
     keyspace.state.applying = true
     try {
       this.reader.push(bytes, n)
+    } catch (error) {
+      if (!isLackOfRoom(error)) throw error
+      if (keyspace.detached.held) keyspace.detached.discard()
+      this.refuse(DOES_NOT_FIT, () => ROOM_ADVICE)
     } finally {
       keyspace.state.applying = false
       clients.current = null
@@ -318,9 +322,6 @@ export class AofLoader implements EntryTaker {
     reply.mute()
     try {
       engine.apply(client, entry, args)
-    } catch (error) {
-      if (error instanceof NoRoom) this.refuse(DOES_NOT_FIT, () => DOES_NOT_FIT)
-      throw error
     } finally {
       reply.unmute()
     }
