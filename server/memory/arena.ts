@@ -71,7 +71,7 @@ export class Arena extends Segments {
     super()
     this.used = 0
     this.evacuating = 0
-    this.walks = new Walks()
+    this.walks = new Walks(bytes => !this.crowded || this.grants(leaves.begun, this.roomFor(bytes)))
     this.retired = null
     this.laidOut = 0
     const pages = 1024

@@ -21,8 +21,8 @@ export const leaves = {
 export const ARENA_FULL = 'OOM command not allowed when the server has no room for more data.'
 export const DOES_NOT_FIT = 'The data is more than this server has room for'
 export const ROOM_ADVICE =
-  'The data is not damaged. A server has room for 32 GiB, or less under ulimit -v or ulimit -d: raise such a ' +
-  'limit, or divide the data among shards.'
+  'The data is not damaged. A server has room for 32 GiB, or less under ulimit -v or ulimit -d: raise ' +
+  'such a limit, or divide the data among shards.'
 /** How V8 says that an allocation has failed or is beyond its limits. */
 const FAILED_ALLOCATION = /allocation failed|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
 

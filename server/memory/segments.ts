@@ -24,6 +24,7 @@ const RESERVE_SHARE = 1 / 128
 const RESERVE_SEGMENTS_MIN = 32
 /** With more room than this, no request of 1 GB can exhaust it by its arguments. */
 const CROWDED_BYTES = 4 * 2 ** 30
+const MUCH_BYTES = 8 * 2 ** 20
 
 const NO_BYTES = withView(Buffer.alloc(0))
 const NO_WORDS = new Int32Array(0)
@@ -50,6 +51,8 @@ export class Segments {
   onCrowded: () => void
   /** Whether the running work comes from a primary or a file. */
   isAccepted: () => boolean
+  /** The bytes that the process may still map; the answer takes time. */
+  mappable: () => number
   /** The first segment number that is not available. */
   private end: number
   /** What `reserved` should not exceed. */
@@ -71,6 +74,7 @@ export class Segments {
     this.crowded = false
     this.onCrowded = () => {}
     this.isAccepted = () => false
+    this.mappable = () => Number.POSITIVE_INFINITY
     this.end = SEGMENTS_MAX
     this.reservedMax = Number.POSITIVE_INFINITY
     this.runs = new Runs()
@@ -119,9 +123,22 @@ export class Segments {
     return this.room() >= left + bytes && this.growable() >= (whole > 0 ? left + whole : left / 2)
   }
 
+  /**
+   * Whether work that `fits` may begin. Much work also needs buffers beside the arena, which has to share
+   * what the process may map. Evicting keys does not help with that.
+   */
+  grants(share: number, bytes: number, whole = 0): boolean {
+    return this.fits(share, bytes, whole) && (bytes < MUCH_BYTES || this.mappable() >= 2 * bytes)
+  }
+
   /** The room that one block takes: a segment at most, unless memory ends before the addresses. */
   roomFor(size: number): number {
     return Number.isFinite(this.reservedMax) ? size : Math.min(size, SEGMENT_BYTES)
+  }
+
+  /** The room that a copy of any one block takes. */
+  roomForLargest(): number {
+    return this.roomFor(Math.max(SEGMENT_BYTES, this.slabs.largest()))
   }
 
   /** Whether the running work may go on, and take so many bytes. */
@@ -130,7 +147,7 @@ export class Segments {
     const share = this.isAccepted() ? leaves.accepted : leaves.begun
     // The sizes of the blocks are unknown. They may need segments, and leave an eighth of each unused.
     const addresses = (bytes * 8) / 7
-    return this.fits(share, addresses, bytes < SEGMENT_BYTES ? 0 : addresses)
+    return this.grants(share, addresses, bytes < SEGMENT_BYTES ? 0 : addresses)
   }
 
   /**

@@ -28,6 +28,14 @@ export class Slabs {
   private readonly bySegment = new Map<number, Slab>()
   /** The slabs that have free blocks, by the units of these. */
   private readonly open = new Map<number, Set<Slab>>()
+  /** The number of slabs by the leading zeros of their blocks' units. */
+  private readonly counts = new Int32Array(32)
+
+  /** More than the bytes of the largest block, but at most twice as many. */
+  largest(): number {
+    const zeros = this.counts.findIndex(count => count > 0)
+    return zeros < 0 ? 0 : 2 ** (32 - zeros) * UNIT_BYTES
+  }
 
   /** Takes a free block; returns its first unit, 0 when there is none. */
   take(units: number): number {
@@ -43,6 +51,7 @@ export class Slabs {
   add(segment: number, units: number): number {
     const first = segment * SEGMENT_UNITS
     this.bySegment.set(segment, { units, free: [] })
+    this.counts[Math.clz32(units)]!++
     for (let n = blocksPerSlab(units) - 1; n > 0; n--) this.give(first + n * units, units)
     return first
   }
@@ -56,6 +65,7 @@ export class Slabs {
       this.freeUnits -= slab.free.length * units
       this.open.get(units)?.delete(slab)
       this.bySegment.delete(segment)
+      this.counts[Math.clz32(units)]!--
       return true
     }
     slab.free.push(first)

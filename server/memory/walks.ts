@@ -39,13 +39,24 @@ export class Walks {
   keptBytes: number
   /** The node of a list at which compaction goes on, 0 for none; a list that removes it sets the next one. */
   bookmark: number
+  /** A copy was left out for lack of room: the walks have lost the old state, and may only be dropped. */
+  starved: boolean
   private readonly byRoot: Map<number, Walk>
+  private readonly hasRoom: (bytes: number) => boolean
 
-  constructor() {
+  constructor(hasRoom: (bytes: number) => boolean) {
     this.size = 0
     this.keptBytes = 0
     this.bookmark = 0
+    this.starved = false
     this.byRoot = new Map()
+    this.hasRoom = hasRoom
+  }
+
+  /** Asked before a walk copies a part in the arena. The change has begun, so the walk gives way. */
+  mayCopy(bytes: number): boolean {
+    this.starved ||= !this.hasRoom(bytes)
+    return !this.starved
   }
 
   /** Registers a walk for changes to the structure at a root. */

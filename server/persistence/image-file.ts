@@ -62,8 +62,9 @@ export class ImageFile {
   slice(budgetUs: number): boolean {
     if (this.closing || this.over) return false
     const { file } = this
-    if (file.error !== null) {
-      this.end(file.error)
+    const error = file.error ?? this.snapshot.error
+    if (error !== null) {
+      this.end(error)
       return false
     }
     if (this.worker?.walking) return false

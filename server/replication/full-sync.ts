@@ -74,6 +74,7 @@ export class FullSync {
 
   /** Begins a walk if replicas wait for one and its delay is over; continues the running one. */
   work(): void {
+    if (this.snapshot?.error) this.fail(this.snapshot.error)
     if (this.snapshot === null && this.due()) this.begin()
     this.goOn()
   }
@@ -256,7 +257,8 @@ export class FullSync {
   /** Works for a slice; true when there is more to do at once, not when a replica's queue is full. */
   slice(budgetUs = SLICE_US): boolean {
     const { snapshot } = this
-    if (snapshot === null || this.waitsForWorker) return false
+    if (snapshot?.error) this.fail(snapshot.error)
+    if (snapshot === null || !this.running || this.waitsForWorker) return false
     const walked = walkSlice(this.wiring.server, snapshot, this.hasRoom, budgetUs)
     if (walked === 'done') this.finish()
     // The queued bytes leave at the end of the turn.

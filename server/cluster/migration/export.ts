@@ -118,6 +118,7 @@ export class SlotExport extends SlotOffer {
     if (this.link.isLost) {
       this.end('failed', this.state === 'connecting' ? 'Cannot connect to the target' : 'Lost the target')
     }
+    if (this.snapshot?.error) this.end('failed', this.snapshot.error)
     if (this.isOver || !this.checkData() || !this.send()) return false
     switch (this.state) {
       case 'waiting-to-snapshot':

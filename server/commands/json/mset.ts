@@ -21,15 +21,19 @@ export const jsonMset = jsonCommand({
   run(ctx, args) {
     if (args.argc % 3 !== 1) throw new JsonError(wrongArity('json.mset'))
     const [checking, making] = [new SharedWork(), new SharedWork()]
+    let growth = 0
     const writes = Array.from({ length: (args.argc - 1) / 3 }, (_, n): Write => {
       const i = 1 + 3 * n
       const [path, value] = [pathAt(args, i + 1), valueAt(ctx, args, i + 2)]
       const text = documentOf(ctx, ctx.db.write(args, i))
       if (path.steps.length === 0) return { i, path, value }
       if (text === null) throw new JsonError(NOT_AT_ROOT)
-      checkGrowth(ctx, text, growthOf(checking.on(text, () => setting(ctx, text, path, value, null))))
+      const more = growthOf(checking.on(text, () => setting(ctx, text, path, value, null)))
+      checkGrowth(ctx, text, more)
+      growth += Math.max(0, more)
       return { i, path, value }
     })
+    ctx.server.keyspace.arena.demand(2 * growth)
     const made = writes.filter(write => make(ctx, args, write, making))
     if (made.length === writes.length) return ctx.reply.ok()
     // Replicas have no limits, and might make the others too.

@@ -180,15 +180,17 @@ function buildList(
   const { elements } = items
   detached.begin(type.list, args.buf, args.off[store]!, args.len[store]!, -1, EMPTY_LIST)
   lists.begin(detached)
+  const append = (bytes: Uint8Array, off: number, len: number): void => {
+    arena.demand(arena.roomFor(len))
+    lists.append(bytes, off, len)
+  }
   for (let n = 0; n < order.length; n++) {
     const off = elements.off[order[n]!]!
     const len = elements.len[order[n]!]!
-    arena.demand()
-    if (gets.length === 0) lists.append(elements.bytes, off, len)
+    if (gets.length === 0) append(elements.bytes, off, len)
     for (const get of gets) {
-      arena.demand()
-      if (get.find(ctx, elements.bytes, off, len)) lists.append(get.bytes, get.off, get.len)
-      else lists.append(elements.bytes, off, 0)
+      if (get.find(ctx, elements.bytes, off, len)) append(get.bytes, get.off, get.len)
+      else append(elements.bytes, off, 0)
     }
   }
   lists.compact(false)

@@ -1,6 +1,6 @@
 /**
- * Whether a crowded arena has room for a write, by a generous estimate from its arguments. A command that can
- * take much more than it is sent also calls `Arena.demand`.
+ * Whether a crowded arena has room for a write, by a generous estimate from its arguments and the values that
+ * they name. A command that builds more than that also calls `Arena.demand`.
  */
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
@@ -13,22 +13,25 @@ import { type } from '../../values/type-numbers.ts'
 
 /** What an element takes besides its bytes. */
 const ELEMENT_BYTES = 128
+/** How many times larger a packed value can become in its large form. */
+const UNPACKED = 16
 /** These allocate nothing, and are the way out. */
 const DELETES = new Set(['del', 'unlink', 'flushdb', 'flushall'])
 const found = new FoundKeys()
 
-/** Bytes of addresses, and how many of them must be whole segments. */
-type Need = { bytes: number; whole: number }
+/** Bytes of addresses; how many of them must be whole segments; how many are needed only for a moment. */
+type Need = { bytes: number; whole: number; passing: number }
 
 /** What a request may take; for EXEC, its whole transaction. */
 export function needOf(keyspace: Keyspace, client: Client, entry: CommandEntry, args: Args): Need {
-  const need = { bytes: 0, whole: 0 }
+  const need = { bytes: 0, whole: 0, passing: 0 }
   const requests = entry.name === 'exec' ? (client.queue ?? []) : [{ entry, args }]
   for (const request of requests) {
     if (!allocates(request.entry)) continue
     addArguments(need, request, keyspace)
-    if (request.entry.definition.group !== 'generic') addPagedValues(need, request, keyspace, client.db)
+    if (request.entry.definition.group !== 'generic') addValues(need, request, keyspace, client.db)
   }
+  need.bytes += need.passing
   return need
 }
 
@@ -38,7 +41,7 @@ export function demandRoom(keyspace: Keyspace, client: Client, entry: CommandEnt
   const { bytes, whole } = needOf(keyspace, client, entry, args)
   const own = (entry.flags & flagBit.denyoom) === 0 ? leaves.change : leaves.begun
   const share = client.has(clientState.master) ? leaves.accepted : own
-  if (!keyspace.arena.fits(share, bytes, whole)) throw new NoRoom(ARENA_FULL)
+  if (!keyspace.arena.grants(share, bytes, whole)) throw new NoRoom(ARENA_FULL)
 }
 
 function allocates({ flags, name }: CommandEntry): boolean {
@@ -58,18 +61,26 @@ function addArguments(need: Need, { entry, args }: Queued, { arena }: Keyspace):
   }
 }
 
-/** A paged value grows by a block at a time; while a snapshot reads it, any of its blocks may be copied. */
-function addPagedValues(need: Need, { entry, args }: Queued, keyspace: Keyspace, db: number): void {
+/**
+ * A write may copy one element of a large value, or give a packed value its large form. Both free the old, so
+ * they do not add up. A paged value also grows by a block at a time.
+ */
+function addValues(need: Need, { entry, args }: Queued, keyspace: Keyspace, db: number): void {
   const { arena, databases, others, records } = keyspace
   let seen: Set<number> | undefined
   entry.keys.find(args, found)
   for (let n = 0; n < found.count; n++) {
     const i = found.at[n]!
     const ref = databases[db]!.table.peek(args.buf, args.off[i]!, args.len[i]!)
-    if (ref === 0 || !records.isLarge(ref) || seen?.has(ref)) continue
-    if (records.type(ref) !== type.module && records.type(ref) !== type.array) continue
-    seen = (seen ?? new Set<number>()).add(ref)
+    if (ref === 0 || records.type(ref) === type.string || seen?.has(ref)) continue
     const bytes = records.footprint(ref, others)
-    need.bytes += arena.walks.has(records.root(ref)) ? bytes : Math.min(bytes, SEGMENT_BYTES)
+    const isLarge = records.isLarge(ref)
+    need.passing = Math.max(
+      need.passing,
+      isLarge ? Math.min(bytes, arena.roomForLargest()) : UNPACKED * bytes,
+    )
+    if (!isLarge || (records.type(ref) !== type.module && records.type(ref) !== type.array)) continue
+    seen = (seen ?? new Set<number>()).add(ref)
+    need.bytes += Math.min(bytes, SEGMENT_BYTES)
   }
 }

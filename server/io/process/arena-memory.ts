@@ -26,5 +26,6 @@ export function attachMemory({ server, cron }: Node): void {
   server.heapRoom.heap = openHeap(HEAP_MAX, HEAP_SHARE)
   const mappable = mappableBytes()
   server.keyspace.arena.limitMemory(mappable - Math.min(mappable / 2, BESIDE_ARENA_MAX))
+  if (Number.isFinite(mappable)) server.keyspace.arena.mappable = mappableBytes
   cron.listeners.push(() => workers.watch(pool))
 }

@@ -50,6 +50,8 @@ const BIG_BYTES = 64 * 1024
 /** The first bytes of an entry longer than this are sent before it is complete. */
 const LONG_ENTRY = 64 * 1024
 
+const NO_ROOM = 'The server has no room for copies of the values that changed during the snapshot'
+
 /** One table of the walk, and the number of its database at the start. */
 class Part implements BucketVisitor {
   readonly db: number
@@ -205,9 +207,15 @@ export class Snapshot {
     worker.whole(position, selected, long)
   }
 
+  /** Why the snapshot cannot be completed, or null. With an error, its owner must `stop` it, not `step`. */
+  get error(): string | null {
+    return this.running && this.keyspace.arena.walks.starved ? NO_ROOM : null
+  }
+
   /** Writes a little more; true while there is more to write. At the end it releases the keyspace. */
   step(): boolean {
     if (!this.running) return false
+    assert(this.error === null, 'a snapshot that has lost a part writes no more')
     if (this.read === 'buckets') this.endReading()
     const more = this.work()
     this.whole()
@@ -255,6 +263,7 @@ export class Snapshot {
     this.keyspace.snapshotRunning = false
     if (this.walked !== null) this.close(this.walked)
     for (const rooted of this.rooted) this.close(rooted)
+    this.keyspace.arena.walks.starved = false
   }
 
   /** Writes a record as it was at the start: now or, if it is big, soon. Called by the tables. */

@@ -191,6 +191,7 @@ export class StreamWalk implements ValueWalk, Walk {
     if (!this.isAhead(ref)) return
     const { node, kept } = this
     node.load(ref)
+    if (!this.streams.arena.walks.mayCopy(node.total)) return
     kept.set(ref, node.copied(node.total))
     this.count(node.capacity)
   }
@@ -226,7 +227,7 @@ export class StreamWalk implements ValueWalk, Walk {
   /** Whether a node, other than a new one, is still to be written and not kept yet. */
   private isAhead(ref: number): boolean {
     const { nodes, kept, id, other } = this
-    if (this.at === nodes.length || kept.has(ref)) return false
+    if (this.at === nodes.length || kept.has(ref) || this.streams.arena.walks.starved) return false
     const next = nodes[this.at]!
     this.readId(ref, id)
     this.readId(kept.get(next) ?? next, other)

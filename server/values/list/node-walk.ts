@@ -116,6 +116,7 @@ export class NodeWalk implements PartWalk {
     if (this.done.has(ref)) return
     this.done.add(ref)
     this.node.skim(ref)
+    if (!this.walks.mayCopy(this.node.used)) return
     const copy = this.node.copied()
     this.count(this.node.grown)
     this.append(this.chainBefore(ref), copy)

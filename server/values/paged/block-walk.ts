@@ -16,6 +16,7 @@ export class BlockWalk implements Walk {
   keeps(n: number): boolean {
     const { blocks, kept } = this
     if (n >= blocks.count || blocks.ref(n) === 0 || kept.has(n)) return false
+    if (!blocks.arena.walks.mayCopy(blocks.size(n))) return false
     kept.add(n)
     blocks.arena.walks.keptBytes += blocks.size(n)
     return true

@@ -131,6 +131,34 @@ describe('a migration is rolled back, and can be repeated', () => {
   })
 })
 
+test.each([
+  ['target', 'no room for more data'],
+  ['source', 'no room for copies'],
+] as const)('a migration fails if the arena of its %s ends, and can be repeated', (end, message) => {
+  const scene = new Scene(3)
+  const { source, target } = scene
+  const { arena } = scene[end].node.server.keyspace
+  const pushes = times(3000, () => `RPUSH {b}list x ${'y'.repeat(2000)}`)
+  scene.load(source, pushes)
+  scene.begin()
+  if (end === 'target') {
+    scene.until(() => scene.keysOf(target) > 0)
+    arena.confine(0)
+  } else {
+    scene.reach(source, 'snapshotting')
+    arena.confine(10 << 20)
+    expect(scene.ask(source, 'LREM {b}list 0 x')).toBe(':3000')
+  }
+  scene.until(() => scene.job(source)!.isOver && scene.job(target)!.state === 'failed')
+  expect(scene.job(source)!.message).toContain(message)
+  expect([scene.keysOf(source), scene.keysOf(target)]).toEqual([1, 0])
+  const before = dataOf(source)
+  arena.confine(999 << 20)
+  scene.begin()
+  scene.reach(source, 'success')
+  expect(dataOf(target)).toEqual(before)
+})
+
 test('requests wait while the target of a handover is cut off, and no other requests do', () => {
   const scene = new Scene(3)
   const { source, target, servers, world } = scene

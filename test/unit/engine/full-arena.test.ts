@@ -138,8 +138,9 @@ describe('a command that takes much more than it is sent', () => {
     'ARRING array 299 x',
     'CMS.INITBYDIM new 9000000 1',
     'JSON.SET json $[*] "LONG"',
+    'JSON.MSET json $[:80] "LONG" json $[80:160] "LONG"',
     'VADD new REDUCE 1000 FP32 LONG a',
-  ])('%s', request => expectRefused(request.replace('LONG', long).split(' ')))
+  ])('%s', request => expectRefused(request.replaceAll('LONG', long).split(' ')))
 
   test.each(['set', 'array'])('RESTORE of the %s', key =>
     expectRefused(['RESTORE', 'target', '0', parsed(room.raw(['DUMP', key])), 'REPLACE']),
@@ -154,6 +155,15 @@ test.each(['SETRANGE k 99000000 x', 'SETBIT k 800000000 1', 'BITFIELD k SET u8 8
     expect(room.pipeline(request, 'DBSIZE')).toBe(`${FULL} :0`)
   },
 )
+
+test('a large write is refused, without eviction, if buffers have taken what the process may map', () => {
+  const room = roomWith(400, { 'maxmemory-policy': 'allkeys-lru' })
+  room.server.keyspace.arena.limitMemory(400 * MIB)
+  room.say(`RPUSH list ${'x'.repeat(9 * MIB)}`)
+  room.server.keyspace.arena.mappable = () => 16 * MIB
+  const replies = room.pipeline('RPOPLPUSH list k', 'SETRANGE k 9000000 x', 'SET k v', 'DBSIZE')
+  expect(replies).toBe(`${FULL} ${FULL} +OK :2`)
+})
 
 test('MSET and a transaction are refused as a whole', () => {
   const room = roomWith(1)
