@@ -104,11 +104,19 @@ export async function acceptLoss(target: Target, wanted: string | null, seconds:
   const survey = await surveyOne(target)
   const hasSet = byLatestData(infosOf(survey)).length > 0
   const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted)
+  const generationOf = (server: Asked<Fields>): number => Number(answerOf(server)?.quorum_generation ?? 0)
+  const ended = Math.max(...survey.servers.map(generationOf))
+  let primary = where
+  // A sentinel's order may cross ours. Whoever leads the new generation has that server's data.
+  const isWanted = ({ servers: [named] }: Survey): boolean => {
+    primary = named!.where
+    return primary === where || (hasSet && generationOf(named!) > ended)
+  }
   const untilServing = (urge = async () => {}) =>
     awaitLook(
       () => urge().then(() => surveyOne(target)),
       seconds,
-      now => obstacleToServing(now, now.servers[0]!.where === where),
+      now => obstacleToServing(now, isWanted(now)),
     )
   const obstacle = await Session.with(address, 'server', target, async session =>
     (await session.info('quorum')).quorum_state === 'forming' && !hasSet
@@ -116,7 +124,7 @@ export async function acceptLoss(target: Target, wanted: string | null, seconds:
       : untilServing(),
   )
   if (obstacle !== null) throw new Mistake(sentence(`${where} has accepted the loss, but ${obstacle}`))
-  return where
+  return primary
 }
 
 async function continueSet(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {

@@ -16,7 +16,7 @@ import { earlyCandidate } from '../monitoring/crash.ts'
 import { looksDown } from '../monitoring/detection.ts'
 import { openLinks } from '../monitoring/links.ts'
 import { queueReconfScript } from '../scripts.ts'
-import { hasCurrentInfo } from '../state.ts'
+import { hasCurrentInfo, sameAddress, serversOf } from '../state.ts'
 import { isMember, leads, rivalLeader } from '../sync-set.ts'
 import type { FailoverState, Instance, Master } from '../types.ts'
 import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
@@ -230,6 +230,20 @@ function waitForPromotion(step: Step, master: Master): void {
 export function promotedRebooted(step: Step, master: Master, chosen: Instance): void {
   const open = master.failoverState === 'send_slaveof_noone' || master.failoverState === 'wait_promotion'
   if (open && !isMember(master, chosen)) abandonPromotion(step, master)
+}
+
+/**
+ * An operator has accepted a loss on the server that this member follows. A member that is told to stand
+ * would replace that leader, so we look first. Our link to the primary may take a ping period to open.
+ */
+export function joinedLaterGeneration(step: Step, master: Master, member: Instance): void {
+  const { state, now } = step
+  const { primary } = master
+  if (!primary.sdown || master.failoverForced) return
+  if (member === master.promoted && master.failoverState === 'wait_promotion') abandonPromotion(step, master)
+  for (const server of serversOf(master)) requestInfo(step, master, server)
+  if (sameAddress(state, member.masterHost, member.masterPort, primary.host, primary.port))
+    master.failoverNotBefore = Math.max(master.failoverNotBefore, now + 2 * state.periods.ping)
 }
 
 function abandonPromotion(step: Step, master: Master): void {

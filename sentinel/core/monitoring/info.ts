@@ -8,7 +8,13 @@ import {
 } from '../../../shared/replication/lineage.ts'
 import type { Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
-import { askRole, confirmPromotion, promotedRebooted, requestInfo } from '../failover/failover.ts'
+import {
+  askRole,
+  confirmPromotion,
+  joinedLaterGeneration,
+  promotedRebooted,
+  requestInfo,
+} from '../failover/failover.ts'
 import { noteReconfProgress } from '../failover/reconf.ts'
 import { addReplica } from '../failover/switch.ts'
 import { findReplica, sameAddress } from '../state.ts'
@@ -53,6 +59,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     else noteField(inst, name, value)
   }
   inst.lineage = lineage
+  const generation = inst.quorum?.generation || Number.POSITIVE_INFINITY
   inst.quorum = quorumReport(quorum, inst.quorum, now)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
@@ -60,6 +67,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     inst.replicaRunId = inst.runId
     noteFollowing(step, inst, following.host, following.port)
     noteLink(inst, now)
+    if ((inst.quorum?.generation ?? 0) > generation) joinedLaterGeneration(step, master, inst)
   }
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
