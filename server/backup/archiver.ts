@@ -22,6 +22,7 @@ import {
   segmentName,
   snapshotName,
   snapshotsIn,
+  UNSHARDED,
 } from './layout.ts'
 import { type Owner, Registration } from './registration.ts'
 import { Pruning, type Situation } from './retention.ts'
@@ -89,7 +90,9 @@ export class Archiver {
     this.since = parts.turns.nowMs()
     this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
     this.uploaded = this.progress?.offset ?? parts.held.last!.offset
-    for (const task of [this.archiveLog(), this.takeSnapshots(), this.retain()]) runTask(task)
+    for (const task of [this.archiveLog(), this.takeSnapshots()]) runTask(task)
+    // Other deployments may have that folder too. It expires when its last primary has been upgraded.
+    if (shard !== UNSHARDED) runTask(this.retain())
   }
 
   get problem(): string {
@@ -310,7 +313,7 @@ export class Archiver {
       isSole,
       timeline,
       currentMs: this.snapshot?.timeMs ?? nowMs,
-      live: [...new Set([this.shard, ...this.parts.shards('all')])],
+      live: [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])],
     }
   }
 }

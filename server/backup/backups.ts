@@ -17,8 +17,9 @@ import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
 import { Identity } from './identity.ts'
 import { Lane } from './lane.ts'
-import { isShardFolder } from './layout.ts'
+import { isShardFolder, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { Marker, type MarkerParts, type Member } from './marker.ts'
+import type { Peer } from './registration.ts'
 import { claimant } from './slot-claim.ts'
 import { SnapshotFile } from './snapshot-file.ts'
 import { MEMORY_SHARE, Spool } from './spool.ts'
@@ -69,20 +70,17 @@ export class Backups implements Member {
     const { server } = engine
     const to = server.store.path('backup-to')
     const disk = new FileDisk(turns, files, threads, () => server.store.bool('rdb-save-incremental-fsync'))
-    const shards: ArchiverParts['shards'] = which =>
-      [...(cluster?.state.members.values() ?? [])]
-        .filter(node => isShardFolder(node.shardId) && (which === 'all' || node.slotCount > 0))
-        .map(node => node.shardId)
     this.server = server
     this.held = new HeldLog(server.replicationLog, new Spool(server, files, new Lane(store, turns)))
     this.parts = {
       ...parts,
       store,
-      shards,
-      identity: new Identity(server, files, ports.process.hostName),
+      peers: () => this.peers(),
+      identity: new Identity(server, files, ports.process.hostName, cluster !== null),
       held: this.held,
       file: new SnapshotFile(server, disk, files, background),
     }
+    if (cluster !== null) cluster.state.myself.backupSuffix = this.parts.identity.suffix
     this.marker = new Marker(this.parts, this)
     this.troubles = new Troubles(server.logger)
     this.name = server.runId.slice(0, 8)
@@ -158,8 +156,24 @@ export class Backups implements Member {
     return Math.floor(this.server.keyspace.state.now)
   }
 
+  /** Its folder in the store. */
   get shard(): string | undefined {
-    return this.parts.cluster === null ? this.parts.identity.folder : claimant(this.server.metadata)
+    const shard = this.parts.cluster === null ? UNSHARDED : claimant(this.server.metadata)
+    return shard && shard + this.parts.identity.suffix
+  }
+
+  /** A replica may not have heard of its folder yet. */
+  private peers(): Peer[] {
+    const others = [...(this.parts.cluster?.state.members.values() ?? [])].filter(
+      ({ isPrimary, shardId }) =>
+        isPrimary && isShardFolder(shardId) && shardId !== shardOf(this.shard ?? ''),
+    )
+    return others.map(({ shardId, backupSuffix, hasToldShard, slotCount }) => ({
+      folder: shardId + (backupSuffix ?? ''),
+      // Releases up to 0.3.0 tell no suffix. A copy must not take a folder of its original for its own.
+      isCertain:
+        slotCount > 0 && (backupSuffix !== null || (hasToldShard && this.parts.identity.suffix === '')),
+    }))
   }
 
   private readonly tick = (): void => {
@@ -184,8 +198,9 @@ export class Backups implements Member {
     const { held } = this
     if (note.kind !== 'mark') return held.addEvent(note)
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
-    const folder = this.parts.cluster === null ? note.folder : this.shard
-    if (folder !== undefined) this.parts.identity.follow(folder)
+    const { cluster, identity } = this.parts
+    if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
+    if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
     this.troubles.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
     if (note.archiver !== this.name) this.relieve()

@@ -2,7 +2,7 @@
  * What an archiver records about its folder, in the names of objects: `facts/<time>-<kind>-<value>`.
  *
  *   place      A server at this place has archived here. The value is a hash, and the object has the text.
- *   with       That shard is in the same cluster.
+ *   with       That folder is another shard's of the same cluster.
  *   from       The servers' files were those of that folder, or of the folders that are `unowned`.
  *   retention  The owner asks for that many seconds.
  *   data       The shard has had keys.

@@ -9,7 +9,7 @@ import { orNull } from '../../shared/disk/attempt.ts'
 import { replaceFileLater } from '../../shared/disk/background-file.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import { isShardFolder, isUnsharded, UNSHARDED } from './layout.ts'
+import { isShardFolder, isUnsharded, suffixOf, UNSHARDED } from './layout.ts'
 
 export const STATE_FILE = 'backup.state'
 
@@ -29,17 +29,19 @@ export class Identity {
   /** Host, port and directory; `place` is its hash. */
   readonly placeText: string
   readonly place: string
-  /** In a cluster, the shard's ID counts instead. */
-  folder: string
+  /** Of the folder's name. A cluster has none until it is moved or copied. */
+  suffix: string
+  /** For a folder that this process begins. */
+  readonly ownSuffix: string
   /** The folder whose files this server had when it first started at this place. */
-  readonly origin: string | null
+  origin: string | null
   private readonly server: Server
   private readonly files: Files
   private saved: string | null
   private isSaving = false
 
   /** Before the server has written any file. */
-  constructor(server: Server, files: Files, hostName: string) {
+  constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
     const { store } = server
     const announced = store.text('cluster-announce-hostname') || store.text('replica-announce-ip')
     const port = store.number('port') || store.number('tls-port')
@@ -48,8 +50,11 @@ export class Identity {
     this.files = files
     this.placeText = `${hostName}:${port}${announced && ` (${announced})`} in ${files.resolve('.')}`
     this.place = hashOf(this.placeText)
-    this.saved = state?.place === this.place && isUnsharded(state.folder) ? state.folder : null
-    this.folder = this.saved ?? `${UNSHARDED}.${server.runId.slice(-8)}`
+    this.ownSuffix = `.${server.runId.slice(-8)}`
+    const isOfThisMode = state !== null && isUnsharded(state.folder) !== isCluster
+    this.saved = isOfThisMode && state.place === this.place ? state.folder : null
+    if (this.saved !== null) this.suffix = suffixOf(this.saved)
+    else this.suffix = isCluster && !isOfThisMode ? '' : this.ownSuffix
     // Releases up to 0.3.0 have only one folder, and no such file.
     const hasData = ['dbfilename', 'appenddirname'].some(name =>
       orNull(() => files.existsNow(store.path(name))),
@@ -59,7 +64,8 @@ export class Identity {
 
   /** A mark has named it. */
   follow(folder: string): void {
-    this.folder = folder
+    if (this.suffix === '' && isUnsharded(folder)) this.origin = UNSHARDED
+    this.suffix = suffixOf(folder)
     if (folder === this.saved || this.isSaving) return
     this.saved = folder
     this.isSaving = true

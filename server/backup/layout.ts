@@ -12,7 +12,7 @@
 import type { Flush, Restore } from '../log/backup-notes.ts'
 import type { Listed } from './store.ts'
 
-/** Without cluster mode, a folder has this name, a dot and a random word; up to 0.3.0 only the name. */
+/** The shard without cluster mode. Up to 0.3.0, every such deployment writes to the folder of this name. */
 export const UNSHARDED = 'main'
 export const HOUR_MS = 3_600_000
 /**
@@ -23,13 +23,22 @@ export const IDLE_MARK_MS = 12_000
 /** For this long after its last mark, a shard may just have had no writes. */
 export const QUIET_MS: number = IDLE_MARK_MS + 3000
 
-export function isUnsharded(folder: string): boolean {
-  return /^main(\.[0-9a-f]{8})?$/.test(folder)
+export function isShardFolder(name: string): boolean {
+  return /^(main|[0-9a-f]{40})(\.[0-9a-f]{8})?$/.test(name)
 }
 
-/** In a cluster it is the shard's ID. */
-export function isShardFolder(name: string): boolean {
-  return isUnsharded(name) || /^[0-9a-f]{40}$/.test(name)
+/** The name of a folder without its suffix: `UNSHARDED`, or in a cluster the shard's ID. */
+export function shardOf(folder: string): string {
+  return folder.split('.')[0]!
+}
+
+/** A dot and a random word, which tell the folders of one shard apart; or ''. */
+export function suffixOf(folder: string): string {
+  return folder.slice(shardOf(folder).length)
+}
+
+export function isUnsharded(folder: string): boolean {
+  return shardOf(folder) === UNSHARDED
 }
 
 /** The log from one mark to a later one. All marks after its start are of one timeline and one hour. */

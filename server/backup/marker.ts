@@ -8,9 +8,9 @@ import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from
 import { Appointment, LAG_MAX_MS } from './appointment.ts'
 import type { Archiver, ArchiverParts } from './archiver.ts'
 import type { HeldLog } from './held-log.ts'
-import { IDLE_MARK_MS } from './layout.ts'
+import { IDLE_MARK_MS, UNSHARDED } from './layout.ts'
 import { OwnConfig } from './own-config.ts'
-import { logClaim } from './slot-claim.ts'
+import { claimant, logClaim } from './slot-claim.ts'
 
 /** Messages and keepalives are held like writes, so this many bytes of them cause a mark too. */
 const INERT_BYTES_MAX = 64 * 1024
@@ -105,7 +105,11 @@ export class Marker {
   }
 
   private claim({ topology }: Cluster): void {
-    if (topology.version === this.claimedVersion && this.member.shard === topology.myself.shardId) return
+    if (
+      topology.version === this.claimedVersion &&
+      claimant(this.server.metadata) === topology.myself.shardId
+    )
+      return
     this.claimedVersion = topology.version
     logClaim(this.server.metadata, topology)
   }
@@ -114,7 +118,9 @@ export class Marker {
     const { confirmation, replicationLog } = this.server
     const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
     const needsQuorum = confirmation.commit.isEnforced
-    const { folder } = this.parts.identity
+    const { cluster, identity } = this.parts
+    // Other deployments may have the folder without a suffix too.
+    const folder = UNSHARDED + (cluster === null ? identity.suffix || identity.ownSuffix : identity.suffix)
     const mark: Mark = {
       kind: 'mark',
       timeMs,

@@ -4,7 +4,7 @@
  * folders belong together. So two deployments never contend, and a store needs no lock.
  */
 import { type Fact, factsIn, UNOWNED, valuesOf } from './facts.ts'
-import { HOUR_MS, isShardFolder, isUnsharded, timeIn } from './layout.ts'
+import { HOUR_MS, isShardFolder, isUnsharded, timeIn, UNSHARDED } from './layout.ts'
 import type { Listed } from './store.ts'
 
 /** The last archiver may still be uploading while its successor begins, or have another clock. */
@@ -112,11 +112,17 @@ export function succeeds(heir: Deployment, former: Deployment): boolean {
 }
 
 /** Not a copy of its files that has begun beside an established heir. */
-export function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
+function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
   const heirs = all.filter(each => succeeds(each, former))
   const isLate = ({ beganMs }: Deployment): boolean =>
     heirs.some(other => other.beganMs + SILENCE_MS < beganMs && other.endMs > beganMs)
   return heirs.filter(heir => isInPlaceOf(heir, former) || !isLate(heir))
+}
+
+/** Its heirs; and all that have come from the folder of 0.3.0, which may have the history of each. */
+export function claimantsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
+  const isShared = former.folders[0]!.name === UNSHARDED
+  return [...heirsOf(former, all), ...all.filter(each => isShared && foundedWith(each, 'from', [UNSHARDED]))]
 }
 
 /** A deployment and its predecessors, the latest first. */

@@ -4,14 +4,20 @@ import type { Task } from '../scheduler/task.ts'
 import { type Fact, UNOWNED, valuesOf } from './facts.ts'
 import type { HeldLog } from './held-log.ts'
 import type { Identity } from './identity.ts'
-import { isUnsharded } from './layout.ts'
+import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import type { StoredFolder } from './stored-folder.ts'
+
+/** Another shard of the cluster. */
+export interface Peer {
+  readonly folder: string
+  /** Whether it has slots, and that folder is known to be the cluster's. */
+  readonly isCertain: boolean
+}
 
 export interface Owner {
   readonly held: HeldLog
   readonly identity: Identity
-  /** The IDs of the cluster's shards; none without a cluster. */
-  shards(which: 'all' | 'with slots'): string[]
+  peers(): Peer[]
 }
 
 export class Registration {
@@ -37,11 +43,14 @@ export class Registration {
     const { held, identity } = owner
     const known = (this.known ??= yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
-    if (isUnsharded(folder.name)) {
-      if (identity.origin !== null && identity.origin !== folder.name) wanted.push(['from', identity.origin])
+    const { origin } = identity
+    if (isUnsharded(folder.name) || suffixOf(folder.name) !== '') {
+      const isKin = origin !== null && (isUnsharded(folder.name) || shardOf(origin) === shardOf(folder.name))
+      if (isKin && origin !== folder.name) wanted.push(['from', origin])
     } else if (known.length === 0 && (yield* folder.snapshots()).length > 0) wanted.push(['from', UNOWNED])
-    wanted.push(['place', identity.place], ['retention', `${server.store.number('backup-retention')}`])
-    for (const shard of owner.shards('with slots')) if (shard !== folder.name) wanted.push(['with', shard])
+    wanted.push(['place', identity.place])
+    if (folder.name !== UNSHARDED) wanted.push(['retention', `${server.store.number('backup-retention')}`])
+    for (const peer of owner.peers()) if (peer.isCertain) wanted.push(['with', peer.folder])
     if (server.keyspace.keys() > 0 || held.hasFlushes) wanted.push(['data', 'yes'])
     for (const [kind, value] of wanted) {
       const values = valuesOf(known, kind)

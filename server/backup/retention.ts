@@ -17,13 +17,14 @@ import {
   type Segment,
   type StoredFlush,
   segmentsIn,
+  shardOf,
   snapshotName,
   timeIn,
 } from './layout.ts'
 import {
+  claimantsOf,
   type Deployment,
   type Folder,
-  heirsOf,
   lineageOf,
   ownerOf,
   readDeployments,
@@ -52,7 +53,7 @@ const LOST_FLUSHES_MAX = 8
 
 export interface Situation extends Limits {
   readonly timeline: string
-  /** The folders of all present shards. */
+  /** The folders of all present shards; only the shard's ID where its suffix is not known. */
   readonly live: readonly string[]
 }
 
@@ -202,18 +203,22 @@ export class Pruning {
     if (ours === undefined) return 0
     const lineage = lineageOf(ours, all)
     const nowMs = trustedNow(spans, now, ours.beganMs)
-    yield* this.erase(ours.folders.filter(({ endMs }) => endMs < nowMs - now.retentionMs))
+    const hasExpired = ({ name, endMs }: Folder): boolean =>
+      endMs < nowMs - now.retentionMs && !now.live.includes(shardOf(name))
+    yield* this.erase(ours.folders.filter(hasExpired))
     // The oldest first, because it may be known only through the next.
     while (lineage.length > 1) {
       const oldest = lineage.at(-1)!
       const askedMs = Math.max(now.retentionMs, retentionMsOf(oldest), SILENCE_MS)
       const isWanted = (heir: Deployment): boolean =>
         !lineage.includes(heir) && nowMs - heir.beganMs <= retentionMsOf(heir)
-      if (nowMs - lineage.at(-2)!.beganMs <= askedMs || heirsOf(oldest, all).some(isWanted)) break
+      if (nowMs - lineage.at(-2)!.beganMs <= askedMs || claimantsOf(oldest, all).some(isWanted)) break
       yield* this.erase(oldest.folders)
       lineage.pop()
     }
-    const unshared = lineage.slice(1).filter(each => heirsOf(each, all).every(heir => lineage.includes(heir)))
+    const unshared = lineage
+      .slice(1)
+      .filter(each => claimantsOf(each, all).every(heir => lineage.includes(heir)))
     return now.bytesMax > 0 && unshared.length > 1 ? yield* this.bound(unshared) : 0
   }
 

@@ -14,6 +14,9 @@ export class Troubles {
   history: 'unknown' | 'whole' | 'broken' = 'unknown'
   gaps = 0
   lastGapMs = 0
+  private folder = ''
+  /** The time of the last snapshot in the folder before. */
+  private inheritedMs = 0
   private readonly log: Pick<Log, 'notice' | 'warning'>
 
   constructor(log: Troubles['log']) {
@@ -25,8 +28,11 @@ export class Troubles {
     return this.history === 'broken' ? IN_GAP : this.upkeep.problem
   }
 
-  watchForGap({ progress, timeMs }: Mark): void {
-    if (progress !== null) this.history = 'whole'
+  watchForGap({ folder, progress, timeMs }: Mark): void {
+    // A new folder needs a snapshot of its own, but its log goes on from that of the last.
+    if (folder !== this.folder && this.history === 'whole') this.inheritedMs = progress?.snapshotMs ?? 0
+    this.folder = folder
+    if (progress !== null) this.history = progress.snapshotMs === this.inheritedMs ? 'unknown' : 'whole'
     else if (this.history === 'whole') {
       this.history = 'broken'
       this.gaps++

@@ -37,6 +37,8 @@ export class ClusterNode {
   clientIpv6 = ''
   clientPort = 0
   clientTlsPort = 0
+  /** What follows the shard's ID in the name of its folder of backups; null if it has not told us. */
+  backupSuffix: string | null = null
   /** Null for a primary, and for a replica whose primary we do not know yet. */
   primary: ClusterNode | null = null
   replicas: readonly ClusterNode[] = []

@@ -35,7 +35,7 @@ export interface Mark {
   /** Whether it counts only when it is committed. */
   readonly needsQuorum: boolean
   readonly progress: Progress | null
-  /** The deployment's in the store. It has no meaning in a cluster. */
+  /** The deployment's in the store. A cluster takes only its suffix. */
   readonly folder: string
 }
 

@@ -121,6 +121,8 @@ export interface Extensions {
   openSlots?: OpenSlot[]
   /** Only to a node that has them too, with another digest. */
   registers?: string
+  /** With the shard's ID, but not to Redis or Valkey; see `ClusterNode`. */
+  backupSuffix?: string
 }
 
 export interface Heartbeat {
@@ -219,6 +221,7 @@ export const ExtensionType = {
   /** One for each: the ID, the slot in two bytes, and 1 if it is being imported. */
   openSlots: HOLDFAST_MARK,
   registers: HOLDFAST_MARK + 1,
+  backupSuffix: HOLDFAST_MARK + 2,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

@@ -153,6 +153,8 @@ function extensionsFor({ myself, banned, now }: ClusterState, receiver: Member |
   if (receiver === null || !receiver.readsExtensions) return extensions
   if (myself.humanName !== '') extensions.humanName = myself.humanName
   extensions.shardId = myself.shardId
+  if (myself.backupSuffix !== null && receiver.claim?.holdfastFlags !== null)
+    extensions.backupSuffix = myself.backupSuffix
   extensions.forgotten = [...banned].map(([id, until]) => ({
     id,
     seconds: Math.max(0, Math.floor((until - now) / 1000)),

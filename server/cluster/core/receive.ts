@@ -216,6 +216,7 @@ function hearExtensions(state: ClusterState, sender: Member, header: Header, ext
   sender.clientIpv6 = extensions.clientIpv6 ?? ''
   sender.clientPort = extensions.clientPort ?? 0
   sender.clientTlsPort = extensions.clientTlsPort ?? 0
+  if (shardId !== undefined) sender.backupSuffix = extensions.backupSuffix ?? null
   sender.hasToldShard ||= shardId !== undefined
   if (shardId !== undefined && sender.primary === null) setShard(state, sender, shardId)
   for (const { id, seconds } of forgotten) {
