@@ -4,7 +4,7 @@ import type { Server } from '../../server/engine/server.ts'
 import { offlineParts } from '../../server/io/offline-parts.ts'
 import type { Database } from '../../server/keyspace/database.ts'
 import { defaultConfig } from '../../server/node/config.ts'
-import { createNode } from '../../server/node/create-node.ts'
+import { createNode, type Node } from '../../server/node/create-node.ts'
 import { offlinePorts } from '../../server/node/offline-node.ts'
 import { featuresInUse } from '../../server/persistence/file-dialect.ts'
 import { type Dialect, dialectFor, TARGETS } from '../../server/rdb/dialect.ts'
@@ -21,17 +21,21 @@ export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
 })
 
 /** No key expires in it: the log has the deletions. */
-export function scratchEngine(
+export function scratchNode(
   directives: Readonly<Record<string, string>>,
   renamed: readonly (readonly string[])[] = [],
-): Engine {
+): Node {
   const config = defaultConfig()
   for (const [name, value] of Object.entries(directives)) config.store.put(name, [value])
   for (const [from, to] of renamed) config.commands.rename(from!, to!)
-  const { engine } = createNode(config, offlinePorts(offlineParts()))
-  engine.turn(Date.now())
-  engine.server.setLoading(true)
-  return engine
+  const node = createNode(config, offlinePorts(offlineParts()))
+  node.engine.turn(Date.now())
+  node.engine.server.setLoading(true)
+  return node
+}
+
+export function scratchEngine(...settings: Parameters<typeof scratchNode>): Engine {
+  return scratchNode(...settings).engine
 }
 
 /** @param only the server that has all the keys, so that the file needs only their features */

@@ -81,7 +81,7 @@ export async function restore(
   else if (opened.isEmpty)
     throw new Mistake('There were no keys at that moment; --at latest takes the last state with data.')
   for (const { destination, needs, footprint } of parts) {
-    await expectRoom(destination, footprint, opened, flags)
+    await expectRoom(destination, footprint, opened, indexes.length > 0 ? metadata : [], flags)
     await destination.dryRun(contents, needs, flags.replace === true)
   }
   if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)

@@ -1,7 +1,8 @@
 /**
- * Whether the keys fit below a primary's maxmemory, before anything is changed. Their memory is computed as
- * Holdfast lays them out; for Redis and Valkey that is an estimate.
+ * Whether the keys and their indexes fit below a primary's maxmemory, before anything is changed. Their memory
+ * is computed as Holdfast lays them out; for Redis and Valkey that is an estimate, without the indexes.
  */
+import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { INLINE_MAX } from '../../../server/keyspace/records.ts'
 import { blockSize, largeSize, SMALL_MAX } from '../../../server/memory/size-classes.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
@@ -27,6 +28,8 @@ const [BUCKET_BYTES, BUCKET_KEYS] = [64, 10.5]
 const PEER_BYTES = { old: { key: 56, expiry: 24, member: 48 }, new: { key: 20, expiry: 8, member: 8 } }
 /** The data of a full server may come out this much larger. The server allows a restore more than both. */
 const [SLACK_SHARE, LAST_VALUE_MAX] = [0.03, 16 * 2 ** 20]
+/** The indexes are built whole only if this many times the result of a sample might not fit. */
+const [SAMPLE_KEYS, SAMPLE_MARGIN] = [2000, 2]
 
 function allocated(bytes: number): number {
   return bytes > SMALL_MAX ? largeSize(bytes) : blockSize(bytes)
@@ -95,6 +98,7 @@ export async function expectRoom(
   destination: Destination,
   footprint: Footprint,
   opened: Opened,
+  metadata: readonly Entry[],
   flags: RestoreFlags,
 ): Promise<void> {
   const { wire, dbs, pending } = destination
@@ -110,19 +114,30 @@ export async function expectRoom(
     : 0
   const backlog = Math.min(sumOf(info, 'mem_replication_backlog'), sumOf(info, 'repl_backlog_size'))
   const isLogged = info.repl_backlog_active === '1' && !(mayBeFull && (!evicts || flags.beforeFlush))
-  const bytes =
+  const keyBytes =
     records + tables + (isLogged ? Math.min(records, sumOf(info, 'repl_backlog_size') - backlog) : 0)
   const idle = sumOf(info, 'used_memory_startup', 'used_memory_scripts', 'mem_clients_normal') + backlog
-  let others = idle
-  if (keyCount(info) > 0 && !(flags.replace && dbs === null) && idle + bytes <= maxmemory + slack) {
-    others = sumOf(info, 'used_memory') - sumOf(info, 'mem_not_counted_for_evict')
-    if (others + bytes > maxmemory + slack)
-      others -= await (flags.replace
-        ? bytesInDbs(destination)
-        : bytesInBoth(destination, footprint, opened, flags))
+  const isEmptied = keyCount(info) === 0 || (flags.replace && dbs === null)
+  let others = isEmptied ? idle : sumOf(info, 'used_memory') - sumOf(info, 'mem_not_counted_for_evict')
+  const definitions = isOurs(info) ? metadata.filter(({ kind }) => kind === 'index') : []
+  let indexed = 0
+  if (definitions.length > 0 && idle + keyBytes <= maxmemory + slack) {
+    const { indexBytes } = await import('./index-room.ts')
+    const every = Math.ceil(footprint.keys / SAMPLE_KEYS)
+    indexed = await indexBytes(opened.file, definitions, destination, every)
+    if (every > 1 && others + keyBytes + SAMPLE_MARGIN * indexed > maxmemory)
+      indexed = await indexBytes(opened.file, definitions, destination, 1)
+  }
+  const bytes = keyBytes + indexed
+  if (idle + bytes > maxmemory + slack) others = idle
+  else if (others + bytes > maxmemory + slack) {
+    const present = sumOf(info, 'search_used_memory_indexes')
+    others -= flags.replace
+      ? (await bytesInDbs(destination)) + (dbs!.includes(0) ? present : 0)
+      : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)
   }
   if (others + bytes <= maxmemory + slack) return
-  const need = `the keys take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
+  const need = `the keys${indexed > 0 ? ' and their indexes' : ''} take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
   throw new Mistake(
     `${wire.where} cannot take ${opened.points ? 'the backup' : 'the file'}, and is unchanged: ${need}, ` +
       `and its maxmemory is ${size(maxmemory)}${evicts ? ', so it would evict keys' : ''}.`,
@@ -148,15 +163,19 @@ async function bytesInDbs({ wire, dbs }: Destination): Promise<number> {
   return bytes
 }
 
-/** Of each key that both the file and the server have, the memory of the value that gives way. */
+/**
+ * Of each key that both the file and the server have, the memory of the value that gives way, and its share of
+ * the indexes that both have.
+ */
 async function bytesInBoth(
   destination: Destination,
   footprint: Footprint,
+  indexed: number,
   { file }: Opened,
   flags: RestoreFlags,
 ): Promise<number> {
   const { wire } = destination
-  const tableBytes = footprint.tables / footprint.keys
+  const { keys, tables } = footprint
   const asked: number[] = []
   let [bytes, db] = [0, -1]
   const visit = (visited: Visited): void => {
@@ -167,12 +186,12 @@ async function bytesInBoth(
       asked.push(0)
     }
     wire.send(['MEMORY', 'USAGE', Buffer.from(visited.key.copy())])
-    asked.push(footprint.bytesOf(visited) + tableBytes)
+    asked.push(footprint.bytesOf(visited) + tables / keys)
   }
   const settle = async (): Promise<void> => {
     for (const ours of asked.splice(0)) {
       const theirs = Number(textOf(await wire.reply()))
-      if (theirs > 0) bytes += keepsExisting(flags) ? ours : theirs
+      if (theirs > 0) bytes += (keepsExisting(flags) ? ours : theirs) + indexed / keys
     }
   }
   await readRdb(file, settle, visit, { db: flags.onlyDb, names: keyFilter(flags.match) })
