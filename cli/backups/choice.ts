@@ -5,7 +5,7 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { keysOf, lastAccident, momentBefore, type ShardFlush } from './flushes.ts'
 import { lastMoments } from './last-data.ts'
 import { flushText, type Moment, momentAt } from './moment.ts'
-import { prefer, type Source } from './source.ts'
+import { type Archiving, prefer, type Source } from './source.ts'
 import { LATEST, readTime, timeText } from './times.ts'
 
 const AHEAD_MAX_MS = 60_000
@@ -21,7 +21,7 @@ export interface Pin {
 }
 
 /** The target of a restore. */
-export interface Recipient {
+export interface Recipient extends Archiving {
   /** What its primaries are archiving. */
   readonly timelines: readonly string[]
   readonly isEmpty: boolean
@@ -50,18 +50,19 @@ export async function* choices(
   // If the last flush is not in the store, an earlier one would be taken for it.
   if (lag !== null && flags.beforeFlush && isOpen) throw new Mistake(`${lag} Name a time with --at.`)
   if (lag !== null) warn(lag)
-  let isOwn = false
+  let isUpToDate = false
   for (const timeline of flags.timeline === undefined ? (recipient?.timelines ?? []) : [])
-    isOwn ||= await prefer(histories, timeline, LATEST)
+    isUpToDate ||= await prefer(histories, timeline, LATEST)
   if (flags.beforeFlush) {
     const isUndo =
       recipient?.pin?.isUndo ??
-      (recipient !== undefined && (!(flags.from ?? flags.history) || (isOwn && !recipient.isEmpty)))
+      (recipient !== undefined &&
+        (!(flags.from ?? flags.history) || ((source.isOwn || isUpToDate) && !recipient.isEmpty)))
     return yield await chooseFlush(source, flags, { untilMs, isUndo }, askedMs === LATEST)
   }
   const moments =
     askedMs === LATEST && recipient
-      ? lastMoments(histories, untilMs, isOwn && isOpen)
+      ? lastMoments(histories, untilMs, isUpToDate && isOpen)
       : [momentAt(histories, untilMs)]
   let endMs = askedMs === LATEST ? 0 : untilMs
   for await (const moment of moments) {
@@ -84,13 +85,13 @@ async function chooseFlush(
   { untilMs, isUndo }: Pin,
   joins: boolean,
 ): Promise<Choice> {
-  const { rounds, other } = await lastAccident(histories, untilMs, joins, flags.onlyDb)
-  const { timeMs } = rounds[0]![0]!
+  const { rounds, other, timeMs } = await lastAccident(histories, untilMs, joins, flags.onlyDb)
   if (untilMs === LATEST) {
     expectPast(timeMs)
     const gaps = await Promise.all(histories.map(history => history.hasGapAfter(timeMs)))
     if (gaps.includes(true)) warn(`A gap in the history since ${timeText(timeMs)} may hide a later flush.`)
   }
+  if (joins && untilMs !== LATEST) await mindLaterFlush(histories, rounds.flat(), flags)
   if (rounds.length > 1)
     warn(`${rounds.length} flushes in a row count as one; add --at ${timeText(timeMs)} for the last alone.`)
   if (other !== undefined && joins) {
@@ -101,6 +102,24 @@ async function chooseFlush(
   return isUndo
     ? { pin, flushes: rounds.flat() }
     : { pin, moment: await momentBefore(histories, rounds.at(-1)!) }
+}
+
+/**
+ * A flush since an undo was interrupted may have cleared away its keys, or be a new accident.
+ * @throws Mistake if it has deleted more than those
+ */
+async function mindLaterFlush(
+  histories: Source['histories'],
+  undone: readonly ShardFlush[],
+  { onlyDb }: MomentFlags,
+): Promise<void> {
+  const { rounds, timeMs } = await lastAccident(histories, LATEST, false, onlyDb)
+  if (timeMs <= undone[0]!.timeMs) return
+  const keys = keysOf(rounds[0]!)
+  const later = `A later ${flushText(rounds[0]![0]!)} deleted ${count(keys, 'key')}`
+  const ways = `${later}; add --at ${timeText(timeMs)} to undo that one`
+  if (keys <= keysOf(undone)) return warn(`${ways}.`)
+  throw new Mistake(`${ways}, or --at ${timeText(undone[0]!.timeMs)} for the interrupted undo.`)
 }
 
 /** Such as `as of 2026-03-01T14:30:00.000Z`. */

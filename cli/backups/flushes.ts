@@ -1,6 +1,7 @@
 /** Which flushes `--before-flush` undoes. Those of restores are not in the store's list. */
 import type { StoredFlush } from '../../server/backup/layout.ts'
 import { Mistake } from '../mistake.ts'
+import { attempt } from '../tools/failure.ts'
 import { inOrder, type Moment } from './moment.ts'
 import type { Point, ShardHistory } from './shard-history.ts'
 import { LATEST, timeText } from './times.ts'
@@ -16,7 +17,7 @@ export interface ShardFlush extends StoredFlush {
   readonly history: ShardHistory
 }
 
-/** At most one flush of each shard, the latest first. */
+/** At most one flush of each shard, the latest first. One of them at least has deleted keys. */
 type Round = readonly ShardFlush[]
 
 interface Accident {
@@ -24,10 +25,17 @@ interface Accident {
   readonly rounds: readonly Round[]
   /** An earlier flush that has not been undone, and that the operator may mean. */
   readonly other: Round | undefined
+  /** The time of the last flush that has deleted keys. */
+  readonly timeMs: number
 }
 
 export function keysOf(flushes: readonly StoredFlush[]): number {
   return flushes.reduce((sum, { keys }) => sum + keys, 0)
+}
+
+/** The earliest that has deleted keys. */
+export function firstOf(flushes: readonly ShardFlush[]): ShardFlush {
+  return flushes.findLast(({ keys }) => keys > 0)!
 }
 
 /** Where a shard occurs again, two rounds are close to each other, and the longest pause divides them. */
@@ -55,6 +63,30 @@ function leadsTo(round: Round, later: readonly ShardFlush[]): boolean {
   return keysOf(round) > REPEAT_RATIO * keysOf(later.filter(each => each.db === db))
 }
 
+function nearest(flushes: readonly ShardFlush[], { timeMs }: StoredFlush): ShardFlush | undefined {
+  const distance = (flush: StoredFlush): number => Math.abs(flush.timeMs - timeMs)
+  return flushes.filter(flush => distance(flush) <= ROUND_MS).sort((a, b) => distance(a) - distance(b))[0]
+}
+
+/**
+ * Adds the shards that were flushed while they were empty: they may have dropped the cluster's indexes, and
+ * their later keys are as new as those of the others. Such a flush goes with the one that is nearest to it.
+ */
+async function withEmptyShards(round: Round, all: readonly ShardFlush[]): Promise<Round> {
+  const joined = [...round]
+  const ofShard = Map.groupBy(all, ({ history }) => history)
+  for (const [history, flushes] of ofShard) {
+    const own = round.some(each => each.history === history) ? undefined : nearest(flushes, round[0]!)
+    if (own?.keys !== 0) continue
+    const belongs = round.some(
+      each => each.db === own.db && nearest(ofShard.get(each.history)!, own) === each,
+    )
+    // Retention does not keep it for its own sake.
+    if (belongs && !((await attempt(history.pointBefore(own))) instanceof Mistake)) joined.push(own)
+  }
+  return joined.sort((a, b) => b.timeMs - a.timeMs)
+}
+
 /**
  * The last flush up to a time, of one database or of any; with `joins`, also those that led to it.
  * @throws Mistake
@@ -65,11 +97,11 @@ export async function lastAccident(
   joins: boolean,
   db?: number,
 ): Promise<Accident> {
-  const all: ShardFlush[] = []
+  const listed: ShardFlush[] = []
   for (const history of histories)
-    for (const flush of await history.flushes())
-      if (flush.timeMs <= untilMs && (flush.db < 0 || flush.db === (db ?? flush.db)))
-        all.push({ ...flush, history })
+    for (const flush of await history.flushes({ alsoEmpty: true }))
+      if (flush.db < 0 || flush.db === (db ?? flush.db)) listed.push({ ...flush, history })
+  const all = listed.filter(({ timeMs, keys }) => timeMs <= untilMs && keys > 0)
   const [last] = all.sort((a, b) => a.timeMs - b.timeMs).reverse()
   if (last === undefined) {
     const until = untilMs === LATEST ? '' : ` up to ${timeText(untilMs)}`
@@ -91,7 +123,9 @@ export async function lastAccident(
   const other = roundsOf(all.slice(taken.length).filter(isOpen)).find(
     round => keysOf(round) > keysOf(taken) || isWithin([taken, round]),
   )
-  return { rounds, other }
+  const whole = []
+  for (const round of rounds) whole.push(await withEmptyShards(round, listed))
+  return { rounds: whole, other, timeMs: last.timeMs }
 }
 
 /** Whether each round is close to the one after it. */
@@ -104,7 +138,7 @@ function isWithin(rounds: readonly Round[]): boolean {
  * @throws Mistake
  */
 export async function momentBefore(histories: readonly ShardHistory[], round: Round): Promise<Moment> {
-  const flush = round.at(-1)!
+  const flush = firstOf(round)
   const pointOf = (history: ShardHistory): Promise<Point | null> => {
     const own = round.find(each => each.history === history)
     return own ? history.pointBefore(own) : history.pointAt(flush.timeMs)

@@ -4,6 +4,7 @@ import type { StoredSnapshot } from '../../server/backup/layout.ts'
 import { warn } from '../tools/output.ts'
 import { lastAccident, momentBefore } from './flushes.ts'
 import { type Moment, momentAt } from './moment.ts'
+import { REPLACEMENT_MS } from './owners.ts'
 import type { ShardHistory } from './shard-history.ts'
 import { LATEST, timeText } from './times.ts'
 
@@ -84,23 +85,28 @@ export async function* lastMoments(
 ): AsyncGenerator<Moment> {
   const every = await livesOf(all)
   const lives = every.filter(({ fromMs }) => fromMs <= untilMs)
-  if (lives.length > 1 && !(await isHeir(lives[0]!, lives[1]!))) {
-    const start = `The servers started empty at ${timeText(lives[0]!.fromMs)}`
-    if (isTargets) lives.shift()
-    warn(
-      isTargets
-        ? `${start}, so this takes what they had before.`
-        : `${start}; what they had before ends at ${timeText(lives[1]!.untilMs)}.`,
-    )
-  }
-  if (isTargets && lives[0] === every[0])
-    warn('The target itself has archived the latest state; "holdfast backups" lists earlier times for --at.')
-  for (const life of lives) {
+  for (const [at, life] of lives.entries()) {
     const histories = [...life.histories]
     const endMs = Math.min(untilMs, await timeBefore(every[every.indexOf(life) - 1]))
-    yield await momentAt(histories, LATEST, endMs)
     const flushes = (await Promise.all(histories.map(history => history.flushes()))).flat()
-    if (flushes.some(({ timeMs }) => timeMs >= life.fromMs && timeMs <= endMs))
+    const flushMs = flushes.map(({ timeMs }) => timeMs).filter(ms => ms >= life.fromMs && ms <= endMs)
+    const before = lives[at + 1]
+    const isPresent = isTargets && life === every[0]
+    if (before !== undefined && !(await isHeir(life, before))) {
+      const start = `The servers started empty at ${timeText(life.fromMs)}`
+      // What they have lost since they were established is later data, and is not on the target.
+      if (isPresent && flushMs.every(ms => ms - life.fromMs < REPLACEMENT_MS)) {
+        warn(`${start}, so this takes what they had before.`)
+        continue
+      }
+      warn(`${start}; what they had before ends at ${timeText(before.untilMs)}.`)
+    }
+    if (isPresent)
+      warn(
+        'The target itself has archived the latest state; "holdfast backups" lists earlier times for --at.',
+      )
+    yield await momentAt(histories, LATEST, endMs)
+    if (flushMs.length > 0)
       yield await momentBefore(histories, (await lastAccident(histories, endMs, true)).rounds.at(-1)!)
   }
 }

@@ -1,6 +1,6 @@
 /** Chooses among the histories of a store. Where there is doubt, the operator does. */
 import { factName, valuesOf } from '../../server/backup/facts.ts'
-import { restoresIn, UNSHARDED } from '../../server/backup/layout.ts'
+import { flushesIn, HOUR_MS, restoresIn, UNSHARDED } from '../../server/backup/layout.ts'
 import {
   type Deployment,
   type Folder,
@@ -14,6 +14,9 @@ import { StoreError } from '../../server/backup/store.ts'
 import { Mistake } from '../mistake.ts'
 import type { StoreReader } from './joined-folders.ts'
 import { LATEST, timeText } from './times.ts'
+
+/** For this long, servers that have begun empty count as a replacement that waits for its data. */
+export const REPLACEMENT_MS: number = 24 * HOUR_MS
 
 /** A deployment with its predecessors. */
 export interface History {
@@ -79,12 +82,36 @@ export class Owners {
 
   /**
    * Where neither the operator nor a deployment names one. None in an empty store.
+   * @param folder one of the target of a restore
    * @throws Undecided
    */
-  async only(atMs: number): Promise<History | undefined> {
+  async only(atMs: number, folder?: string): Promise<History | undefined> {
     const found = await this.candidates(atMs)
     if (found.length < 2) return found[0]
-    throw new Undecided(await Promise.all(found.map(each => this.describe(each))))
+    const own = found.find(({ folders }) => folders.some(({ name }) => name === folder))
+    const [other, ...more] = found.filter(each => each !== own)
+    if (own && atMs === LATEST && more.length === 0 && (await this.replaces(own, other!))) return other
+    const texts = found.map(
+      async each => `${each === own ? "the target's own " : ''}${await this.describe(each)}`,
+    )
+    throw new Undecided(await Promise.all(texts))
+  }
+
+  /**
+   * It has lately begun, after the other had ended, and has only what its clients have written. So its own
+   * history has nothing to give back to it.
+   */
+  private async replaces({ head, folders }: History, other: History): Promise<boolean> {
+    const { beganMs } = lineageOf(head, this.all).at(-1)!
+    if (beganMs < other.head.endMs || head.endMs - beganMs > REPLACEMENT_MS) return false
+    for (const { name, facts } of folders) {
+      const flushes = flushesIn(await this.store.list(`${name}/flushes/`))
+      const restores = restoresIn(await this.store.list(`${name}/restores/`))
+      if (flushes.some(({ keys }) => keys > 0) || restores.some(({ endMs }) => endMs !== null)) return false
+      // It has begun with the files of another.
+      if (valuesOf(facts, 'from').length > 0) return false
+    }
+    return true
   }
 
   private async candidates(atMs: number): Promise<readonly History[]> {

@@ -8,14 +8,17 @@ import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { slotsText } from '../cluster/view.ts'
 import { Mistake } from '../mistake.ts'
+import { count } from '../tools/output.ts'
 import { withProgress } from '../tools/progress.ts'
+import { keyText } from '../tools/rdb-file.ts'
 import { EVERYTHING, type KeyFilter, type Scope } from '../tools/restore/key-filter.ts'
 import type { Takes } from './bypass.ts'
+import { Deletions } from './deletions.ts'
 import type { ShardFlush } from './flushes.ts'
 import { type Moment, outsideHistory } from './moment.ts'
 import { bytesOf, type Helpers, Replay } from './replay.ts'
 import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
-import type { Point } from './shard-history.ts'
+import type { Point, ShardHistory } from './shard-history.ts'
 import { ShardPart, SlotMerge } from './slot-merge.ts'
 import { LATEST, timeText } from './times.ts'
 
@@ -29,6 +32,8 @@ interface Options {
   readonly isPartial: boolean
   /** Whether keys need not be loaded (`bypass.ts`). The stream then has the latest version of RDB. */
   readonly mayBypass: boolean
+  /** Whether an undo leaves out the keys that have been deleted since. */
+  readonly merges?: boolean
   readonly quiet: boolean
 }
 
@@ -72,9 +77,14 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
   const slots = flushes[0]!.history.shard === UNSHARDED ? null : new Set<number>()
   const written = new Set<string>()
   const points: Point[] = []
+  const deletions = new Map<ShardHistory, Deletions>()
+  for (const { history, timeMs } of options.merges ? flushes.toReversed() : [])
+    if (!deletions.has(history)) deletions.set(history, await Deletions.since(history, timeMs, options.quiet))
+  const superseded = { keys: 0, first: '' }
   let metadata: Entry[] | undefined
   let keys = 0
   for (const [at, flush] of flushes.entries()) {
+    const deleted = deletions.get(flush.history)
     const isRepeat = flushes
       .slice(at + 1)
       .some(({ history, db }) => history === flush.history && db === flush.db)
@@ -82,6 +92,10 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     const takes: Takes = (db, bytes, off, len) => {
       if ((flush.db >= 0 && db !== flush.db) || options.filter?.(bytes, off, len) === false) return false
       if (claim?.[keySlot(bytes, off, len)] === 'foreign') return false
+      if (deleted?.has(db, bytes, off, len)) {
+        if (superseded.keys++ === 0) superseded.first = keyText(bytes.subarray(off, off + len))
+        return false
+      }
       if (!isRepeat && written.size === 0) return true
       const name = `${db} ${latin1(bytes, off, len)}`
       if (written.has(name)) return false
@@ -99,8 +113,18 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     keys += writeKeys(server, writer, matcherOf(takes)) + (bypass?.keys ?? 0)
   }
   writer.eof()
+  const warnings: string[] = []
+  if (superseded.keys > 0)
+    warnings.push(
+      `Leaving out ${count(superseded.keys, 'key')} that clients have written since, and then deleted or ` +
+        `shortened, such as ${superseded.first}. --match without --merge brings back the old values.`,
+    )
+  if (deletions.values().some(({ isComplete }) => !isComplete))
+    warnings.push(
+      'Not all of the log since the flush could be used, so keys deleted since then may come back.',
+    )
   const dbs = flushes.some(({ db }) => db < 0) ? null : [...new Set(flushes.map(({ db }) => db))]
-  return { keys, isEmpty: false, points, metadata: metadata!, warnings: [], scope: { dbs, slots } }
+  return { keys, isEmpty: false, points, metadata: metadata!, warnings, scope: { dbs, slots } }
 }
 
 function matcherOf(takes: Takes): (db: Database) => boolean {

@@ -46,10 +46,10 @@ export function bytesOf({ snapshot, pieces }: Route): number {
 
 export class Replay {
   readonly server: Server
+  readonly content: SnapshotContent
+  readonly engine: Engine
   private readonly history: ShardHistory
   private readonly route: Route
-  private readonly content: SnapshotContent
-  private readonly engine: Engine
 
   private constructor(history: ShardHistory, route: Route, content: SnapshotContent, engine: Engine) {
     this.server = engine.server
@@ -115,7 +115,7 @@ export class Replay {
   }
 
   /** The log after the snapshot, from mark to mark. */
-  private async *intervals(): AsyncGenerator<{ fromMs: number; untilMs: number; bytes: Uint8Array }> {
+  async *intervals(): AsyncGenerator<{ fromMs: number; untilMs: number; bytes: Uint8Array }> {
     let { offset, timeMs: fromMs } = this.route.snapshot!
     const contents = readAhead(this.route.pieces, ({ segment }) => this.history.read(segment))
     for await (const [{ segment, until }, { index, log }] of contents) {

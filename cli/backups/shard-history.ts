@@ -125,10 +125,11 @@ export class ShardHistory {
     return this.shard === UNSHARDED ? '' : ` of the shard ${this.shard.slice(0, 10)}`
   }
 
-  async flushes(): Promise<StoredFlush[]> {
+  /** A shard of a cluster also lists those that have deleted nothing. */
+  async flushes({ alsoEmpty = false } = {}): Promise<StoredFlush[]> {
     const all = flushesIn(await this.store.list(`${this.shard}/flushes/`))
     return all
-      .filter(flush => !this.timelines.isRivals(flush))
+      .filter(flush => (alsoEmpty || flush.keys > 0) && !this.timelines.isRivals(flush))
       .sort((a, b) => a.timeMs - b.timeMs || a.offset - b.offset)
   }
 

@@ -36,6 +36,13 @@ export interface Source {
   readonly problem: string | undefined
   /** Why the store lacks the last writes of the deployment; null if it has them, or none was asked. */
   readonly lag: string | null
+  /** Whether it is the history of the deployment that was asked, or of the target of the restore. */
+  readonly isOwn: boolean
+}
+
+/** The target of a restore, which with `--from` is not asked for its backups. */
+export interface Archiving extends Pick<Source, 'lag'> {
+  readonly folder?: string | undefined
 }
 
 interface Told extends Partial<StoreOptions>, Pick<Source, 'lag'> {
@@ -52,6 +59,7 @@ export async function withSource<T>(
   flags: StoreFlags & MomentFlags,
   target: () => Target,
   work: (source: Source) => Promise<T>,
+  recipient?: Archiving,
 ): Promise<T> {
   const asked = flags.from ? null : target()
   const told: Told = asked ? await askOrLook(asked) : { location: flags.from!, lag: null }
@@ -61,10 +69,11 @@ export async function withSource<T>(
   try {
     using store = openForTool(storeOptions(flags, told, asked?.appliance !== undefined), flags.quiet)
     const owners = await Owners.of(store)
-    const chosen = await choose(owners, told, flags)
+    const chosen = await choose(owners, told, flags, recipient)
     const histories = await ShardHistory.allIn(store, chosen?.folders ?? [])
-    const isOwn = chosen?.folders.some(({ name }) => name === told.folder) === true
-    const { heads = [], lag = null, problem } = isOwn ? told : {}
+    const deployment: Partial<Told> = (asked ? told : recipient) ?? {}
+    const isOwn = chosen?.folders.some(({ name }) => name === deployment.folder) === true
+    const { heads = [], lag = null, problem } = isOwn ? deployment : {}
     if (chosen === undefined || histories.length === 0)
       throw new Mistake(
         told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
@@ -75,7 +84,7 @@ export async function withSource<T>(
     }
     const rest = owners.histories.filter(({ head }) => head !== chosen.head)
     const others = await Promise.all(rest.map(each => owners.describe(each)))
-    return await work({ location, histories, id: chosen.id, others, lag, problem })
+    return await work({ location, histories, id: chosen.id, others, lag, problem, isOwn })
   } catch (error) {
     if (error instanceof Mistake && (flags.from ?? flags.history))
       error.message = error.message.replace('"holdfast backups"', () => listing(flags))
@@ -87,10 +96,11 @@ async function choose(
   owners: Owners,
   told: Told,
   flags: StoreFlags & MomentFlags,
+  recipient?: Archiving,
 ): Promise<History | undefined> {
   if (flags.history) return owners.named(flags.history)
   if (told.folder === undefined) {
-    const only = await owners.only(readTime(flags.at ?? 'latest'))
+    const only = await owners.only(readTime(flags.at ?? 'latest'), recipient?.folder)
     if (owners.histories.length > 1) warn(`Taking the history ${await owners.describe(only!)}.`)
     return only
   }

@@ -6,8 +6,10 @@ import { count, warn } from '../tools/output.ts'
 import { keyFilter } from '../tools/restore/key-filter.ts'
 import { choices, momentText, type Pin, type Recipient } from './choice.ts'
 import type { BackupsFlags } from './flags.ts'
+import { firstOf } from './flushes.ts'
+import { flushText } from './moment.ts'
 import { type Rebuilt, rebuild, rebuildFlushed } from './rebuild.ts'
-import { withSource } from './source.ts'
+import { type Source, withSource } from './source.ts'
 import { LATEST, readTime, timeText } from './times.ts'
 
 export interface Written extends Rebuilt {
@@ -24,22 +26,30 @@ export interface Written extends Rebuilt {
 
 /** @param recipient of a restore; its `rewind` takes back what the sink has got */
 export function writeMoment(
-  flags: BackupsFlags,
+  flags: BackupsFlags & { readonly merge?: boolean },
   target: () => Target,
   sink: RdbSink,
   recipient?: Recipient & { rewind(): void },
 ): Promise<Written> {
   const { match, partial: isPartial = false, quiet = false } = flags
-  const options = { sink, filter: keyFilter(match), isPartial, mayBypass: recipient !== undefined, quiet }
+  const mayBypass = recipient !== undefined
+  const options = {
+    sink,
+    filter: keyFilter(match),
+    isPartial,
+    mayBypass,
+    merges: flags.merge === true,
+    quiet,
+  }
   const seeksData = !flags.beforeFlush && readTime(flags.at ?? 'latest') === LATEST
   const history = flags.from && recipient?.pin?.history
-  return withSource(history ? { ...flags, history } : flags, target, async source => {
+  const write = async (source: Source): Promise<Written> => {
     for await (const choice of choices(source, flags, recipient)) {
       const rebuilt = await ('moment' in choice
         ? rebuild(choice.moment, options)
         : rebuildFlushed(choice.flushes, options))
       const moment =
-        'moment' in choice ? choice.moment : { flush: choice.flushes.at(-1)!, points: rebuilt.points }
+        'moment' in choice ? choice.moment : { flush: firstOf(choice.flushes), points: rebuilt.points }
       if (recipient && seeksData && rebuilt.isEmpty) {
         if (!quiet) warn(`Passing over the state ${momentText(moment)}, which has no keys.`)
         recipient.rewind()
@@ -51,6 +61,11 @@ export function writeMoment(
       const last = restores.findLast(({ timeMs }) => timeMs < sourceMs)
       if (last !== undefined && (last.endMs ?? LATEST) > sourceMs)
         warn(`The restore of ${timeText(last.timeMs)} had not ended by then, so keys may be missing.`)
+      if (recipient && seeksData && moment.flush === null && match === undefined)
+        await mindFlush(rebuilt, last?.timeMs ?? 0)
+      const undo = restores.findLast(each => each.sourceMs === sourceMs && each.endMs !== null)
+      if (undo !== undefined && recipient && moment.flush !== null && !quiet)
+        warn(`This flush has been undone before, at ${timeText(undo.timeMs)}.`)
       const keys = count(rebuilt.keys, match === undefined ? 'key' : 'matching key')
       const shards = new Set(rebuilt.points.map(({ history }) => history)).size
       const text = `${keys}${shards > 1 ? ` of ${shards} shards` : ''} ${momentText(moment)}`
@@ -68,5 +83,18 @@ export function writeMoment(
     throw new Mistake(
       `The backups in ${source.location} end without keys; "holdfast backups" lists the times for --at.`,
     )
-  })
+  }
+  return withSource(history ? { ...flags, history } : flags, target, write, recipient)
+}
+
+/** The latest state has keys even if clients have written only a few since a flush. */
+async function mindFlush({ points, keys }: Rebuilt, sinceMs: number): Promise<void> {
+  for (const { history, timeMs: untilMs } of points) {
+    const flush = (await history.flushes()).findLast(
+      each => each.timeMs > sinceMs && each.timeMs <= untilMs && each.keys > keys,
+    )
+    if (flush === undefined) continue
+    const deleted = `A ${flushText(flush)} had deleted ${count(flush.keys, 'key')} by then`
+    return warn(`${deleted}; --before-flush --at ${timeText(flush.timeMs)} takes the state before it.`)
+  }
 }

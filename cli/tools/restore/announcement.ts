@@ -120,7 +120,8 @@ export async function tellUndo(
   const access = Object.entries(given).map(([flag, value]) => (value ? ` --${flag} ${shellWord(value)}` : ''))
   const at = `--at ${timeText(undoMs || Number(before.server_time_usec) / 1000)}${access.join('')}`
   // After a selection, --replace would also take back what clients have written to other keys.
-  if (!isSelection(flags)) return warn(`"holdfast restore --replace ${at}" undoes this.`)
+  if (!isSelection(flags))
+    return warn(`"holdfast restore --replace ${at}" undoes this, and all later writes.`)
   const selection = [match && '--match', onlyDb !== undefined && '--only-db'].filter(Boolean).join(' and ')
   warn(`"holdfast restore ${at}" with the same ${selection} brings back what this overwrites.`)
 }

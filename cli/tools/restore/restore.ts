@@ -115,10 +115,12 @@ async function lookAt(
   announcement.resume(early.all)
   // Which keys are in the way of an undo depends on the flush.
   if (!announcement.isAdmitted && !flags.beforeFlush) await early.refuseToOverwrite(origin, flags)
-  const timelines = await Promise.all(
-    (flags.from || flags.history ? early.all : []).map(each => each.awaitBackups()),
-  )
+  const archiving = early.all.filter(({ before }) => (flags.from || flags.history) && before.backup_location)
+  const timelines = await Promise.all(archiving.map(each => each.awaitBackups()))
+  const lagging = archiving[timelines.indexOf(undefined)]
   return {
+    folder: archiving[0]?.before.backup_history,
+    lag: lagging ? `The backups lack the last writes of ${lagging.wire.where}.` : null,
     timelines: timelines.filter(timeline => timeline !== undefined),
     isEmpty: early.all.every(({ before }) => keyCount(before) === 0),
     pin: announcement.pin,
