@@ -49,11 +49,13 @@ export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string)
     if (why !== told) log(`Waiting for the release: ${why}`)
     told = why
   }
+  const at = required(env, 'HOLDFAST_RESTORE_AT')
   return restore(undefined, undefined, {
     ...flags,
     from: required(env, 'HOLDFAST_RESTORE_FROM'),
     history: env.HOLDFAST_RESTORE_HISTORY ?? '',
-    at: required(env, 'HOLDFAST_RESTORE_AT'),
+    // With a time, even `latest`, the history of the new release would count.
+    ...(at !== 'latest' && { at }),
     s3Endpoint: env.HOLDFAST_BACKUP_S3_ENDPOINT ?? '',
     s3Region: required(env, 'HOLDFAST_BACKUP_S3_REGION'),
     s3Addressing: env.HOLDFAST_BACKUP_S3_ADDRESSING ?? 'auto',

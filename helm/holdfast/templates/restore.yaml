@@ -1,9 +1,6 @@
 {{- if dig "restore" "from" "" (default dict .Values.backup) }}
 {{- $backup := .Values.backup }}
 {{- $at := $backup.restore.at | default "latest" }}
-{{- if and (eq (trimSuffix "/" $backup.restore.from) (include "holdfast.backupTo" . | trimSuffix "/")) (eq $at "latest") }}
-{{- include "holdfast.refuse" "backup.restore.from: the latest moment in backup.to would be that of the new, empty release. Give backup.to another prefix, or set backup.restore.at" }}
-{{- end }}
 {{- $reader := include "holdfast.readerAccount" . }}
 # Fills a new release from a backup.
 apiVersion: v1

@@ -264,8 +264,8 @@ test.each([
   const manifest = render({
     ...knownSecrets,
     'networkPolicy.enabled': true,
-    'backup.to': 's3://shop/new',
-    'backup.restore.from': 's3://shop/old',
+    'backup.to': 's3://shop/main',
+    'backup.restore.from': 's3://shop/main',
     'backup.s3.endpoint': 'http://store:9000',
     'backup.s3.addressing': 'virtual',
     'backup.s3.auth': auth,
