@@ -13,11 +13,12 @@ import { withSource } from './source.ts'
 import { timeText } from './times.ts'
 import { writeMoment } from './write-moment.ts'
 
-/** Of the snapshots and of the flushes, without --json. */
+/** Of the snapshots, the flushes and the restores, without --json. */
 const SHOWN_MAX = 10
 
 async function describe(history: ShardHistory) {
   const flushes = await history.flushes()
+  const tries = await history.restores()
   const { periods, damage } = await history.survey()
   return {
     shard: history.shard,
@@ -28,6 +29,13 @@ async function describe(history: ShardHistory) {
       command: flushText(flush),
       keys: flush.keys,
     })),
+    restores: tries
+      .filter(({ id }, at) => id !== tries[at - 1]?.id)
+      .map(({ timeMs, sourceMs, endMs }) => ({
+        time: timeText(timeMs),
+        source: sourceMs === 0 ? null : timeText(sourceMs),
+        complete: endMs !== null,
+      })),
     damage,
   }
 }
@@ -58,7 +66,7 @@ function listOne(argument: string | undefined, flags: BackupsFlags): Promise<num
     () => readTarget(argument, flags, 'server'),
     async ({ location, histories, id, others, lag, problem }) => {
       const shards = await Promise.all(histories.map(describe))
-      const lines = shards.flatMap(({ periods, snapshots, flushes, damage }, at) => [
+      const lines = shards.flatMap(({ periods, snapshots, flushes, restores, damage }, at) => [
         '',
         `Moments${histories[at]!.ofShard} that can be restored:`,
         ...periods.map(({ from, until }) => `  ${from} to ${until}`),
@@ -69,6 +77,13 @@ function listOne(argument: string | undefined, flags: BackupsFlags): Promise<num
         ...lastOf(
           'Flushes',
           flushes.map(({ time, command, keys }) => [time, command, count(keys, 'key')]),
+        ),
+        ...lastOf(
+          'Restores, each with the time for --at that undoes it',
+          restores.map(({ time, source, complete }) => [
+            time,
+            `of ${source ?? 'a file'}${complete ? '' : ', incomplete'}`,
+          ]),
         ),
         ...damage,
       ])

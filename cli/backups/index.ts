@@ -12,10 +12,10 @@ export function addBackups(program: Command): void {
     .description('list, verify or export what the servers have archived')
     .helpOption('--help')
   const list = withoutSecrets(backups.command('list', { isDefault: true }))
-    .description('show the times that can be restored, and the flushes (the default)')
+    .description('show the times that can be restored, the flushes and the restores (the default)')
     .addHelpText('afterAll', '\nExit code: 0 listed, 2 a segment is missing, 1 otherwise.')
     .argument('[target]', TARGET)
-    .option('--json', 'print JSON, with all snapshots and flushes')
+    .option('--json', 'print JSON, with all snapshots, flushes and restores')
     .action((target, flags) => run(async () => (await commands()).list(target, flags)))
   const verify = tool(
     backups,

@@ -50,18 +50,18 @@ test('an undo touches only the flushed databases, and newer keys win a merge', a
     'SET two 2',
     'FLUSHDB',
     'SELECT 1',
-    'MSET a old b old',
+    'MSET a old b old gone old',
     'SADD s old',
     large('l'),
     large('m'),
     'FLUSHDB',
   )
-  await ask(server, 'SET balance 5', LIBRARY, 'SELECT 1', 'MSET a new s new l new')
+  await ask(server, 'SET balance 5', LIBRARY, 'SELECT 1', 'MSET a new s new l new gone new', 'DEL gone')
   expect((await holdfast('restore', at(server), '--before-flush')).err).toContain('holds 3 keys')
   expect((await restore(server, '--before-flush', '--merge')).out).toMatch(
     /Restored 3 keys.*own value of 3 keys/,
   )
-  expect(await ask(server, 'SELECT 1', 'MGET a b s l')).toEqual(['new', 'old', 'new', 'new'])
+  expect(await ask(server, 'SELECT 1', 'MGET a b s l gone')).toEqual(['new', 'old', 'new', 'new', null])
   expect(Number(await ask(server, 'SELECT 1', 'LLEN m'))).toBe(40_000)
   expect(await ask(server, 'INFO keyspace')).toMatch(/db0:keys=1,.*db1:keys=5,.*db2:keys=1,/s)
   await restore(server, '--before-flush', '--replace')
@@ -127,7 +127,8 @@ test('after a disaster one command brings back everything, and locks nobody out'
   await old.stop()
   await (await archiving('', store)).stop()
   const server = await archiving('shared-config yes\nuser ops on >new ~* +@all', store)
-  const { err } = await restore(server, '--from', store, '--with-users')
+  await ask(server, 'SET early 1')
+  const { err } = await restore(server, '--from', store, '--with-users', '--replace')
   expect(err).toMatch(/stay as the target has them: ops\.\n.*not restored: maxmemory 1073741824\./)
   expect(await digestOf(server)).toBe(digest)
   await ask(
@@ -171,6 +172,9 @@ test('the last state with data may be before a flush; a history without one is a
   expect(await mistake('restore', '-q', at(server), '--at', await archived(server))).toContain('no keys')
   await restore(redis, '--from', store, '--with-users')
   expect([await digestOf(redis), await ask(redis, 'AUTH app pw')]).toEqual([digest, 'OK'])
+  await ask(server, 'SET later 1')
+  await archived(server)
+  expect((await restore(redis, '--from', store, '--replace')).err).toContain('A FLUSHALL had deleted 10 keys')
 })
 
 test('in a cluster only the flushed shard goes back, and a new cluster gets the keys of the lost one', async () => {
@@ -218,9 +222,12 @@ test.each([
   "'SET', i, string.rep('x', 20), 'EX', 9000",
   "'HSET', 'a-long-name-of-a-key:' .. i, 'f', i",
   "'ZADD', i % 9, i, i",
+  "'HSET', 'indexed:' .. i, 't', 'word' .. i % 5000 .. ' and ' .. i % 77, 'n', i",
 ])('the memory of %s is known within 5 percent', async call => {
   const server = await startHoldfast({ config: 'maxmemory-policy allkeys-lru' })
-  await ask(server, lua(60_000, call), 'SAVE')
+  const isIndexed = call.includes('indexed')
+  if (isIndexed) await ask(server, 'FT.CREATE i SCHEMA t TEXT n NUMERIC')
+  await ask(server, lua(isIndexed ? 15_000 : 60_000, call), 'SAVE')
   const flags = [join(server.directory, 'dump.rdb'), at(server), '--replace']
   await holdfast('restore', ...flags)
   await expect.poll(() => ask(server, 'INFO')).toContain('lazyfree_pending_objects:0')

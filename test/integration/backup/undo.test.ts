@@ -24,7 +24,9 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   await ask(server, 'FLUSHALL')
   expect((await holdfast('restore', '--before-flush', at(server))).out).toMatch(/^Restored 7 keys to /)
   expect(await ask(server, 'DEBUG DIGEST')).toBe(digest)
-  expect((await holdfast('backups', at(server))).out).toMatch(/Flushes:\n {2}\S+Z {2}FLUSHALL {2}7 keys\n/)
+  expect((await holdfast('backups', at(server))).out).toMatch(
+    /Flushes:\n {2}\S+Z {2}FLUSHALL {2}7 keys\nRestores.*\n {2}\S+Z {2}of \S+Z\n/,
+  )
 
   const before = new Date().toISOString()
   await ask(server, 'MSET user:1 wrong other new')
