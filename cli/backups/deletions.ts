@@ -1,7 +1,7 @@
 /**
- * What clients have deleted since a flush. `--merge` leaves that out: the value from before the flush had been
- * superseded, like that of a key which still exists. The log is only read, not run, so a key also counts if it
- * has merely lost members. The target has such a key, and keeps it anyway.
+ * What clients have deleted since a flush. `--merge` leaves that out: the value from before the flush had
+ * been superseded, like that of a key which still exists. The log is only read, not run, so a key also counts
+ * if it has merely lost members. The target has such a key, and keeps it anyway.
  */
 import { StoreError } from '../../server/backup/store.ts'
 import type { Engine } from '../../server/engine/engine.ts'

@@ -1,6 +1,6 @@
 /**
- * Whether the keys and their indexes fit below a primary's maxmemory, before anything is changed. Their memory
- * is computed as Holdfast lays them out; for Redis and Valkey that is an estimate, without the indexes.
+ * Whether the keys and their indexes fit below a primary's maxmemory, before anything is changed. Their
+ * memory is computed as Holdfast lays them out; for Redis and Valkey that is an estimate, without indexes.
  */
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { INLINE_MAX } from '../../../server/keyspace/records.ts'
@@ -137,7 +137,8 @@ export async function expectRoom(
       : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)
   }
   if (others + bytes <= maxmemory + slack) return
-  const need = `the keys${indexed > 0 ? ' and their indexes' : ''} take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
+  const what = indexed > 0 ? 'the keys and their indexes' : 'the keys'
+  const need = `${what} take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
   throw new Mistake(
     `${wire.where} cannot take ${opened.points ? 'the backup' : 'the file'}, and is unchanged: ${need}, ` +
       `and its maxmemory is ${size(maxmemory)}${evicts ? ', so it would evict keys' : ''}.`,
@@ -164,8 +165,8 @@ async function bytesInDbs({ wire, dbs }: Destination): Promise<number> {
 }
 
 /**
- * Of each key that both the file and the server have, the memory of the value that gives way, and its share of
- * the indexes that both have.
+ * Of each key that both the file and the server have, the memory of the value that gives way, and its share
+ * of the indexes that both have.
  */
 async function bytesInBoth(
   destination: Destination,
