@@ -1,6 +1,6 @@
 /** Chooses among the histories of a store. Where there is doubt, the operator does. */
 import { factName, valuesOf } from '../../server/backup/facts.ts'
-import { flushesIn, HOUR_MS, restoresIn, UNSHARDED } from '../../server/backup/layout.ts'
+import { flushesIn, HOUR_MS, restoresIn, shardOf, suffixOf, UNSHARDED } from '../../server/backup/layout.ts'
 import {
   type Deployment,
   type Folder,
@@ -28,7 +28,7 @@ export interface History {
 }
 
 function idOf({ name }: Folder): string {
-  return name.startsWith(UNSHARDED) ? name : name.slice(0, 10)
+  return shardOf(name).slice(0, 10) + suffixOf(name)
 }
 
 /** Releases up to 0.3.0 record nothing. */

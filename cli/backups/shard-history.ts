@@ -2,7 +2,6 @@
 import { type Fact, holesIn, type Interval } from '../../server/backup/facts.ts'
 import {
   flushesIn,
-  isUnsharded,
   QUIET_MS,
   restoresIn,
   type Segment,
@@ -12,6 +11,7 @@ import {
   type StoredSnapshot,
   segmentName,
   segmentsIn,
+  shardOf,
   snapshotsIn,
   timeIn,
   UNSHARDED,
@@ -62,7 +62,7 @@ async function contentsOf(store: StoreReader, folders: readonly Folder[]): Promi
   for (const { name, facts } of folders) {
     const snapshots = snapshotsIn(await store.list(`${name}/snapshots/`))
     const hours = (await store.list(`${name}/log/`)).map(hour => timeIn(hour.name))
-    const beganMs = name === UNSHARDED || folders.length === 1 ? 0 : (facts[0]?.timeMs ?? 0)
+    const beganMs = name === shardOf(name) || folders.length === 1 ? 0 : (facts[0]?.timeMs ?? 0)
     all.snapshots.push(...snapshots)
     all.hours.push(...hours.filter(hour => Number.isFinite(hour) && !all.hours.includes(hour)))
     all.facts.push(...facts)
@@ -110,7 +110,7 @@ export class ShardHistory {
     folders ??= (await (await Owners.of(store)).only(LATEST))?.folders ?? []
     const all: ShardHistory[] = []
     const deployments = deploymentsOf(folders)
-    for (const [shard, own] of Map.groupBy(folders, ({ name }) => (isUnsharded(name) ? UNSHARDED : name))) {
+    for (const [shard, own] of Map.groupBy(folders, ({ name }) => shardOf(name))) {
       const contents = await contentsOf(store, own)
       const names = own.map(({ name }) => name)
       const { beganMs } = ownerOf(names[0]!, deployments)!
