@@ -35,6 +35,9 @@ export class Settings {
   maxmemoryBytes = 0
   /** The most bytes that all connections together may use; 0: unlimited. */
   maxmemoryClientsBytes = 0
+  /** As configured, and what the system allows. */
+  #wanted = { clientsBytes: 0, replicaLimit: UNLIMITED }
+  #possibleBytes = 0
   maxmemoryPolicy = ''
   maxmemorySamples = 0
   maxmemoryEvictionTenacity = 0
@@ -131,12 +134,21 @@ export class Settings {
     store.onCommit(refresh)
   }
 
+  /** The system has only so many bytes for clients or a replica, whatever is configured; 0: unlimited. */
+  limitClients(bytes: number): void {
+    const { clientsBytes, replicaLimit } = this.#wanted
+    const within = (limit: number): number => Math.min(limit || bytes, bytes || limit)
+    this.#possibleBytes = bytes
+    this.maxmemoryClientsBytes = within(clientsBytes)
+    this.replicaLimit = { ...replicaLimit, hardBytes: within(replicaLimit.hardBytes) }
+  }
+
   #limits(store: ConfigStore): void {
     this.maxclients = store.number('maxclients')
     this.maxmemoryBytes = store.number('maxmemory')
     const clients = store.number('maxmemory-clients')
     const ofClients = clients < 0 ? Math.floor((this.maxmemoryBytes * -clients) / 100) : clients
-    this.maxmemoryClientsBytes = ofClients === 0 ? 0 : Math.max(ofClients, CLIENTS_BYTES_MIN)
+    const clientsBytes = ofClients === 0 ? 0 : Math.max(ofClients, CLIENTS_BYTES_MIN)
     this.maxmemoryPolicy = store.text('maxmemory-policy')
     this.maxmemorySamples = store.number('maxmemory-samples')
     this.maxmemoryEvictionTenacity = store.number('maxmemory-eviction-tenacity')
@@ -146,7 +158,8 @@ export class Settings {
     this.clientQueryBufferLimitBytes = store.number('client-query-buffer-limit')
     const limits = store.list('client-output-buffer-limit')
     this.normalLimit = limitAt(limits, 0, OUTPUT_BYTES_MIN)
-    this.replicaLimit = limitAt(limits, 1)
+    this.#wanted = { clientsBytes, replicaLimit: limitAt(limits, 1) }
+    this.limitClients(this.#possibleBytes)
     this.pubsubLimit = limitAt(limits, 2)
     this.timeoutSeconds = store.number('timeout')
     this.tcpKeepaliveSeconds = store.number('tcp-keepalive')

@@ -39,6 +39,8 @@ export class ChunkPool {
   /** Bytes of the active and of the idle units. */
   active: number
   idle: number
+  /** Bytes of the slices that have memory of their own. */
+  private aloneBytes: number
   /** Idle units do not make the resident memory larger than this many bytes. */
   limit: number
   private readonly chunks: Map<ArrayBufferLike, Chunk>
@@ -63,6 +65,7 @@ export class ChunkPool {
     this.startOf = () => 0
     this.active = 0
     this.idle = 0
+    this.aloneBytes = 0
     this.limit = Number.POSITIVE_INFINITY
     this.chunks = new Map()
     this.empty = []
@@ -115,6 +118,11 @@ export class ChunkPool {
     return this.chunks.size + this.empty.length
   }
 
+  /** Bytes that the pool has taken from the system, used or not. */
+  mapped(): number {
+    return this.size() * this.chunkPages * PAGE_BYTES + this.aloneBytes
+  }
+
   // Slices
   // ---------------------------------------------------------------------------------------------------------
 
@@ -124,7 +132,11 @@ export class ChunkPool {
    * units may be written only between `occupy` and `vacate`.
    */
   take(bytes: number, segment = 0): Buffer {
-    if (bytes > this.alone) return Buffer.from(new ArrayBuffer(bytes))
+    if (bytes > this.alone) {
+      const slice = Buffer.from(new ArrayBuffer(bytes))
+      this.aloneBytes += bytes
+      return slice
+    }
     const count = bytes / PAGE_BYTES
     for (const chunk of this.chunks.values()) {
       const page = chunk.free < count ? -1 : chunk.find(count)
@@ -139,6 +151,7 @@ export class ChunkPool {
   /** Takes back what `take` returned; nothing may read it any more. */
   give(slice: Uint8Array): void {
     if (slice.length > this.alone) {
+      this.aloneBytes -= slice.length
       this.letGo(slice.buffer as ArrayBuffer)
       return
     }

@@ -23,8 +23,9 @@ export const DOES_NOT_FIT = 'The data is more than this server has room for'
 export const ROOM_ADVICE =
   'The data is not damaged. A server has room for 32 GiB, or less under ulimit -v or ulimit -d: raise ' +
   'such a limit, or divide the data among shards.'
-/** How V8 says that an allocation has failed or is beyond its limits. */
-const FAILED_ALLOCATION = /allocation failed|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
+/** How V8 and Node say that an allocation has failed or is beyond their limits. */
+const FAILED_ALLOCATION =
+  /allocation failed|^Failed to allocate|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i
 
 /**
  * Thrown before a command has replied or changed anything; for what a primary or a file has accepted, also

@@ -98,10 +98,10 @@ export class Segments {
     this.recount()
   }
 
-  /** The system has only so many bytes for the arena. */
+  /** The system has only so many bytes for the arena, until the next call. */
   limitMemory(bytes: number): void {
     this.reservedMax = bytes
-    this.confine(bytes)
+    this.recount()
   }
 
   /** Bytes of the reserve (`reserve.ts`). */

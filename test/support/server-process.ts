@@ -63,6 +63,8 @@ export class ServerProcess {
   private readonly env: Readonly<Record<string, string>>
   /** As in the options; a change counts from the next start. */
   program: string | undefined
+  /** `ulimit -d`, likewise. */
+  dataKib: number | undefined
   private readonly ownsDirectory: boolean
   private child: ChildProcess | undefined
   private exit: Promise<void> = Promise.resolve()
@@ -123,9 +125,11 @@ export class ServerProcess {
   /** Starts it, or restarts it; returns when it is ready. */
   async start(readyWithinMs = 60_000): Promise<this> {
     const [command, first] = this.commandLine()
-    const limit = ['-c', `ulimit -n ${this.openFiles}; exec "$0" "$@"`]
+    const limits = Object.entries({ n: this.openFiles, d: this.dataKib })
+      .map(([flag, most]) => (most === undefined ? '' : `ulimit -${flag} ${most}; `))
+      .join('')
     const [program, before] =
-      this.openFiles === undefined ? [command, first] : ['/bin/sh', [...limit, command, ...first]]
+      limits === '' ? [command, first] : ['/bin/sh', ['-c', `${limits}exec "$0" "$@"`, command, ...first]]
     this.spawnedAt = Date.now()
     const child = spawn(program, [...before, ...this.args], {
       cwd: this.directory,

@@ -11,21 +11,43 @@ import { mappableBytes } from './mapping-limit.ts'
 
 /** Below this, no Map of clients' names reaches V8's 2^24 entries. The share lets one double. */
 const HEAP_MAX = 2.5 * 2 ** 30
+const HEAP_MIN = 128 << 20
 const HEAP_SHARE = 0.6
 /** Of what the process may map, the heap, threads and buffers keep half, but no more than this. */
 const BESIDE_ARENA_MAX = 2 * 2 ** 30
+/** If they take more than that, the arena still leaves this much. */
+const FREE_MIN = 128 << 20
+/** What connections may hold of the free memory and their own. A growing buffer takes thrice its bytes. */
+const CLIENTS_SHARE = 1 / 3
+const CLIENTS_MIN = 16 << 20
 
 /** Must be called before anything is stored. */
-export function attachMemory({ server, cron }: Node): void {
+export function attachMemory(node: Node): void {
+  const { server, cron } = node
   const { pool } = server.keyspace.arena
   if (server.store.bool('disable-thp')) disableHugePages()
   pool.letGo = workers.free
   pool.returnPages = returnPages
   pool.startOf = memory => Number(-(loadFfi()?.getRawPointer(memory) ?? 0n) & BigInt(UNIT_BYTES - 1))
   server.replicationLog.letGo = discard
-  server.heapRoom.heap = openHeap(HEAP_MAX, HEAP_SHARE)
   const mappable = mappableBytes()
-  server.keyspace.arena.limitMemory(mappable - Math.min(mappable / 2, BESIDE_ARENA_MAX))
-  if (Number.isFinite(mappable)) server.keyspace.arena.mappable = mappableBytes
+  server.heapRoom.heap = openHeap(Math.min(HEAP_MAX, Math.max(HEAP_MIN, mappable / 4)), HEAP_SHARE)
   cron.listeners.push(() => workers.watch(pool))
+  if (Number.isFinite(mappable)) shareMapping(node, mappable)
+}
+
+/** V8 ends the process if it cannot map memory, so neither data nor connections may take all of it. */
+function shareMapping({ server, cron }: Node, mappable: number): void {
+  const { buffers, keyspace, settings } = server
+  const { arena } = keyspace
+  const beside = Math.min(mappable / 2, BESIDE_ARENA_MAX)
+  arena.confine(mappable - beside)
+  arena.mappable = mappableBytes
+  const follow = (): void => {
+    const free = mappableBytes()
+    arena.limitMemory(Math.min(mappable - beside, arena.pool.mapped() + free - Math.min(beside, FREE_MIN)))
+    settings.limitClients(Math.max(CLIENTS_MIN, Math.floor((buffers.total + free) * CLIENTS_SHARE)))
+  }
+  follow()
+  cron.listeners.push(follow)
 }

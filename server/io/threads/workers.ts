@@ -7,12 +7,14 @@
  * A snapshot has a thread to itself, because it may wait long for its disk. Other work starts other threads
  * meanwhile, and only one stays.
  */
+
 import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
 import { loadLibc } from '../../../shared/io/libc.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import { CHUNK_BYTES } from '../../memory/chunk.ts'
 import type { ChunkPool } from '../../memory/chunk-pool.ts'
+import { withinLimit } from '../process/mapping-limit.ts'
 import { releaseHelpers } from './affinity.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
 import { addressesOf } from './shared-memory.ts'
@@ -125,7 +127,7 @@ class Workers {
   }
 
   private start(): Worker {
-    const thread = startWorker(new URL('./worker-thread.ts', import.meta.url), OPTIONS)
+    const thread = startWorker(new URL('./worker-thread.ts', import.meta.url), withinLimit(OPTIONS))
     let started = false
     let failure: Error | null = null
     thread.on('message', (message: FromWorker) => {

@@ -165,6 +165,15 @@ test('a large write is refused, without eviction, if buffers have taken what the
   expect(replies).toBe(`${FULL} ${FULL} +OK :2`)
 })
 
+test('when the system takes memory back, as much is evicted, and no more', () => {
+  const room = roomWith(400, { 'maxmemory-policy': 'allkeys-random' })
+  const { arena } = room.server.keyspace
+  fill(room, MIB, 16)
+  arena.limitMemory(40 * MIB)
+  expect(room.say('SET a 1')).toBe('+OK')
+  expect(room.server.keyspace.keys()).toSatisfy(keys => keys > 4 && keys < 10)
+})
+
 test('MSET and a transaction are refused as a whole', () => {
   const room = roomWith(1)
   const pairs = Array.from({ length: 100 }, (_, n) => `${n} ${'x'.repeat(200_000)}`)

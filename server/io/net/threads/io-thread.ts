@@ -1,4 +1,5 @@
 /** One I/O thread as the main thread sees it: its rings, its connections, and what is left when it ends. */
+
 import { closeSync } from 'node:fs'
 import type { SecureContextOptions } from 'node:tls'
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from 'node:worker_threads'
@@ -7,6 +8,7 @@ import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import type { HandshakeFailure, HandshakeTerms } from '../../../../shared/io/tls/handshake.ts'
 import { startWorker } from '../../../../shared/io/typescript-modules.ts'
 import type { Stats } from '../../../engine/stats.ts'
+import { withinLimit } from '../../process/mapping-limit.ts'
 import { addressesOf } from '../../threads/shared-memory.ts'
 import { Bell, bellMemory } from './bell.ts'
 import { type CertificateNames, Order, Report, type Securing, type Setup } from './protocol.ts'
@@ -92,13 +94,14 @@ export class IoThread implements Carrier {
     }
     this.messages = port1
     this.adopted = setup.adopted
-    this.worker = startWorker(new URL('./serving-thread.ts', import.meta.url), {
+    const options = withinLimit({
       name: `io_thd_${number}`,
       env: {},
       resourceLimits: LIMITS,
       workerData: setup,
       transferList: [port2],
     })
+    this.worker = startWorker(new URL('./serving-thread.ts', import.meta.url), options)
     const bell = new Bell(setup.bell)
     this.lane = pool.writeOrder.add(number, new RingWriter(memory[0], setup.orders.positions, bell))
     this.reports = new RingReader(memory[1], setup.reports.positions, bell)

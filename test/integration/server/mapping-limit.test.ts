@@ -1,0 +1,37 @@
+// Under `ulimit -d` allocations fail, and V8 ends the process if one of its own does. The server stays clear.
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { ARENA_FULL } from '../../../server/memory/reserve.ts'
+import { encodeRequest } from '../../support/raw-client.ts'
+import { plain } from '../../support/reply.ts'
+import { startHoldfast } from '../../support/servers.ts'
+
+test.runIf(process.platform === 'linux')('readers, data and saves leave memory to the runtime', async () => {
+  const server = await startHoldfast({ args: ['--client-output-buffer-limit', 'replica 0 0 0'] })
+  const mappedKib = Number(/VmData:\s*(\d+)/.exec(readFileSync(`/proc/${server.pid}/status`, 'latin1'))![1])
+  await server.kill9()
+  server.dataKib = mappedKib + 300 * 1024
+  await server.start()
+  const [client, reader, replica] = await Promise.all([server.connect(), server.connect(), server.connect()])
+
+  await client.send('SETRANGE', 'k', 50_000, 'x')
+  reader.stopReading()
+  reader.write(Buffer.concat(Array(9000).fill(encodeRequest(['GET', 'k']))))
+  await expect.poll(() => server.output).toContain('Evicting client')
+
+  replica.stopReading()
+  replica.write(encodeRequest(['PSYNC', '?', '-1']))
+  for (let n = 0; n < 400 && !server.output.includes('output buffer limits'); n++)
+    await client.send('SET', 'k', Buffer.alloc(1_000_000))
+  expect(server.output).toContain('output buffer limits')
+
+  const replies = await client.pipeline(Array.from({ length: 200 }, (_, n) => ['SETRANGE', n, 1e6, 'x']))
+  expect(replies.at(-1)).toMatchObject({ text: ARENA_FULL })
+  await client.send('BGSAVE')
+  await expect.poll(() => server.output).toContain('Background saving terminated with success')
+
+  const keys = plain(await client.send('DBSIZE'))
+  await server.kill9()
+  await server.start()
+  expect(plain(await (await server.connect()).send('DBSIZE'))).toBe(keys)
+})
