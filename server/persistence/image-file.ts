@@ -38,6 +38,8 @@ export class ImageFile {
   /** The walk has ended, and the file is being completed. */
   private closing: boolean
   private over: boolean
+  /** Whether the snapshot has failed, and not the file. */
+  private isStarved: boolean
 
   /**
    * Begins the snapshot; no other may be running. The caller must call `slice` now, and whenever `file` has
@@ -52,6 +54,7 @@ export class ImageFile {
     this.ended = ended
     this.closing = false
     this.over = false
+    this.isStarved = false
   }
 
   get bytesWritten(): number {
@@ -62,6 +65,7 @@ export class ImageFile {
   slice(budgetUs: number): boolean {
     if (this.closing || this.over) return false
     const { file } = this
+    this.isStarved = this.snapshot.error !== null
     const error = file.error ?? this.snapshot.error
     if (error !== null) {
       this.end(error)
@@ -84,7 +88,7 @@ export class ImageFile {
 
   /** Whether a worker should have written it but never started. */
   get forsaken(): boolean {
-    return this.worker !== null && !this.worker.started
+    return this.worker !== null && !this.worker.started && !this.isStarved
   }
 
   /** Whether the file is complete and has its name, or was abandoned. */
