@@ -66,8 +66,8 @@ export class HeldLog {
     return this.log.inertBytes - this.inertAtMark
   }
 
-  get hasFlushes(): boolean {
-    return this.events.some(({ kind }) => kind === 'flush')
+  get hasFlushedKeys(): boolean {
+    return this.events.some(event => event.kind === 'flush' && event.keys > 0)
   }
 
   /** In memory. */

@@ -137,12 +137,11 @@ export class Marker {
   }
 
   noteFlush(db: number, keys: number): void {
-    const { loading, metadata, replicationLog } = this.server
+    const { loading, replicationLog } = this.server
     if (this.restorers.has(this.server.clients.current!)) return
-    // Even without keys, a shard with slots drops the indexes of the whole cluster.
+    // Even without keys, a shard with slots is part of a cluster's flush, and drops its indexes.
     const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
-    const dropsIndexes = hasSlots && db <= 0 && metadata.entries('index').length > 0
-    if ((keys === 0 && !dropsIndexes) || loading || this.parts.replication.isReplica()) return
+    if ((keys === 0 && !hasSlots) || loading || this.parts.replication.isReplica()) return
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
     this.note({ kind: 'flush', timeMs, offset: replicationLog.committed, db, keys })
   }

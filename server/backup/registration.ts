@@ -51,7 +51,7 @@ export class Registration {
     wanted.push(['place', identity.place])
     if (folder.name !== UNSHARDED) wanted.push(['retention', `${server.store.number('backup-retention')}`])
     for (const peer of owner.peers()) if (peer.isCertain) wanted.push(['with', peer.folder])
-    if (server.keyspace.keys() > 0 || held.hasFlushes) wanted.push(['data', 'yes'])
+    if (server.keyspace.keys() > 0 || held.hasFlushedKeys) wanted.push(['data', 'yes'])
     for (const [kind, value] of wanted) {
       const values = valuesOf(known, kind)
       if (kind === 'retention' ? values.at(-1) === value : values.includes(value)) continue

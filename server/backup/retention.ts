@@ -181,7 +181,8 @@ export class Pruning {
   private *clear(hole: Interval, flushes: readonly StoredFlush[]): Task {
     yield* this.own.removeLog(hole)
     const lost = flushes.filter(({ timeMs }) => timeMs > hole.fromMs && timeMs < hole.untilMs - QUIET_MS)
-    for (const flush of lost.slice(LOST_FLUSHES_MAX)) yield* this.own.remove(flushName(flush))
+    const kept = lost.filter(({ keys }) => keys > 0).slice(0, LOST_FLUSHES_MAX)
+    for (const flush of lost) if (!kept.includes(flush)) yield* this.own.remove(flushName(flush))
   }
 
   private *removeAbandonedUploads(spans: readonly Span[]): Task {

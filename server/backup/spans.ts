@@ -141,14 +141,15 @@ function undoPoints(
   isSole: boolean,
 ): { points: Span[]; restarts: Span[] } {
   const isRecent = ({ timeMs }: Instant): boolean => timeMs > cutoffMs
+  const isLoss = (flush: Loss): boolean => flush.keys > 0 && isRecent(flush)
   const at = (instant: Instant | undefined): Span[] => (instant ? spansFor(instant, spans, isSole) : [])
   const starts = facts.filter(fact => fact.kind === 'start' && isRecent(fact))
   const emptied = starts.flatMap(({ timeMs, value }) => {
     const keys = at({ timeMs })[0]?.snapshot.keys
     return keys !== undefined && Number(value) <= keys / 2 ? [{ timeMs, keys }] : []
   })
-  const losses: Loss[] = [...flushes.filter(isRecent), ...emptied].sort(oldestFirst)
-  const shared = peers.flushes.filter(isRecent).sort(oldestFirst)
+  const losses: Loss[] = [...flushes.filter(isLoss), ...emptied].sort(oldestFirst)
+  const shared = peers.flushes.filter(isLoss).sort(oldestFirst)
   // A further try of an interrupted restore overwrites only the work of the first.
   const begun = restores
     .filter((each, n) => isRecent(each) && each.id !== restores[n - 1]?.id)
