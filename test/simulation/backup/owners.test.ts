@@ -84,6 +84,86 @@ test.each(['this release', '0.3.0'])('a second cluster leaves a stopped one of %
   await expect(restored(world)).rejects.toThrow('choose one with --history')
 })
 
+/** Starts the stopped servers' files at other addresses. Returns how to go back, as if from a copy. */
+function elsewhere(scene, servers) {
+  const names = ['backup.state', 'nodes.conf']
+  const homes = servers.map(({ host, disk }) => ({ host, texts: names.map(name => disk.text(name)) }))
+  const moved = (text: string) =>
+    servers.reduce((all, { host }) => all.replaceAll(`${host}:`, `${host}0:`), text)
+  for (const { disk } of servers) disk.install('/nodes.conf', moved(disk.text('nodes.conf')))
+  scene.readdress(new Map(servers.map(server => [server, `${server.host}0`])))
+  for (const server of servers) server.boot()
+  scene.world.run(3000)
+  return () => {
+    for (const [at, server] of servers.entries()) {
+      server.kill()
+      for (const [n, name] of names.entries()) server.disk.install(`/${name}`, homes[at].texts[n])
+      scene.readdress(new Map([[server, homes[at].host]]))
+    }
+    for (const server of servers) server.boot()
+    scene.world.run(3000)
+  }
+}
+
+test('a copy of the directories of a stopped cluster has its own history, and deletes none', async () => {
+  const { scene, world, servers, store, churn, folder, precious } = cluster('enable-protected-configs yes')
+  const flush = () => {
+    for (const server of servers) scene.demand(server, 'FLUSHALL')
+    world.run(1500)
+  }
+  flush()
+  for (const server of servers) server.kill()
+  world.run(100)
+  const names = store.names('')
+  const goBack = elsewhere(scene, servers)
+  for (const server of servers) scene.demand(server, `CONFIG SET ${BRIEF.replaceAll('\n', ' ')}`)
+  const staging = folder()
+  churn(20)
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+  scene.demand(servers[0], `SET ${KEY} staging`)
+  flush()
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  const ofStaging = store.names(`${staging}/snapshots/`).slice(-1)
+  goBack()
+  churn(25)
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+  expect(await precious(LATEST, { ...UNDO, folder: staging })).toBe('staging')
+  expect(store.names('')).toEqual(expect.arrayContaining(ofStaging))
+  await expect(restored(world)).rejects.toThrow(/--history: \w{10} \(.* or \w{10}\.\w{8} \(/)
+})
+
+test('a shard that is added to a copy does not join it to the original', async () => {
+  const { scene, world, servers, store } = cluster()
+  for (const server of servers) server.kill()
+  elsewhere(scene, servers)
+  const added = scene.addServer()
+  added.boot()
+  world.run(500)
+  scene.demand(added, `CLUSTER MEET ${servers[0].host} 6379`)
+  world.run(2000)
+  scene.migrate(servers[0], added)
+  world.run(2000)
+  added.kill()
+  servers[1].kill()
+  added.boot()
+  world.run(5000)
+  const [{ head }] = (await Owners.of(store.forTools)).histories
+  expect(head.folders.map(({ name }) => name.length).sort()).toEqual([40, 49, 49])
+})
+
+test.each([1, 2])('a cluster of which %d shards move keeps its history for the retention', async count => {
+  const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 40s')
+  const [former, stopMs] = [folder(), world.time.now]
+  for (const server of servers.slice(0, count)) server.kill()
+  elsewhere(scene, servers.slice(0, count))
+  churn(count === 1 ? 3 : 20)
+  expect(await precious(stopMs)).toBe('yes')
+  expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
+  churn(70)
+  expect(store.names(`${former}/`)).toEqual([])
+  expect((await restored(world)).keys).toBe(3)
+})
+
 test('a cluster goes on in the folders of 0.3.0, and keeps their undo point', async () => {
   const { scene, world, servers, store, churn, precious } = cluster()
   scene.demand(servers[0], 'FLUSHALL')
@@ -132,6 +212,41 @@ test.each([
   churn(25)
   expect(await precious(LATEST, UNDO)).toBe('yes')
   expect((await (await history()).survey()).damage).toEqual([])
+})
+
+test('a deployment that has shared the folder of 0.3.0 leaves it, and deletes nothing there', async () => {
+  const { world, servers, store, ask, other, folder, churn, precious } = earlierRelease(1, true)
+  const names = store.names('')
+  const staging = other(BRIEF)
+  staging.disk.install('/backup.state', staging.disk.text('backup.state').replace(/^\S+/, 'main'))
+  staging.kill()
+  staging.boot()
+  world.run(1000)
+  churn(70, staging)
+  for (const line of ['SET precious staging', 'FLUSHALL']) ask(line, staging)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  servers[0].boot()
+  world.run(1500)
+  expect(folder()).not.toBe(folder(staging))
+  expect(await precious(LATEST, UNDO)).toBe('yes')
+})
+
+test('the first new primary of a rolling upgrade leaves the folder of 0.3.0 without a gap', async () => {
+  const { trio, world, servers, store, ask, info, folder, history } = earlierRelease(3, true)
+  for (const server of servers) server.boot()
+  world.runUntil(() => servers[0].node?.backups)
+  // Like that release, it has no folder of its own.
+  servers[0].node.backups.parts.identity.ownSuffix = ''
+  world.run(3000)
+  expect(folder()).toBe('main')
+  ask('FAILOVER')
+  world.runUntil(() => info().role === 'slave')
+  const next = servers.find(server => info(server).role === 'master')
+  for (let n = 0; n < 30; n++, world.run(100)) trio.ask(next, 'INCR n')
+  expect(store.names(`${folder(next)}/snapshots/`)).toHaveLength(1)
+  expect(folder(next)).toMatch(/^main\./)
+  expect(servers.map(server => info(server).backup_gaps)).toEqual(['0', '0', '0'])
+  expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
 })
 
 test('staging with copied files does not inherit what production has inherited', async () => {
