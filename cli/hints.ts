@@ -5,6 +5,7 @@
  */
 import { realpathSync } from 'node:fs'
 import { delimiter, dirname, extname, join } from 'node:path'
+import { shellWord } from '../shared/health/words.ts'
 
 /** How the user has named a target, as words of a command line. No password is among them. */
 interface Aim {
@@ -43,9 +44,7 @@ export function aimHintsAt(target: Aim): void {
   aim = target
 }
 
-export function shellWord(word: string): string {
-  return /^[\w./+:,@=-][\w./~+:,@=-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
-}
+export { shellWord }
 
 /** `text` with its quoted commands as this user types them. */
 export function spelled(text: string): string {

@@ -90,7 +90,7 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   environment.started = true
 
   const tls = new Tls(store, log)
-  const system = new SystemProcess(configFile, build, log, supervision)
+  const system = new SystemProcess(configFile, build, log, supervision, tls)
   const isMeant = isReadOnly(configFile)
   const moved = (path: string, reason: string): void => {
     if (isMeant) log.notice(`Sentinel config file ${configFile} is read-only. State is kept in ${path}`)

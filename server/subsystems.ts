@@ -8,6 +8,7 @@ import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
+import type { Health } from './health/health.ts'
 import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
@@ -26,6 +27,7 @@ export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly persistence: Persistence
+  readonly health: Health
   /** Null without `backup-to`. */
   readonly backups: {
     status(): BackupStatus

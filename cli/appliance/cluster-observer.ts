@@ -41,7 +41,16 @@ import {
 } from './observer.ts'
 
 /** Problems that waiting does not cure, and with which the cluster serves. */
-const TOLERATED = ['too-few-shards', 'no-slots', 'open-slots', 'nobody-promotable', 'out-of-memory']
+const TOLERATED = [
+  'too-few-shards',
+  'no-slots',
+  'open-slots',
+  'nobody-promotable',
+  'out-of-memory',
+  'certificate-expiring',
+  'max-clients',
+  'writes-paused',
+]
 
 /** A node gives a manual failover up after five seconds. */
 const FORCE_AGAIN_MS = 6000

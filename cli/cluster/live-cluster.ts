@@ -12,6 +12,7 @@ import { isSentinel, parseInfo } from '../tools/connect/fields.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt, sentence } from '../tools/failure.ts'
+import { examine } from '../tools/status/survey.ts'
 import { SYSTEM, type ToolPorts } from './ports.ts'
 import { type Answer, type ClusterView, has, type NodeView, ownLine, viewOf } from './view.ts'
 
@@ -82,7 +83,7 @@ export class LiveCluster {
   /** What the node at an address says, whether it is a member or not. */
   async question(address: Address): Promise<Answer> {
     const session = await this.session(address)
-    const info = await session.info()
+    const info = await examine(session)
     if (isSentinel(info)) throw new Mistake(`${session.where} is a sentinel, not a node of a cluster.`)
     if (info.cluster_enabled !== '1') {
       throw new Standalone(`${session.where} is not in cluster mode; start it with "cluster-enabled yes".`)

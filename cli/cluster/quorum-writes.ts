@@ -1,8 +1,9 @@
 /** Quorum writes in a cluster, where each shard has a sync set of its own. */
+
+import { answerOf } from '../../shared/health/observation.ts'
 import { Mistake } from '../mistake.ts'
 import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
 import { switchServers } from '../tools/quorum/switch-mode.ts'
-import { answerOf } from '../tools/status/survey.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { infoOf, shardRow } from './report.ts'
 import { type ClusterView, heardFrom, membersOf, type Shard, shardOf } from './view.ts'

@@ -1,12 +1,6 @@
 /** A cluster as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
-import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
-import { Mistake } from '../mistake.ts'
-import type { Fields } from '../tools/connect/fields.ts'
-import { count, table } from '../tools/output.ts'
-import { describeBackup } from '../tools/status/backups.ts'
-import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
-import type { Problem } from '../tools/status/problem.ts'
+import { answerOf } from '../../shared/health/observation.ts'
 import {
   isModeKnown,
   type ReplicaRow,
@@ -14,8 +8,15 @@ import {
   type Seen,
   type ServerRow,
   serverRow,
-} from '../tools/status/report.ts'
-import { type Asked, answerOf } from '../tools/status/survey.ts'
+} from '../../shared/health/report.ts'
+import type { Problem } from '../../shared/health/verdict.ts'
+import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
+import { Mistake } from '../mistake.ts'
+import type { Fields } from '../tools/connect/fields.ts'
+import { count, table } from '../tools/output.ts'
+import { describeBackup } from '../tools/status/backups.ts'
+import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
+import type { Asked } from '../tools/status/survey.ts'
 import {
   type ClusterView,
   has,

@@ -1,4 +1,5 @@
 /** Takes nodes out of a cluster, and primaries out of their role, without the loss of a slot or a write. */
+import { IF_GONE } from '../../shared/replication/remedies.ts'
 import { Mistake } from '../mistake.ts'
 import { keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
@@ -37,8 +38,8 @@ export async function failOver(cluster: LiveCluster, id: string): Promise<void> 
     }
     if (shard.slots.length === 0) throw new Mistake(`The shard of ${node.where} has no slots to take over.`)
     if (shard.primary.answer instanceof Mistake) {
-      const remedy = `If no replica takes over, run "holdfast cluster failover --accept-loss ${node.where}"`
-      throw new Mistake(`${shard.primary.answer.message} ${remedy}.`)
+      const remedy = `If no replica takes over, start the missing nodes with their data. ${IF_GONE}`
+      throw new Mistake(`${shard.primary.answer.message} ${remedy}`)
     }
     const { info } = node.answer
     if (info.master_link_status !== 'up') {

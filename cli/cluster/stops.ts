@@ -1,11 +1,11 @@
 /** What in a cluster does not heal by itself, and the command for it. */
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
-import { giveUpShards } from '../../shared/replication/remedies.ts'
+import { giveUpShards, IF_GONE } from '../../shared/replication/remedies.ts'
 import { Mistake } from '../mistake.ts'
 import { linesOf } from '../tools/connect/fields.ts'
 import { Refused } from '../tools/failure.ts'
 import { shardRow } from './report.ts'
-import { type ClusterView, has, heardFrom, type NodeView, type Shard } from './view.ts'
+import { type ClusterView, has, heardFrom, membersOf, type NodeView, type Shard } from './view.ts'
 
 /** Stands for the slots without an owner, where a shard is named. */
 export const UNASSIGNED = 'unassigned'
@@ -39,8 +39,22 @@ export function givingUp(view: ClusterView): string {
   return giveUpShards(entryOf(view), view.unassigned.length > 0 ? [...ids, UNASSIGNED] : ids)
 }
 
+/** Whether another node answers at the address of each of its nodes that is silent. */
+export function isEmptied(view: ClusterView, shard: Shard): boolean {
+  const gone = displacements(view).map(({ id }) => id)
+  return (
+    gone.includes(shard.primary.id) &&
+    membersOf(shard).every(node => heardFrom(node) || gone.includes(node.id))
+  )
+}
+
+/** The command is named only if all that has stopped is known to have lost its data. */
 export function lastResort(view: ClusterView): string {
-  return `If that is impossible, run "${givingUp(view)}".`
+  const stopped = stoppedShards(view)
+  const isLost = (shard: Shard) =>
+    isEmptied(view, shard) || shardRow(view, shard).quorumWrites?.state === 'halted'
+  const isKnown = stopped.length + view.unassigned.length > 0 && stopped.every(isLost)
+  return isKnown ? `If that is impossible, run "${givingUp(view)}".` : IF_GONE
 }
 
 /** With a space before it; '' unless a single node answers, which may be for new addresses of all. */

@@ -12,6 +12,7 @@ import { SECRETS } from './secrets.ts'
 
 export const CA_FILE = 'ca.crt'
 const CA_KEY_FILE = `${SECRETS}/ca.key`
+const CA_NAME = 'Holdfast CA'
 const CA_DAYS = 7300
 
 const CA_EXTENSIONS = ['basicConstraints=critical,CA:TRUE', 'keyUsage=critical,keyCertSign,cRLSign']
@@ -26,7 +27,7 @@ const HOST_EXTENSIONS = [
 /** @returns when the first of the hosts' certificates expires */
 export function addCertificates(output: Output, hosts: readonly string[]): Date {
   const ca = output.keep(CA_FILE, () =>
-    sign('Holdfast CA', output.keep(CA_KEY_FILE, newKey), CA_EXTENSIONS, CA_DAYS),
+    sign(CA_NAME, output.keep(CA_KEY_FILE, newKey), CA_EXTENSIONS, CA_DAYS),
   )
   const caKey = output.read(CA_KEY_FILE)
   const authorities = chainIn(output, CA_FILE, caKey === undefined ? undefined : CA_KEY_FILE)
@@ -38,8 +39,7 @@ export function addCertificates(output: Output, hosts: readonly string[]): Date 
           `${output.path(file)} is missing, and cannot be made without ${output.path(CA_KEY_FILE)}.`,
         )
       }
-      const extensions = [...HOST_EXTENSIONS, `subjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`]
-      return sign(host.slice(0, 64), output.keep(keyFile, newKey), extensions, HOST_DAYS, { ca, caKey })
+      return signHost(host, output.keep(keyFile, newKey), { ca, caKey })
     })
     const chain = chainIn(output, file, keyFile)
     if (!authorities.some(({ publicKey }) => chain.some(each => each.verify(publicKey)))) {
@@ -51,8 +51,44 @@ export function addCertificates(output: Output, hosts: readonly string[]): Date 
   return new Date(Math.min(...ends))
 }
 
-/** The certificates in a file. The first must not have expired, and must belong to the key. */
-function chainIn(output: Output, file: string, keyFile: string | undefined): X509Certificate[] {
+function signHost(host: string, key: string, issuer: { ca: string; caKey: string }): string {
+  const extensions = [...HOST_EXTENSIONS, `subjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`]
+  return sign(host.slice(0, 64), key, extensions, HOST_DAYS, issuer)
+}
+
+/** All keys stay, so old and new files work together while they are handed out. */
+export function renewCertificates(
+  output: Output,
+  hosts: readonly string[],
+): { expiry: Date; hasNewCa: boolean } {
+  const needed = (name: string, why: string): string => {
+    const text = output.read(name)
+    if (text === undefined)
+      throw new Mistake(`${output.path(name)} is missing, so nothing was renewed; ${why}.`)
+    return text
+  }
+  const earlier = '--hosts and --output must be those of an earlier "holdfast init --tls"'
+  needed(CA_FILE, earlier)
+  const caKey = needed(CA_KEY_FILE, 'certificates of your own CA are renewed there')
+  const { subject, validToDate } = chainIn(output, CA_FILE, CA_KEY_FILE, true)[0]!
+  const hasNewCa = subject === `CN=${CA_NAME}` && validToDate.getTime() < Date.now() + HOST_DAYS * 86_400_000
+  if (hasNewCa) output.put(CA_FILE, sign(CA_NAME, caKey, CA_EXTENSIONS, CA_DAYS))
+  const issuer = { ca: output.read(CA_FILE)!, caKey }
+  for (const host of hosts)
+    output.put(
+      `${host}/${TLS_FILES.cert}`,
+      signHost(host, needed(`${host}/${TLS_FILES.key}`, earlier), issuer),
+    )
+  return { expiry: addCertificates(output, hosts), hasNewCa }
+}
+
+/** The certificates in a file. The first must belong to the key. */
+function chainIn(
+  output: Output,
+  file: string,
+  keyFile: string | undefined,
+  mayBeExpired = false,
+): X509Certificate[] {
   const parsed = <T>(name: string, what: string, parse: (text: string) => T): T => {
     const text = output.read(name) ?? ''
     try {
@@ -62,8 +98,8 @@ function chainIn(output: Output, file: string, keyFile: string | undefined): X50
     }
   }
   const chain = parsed(file, 'a certificate', certificatesIn)
-  if (chain[0]!.validToDate < new Date())
-    throw new Mistake(`${output.path(file)} has expired; remove it to get a new one.`)
+  if (!mayBeExpired && chain[0]!.validToDate < new Date())
+    throw new Mistake(`${output.path(file)} has expired; remove it to get a new one, or add --renew.`)
   if (
     keyFile !== undefined &&
     !chain[0]!.checkPrivateKey(parsed(keyFile, 'an unencrypted key', createPrivateKey))

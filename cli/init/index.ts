@@ -38,12 +38,14 @@ export function addInit(program: Command): void {
       collect,
     )
     .option('--program <path>', 'the holdfast command on the hosts, unless in /usr/local/bin or /usr/bin')
+    .option('--renew', 'only renew the certificates in the directory of an earlier run')
     .option('--force', 'replace configuration files and units that differ; secrets stay')
     .option('--drop', 'with --force: also if they lose TLS, backups, users or limits')
     .action((flags: InitFlags) =>
       run(async () => {
-        const { init } = await import('./init.ts')
-        print(...init({ ...flags, password: flags.password ?? (process.env.HOLDFAST_PASSWORD || undefined) }))
+        const password = flags.password ?? (process.env.HOLDFAST_PASSWORD || undefined)
+        const work = flags.renew ? (await import('./renew.ts')).renew : (await import('./init.ts')).init
+        print(...work({ ...flags, password }))
       }),
     )
 }

@@ -42,7 +42,7 @@ export function init(flags: InitFlags): string[] {
       : [revertNote(`cp -R ${shellWord(`${copies}/.`)} ${shellWord(flags.output)}`)]),
     ...(flags.password === undefined ? [] : ['The password is that of --password or HOLDFAST_PASSWORD.']),
     ...(expiry
-      ? [`The hosts' certificates must be renewed before ${expiry.toISOString().slice(0, 10)}.`]
+      ? [`The hosts' certificates must be renewed before ${expiry.toISOString().slice(0, 10)}, with --renew.`]
       : []),
     ...(hasLimit ? [] : ["The servers' memory has no limit; --maxmemory sets one."]),
     '',

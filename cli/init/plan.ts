@@ -34,6 +34,7 @@ export interface InitFlags {
   readonly maxmemory?: string
   readonly set?: readonly string[]
   readonly program?: string
+  readonly renew?: boolean
   readonly force?: boolean
   readonly drop?: boolean
 }

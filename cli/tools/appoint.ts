@@ -1,11 +1,12 @@
 /** Makes a server the primary by hand, where the sentinels cannot: of its replicas, and for the sentinels. */
 import { isIP } from 'node:net'
+import { answerOf } from '../../shared/health/observation.ts'
 import { Mistake } from '../mistake.ts'
 import { type Fields, keyCount } from './connect/fields.ts'
 import { Session } from './connect/session.ts'
 import type { Target } from './connect/target.ts'
 import { attempt } from './failure.ts'
-import { type Asked, answerOf, type Survey } from './status/survey.ts'
+import type { Asked, Survey } from './status/survey.ts'
 
 type Server = Asked<Fields>
 

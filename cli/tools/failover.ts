@@ -4,6 +4,7 @@
  */
 import { lookup } from 'node:dns/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { answerOf, isSameServer, type View } from '../../shared/health/observation.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
@@ -14,7 +15,7 @@ import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print, printJson, warn } from './output.ts'
 import { acceptLoss } from './quorum/accept-loss.ts'
-import { answerOf, askSentinels, isSameServer, type View } from './status/survey.ts'
+import { askSentinels } from './status/survey.ts'
 
 interface FailoverFlags extends TargetFlags {
   readonly to?: string

@@ -10,7 +10,9 @@ export const exitCodes = {
 } as const
 
 /** A server has answered, but not with what was asked: it runs, and its state is unknown. */
-export class Refused extends Mistake {}
+export class Refused extends Mistake {
+  readonly isRefusal = true
+}
 
 /** Runs `act`; an error of the operating system becomes "Cannot <what>: <reason>." */
 export function orCannot<T>(what: string, act: () => T): T {

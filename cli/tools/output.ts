@@ -37,13 +37,4 @@ export function table(rows: readonly (readonly string[])[]): string[] {
   )
 }
 
-/** `1 key`, `2,000 keys`. */
-export function count(n: number, one: string, many = `${one}s`): string {
-  return `${n.toLocaleString('en-US')} ${n === 1 ? one : many}`
-}
-
-/** `12 B`, `1.5 MiB`. */
-export function size(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
-  return power === 0 ? `${bytes} B` : `${(bytes / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
-}
+export { count, size } from '../../shared/health/words.ts'

@@ -2,6 +2,10 @@
  * `holdfast relocate`: all servers have new addresses, so neither they nor the sentinels find each other.
  * It refuses wherever the data of a named server might be the wrong one to discard.
  */
+
+import { answerOf } from '../../shared/health/observation.ts'
+import { isDown } from '../../shared/health/report.ts'
+import { IF_GONE } from '../../shared/replication/remedies.ts'
 import { byLatestData, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../mistake.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from './appoint.ts'
@@ -13,8 +17,7 @@ import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print } from './output.ts'
 import { awaitLook, obstacleToServing, surveyOne } from './quorum/deployment.ts'
-import { isDown } from './status/report.ts'
-import { type Asked, answerOf } from './status/survey.ts'
+import type { Asked } from './status/survey.ts'
 
 interface RelocateFlags extends TargetFlags {
   readonly servers: string
@@ -67,9 +70,7 @@ export async function relocate(argument: string | undefined, flags: RelocateFlag
     set.members.filter(m => m.state === 'intact').length < set.needed
   ) {
     const what = `The sentinels name ${primary.where}, but too few servers have their data to elect it`
-    throw new Mistake(
-      `${what}. Name the others too; if that is impossible, run "holdfast failover --accept-loss".`,
-    )
+    throw new Mistake(`${what}. Name the others too. ${IF_GONE}`)
   }
   const obstacle = await awaitLook(
     () => surveyOne(target),

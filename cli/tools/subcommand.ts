@@ -1,9 +1,9 @@
 /* What the subcommands of the tools have in common. */
 import type { Command } from 'commander'
 import { printable } from '../../shared/bytes/printable.ts'
+import { LAG_LIMITS } from '../../shared/health/observation.ts'
 import { Mistake } from '../mistake.ts'
 import { bytes, seconds } from './flags.ts'
-import { LAG_LIMITS } from './status/problem.ts'
 
 /** The exit code of a process that SIGPIPE has ended. */
 const CLOSED_PIPE = 141

@@ -12,6 +12,7 @@ import { persistenceMemory } from './dashboards/persistence-memory.ts'
 import { replicationFailover } from './dashboards/replication-failover.ts'
 import { availability, performance } from './rules/availability.ts'
 import { cluster } from './rules/cluster.ts'
+import { conditions } from './rules/conditions.ts'
 import { memory, persistence } from './rules/data.ts'
 import { quorumWrites } from './rules/quorum.ts'
 import { recordings } from './rules/recording.ts'
@@ -22,6 +23,7 @@ export const dashboards = [overview, replicationFailover, persistenceMemory, clu
 
 export const alertGroups = [
   availability,
+  conditions,
   performance,
   replication,
   quorumWrites,

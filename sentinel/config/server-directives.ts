@@ -14,7 +14,7 @@ active-defrag-max-scan-fields replicaof/slaveof masterauth/primaryauth masteruse
 shared-config shared-config-state-file shared-config-same-files
 backup-s3-addressing backup-s3-auth
 backup-to backup-s3-endpoint backup-s3-region backup-credentials-file backup-key-file
-backup-snapshot-interval backup-retention backup-max-size backup-buffer-size
+backup-snapshot-interval backup-retention backup-max-size backup-buffer-size backup-spool-size
 replica-serve-stale-data/slave-serve-stale-data replica-read-only/slave-read-only
 replica-ignore-maxmemory/slave-ignore-maxmemory replica-lazy-flush/slave-lazy-flush
 replica-priority/slave-priority replica-announced replica-announce-ip/slave-announce-ip

@@ -10,6 +10,7 @@ import type { EventLog, LoggedEvent } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
+import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
 import type { Subject } from '../info/subject.ts'
 import { sentinelTopology } from '../info/topology.ts'
 import type { SentinelSampler } from './sampler.ts'
@@ -85,6 +86,19 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     async () => sentinelTopology(look()),
   )
   seriesRoute(app, sampler)
+  app.get(
+    '/health',
+    {
+      config: STATE,
+      schema: {
+        summary: 'The verdict on each master and its servers, by name, with the problems of holdfast status.',
+        tags: ['state'],
+        response: { 200: byName(VERDICT) },
+      },
+    },
+    async () =>
+      Object.fromEntries((await sampler.verdicts(look)).map(([name, each]) => [name, verdictAnswer(each)])),
+  )
   app.get(
     '/sync-sets',
     {

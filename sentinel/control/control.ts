@@ -6,8 +6,8 @@ import { type Control, createControl } from '../../shared/control/control.ts'
 import { servePage } from '../../shared/control/page-files.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
+import { readinessOf, servingOf } from '../../shared/health/verdict.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import { sentinelReadiness, sentinelServing } from '../info/readiness.ts'
 import { SECTIONS } from '../info/sections.ts'
 import { shortTopology } from '../info/topology.ts'
 import type { SentinelApi } from './api-routes.ts'
@@ -29,8 +29,8 @@ export function createSentinelControl(options: SentinelControlOptions): Control 
     page: 'The topology page: who is primary, how far replicas are behind, what happened.',
     // TILT is a precaution, not a failure: a restart would not help.
     health: () => ({ ok: true, status: look().sentinel.state.tilt ? 'tilt' : 'ok' }),
-    readiness: () => sentinelReadiness(look().masters),
-    serving: () => sentinelServing(look().masters),
+    readiness: () => readinessOf(look().checkup),
+    serving: () => servingOf(look().checkup),
     topology: () => shortTopology(look()),
     metrics: () => scrape(SECTIONS, look(), metrics.registry),
     api: async () => {

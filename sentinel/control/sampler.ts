@@ -5,10 +5,18 @@
 
 import type { ConnectionOptions } from 'node:tls'
 import { ANSWER_MS, Sampler, type Source } from '../../shared/control/sampler.ts'
+import { deploymentVerdict } from '../../shared/health/deployment.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
+import type { Verdict } from '../../shared/health/verdict.ts'
+import { infoLines } from '../../shared/info/info.ts'
 import { Conversation } from '../../shared/io/net/conversation.ts'
+import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { type SyncSetSummary, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import type { Instance, Master } from '../core/types.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
+import { observe } from '../info/health.ts'
+import { HEALTH } from '../info/sections.ts'
+import type { Subject } from '../info/subject.ts'
 
 export class SentinelSampler extends Sampler {
   private readonly sentinel: Sentinel
@@ -21,6 +29,22 @@ export class SentinelSampler extends Sampler {
       ),
     )
     this.sentinel = sentinel
+  }
+
+  /** By the name of the master. */
+  async verdicts(look: () => Subject): Promise<[name: string, verdict: Verdict][]> {
+    await this.refresh()
+    const { state } = this.sentinel
+    const sources = {
+      where: hostAndPort(state.announceIp || 'localhost', state.announcePort || state.port),
+      info: parseInfo(infoLines(HEALTH, look()).join('\n')),
+      now: this.sentinel.now(),
+      infoOf: (server: Instance) => this.answer(addressOf(server)),
+    }
+    return [...state.masters].map(([name, master]) => [
+      name,
+      deploymentVerdict(observe(state, master, sources)),
+    ])
   }
 
   /** By the name of the master; those without quorum writes are left out. */

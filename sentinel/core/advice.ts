@@ -1,5 +1,5 @@
 /* Says in the log what ends an outage that the sentinels cannot end. It decides nothing. */
-import { atSentinel, hostAndPort, RELOCATE, relocateTo } from '../../shared/replication/remedies.ts'
+import { atSentinel, hostAndPort, IF_GONE, RELOCATE, relocateTo } from '../../shared/replication/remedies.ts'
 import { checkQuorum } from './admin/queries.ts'
 import type { Step } from './context.ts'
 import { mayBeReinstated, selectReplica } from './failover/selection.ts'
@@ -36,7 +36,7 @@ function adviceOf({ state, now }: Step, master: Master): string | null {
     const real = hostAndPort(masterHost, masterPort)
     return `it has become a replica of ${real}. If that is the primary, ${run(relocateTo(real, known))}`
   }
-  const lastResort = `with their data; if that is impossible, ${run('failover --accept-loss')}`
+  const lastResort = `with their data, or wait if they are busy. ${IF_GONE}`
   if (generationOf(master) > 0 && !servers.some(server => leads(master, server, now))) {
     const intact = servers.filter(
       each => each.command.connected && isMember(master, each) && each.quorum!.intact,

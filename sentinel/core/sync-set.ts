@@ -38,7 +38,7 @@ export function quorumReport(
 
 /**
  * A primary loses its disk while another server with the data is down, and would found an empty sync set. So
- * we tell it how many servers may have the data, and it waits for all (server/quorum/server-count.ts). One
+ * we tell it how many servers may have the data, and it waits for all (server/quorum/founding.ts). One
  * that we have never heard may be long gone, and counts only if the primary is empty.
  */
 export function tellKnownServers(step: Step, master: Master, founder: Instance): void {

@@ -12,6 +12,7 @@ import { Clients } from '../../shared/client/clients.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
+import type { Certificates } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
@@ -21,6 +22,8 @@ import { Stats } from './stats.ts'
 
 /** Information about the process, for INFO. */
 export interface ProcessInfo {
+  /** Null or missing while nothing uses TLS. */
+  certificates?: Certificates | null
   pid: number
   /** Seconds. */
   cpuUser: number

@@ -6,6 +6,7 @@
 import { clientState } from '../../shared/client/client.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { SENTINEL_CODES } from '../../shared/health/conditions.ts'
 import { denialFields } from '../../shared/info/denials.ts'
 import {
   counter,
@@ -16,6 +17,7 @@ import {
   information,
   metricOnly,
 } from '../../shared/info/field.ts'
+import { healthFields } from '../../shared/info/health.ts'
 import type { Section } from '../../shared/info/info.ts'
 import { BUILD, PROCESSOR } from '../../shared/info/process.ts'
 import { SENTINEL } from './sentinel.ts'
@@ -128,10 +130,13 @@ const STATS: Fields = [
   ...denialFields((s: Subject) => s.sentinel.aclLog),
 ]
 
+export const HEALTH: Fields = healthFields(SENTINEL_CODES)
+
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, fields: SERVER },
   { title: 'Clients', usual: true, fields: CLIENTS },
   { title: 'Stats', usual: true, fields: STATS },
+  { title: 'Health', usual: false, fields: HEALTH },
   { title: 'CPU', usual: true, fields: PROCESSOR },
   { title: 'Sentinel', usual: true, fields: SENTINEL },
 ]

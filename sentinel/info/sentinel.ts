@@ -1,7 +1,6 @@
 /** INFO sentinel, and the metrics of every monitored master. */
 import { counter, field, gauge, type InfoField, metricOnly, rows } from '../../shared/info/field.ts'
 import { type Monitored, okNodes } from './monitored.ts'
-import { sentinelReadiness } from './readiness.ts'
 import type { Subject } from './subject.ts'
 
 type Fields = readonly InfoField<Subject>[]
@@ -49,10 +48,6 @@ const SELF: Fields = [
   metricOnly(
     s => s.sentinel.state.currentEpoch,
     gauge('holdfast_sentinel_current_epoch', 'Current epoch of this sentinel.'),
-  ),
-  metricOnly(
-    s => sentinelReadiness(s.masters).ready,
-    gauge('holdfast_ready', '1 while the process can do the work of its role, as /readyz says.'),
   ),
 ]
 

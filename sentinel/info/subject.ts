@@ -1,5 +1,8 @@
 /** The source of the sentinel's INFO fields: one look at the process. */
+
+import type { Checkup } from '../../shared/health/verdict.ts'
 import type { ProcessInfo, Sentinel } from '../engine/sentinel.ts'
+import { checkupOf } from './health.ts'
 import { type Monitored, monitored } from './monitored.ts'
 
 export class Subject {
@@ -14,6 +17,10 @@ export class Subject {
     this.wallMs = sentinel.clock.wallMs()
     this.process = sentinel.world.process()
     this.seen = null
+  }
+
+  get checkup(): Checkup {
+    return checkupOf(this.sentinel.state, this.process.certificates, this.wallMs)
   }
 
   get masters(): Monitored[] {

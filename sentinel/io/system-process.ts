@@ -1,9 +1,11 @@
 /** The sentinel's process. It ends by SIGTERM, SIGINT or SHUTDOWN, with Redis's log lines and exit code 0. */
+
 import { rmSync } from 'node:fs'
 import { arch, release, type } from 'node:os'
 import type { ProcessLog } from '../../shared/io/log/log.ts'
 import type { Build } from '../../shared/io/log/startup.ts'
 import type { Supervision } from '../../shared/io/process/supervision.ts'
+import type { Tls } from '../../shared/io/tls/tls.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
 import type { ProcessInfo } from '../engine/sentinel.ts'
 import type { SentinelProcess } from '../node/ports.ts'
@@ -19,8 +21,10 @@ export class SystemProcess implements SentinelProcess {
   private close: () => void = () => {}
   private stopping = false
 
-  /** `configFile` is absolute. */
-  constructor(configFile: string, build: Build, log: ProcessLog, supervision: Supervision) {
+  /** `configFile` is absolute. */ private readonly tls: Tls
+
+  constructor(configFile: string, build: Build, log: ProcessLog, supervision: Supervision, tls: Tls) {
+    this.tls = tls
     this.configFile = configFile
     this.build = build
     this.log = log
@@ -44,6 +48,7 @@ export class SystemProcess implements SentinelProcess {
     const cpu = process.cpuUsage()
     return {
       pid: process.pid,
+      certificates: this.tls.certificates,
       cpuUser: cpu.user * MICROS,
       cpuSystem: cpu.system * MICROS,
       executable: process.argv[1] ?? process.execPath,

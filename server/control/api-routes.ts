@@ -22,6 +22,8 @@ import type { EventLog } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
+import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
+import { ownVerdict } from '../../shared/health/verdict.ts'
 import { type BigKey, BigKeysWalk } from '../info/big-keys.ts'
 import { PERSISTENCE } from '../info/persistence.ts'
 import { QUORUM } from '../info/quorum.ts'
@@ -120,6 +122,7 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
     )
   }
   view('/topology', STATE, 'The role, the primary, the replicas and their lag.', TOPOLOGY, serverTopology)
+  view('/health', STATE, 'The conditions of this server.', VERDICT, s => verdictAnswer(ownVerdict(s.checkup)))
   view('/replication', STATE, 'The fields of INFO replication.', object, s => infoValues(REPLICATION, s))
   view('/quorum', STATE, 'The fields of INFO quorum.', object, s => infoValues(QUORUM, s))
   view('/persistence', STATE, 'The fields of INFO persistence.', object, s => infoValues(PERSISTENCE, s))

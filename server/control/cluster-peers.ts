@@ -14,11 +14,13 @@ import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { ANSWER_MS, type Channel, Sampler, type Source } from '../../shared/control/sampler.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
+import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
 import { type Answer, Conversation } from '../../shared/io/net/conversation.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
 import { nameOf } from './cluster-events.ts'
+import { clusterVerdict } from './cluster-verdict.ts'
 
 /** Less than the page waits. */
 const ACTION_MS = 3000
@@ -54,6 +56,15 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
         .map(nameOf)
         .map(name => [name, reportOf(sampler, name)]),
     ),
+  )
+  const summary = 'The verdict on the cluster, as this node sees it.'
+  app.get(
+    '/cluster/health',
+    { config: STATE, schema: { ...schema, summary, response: { 200: VERDICT } } },
+    async () => {
+      await sampler.refresh()
+      return verdictAnswer(clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node))))
+    },
   )
   actionRoute<{ replica: string }>(app, peers.internalClient, {
     name: 'cluster-failover',

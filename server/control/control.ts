@@ -4,8 +4,8 @@ import { type Control, createControl } from '../../shared/control/control.ts'
 import { servePage } from '../../shared/control/page-files.ts'
 import type { Room } from '../../shared/control/room.ts'
 import { scrape } from '../../shared/control/scrape.ts'
+import { readinessOf, servingOf } from '../../shared/health/verdict.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import { conditionOf, serverReadiness, serverServing } from '../info/readiness.ts'
 import { SECTIONS } from '../info/sections.ts'
 import { serverTopology } from '../info/topology.ts'
 import type { ServerApi } from './api-routes.ts'
@@ -36,8 +36,8 @@ export function createServerControl(options: ServerControlOptions): Control {
       const { loading, shuttingDown } = look().server
       return { ok: true, status: shuttingDown ? 'shutting-down' : loading ? 'loading' : 'ok' }
     },
-    readiness: () => serverReadiness(conditionOf(look())),
-    serving: () => serverServing(look()),
+    readiness: () => readinessOf(look().checkup),
+    serving: () => servingOf(look().checkup),
     topology: () => serverTopology(look()),
     metrics: () => scrape(SECTIONS, look(), metrics.registry),
     api: async () => {

@@ -1,7 +1,12 @@
 /** The fields of INFO persistence about continuous backups, and their metrics. Without `backup-to`, none. */
 import { fromUtf8 } from '../../shared/config/split-args.ts'
 import { counter, field, gauge, hundredths, type InfoField, status } from '../../shared/info/field.ts'
-import type { Subject } from './subject.ts'
+import type { NodeContext } from '../subsystems.ts'
+
+/** The server's conditions are read from these fields, so they need no more of it. */
+interface Subject {
+  readonly context: NodeContext
+}
 
 type Status = ReturnType<NonNullable<Subject['context']['node']['backups']>['status']>
 
@@ -38,6 +43,14 @@ export const BACKUP: readonly InfoField<Subject>[] = [
     'backup_buffer_bytes',
     ofServer(({ heldBytes }) => heldBytes),
     gauge('holdfast_backup_buffer_bytes', 'Memory for the log that may not be in the store yet.'),
+  ),
+  field(
+    'backup_spool_bytes',
+    ofServer(({ spooledBytes }) => spooledBytes),
+    gauge(
+      'holdfast_backup_spool_bytes',
+      'Room on the local disk for the log that may not be in the store yet.',
+    ),
   ),
   field(
     'backup_gaps',

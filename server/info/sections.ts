@@ -6,12 +6,12 @@ import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
 import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { CLUSTER } from './cluster.ts'
+import { HEALTH } from './health.ts'
 import { MEMORY } from './memory.ts'
 import { MODULES } from './modules.ts'
 import { PERSISTENCE } from './persistence.ts'
 import { CPU, SERVER } from './process.ts'
 import { QUORUM } from './quorum.ts'
-import { READINESS } from './readiness.ts'
 import { REPLICATION } from './replication.ts'
 import { SEARCH } from './search.ts'
 import { SHARING } from './sharing.ts'
@@ -20,7 +20,7 @@ import type { Subject } from './subject.ts'
 import { THREAD_TIMES, THREADS } from './threads.ts'
 
 export const SECTIONS: readonly Section<Subject>[] = [
-  { title: 'Server', usual: true, fields: [...SERVER, ...READINESS, ...SHARING] },
+  { title: 'Server', usual: true, fields: [...SERVER, ...SHARING] },
   { title: 'TLS', usual: false, fields: CERTIFICATES },
   { title: 'Clients', usual: true, fields: CLIENTS },
   { title: 'Memory', usual: true, fields: MEMORY },
@@ -29,6 +29,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Stats', usual: true, fields: STATS },
   { title: 'Replication', usual: true, fields: REPLICATION },
   { title: 'Quorum', usual: true, fields: QUORUM },
+  { title: 'Health', usual: true, fields: HEALTH },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },
   { title: 'Modules', usual: true, fields: MODULES },
   { title: 'Search', usual: false, fields: SEARCH },

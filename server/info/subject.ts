@@ -1,12 +1,17 @@
 /** The source of all INFO fields: one look at the server, which makes expensive measurements only once. */
 import { clientState, WAITING } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
+import { backupFindings } from '../../shared/health/backups.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
+import type { Checkup } from '../../shared/health/verdict.ts'
+import { infoLines } from '../../shared/info/info.ts'
 import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Server } from '../engine/server.ts'
 import type { Persistence } from '../persistence/persistence.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { ScriptingUsage } from '../scripting/scripting.ts'
 import type { NodeContext } from '../subsystems.ts'
+import { BACKUP } from './backup.ts'
 import { type MemoryUse, measureMemory } from './memory-use.ts'
 import { type PrimaryInfo, primaryInfo, type ReplicaInfo, replicaInfo } from './replication-view.ts'
 
@@ -28,6 +33,7 @@ export class Subject {
   readonly replication: Replication
   /** Wall-clock ms. */
   readonly wallMs: number
+  private examined: Checkup | null
   private measured: MemoryUse | null
   private looked: ProcessInfo | null
   private counted: ClientCounts | null
@@ -42,12 +48,24 @@ export class Subject {
     this.persistence = context.node.persistence
     this.replication = context.node.replication
     this.wallMs = server.parts.clock.wallMs()
+    this.examined = null
     this.measured = null
     this.looked = null
     this.counted = null
     this.scripted = null
     this.called = null
     this.reported = null
+  }
+
+  get checkup(): Checkup {
+    const { backups, health } = this.context.node
+    const { wallMs } = this
+    if (this.examined !== null) return this.examined
+    const more =
+      backups === null || this.replication.isReplica()
+        ? []
+        : backupFindings(parseInfo(infoLines(BACKUP, this).join('\n')), wallMs)
+    return (this.examined = health.checkup(this.process.certificates, wallMs, more))
   }
 
   get memory(): MemoryUse {

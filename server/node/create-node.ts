@@ -12,6 +12,7 @@ import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
 import { Upkeep } from '../engine/upkeep.ts'
+import { Health } from '../health/health.ts'
 import { Migrations } from '../migration/migrations.ts'
 import type { Local } from '../peers/local.ts'
 import { watchDirectives } from '../quorum/directives.ts'
@@ -149,6 +150,8 @@ export function createNode(
   const backups = ports.backupStore
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
+  const health = new Health({ server, gates, replication, persistence, quorum, cluster })
+  cron.listeners.push(() => health.tick())
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
@@ -164,6 +167,7 @@ export function createNode(
     replication,
     quorum,
     persistence,
+    health,
     backups,
     scripting,
     patterns,

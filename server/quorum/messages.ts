@@ -90,6 +90,8 @@ export interface Report extends Receipt {
   readonly asynchronous: boolean
   /** It has everything that it ever confirmed, and this data. */
   readonly intact: boolean
+  /** It is not intact, and no waiting changes that, as it does for one that loads. 0.3 never says so. */
+  readonly lost?: true
   readonly dataEpoch: number
   readonly replid: string
   readonly offset: number

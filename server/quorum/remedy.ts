@@ -1,4 +1,9 @@
-/** What ends a stop of the writes that does not end by itself, for the log and for NOREPLICAS. */
+/**
+ * What ends a stop of the writes, for the log and for NOREPLICAS: the remedy of its condition, with the
+ * addresses that this server knows. A loss is to be accepted only when it is known.
+ */
+import { certificateFindings } from '../../shared/health/certificates.ts'
+import { acceptingWith, CONDITIONS } from '../../shared/health/conditions.ts'
 import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
 import type { Server } from '../engine/server.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
@@ -23,6 +28,8 @@ export class Remedy {
   /** The sentinel stays the same during a stop, so that the log does not repeat itself. */
   private sentinel: KnownSentinel | undefined
   private logged = ''
+  /** Whether a certificate of this server had expired at the last tick of a stop. */
+  private hasExpired = false
 
   constructor({ server, now }: { server: Server; now: () => number }) {
     this.server = server
@@ -46,6 +53,10 @@ export class Remedy {
     const { settings } = this.server
     this.stoppedMs = condition.isStopped ? this.stoppedMs + elapsedMs : 0
     if (this.stoppedMs === 0) this.logged = ''
+    const certificates = condition.isStopped ? this.server.parts.world.process().certificates : null
+    this.hasExpired = certificateFindings(certificates, this.server.keyspace.state.now).some(
+      ({ code }) => code === 'certificate-expired',
+    )
     const patience = Math.max(PATIENCE_MS[condition.state] ?? 0, settings.quorumTimeoutMillis)
     if (this.stoppedMs >= patience) this.explain(condition)
   }
@@ -53,6 +64,11 @@ export class Remedy {
   private remedyOf(status: QuorumStatus, trouble: string): string | null {
     const { memberAhead: ahead, self: me, shard, state } = status
     if (status.saveFailure !== null) return null
+    const expired = CONDITIONS['certificate-expired']
+    if (this.hasExpired || status.expiredAt !== null) {
+      const at = this.hasExpired ? 'this server' : hostAndPort(status.expiredAt!.host, status.expiredAt!.port)
+      return `${expired.cause} (${at}). ${expired.remedy}`
+    }
     // That member runs, so nothing has to be given up.
     const refusal = failedLink(status)
     if (refusal !== '') return trouble.includes(refusal) ? null : `A member refuses this server${refusal}.`
@@ -65,27 +81,26 @@ export class Remedy {
     const { sentinel } = this
     if (state === 'forming' && trouble.endsWith(FOREIGN))
       return `Upgrade or remove it, or run "${cli} config set quorum-writes no".`
-    const accept = shard?.givingUp ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
-    if (state === 'forming' && status.absentServers > 0)
-      return `Start the missing servers; if they are gone for good, run "${accept ?? acceptHere}".`
-    if (state === 'forming') {
-      if (!trouble.includes('quorum-min-servers') || shard?.hasSlots === false) return null
-      const command = accept ?? `${cli} config set quorum-min-servers 1`
-      return `Start the other servers; if there are none, run "${command}".`
+    if (status.isHalted) {
+      const there = ahead && `holdfast cli ${hostAndPort(ahead.host, ahead.port)} quorum accept-loss`
+      const accept = shard?.givingUp ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
+      return acceptingWith(accept ?? there ?? acceptHere)
     }
-    const start = 'Start the missing members with their data'
+    const { remedy } = CONDITIONS[state === 'forming' ? 'sync-set-forming' : 'no-leader']
+    if (state === 'forming') {
+      if (status.absentServers > 0) return remedy
+      if (!trouble.includes('quorum-min-servers') || shard?.hasSlots === false) return null
+      return `Start the other servers; if there are none, run "${cli} config set quorum-min-servers 1".`
+    }
     const hasMoved = listed !== undefined && listed.port !== me.port
     // The bus finds the members again, or says what to do.
     if (hasMoved && shard !== null && state !== 'isolated') return null
-    if (accept !== undefined) return `${start}; if that is impossible, run "${accept}".`
+    if (shard !== null || sentinel !== undefined) return remedy
     const moved = `If all servers have new addresses, run "holdfast ${RELOCATE} <a sentinel>".`
     if (hasMoved) return moved
     if (state === 'follower' && status.canElect)
       return `No sentinel calls an election; "${cli} replicaof no one" does.`
-    const there =
-      ahead === null ? acceptHere : `holdfast cli ${hostAndPort(ahead.host, ahead.port)} quorum accept-loss`
-    const byHand = `${start}; if that is impossible, run "${there}".`
-    return state === 'isolated' || ahead !== null ? byHand : `${byHand} ${moved}`
+    return state === 'isolated' || ahead !== null ? remedy : `${remedy} ${moved}`
   }
 }
 

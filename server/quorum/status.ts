@@ -1,4 +1,5 @@
 /** What a server knows of its part in quorum writes, as plain data for INFO, probes and error messages. */
+import { EXPIRED } from '../../shared/health/certificates.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
 import type { QuorumState } from './core/events.ts'
@@ -61,6 +62,10 @@ export interface QuorumStatus {
   readonly memberAhead: Address | null
   /** Whether a majority has lately reported that it counts in an election. */
   readonly canElect: boolean
+  /** Whether most members are known to have lost writes, so that only an operator can end the stop. */
+  readonly isHalted: boolean
+  /** Another server with which TLS fails, because its certificate or ours has expired. */
+  readonly expiredAt: Address | null
   /** Null without a cluster. `givingUp` is the command that lets it go on with the data that is left. */
   readonly shard: { readonly givingUp: string; readonly hasSlots: boolean } | null
   /** Of the last QUORUM ACCEPT-LOSS, Unix ms; 0: none since the start. */
@@ -127,6 +132,11 @@ export function statusOf({
     absentServers: founding.absent,
     memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.log.committed }),
     canElect: set !== null && survivors.canElect(set, intact ? self.id : null),
+    isHalted:
+      leader === null &&
+      core.follower.leader === null &&
+      survivors.isHalted(set, self, core.follower.hasLost, core.ctx.callers.list()),
+    expiredAt: links.all().find(each => EXPIRED.test(each.failure ?? ''))?.address ?? null,
     shard: shard && { givingUp: shard.givingUp(), hasSlots: shard.hasSlots },
     lossAcceptedAt,
     refusedRequests: admission.refused,

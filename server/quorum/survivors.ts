@@ -1,17 +1,24 @@
 /**
- * What the other members have lately said of their data. When writes have stopped, this tells which server an
- * operator should go on with: the one that gives the hint may be the one that has lost everything.
+ * What the other members have lately said of their data. When writes have stopped, this tells whether any are
+ * lost, and which server an operator should go on with: the one that gives the hint may be the one that has
+ * lost everything.
  */
 
-import type { Address } from '../peers/address.ts'
+import { type Address, nameOf } from '../peers/address.ts'
 import { CALLER_MS } from './core/context.ts'
 import { compareData, type Position, type Report } from './messages.ts'
-import { governs, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, type Member, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
   readonly report: Report
   readonly at: number
+}
+
+/** A server that has lately asked this one. */
+interface Caller {
+  readonly member: Member
+  readonly set: SyncSet | null
 }
 
 export class Survivors {
@@ -24,7 +31,7 @@ export class Survivors {
 
   note(address: Address, report: Report): void {
     this.forgetOld()
-    if (governs(report.set)) this.byId.set(report.id, { address, report, at: this.now() })
+    this.byId.set(report.id, { address, report, at: this.now() })
   }
 
   /** The member with the latest data, if that is later than ours; for a server without a set, any is. */
@@ -33,7 +40,8 @@ export class Survivors {
     let best: Heard | null = null
     for (const heard of this.byId.values()) {
       const { report } = heard
-      if (report.dataEpoch === 0 || (governs(set) && report.setId !== set.id)) continue
+      if (!governs(report.set) || report.dataEpoch === 0 || (governs(set) && report.setId !== set.id))
+        continue
       if (compareData(report, best?.report ?? own) > 0) best = heard
     }
     return best?.address ?? null
@@ -43,6 +51,32 @@ export class Survivors {
   canElect(set: SyncSet, own: string | null): boolean {
     this.forgetOld()
     return mostMembers(set, id => id === own || this.byId.get(id)?.report.intact === true)
+  }
+
+  /**
+   * Whether so many members are known to have lost their data that no majority is left, whoever returns.
+   * Known means that they say so, or that a new server answers at their address. Silence proves nothing.
+   */
+  isHalted(own: SyncSet | null, self: Member, hasLost: boolean, callers: readonly Caller[]): boolean {
+    this.forgetOld()
+    const heard = [...this.byId.values()]
+    const set = [own, ...heard.map(({ report }) => report.set)].find(governs)
+    if (!set) return false
+    const isNew = (id: string, known: SyncSet | null): boolean =>
+      !set.members.some(member => member.id === id) && (!governs(known) || known.id === set.id)
+    const blanks = heard
+      .filter(({ report }) => isNew(report.id, report.set))
+      .map(each => nameOf(each.address))
+    for (const { member, set } of callers) if (isNew(member.id, set)) blanks.push(nameOf(member))
+    if (isNew(self.id, own))
+      for (const { report } of heard) blanks.push(nameOf({ host: self.host || report.seen, port: self.port }))
+    return !mostMembers(set, id => {
+      if (id === self.id) return !hasLost
+      const report = this.byId.get(id)?.report
+      return report
+        ? report.lost !== true
+        : !blanks.includes(nameOf(set.members.find(each => each.id === id)!))
+    })
   }
 
   private forgetOld(): void {

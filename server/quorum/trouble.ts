@@ -1,8 +1,18 @@
 /** What is wrong with quorum writes, in words for INFO, the log and NOREPLICAS. */
 
+import type { Code } from '../../shared/health/conditions.ts'
 import { nameOf } from '../peers/address.ts'
 import type { QuorumStatus } from './status.ts'
 import { majority } from './sync-set.ts'
+
+/** The condition of a server that neither leads nor follows a leader with all its data. */
+export function conditionOf({ isHalted, leader, rival, state }: QuorumStatus): Code {
+  if (state === 'isolated' || state === 'outsider') return 'outside-sync-set'
+  if (rival !== null) return 'rival-sync-sets'
+  if (isHalted) return 'possible-loss'
+  if (state === 'forming') return 'sync-set-forming'
+  return state === 'follower' && leader !== null ? 'not-intact' : 'no-leader'
+}
 
 /** Null if nothing is. */
 export function troubleOf(status: QuorumStatus): string | null {
@@ -39,8 +49,9 @@ function troubleOfLeader(status: QuorumStatus): string | null {
   return status.foreignSentinel
 }
 
-/** An error that another server has answered, in brackets; or ''. */
-export function failedLink({ refusal }: QuorumStatus): string {
+/** Why a link to another server fails although that runs, in brackets; or ''. */
+export function failedLink({ expiredAt, refusal }: QuorumStatus): string {
+  if (expiredAt !== null) return ` (TLS with ${nameOf(expiredAt)} fails: a certificate has expired)`
   if (refusal === null) return ''
   const hint = /^NO(AUTH|PERM)/.test(refusal.error) ? ' See masteruser and masterauth on this server.' : ''
   return ` (${nameOf(refusal.address)} answers ${refusal.error}${hint})`

@@ -13,6 +13,7 @@ export const ANSWER_MS = 900
 const AFTER_REFUSAL_MS = 30_000
 /** The thread that reads the replies has other work, so more servers than this take turns. */
 const ASKED_PER_PERIOD = 64
+const NOT_ASKED = 'its turn has not come yet'
 
 /** Wall-clock ms; commands per second; clients; bytes; keys; the age of the backups, seconds. */
 type LoadPoint = [
@@ -52,6 +53,8 @@ interface Watched {
   overheardAt: number
   /** When it refused the login or INFO; 0 if it has answered since. */
   refusedAt: number
+  /** Why it has last failed to answer. */
+  failure: string
   channel: Promise<Channel> | null
 }
 
@@ -61,6 +64,8 @@ export class Sampler {
   private readonly timer = setInterval(() => this.tick(), PERIOD_MS).unref()
   private askedAt = 0
   private ticks = 0
+  /** The questions with which an interest has begun. */
+  private first: Promise<unknown> = Promise.resolve()
 
   /** @param sources returns the servers as they are now */
   constructor(sources: () => Source[]) {
@@ -84,12 +89,25 @@ export class Sampler {
     return this.watched.get(address)?.info ?? null
   }
 
+  /** Resolves when the servers have been asked lately. */
+  async refresh(): Promise<void> {
+    this.noteInterest()
+    await this.first
+  }
+
+  /** Like `info`, with the reason for a lack of it. */
+  answer(address: string): Fields | Error {
+    const failure = this.watched.get(address)?.failure ?? NOT_ASKED
+    const error = new Error(`${address} cannot be asked: ${failure.replace(/\.$/, '')}.`)
+    return this.info(address) ?? (this.isRefused(address) ? Object.assign(error, { isRefusal: true }) : error)
+  }
+
   isRefused(address: string): boolean {
     return (this.watched.get(address)?.refusedAt ?? 0) > 0
   }
 
   private noteInterest(): void {
-    if (Date.now() - this.askedAt > INTEREST_MS) this.tick(true)
+    if (Date.now() - this.askedAt > INTEREST_MS) this.first = Promise.all(this.tick(true))
     this.askedAt = Date.now()
   }
 
@@ -98,7 +116,8 @@ export class Sampler {
     for (const watched of this.watched.values()) hangUp(watched)
   }
 
-  private tick(looked = Date.now() - this.askedAt < INTEREST_MS): void {
+  private tick(looked = Date.now() - this.askedAt < INTEREST_MS): Promise<void>[] {
+    const asked: Promise<void>[] = []
     const sources = new Map(this.sources().map(source => [source.address, source]))
     const turns = Math.ceil(sources.size / ASKED_PER_PERIOD)
     let turn = this.ticks++
@@ -107,7 +126,7 @@ export class Sampler {
       const { aliases = [], overheard } = source
       watched.aliases = aliases
       if (!looked) hangUp(watched)
-      else if (turn++ % turns === 0) void this.ask(watched, source)
+      else if (turn++ % turns === 0) asked.push(this.ask(watched, source))
       if (!looked && overheard === undefined) watched.info = null
       if (!overheard?.info || overheard.at === watched.overheardAt) continue
       watched.overheardAt = overheard.at
@@ -119,6 +138,7 @@ export class Sampler {
       hangUp(watched)
       this.watched.delete(address)
     }
+    return asked
   }
 
   private of(address: string): Watched {
@@ -128,6 +148,7 @@ export class Sampler {
       aliases: [],
       overheardAt: 0,
       refusedAt: 0,
+      failure: NOT_ASKED,
       channel: null,
     }))
   }
@@ -139,10 +160,11 @@ export class Sampler {
     const { channel } = watched
     try {
       const info = await (await channel).ask('INFO')
-      if (isRefusal(info)) throw info
+      if (info instanceof Error) throw info
       if (typeof info === 'string') this.take(watched, info)
     } catch (error) {
       if (isRefusal(error)) watched.refusedAt = Date.now()
+      watched.failure = (error as Error).message
       watched.info = null
       if (watched.channel === channel) hangUp(watched)
     }

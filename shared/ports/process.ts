@@ -7,8 +7,11 @@ export interface Certificate {
   readonly expiresAt: number
 }
 
-/** The certificates in use: shown to clients, shown to other servers, and the CA that expires first. */
-export type Certificates = Readonly<Record<'server' | 'client' | 'ca', Certificate | null>>
+/**
+ * The certificates in use: shown to clients, shown to other servers, the trusted CA that expires first, and
+ * the first to expire of those that vouch for the server's.
+ */
+export type Certificates = Readonly<Record<'server' | 'client' | 'ca' | 'issuer', Certificate | null>>
 
 export interface ProcessInfo {
   pid: number

@@ -1,5 +1,8 @@
 /** The commands that end a stop, as logs, errors and `holdfast status` name them. */
 
+/** For servers that do not answer. They may have all their data, so no command that gives it up is named. */
+export const IF_GONE = 'If they are gone for good, see "Stops that need an operator" in the runbook.'
+
 /** Enough of a node's ID to tell it from the others, and at least what the tools ask for. */
 const ID_SHOWN = 10
 

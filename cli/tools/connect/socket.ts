@@ -1,6 +1,8 @@
 /** Opens a socket within the deadline, and says in one sentence why a connection failed. */
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { EXPIRED } from '../../../shared/health/certificates.ts'
+import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { failureOf } from '../../../shared/io/net/dial.ts'
 import { lookUp } from '../../../shared/io/net/look-up.ts'
 import { Mistake } from '../../mistake.ts'
@@ -48,6 +50,7 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
       const unknownHost = error.syscall === 'getaddrinfo'
       const why = unknownHost ? 'the host name cannot be resolved' : failureOf(error)
       if (!connected) fail(`Cannot connect to ${where}: ${why}.`)
+      else if (EXPIRED.test(error.message)) fail(expired(where, error))
       else if (/WRONG_VERSION|PACKET_LENGTH|ECONNRESET/.test(error.code ?? '')) fail(noTls(why))
       else if (error.code?.startsWith('ERR_SSL')) fail(lost(where, true, false, error).message)
       else fail(`The certificate of ${where} is not trusted (${why}); see --cacert and --sni.`)
@@ -62,9 +65,18 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
   })
 }
 
+/** An alert is the other side's word about our certificate. */
+function expired(where: string, { message }: Error): string {
+  const whose = message.includes('alert')
+    ? `that of --cert, which ${where} refuses`
+    : `that of ${where}, or of its CA`
+  return `A certificate has expired: ${whose}. ${CONDITIONS['certificate-expired'].remedy}`
+}
+
 /** Why a connection ended. One that ends before the first answer usually disagrees about TLS. */
 export function lost(where: string, secure: boolean, answered: boolean, error: Error | null): Mistake {
   const why = error === null ? '' : ` (${failureOf(error)})`
+  if (error !== null && EXPIRED.test(error.message)) return new Mistake(expired(where, error))
   if (answered) return new Mistake(`The connection to ${where} was lost${why}.`)
   const hint = secure
     ? 'it may want a client certificate that it trusts (--cert and --key)'

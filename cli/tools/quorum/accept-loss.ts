@@ -2,6 +2,10 @@
  * `holdfast failover --accept-loss`: makes the server with the latest data the primary, where neither a sync
  * set nor the sentinels can choose one. It refuses whenever waiting would lose less.
  */
+
+import { answerOf, infosOf, unknownPrimary } from '../../../shared/health/observation.ts'
+import { reportOf, type ServerRow } from '../../../shared/health/report.ts'
+import { disputeIn } from '../../../shared/health/sync-set.ts'
 import {
   byLatestData,
   type ServerInfo,
@@ -15,9 +19,7 @@ import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt, sentence } from '../failure.ts'
 import { count, warn } from '../output.ts'
-import { disputeIn } from '../status/quorum-problems.ts'
-import { reportOf, type ServerRow } from '../status/report.ts'
-import { type Asked, answerOf, infosOf, type Survey, unknownPrimary } from '../status/survey.ts'
+import type { Asked, Survey } from '../status/survey.ts'
 import { awaitLook, obstacleToServing, surveyOne } from './deployment.ts'
 import { foundWith } from './found.ts'
 

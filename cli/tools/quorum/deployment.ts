@@ -1,8 +1,9 @@
 /** What the tools for quorum writes share: one deployment, and waiting for a change in it. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { answerOf, isSameServer } from '../../../shared/health/observation.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Target } from '../connect/target.ts'
-import { answerOf, isSameServer, type Survey, surveyAll } from '../status/survey.ts'
+import { type Survey, surveyAll } from '../status/survey.ts'
 
 const POLL_MS = 100
 

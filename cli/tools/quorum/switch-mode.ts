@@ -2,13 +2,15 @@
  * `holdfast quorum-writes`: changes the mode of a deployment while it serves. The primary decides, and
  * refuses a mode that it cannot keep; the rest only makes the configuration files agree.
  */
+
+import { answerOf } from '../../../shared/health/observation.ts'
 import { Mistake } from '../../mistake.ts'
 import { Session } from '../connect/session.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes, sentence } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { print, warn } from '../output.ts'
-import { answerOf, type Survey } from '../status/survey.ts'
+import type { Survey } from '../status/survey.ts'
 import { awaitLook, surveyOne } from './deployment.ts'
 
 type Servers = Survey['servers']

@@ -1,5 +1,6 @@
 /** Makes a change on all servers: through one if they share it, else on each, with its file. */
 
+import { answerOf } from '../../../shared/health/observation.ts'
 import { revertNote } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { parsePairs } from '../connect/fields.ts'
@@ -7,7 +8,6 @@ import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt, exitCodes, Refused } from '../failure.ts'
 import { warn } from '../output.ts'
-import { answerOf } from '../status/survey.ts'
 import { refuseHazards } from './hazards.ts'
 import type { Members } from './members.ts'
 

@@ -1,14 +1,15 @@
 /** The users and directives that each server has, and how they differ. */
 import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import { comparable } from '../../../shared/acl/words.ts'
+import { answerOf } from '../../../shared/health/observation.ts'
+import { type Problem, problem } from '../../../shared/health/verdict.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Fields, parsePairs, product } from '../connect/fields.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
 import { warn } from '../output.ts'
-import { type Problem, warning } from '../status/problem.ts'
-import { type Asked, answerOf } from '../status/survey.ts'
+import type { Asked } from '../status/survey.ts'
 
 type Values = ReadonlyMap<string, string | undefined>
 type Reader = (session: Session) => Promise<Values>
@@ -96,7 +97,11 @@ function ofUser([name, variants]: [string, Variant[]]): Problem[] {
     const part = permissions(rules ?? '') === permissions(model!) ? 'passwords' : 'rules'
     const what =
       rules === undefined ? `exists on ${at}, but not on ${on}` : `has other ${part} on ${on} than on ${at}`
-    return [warning('users-differ', servers[0]!, `The user ${name} ${what}; see "holdfast user --help".`)]
+    return [
+      problem('users-differ', servers[0]!, `The user ${name} ${what};`, {
+        remedy: 'see "holdfast user --help".',
+      }),
+    ]
   })
 }
 
@@ -107,5 +112,5 @@ function ofDirective([name, all]: [string, Variant[]]): Problem[] {
     .map(([value, servers]) => `${value || 'empty'} on ${servers.join(', ')}`)
     .join(', but ')
   const remedy = name === 'shared-config' ? '' : `; run "holdfast config set ${name} <value>"`
-  return [warning('settings-differ', variants[1]![1][0]!, `${name} is ${values}${remedy}.`)]
+  return [problem('settings-differ', variants[1]![1][0]!, `${name} is ${values}${remedy}.`, { remedy: '' })]
 }

@@ -1,4 +1,6 @@
 /** All processes of a deployment, whether the target names its sentinels, a cluster or one of its servers. */
+
+import { answerOf } from '../../../shared/health/observation.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { infoOf } from '../../cluster/report.ts'
 import type { ClusterView } from '../../cluster/view.ts'
@@ -9,7 +11,7 @@ import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
 import { surveyOne } from '../quorum/deployment.ts'
-import { type Asked, answerOf, type Survey } from '../status/survey.ts'
+import type { Asked, Survey } from '../status/survey.ts'
 
 export interface Members {
   /** Their INFO; a primary is the first. */

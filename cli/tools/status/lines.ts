@@ -1,9 +1,10 @@
 /** The parts of the text of `status` that deployments with sentinels and clusters have in common. */
+
+import type { ReplicaRow, ServerRow } from '../../../shared/health/report.ts'
+import type { Problem } from '../../../shared/health/verdict.ts'
 import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
 import { spelled } from '../../hints.ts'
 import { count, size } from '../output.ts'
-import type { Problem } from './problem.ts'
-import type { ReplicaRow, ServerRow } from './report.ts'
 
 export function headline(name: string, problems: readonly Problem[]): string {
   return `${name}: ${problems.length === 0 ? 'healthy' : count(problems.length, 'problem')}`

@@ -1,6 +1,10 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { deploymentVerdict } from '../../../shared/health/deployment.ts'
+import type { LagLimits } from '../../../shared/health/observation.ts'
+import { type Report, reportOf } from '../../../shared/health/report.ts'
+import type { Problem } from '../../../shared/health/verdict.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
 import { type ClusterReport, clusterReport, describeCluster } from '../../cluster/report.ts'
@@ -16,9 +20,6 @@ import { driftProblems } from '../settings/holdings.ts'
 import { serversOf } from '../settings/members.ts'
 import { describeBackup } from './backups.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
-import type { LagLimits, Problem } from './problem.ts'
-import { problemsOf } from './problems.ts'
-import { type Report, reportOf } from './report.ts'
 import { type Survey, surveyAll } from './survey.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
@@ -104,7 +105,7 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
   const drifts = await Promise.all(surveys.map(({ servers }) => driftProblems(servers, target)))
   const deployments = surveys.map((survey, at) => {
     const report = reportOf(survey)
-    const problems = [...problemsOf(survey, report, limits), ...drifts[at]!]
+    const problems = [...deploymentVerdict(survey, limits).problems, ...drifts[at]!]
     return {
       ...report,
       replicas: report.replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1)),

@@ -3,24 +3,15 @@
  * target names lead to the other sentinels, and all of them to the servers.
  */
 
-import type { ServerInfo } from '../../../shared/replication/sync-set-summary.ts'
+import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
 import { findSentinels, namesOf } from '../connect/locate.ts'
+import type { Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
-
-/** What one sentinel says about one primary. */
-export interface View {
-  readonly info: Fields
-  readonly primary: Fields
-  readonly replicas: readonly Fields[]
-  readonly sentinels: readonly Fields[]
-  /** The error of SENTINEL CKQUORUM, if it has one. */
-  readonly noQuorum: string | null
-}
 
 export interface Asked<T> {
   readonly address: Address
@@ -28,31 +19,22 @@ export interface Asked<T> {
   readonly answer: T | Mistake
 }
 
-export interface Survey {
-  readonly name: string
+export interface Survey extends Observation {
   readonly sentinels: readonly Asked<View>[]
-  /** The view with the newest configuration. */
-  readonly newest: View
-  /** Their INFO; the primary of the newest view is the first. */
   readonly servers: readonly Asked<Fields>[]
 }
 
-export function answerOf<T>({ answer }: Asked<T>): T | null {
-  return answer instanceof Mistake ? null : answer
-}
-
-export function infosOf({ servers }: Survey): ServerInfo[] {
-  return servers.map(server => ({ address: server.where, info: answerOf(server) }))
-}
-
-/** A primary that the sentinels do not know, though a server that they know has its stream. */
-export function unknownPrimary({ servers }: Survey): string | undefined {
-  const infos = servers.map(answerOf).filter(info => info !== null)
-  const linked = infos.filter(info => info.master_link_status === 'up')
-  if (infos.some(info => info.role === 'master')) return undefined
-  return linked
-    .map(info => addressText(addressIn({ ip: info.master_host, port: info.master_port })))
-    .find(address => !servers.some(({ where }) => where === address))
+/** The INFO of a server. Of one that reports no conditions, also what else they are derived from. */
+export async function examine(session: Questioner): Promise<Fields> {
+  const info = await session.info()
+  if (info.health_status !== undefined) return info
+  const [tls, least] = await Promise.all([
+    attempt(session.info('tls')),
+    info.min_slaves_good_slaves === undefined
+      ? []
+      : attempt(session.ask('CONFIG', 'GET', 'min-replicas-to-write')),
+  ])
+  return { ...info, ...(tls instanceof Mistake ? {} : tls), ...parsePairs(least) }
 }
 
 export async function surveyAll(target: Target): Promise<Survey[]> {
@@ -90,7 +72,7 @@ async function survey(name: string, seeds: Address[], missing: Address[], target
   const rows = [newest, ...views].flatMap(({ primary, replicas }) => [primary, ...replicas])
   // Redis's sentinels take a backup in progress for a replica on port 0.
   const addresses = rows.map(addressIn).filter(({ port }) => port > 0)
-  const askAll = (all: Address[]) => askEach(all, 'server', target, session => session.info())
+  const askAll = (all: Address[]) => askEach(all, 'server', target, examine)
   const known = await askAll(addresses)
   // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
   const primary = answerOf(known[0]!) ?? {}
@@ -103,24 +85,18 @@ async function survey(name: string, seeds: Address[], missing: Address[], target
   return { name, sentinels, newest, servers: distinct([...known, ...answering], info => info.run_id) }
 }
 
-/** Whether two rows of SENTINEL mean one process: a sentinel may know it by name, another by address. */
-export function isSameServer(a: Fields, b: Fields): boolean {
-  return (
-    (a.ip === b.ip && a.port === b.port) || (Boolean(a.runid) && a.runid === b.runid && a.port === b.port)
-  )
-}
-
 async function viewOf(session: Session, name: string): Promise<View> {
-  const [primary, replicas, sentinels, quorum, info] = await Promise.all([
+  const [primary, replicas, sentinels, quorum, info, health] = await Promise.all([
     session.ask('SENTINEL', 'MASTER', name),
     session.ask('SENTINEL', 'SLAVES', name),
     session.ask('SENTINEL', 'SENTINELS', name),
     session.errorOf('SENTINEL', 'CKQUORUM', name),
     // The users of applications may often run only the commands above.
     attempt(session.info()),
+    attempt(session.info('health')),
   ])
   return {
-    info: info instanceof Mistake ? {} : info,
+    info: info instanceof Mistake ? {} : { ...info, ...(health instanceof Mistake ? {} : health) },
     primary: parsePairs(primary),
     replicas: parseRows(replicas),
     sentinels: parseRows(sentinels),

@@ -27,7 +27,8 @@ const panels = [
   }),
   series({
     title: 'Log that waits for the store',
-    description: 'At backup-buffer-size it is given up, and the history has a gap until the next snapshot.',
+    description:
+      'Half of backup-buffer-size goes on to the spool. When both are full it is given up, and the history has a gap until the next snapshot.',
     unit: 'bytes',
     queries: [[of('holdfast_backup_buffer_bytes'), '{{instance}}']],
   }),

@@ -1,8 +1,8 @@
 /** The topology page that the nodes of a cluster serve: the overall state, slots, shards, plots and events. */
 import { render } from 'preact'
+import { count } from '../../../shared/health/words.ts'
 import {
   type Cluster,
-  count,
   isOnline,
   membersOf,
   nameOf,
@@ -10,7 +10,6 @@ import {
   rangeText,
   SLOT_COUNT,
   toldOf,
-  verdictOf,
 } from './cluster.ts'
 import { AskToken } from './dialogs.tsx'
 import type { Latest } from './history.ts'
@@ -18,23 +17,24 @@ import { bytes, timeOfDay } from './numbers.ts'
 import { Plots } from './plot.tsx'
 import { usePolling } from './polling.ts'
 import { ShardPanel } from './shards.tsx'
-import { askCluster, askClusterEvents, askReports, STALE_MS } from './source.ts'
+import { askCluster, askClusterEvents, askClusterVerdict, askReports, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
+import { silence } from './verdict.ts'
+
+const SILENT = silence(
+  'This node does not answer',
+  'What you see below is old. Every other node serves this page too.',
+)
 
 function Page() {
   const [{ state, plotted, latest, at, locked }, look] = usePolling(() =>
-    Promise.all([askCluster(), askReports(), askClusterEvents()]),
+    Promise.all([askCluster(), askReports(), askClusterEvents(), askClusterVerdict()]),
   )
-  const [cluster = null, reports = {}, changes = []] = state ?? []
+  const [cluster = null, reports = {}, changes = [], verdict = SILENT] = state ?? []
   const events = changes.map(toldOf)
   const refusing = Object.values(reports).filter(({ refused }) => refused).length
   const stale = cluster !== null && Date.now() - at > STALE_MS
-  const silent = {
-    level: 'bad',
-    title: 'This node does not answer',
-    detail: 'What you see below is old. Every other node serves this page too.',
-  } as const
   return (
     <>
       <header class="top">
@@ -49,7 +49,7 @@ function Page() {
       {locked === '' && cluster === null && <p class="panel">Asking the node …</p>}
       {locked === '' && cluster !== null && (
         <main class={stale ? 'stale' : ''}>
-          <Summary verdict={stale ? silent : verdictOf(cluster, reports)} name="cluster" />
+          <Summary verdict={stale ? SILENT : verdict} name="cluster" usual={usualOf(cluster)} />
           <Slots cluster={cluster} latest={latest} />
           {refusing > 0 && (
             <p class="panel refused">
@@ -64,6 +64,7 @@ function Page() {
                 shard={shard}
                 colour={colourOf(at)}
                 reports={reports}
+                verdict={verdict}
                 latest={latest}
                 own={cluster.my_id}
               />
@@ -83,6 +84,11 @@ function Page() {
       )}
     </>
   )
+}
+
+function usualOf(cluster: Cluster): string {
+  const all = `${count(cluster.shards.length, 'shard')} and ${count(nodesOf(cluster).length, 'node')} serve all slots.`
+  return cluster.moves.length > 0 ? `${all} Slots are moving.` : all
 }
 
 /** Shards are in the order of their slots, so a colour outlasts a failover. */

@@ -1,6 +1,6 @@
-/** A node's replies below /api/v1/cluster, and their meaning for an operator. */
+/** A node's replies below /api/v1/cluster. */
 import type { Told } from './event-words.ts'
-import type { Verdict } from './topology.ts'
+import { stopOf, type Verdict } from './verdict.ts'
 
 export interface ClusterNode {
   id: string
@@ -26,10 +26,7 @@ export interface Cluster {
 }
 
 /** What the nodes say about themselves, by their names. */
-export type Reports = Record<
-  string,
-  { refused: boolean; link_up: boolean | null; quorum_state: string | null }
->
+export type Reports = Record<string, { refused: boolean }>
 
 export interface ClusterEvent {
   id: number
@@ -50,10 +47,6 @@ export const nodesOf = ({ shards }: Cluster): ClusterNode[] => shards.flatMap(me
 export const slotCount = ({ slots }: Shard): number =>
   slots.reduce((sum, [first, last]) => sum + last - first + 1, 0)
 
-export function count(n: number, one: string): string {
-  return `${n.toLocaleString('en-US')} ${one}${n === 1 ? '' : 's'}`
-}
-
 const STATES = {
   online: '',
   disconnected: 'not connected',
@@ -61,60 +54,20 @@ const STATES = {
   failed: 'has failed',
 }
 
-const LEADERLESS = ['forming', 'candidate', 'isolated', 'outsider']
+const UNLINKED = ['link-down', 'syncing', 'sync-refused', 'replica-diverged']
 
 /** '' if nothing is known to be wrong. */
-export function troubleOf(node: ClusterNode, isReplica: boolean, reports: Reports): string {
-  const report = reports[nameOf(node)]
+export function troubleOf(node: ClusterNode, isReplica: boolean, { problems }: Verdict): string {
   if (!isOnline(node)) return STATES[node.health]
-  if (isReplica) return report?.link_up === false ? 'not connected to the primary' : ''
-  return LEADERLESS.includes(report?.quorum_state ?? '') ? 'takes no writes' : ''
+  const own = problems.filter(({ address }) => address === nameOf(node))
+  if (!isReplica) return stopOf(own)
+  return own.some(({ code }) => UNLINKED.includes(code)) ? 'not connected to the primary' : ''
 }
 
 /** The replicas to which the primary can hand over, the furthest first. */
-export function heirsOf({ slots, primary, replicas }: Shard, reports: Reports): ClusterNode[] {
+export function heirsOf({ slots, primary, replicas }: Shard, verdict: Verdict): ClusterNode[] {
   if (slots.length === 0 || !isOnline(primary)) return []
-  return replicas.filter(node => troubleOf(node, true, reports) === '').sort((a, b) => b.offset - a.offset)
-}
-
-export function verdictOf(cluster: Cluster, reports: Reports): Verdict {
-  const bad = (title: string, detail: string): Verdict => ({ level: 'bad', title, detail })
-  const warning = (title: string, detail: string): Verdict => ({ level: 'warning', title, detail })
-  const names = (nodes: ClusterNode[]): string => nodes.map(nameOf).join(', ')
-  const shards = cluster.shards.filter(({ slots }) => slots.length > 0)
-  const unassigned = SLOT_COUNT - shards.reduce((sum, shard) => sum + slotCount(shard), 0)
-  const headless = shards.filter(({ primary }) => !isOnline(primary)).map(({ primary }) => primary)
-  const away = nodesOf(cluster).filter(node => !isOnline(node))
-  const alone = shards.filter(({ replicas }) => !replicas.some(isOnline)).map(({ primary }) => primary)
-  if (shards.length === 0) return warning('No cluster yet', '"holdfast cluster create" assigns the slots.')
-  if (unassigned > 0) return bad('Slots without an owner', `No node has ${count(unassigned, 'slot')}.`)
-  if (headless.length > 0) {
-    const effect = cluster.serving ? 'Its slots wait for a failover' : 'This node refuses all requests'
-    return bad('A primary does not answer', `${names(headless)}. ${effect}.`)
-  }
-  if (!cluster.serving)
-    return bad('The cluster is down', 'This node refuses requests until it has a majority.')
-  if (LEADERLESS.includes(cluster.quorum_state)) {
-    return bad("This node's shard takes no writes", 'Its sync set has no leader; "holdfast status" says why.')
-  }
-  const stopped = shards.map(({ primary }) => primary).filter(node => troubleOf(node, false, reports) !== '')
-  if (stopped.length > 0)
-    return bad('A shard takes no writes', `${names(stopped)}; "holdfast status" says why.`)
-  if (away.length > 0) return warning('A node does not answer', `${names(away)}. All slots are served.`)
-  const unlinked = shards
-    .flatMap(({ replicas }) => replicas)
-    .filter(node => troubleOf(node, true, reports) !== '')
-  if (unlinked.length > 0) return warning('A replica has no link to its primary', `${names(unlinked)}.`)
-  if (alone.length > 0) return warning('No failover is possible', `There is no replica of ${names(alone)}.`)
-  if (shards.length < 3 && cluster.quorum_writes === 'no') {
-    return warning(
-      'No failover is possible',
-      'The primaries of fewer than three shards cannot elect a replica.',
-    )
-  }
-  const nodes = count(nodesOf(cluster).length, 'node')
-  const detail = `${count(shards.length, 'shard')} and ${nodes} serve all slots.`
-  return { level: 'good', title: cluster.moves.length > 0 ? 'Slots are moving' : 'All is well', detail }
+  return replicas.filter(node => troubleOf(node, true, verdict) === '').sort((a, b) => b.offset - a.offset)
 }
 
 const TONES: Record<string, Told['tone']> = { silent: 'bad', back: 'good', failover: 'good' }

@@ -1,6 +1,7 @@
 /** The topology page: a sentence with the overall state, then the servers, the plots and the events. */
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { count } from '../../../shared/health/words.ts'
 import { AskToken } from './dialogs.tsx'
 import { type Told, told } from './event-words.ts'
 import type { Latest, Plotted } from './history.ts'
@@ -8,10 +9,11 @@ import { timeOfDay } from './numbers.ts'
 import { Plots } from './plot.tsx'
 import { usePolling } from './polling.ts'
 import { Handover, QuorumWrites, Sentinels, Servers } from './servers.tsx'
-import { askSyncSets, askTopology, followEvents, STALE_MS } from './source.ts'
+import { askSyncSets, askTopology, askVerdicts, followEvents, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
-import { type Master, type SyncSet, verdictOf } from './topology.ts'
+import type { Master, SyncSet } from './topology.ts'
+import { silence, type Verdict } from './verdict.ts'
 
 /** Calls `look` after each event. */
 function useEvents(look: () => void): Told[] {
@@ -28,7 +30,7 @@ function useEvents(look: () => void): Told[] {
 
 function Page() {
   const [{ state, plotted, latest, at, locked }, look] = usePolling(() =>
-    Promise.all([askTopology(), askSyncSets()]),
+    Promise.all([askTopology(), askSyncSets(), askVerdicts()]),
   )
   const topology = state?.[0] ?? null
   const sets = new Map(Object.entries(state?.[1] ?? {}))
@@ -37,6 +39,7 @@ function Page() {
   const [asking, ask] = useState(false)
   const masters = topology?.masters ?? []
   const master = masters.find(({ name }) => name === chosen) ?? masters[0]
+  const verdict = new Map(Object.entries(state?.[2] ?? {})).get(master?.name ?? '') ?? SILENT
   const stale = topology !== null && Date.now() - at > STALE_MS
   return (
     <>
@@ -63,11 +66,13 @@ function Page() {
       {locked === '' && master !== undefined && (
         <main class={stale ? 'stale' : ''}>
           <Summary
-            verdict={stale ? SILENT : verdictOf(master, topology!.tilt, sets.get(master.name))}
+            verdict={stale ? SILENT : verdict}
+            usual={`${count(master.replicas.length, 'replica')} in step, ${count(master.sentinels.length + 1, 'sentinel')} on watch.`}
             name={master.name}
           />
           <View
             master={master}
+            verdict={verdict}
             set={sets.get(master.name)}
             plotted={plotted}
             latest={latest}
@@ -82,14 +87,11 @@ function Page() {
   )
 }
 
-const SILENT = {
-  level: 'bad',
-  title: 'This sentinel does not answer',
-  detail: 'What you see below is old.',
-} as const
+const SILENT = silence('This sentinel does not answer', 'What you see below is old.')
 
 interface ViewGiven {
   master: Master
+  verdict: Verdict
   set: SyncSet | undefined
   plotted: Plotted
   latest: Latest
@@ -99,13 +101,13 @@ interface ViewGiven {
   onFailOver: () => void
 }
 
-function View({ master, set, plotted, latest, events, own, onFailOver }: ViewGiven) {
+function View({ master, verdict, set, plotted, latest, events, own, onFailOver }: ViewGiven) {
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
   return (
     <>
-      <Servers master={master} set={set} now={latest} addresses={addresses} onFailOver={onFailOver} />
+      <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
       {set !== undefined && <QuorumWrites set={set} />}
       <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
       <div class="below">

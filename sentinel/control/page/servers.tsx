@@ -4,20 +4,12 @@ import { FailOverButton, FailOverDialog } from './dialogs.tsx'
 import type { LagPoint, Latest } from './history.ts'
 import { bytes } from './numbers.ts'
 import { failOver } from './source.ts'
-import {
-  COUNTING,
-  isAway,
-  isDown,
-  type Level,
-  type Master,
-  type Node,
-  type Replica,
-  type SyncSet,
-} from './topology.ts'
+import { COUNTING, isAway, isDown, type Master, type Node, type Replica, type SyncSet } from './topology.ts'
+import { type Level, stopOf, type Verdict } from './verdict.ts'
 
 interface Given {
   master: Master
-  set: SyncSet | undefined
+  verdict: Verdict
   now: Latest
   /** In the order of their colours. */
   addresses: readonly string[]
@@ -34,18 +26,17 @@ export function Sign({ level }: { level: Level }) {
   )
 }
 
-export function Servers({ master, set, now, addresses, onFailOver }: Given) {
+export function Servers({ master, verdict, now, addresses, onFailOver }: Given) {
   const { replicas } = master
-  const down = master.status !== 'ok'
-  const stopped = set !== undefined && set.state !== 'serving' && set.state !== 'pending'
+  const stop = stopOf(verdict.problems) || (master.status === 'ok' ? '' : 'does not answer')
   const busy = master.failover_state !== 'none'
   return (
     <section class="servers" aria-label="Servers">
       <Server
         node={master}
         part="Primary"
-        level={down || stopped ? 'bad' : 'good'}
-        state={stopped ? 'takes no writes' : down ? 'does not answer' : 'takes writes'}
+        level={stop === '' ? 'good' : 'bad'}
+        state={stop || 'takes writes'}
         now={now}
         addresses={addresses}
       >

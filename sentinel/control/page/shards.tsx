@@ -1,8 +1,8 @@
 /** Shows a shard of a cluster with its nodes, and asks before its failover. */
 import { useState } from 'preact/hooks'
+import { count } from '../../../shared/health/words.ts'
 import {
   type ClusterNode,
-  count,
   heirsOf,
   isOnline,
   nameOf,
@@ -16,6 +16,7 @@ import { FailOverButton, FailOverDialog } from './dialogs.tsx'
 import type { Latest } from './history.ts'
 import { Facts, paceOf, Sign } from './servers.tsx'
 import { promote } from './source.ts'
+import type { Verdict } from './verdict.ts'
 
 interface Given {
   shard: Shard
@@ -23,16 +24,17 @@ interface Given {
   /** The ID of the node that serves the page. */
   own: string
   reports: Reports
+  verdict: Verdict
   latest: Latest
 }
 
-export function ShardPanel({ shard, colour, own, reports, latest }: Given) {
+export function ShardPanel({ shard, colour, own, reports, verdict, latest }: Given) {
   const { slots, primary, replicas } = shard
   const [asking, ask] = useState(false)
-  const heirs = heirsOf(shard, reports)
+  const heirs = heirsOf(shard, verdict)
   const row = (node: ClusterNode) => {
     const isReplica = node !== primary
-    const trouble = troubleOf(node, isReplica, reports)
+    const trouble = troubleOf(node, isReplica, verdict)
     const level = trouble === '' ? 'good' : 'bad'
     const now = isOnline(node) && !reports[nameOf(node)]?.refused ? latest[nameOf(node)] : undefined
     return (
@@ -49,7 +51,7 @@ export function ShardPanel({ shard, colour, own, reports, latest }: Given) {
   const ranges = slots.slice(0, 4).map(rangeText).join(', ')
   return (
     <>
-      <section class={`panel server shard ${troubleOf(primary, false, reports) === '' ? 'good' : 'bad'}`}>
+      <section class={`panel server shard ${troubleOf(primary, false, verdict) === '' ? 'good' : 'bad'}`}>
         <header>
           <i class="dot" style={{ background: slots.length === 0 ? 'var(--wire)' : colour }} />
           <h2>

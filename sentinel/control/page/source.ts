@@ -4,6 +4,7 @@ import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
 import { shortenPods } from './pod-names.ts'
 import type { SyncSet, Topology } from './topology.ts'
+import type { Verdict } from './verdict.ts'
 
 export const PERIOD_MS = 1000
 /** Without a reply for this many ms, a page warns that it may be out of date. */
@@ -63,6 +64,10 @@ export const askCluster = (): Promise<Cluster> => ask('/cluster')
 export const askReports = (): Promise<Reports> => ask('/cluster/reports')
 
 export const askClusterEvents = (): Promise<ClusterEvent[]> => ask('/cluster/events')
+
+export const askVerdicts = (): Promise<Record<string, Verdict>> => ask('/health')
+
+export const askClusterVerdict = (): Promise<Verdict> => ask('/cluster/health')
 
 export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-sets')
 

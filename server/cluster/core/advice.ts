@@ -3,7 +3,7 @@
  * when the outage has lasted longer than a failover takes, and decides nothing.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { giveUpShards, hostAndPort } from '../../../shared/replication/remedies.ts'
+import { giveUpShards, hostAndPort, IF_GONE } from '../../../shared/replication/remedies.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { type ClusterState, type Member, NEVER, type Place } from './state.ts'
 
@@ -24,6 +24,12 @@ export function advise(state: ClusterState): void {
 /** For clients, with the port that they use. */
 export function whereIs({ ip, tcpPort, tlsPort }: Place): string {
   return hostAndPort(ip || '127.0.0.1', tcpPort || tlsPort)
+}
+
+/** Whether another node answers at the address of this primary, and of each of its silent replicas. */
+export function isEmptied(primary: Member): boolean {
+  const isDisplaced = (node: Member): boolean => node.displacedFrom !== null && node.has(NodeFlag.noAddress)
+  return isDisplaced(primary) && [...primary.replicas].every(node => isDisplaced(node) || !node.isFailing)
 }
 
 function adviceOf(state: ClusterState): string {
@@ -56,10 +62,14 @@ function adviceOnLost(state: ClusterState, lost: readonly Member[]): string {
     here,
     lost.map(({ id }) => id),
   )
+  if (lost.every(isEmptied)) {
+    const what = `a blank node answers in the place of the ${primaries} ${who}, and no replica has taken over`
+    return `${what}. Bring the data back; if that is impossible, run "${command}".`
+  }
   if (state.peers().every(({ pongReceived }) => pongReceived === NEVER)) {
     const moved = `if they have new addresses, run "holdfast cluster fix ${here},<their addresses>"`
-    return `no other node has answered since the start. Start them; ${moved}; if they are lost, "${command}".`
+    return `no other node has answered since the start. Start them; ${moved}. ${IF_GONE}`
   }
   const what = `no replica has taken over from the ${primaries} ${who}`
-  return `${what}. Bring ${them} back with the data; if that is impossible, run "${command}".`
+  return `${what}. Bring ${them} back with the data, or wait for nodes that are busy. ${IF_GONE}`
 }

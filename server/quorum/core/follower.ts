@@ -246,6 +246,7 @@ export class Follower {
       leading: false,
       asynchronous: false,
       intact: durability.intact,
+      ...(this.hasLost && { lost: true as const }),
       dataEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
@@ -253,5 +254,11 @@ export class Follower {
       leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,
     }
+  }
+
+  /** Whether this member may lack writes that it has confirmed, with all its data loaded. */
+  get hasLost(): boolean {
+    const { ctx, durability } = this
+    return governs(ctx.state.set) && !durability.intact && !ctx.facts.isLoading()
   }
 }

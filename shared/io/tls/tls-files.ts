@@ -10,6 +10,7 @@ import { systemReason } from '../disk/config-files.ts'
 import { failureOf } from '../net/dial.ts'
 import { elementsOf, subjectHash } from './subject-hash.ts'
 
+const CHAIN_MAX = 10
 const FILE_MAX_BYTES = 16 * 1024 * 1024
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]*(?:-----END [A-Z0-9 ]+-----)?/g
 const DH_PARAMETERS = /-----BEGIN (?:X9\.42 )?DH PARAMETERS-----([^-]*)-----END /
@@ -121,6 +122,26 @@ export class TlsFiles {
 export function summaryOf(pem: Buffer | string): Certificate {
   const { serialNumber, validToDate } = certificatesIn(Buffer.from(pem))[0]!.parsed
   return { serial: serialNumber, expiresAt: validToDate.getTime() }
+}
+
+/**
+ * The first to expire of a chain's intermediates and of its CA. A bundle may hold CAs that have expired and
+ * vouch for nobody, or one CA twice after its renewal; those do not count.
+ */
+export function issuerOf(chain: Buffer | string, authorities: readonly string[]): Certificate | null {
+  const [own, ...intermediates] = certificatesIn(Buffer.from(chain))
+  const trusted = authorities.map(pem => certificatesIn(Buffer.from(pem))[0]!)
+  const path: Certificate[] = []
+  for (let last = own!; path.length < CHAIN_MAX; ) {
+    const { parsed } = last
+    const [issuer] = [...trusted, ...intermediates]
+      .filter(each => parsed.checkIssued(each.parsed))
+      .sort((a, b) => b.parsed.validToDate.getTime() - a.parsed.validToDate.getTime())
+    if (issuer === undefined || issuer.pem === last.pem) break
+    path.push(summaryOf(issuer.pem))
+    last = issuer
+  }
+  return path.sort((a, b) => a.expiresAt - b.expiresAt)[0] ?? null
 }
 
 /** @throws unless there is a certificate, and all are intact */

@@ -4,7 +4,7 @@ import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { lowerCase, trim, wordsOf } from '../../bytes/ascii.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import type { Certificates } from '../../ports/process.ts'
-import { explained, summaryOf, TlsFiles } from './tls-files.ts'
+import { explained, issuerOf, summaryOf, TlsFiles } from './tls-files.ts'
 
 const VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'] as const
 const SWITCHES = ['SSL_OP_NO_TLSv1', 'SSL_OP_NO_TLSv1_1', 'SSL_OP_NO_TLSv1_2', 'SSL_OP_NO_TLSv1_3'] as const
@@ -107,6 +107,7 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
         server: summaryOf(common.cert),
         client: asClient === common ? null : summaryOf(asClient.cert),
         ca: ca.map(summaryOf).sort((a, b) => a.expiresAt - b.expiresAt)[0] ?? null,
+        issuer: issuerOf(common.cert, ca),
       },
       warnings: files.warnings,
       withDirectoriesReread: () => make(new TlsFiles(false)),

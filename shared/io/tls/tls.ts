@@ -10,6 +10,8 @@ import type { Server as NetServer } from 'node:net'
 import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
+import { certificateFindings } from '../../health/certificates.ts'
+import { CONDITIONS } from '../../health/conditions.ts'
 import type { Log } from '../../ports/log.ts'
 import type { Certificates } from '../../ports/process.ts'
 import { TIMER_MAX } from '../timers.ts'
@@ -17,6 +19,8 @@ import { checkComplete, type Material, pathsOf, readMaterial, type TlsPaths } fr
 
 /** A change of these directives leaves the certificates as they were read. */
 const WITHOUT_RELOAD = ['tls-port', 'tls-auth-clients', 'tls-auth-clients-user', 'tls-auto-reload-interval']
+
+const REMINDER_MS = 6 * 3_600_000
 
 interface Loaded {
   readonly paths: TlsPaths
@@ -35,6 +39,7 @@ export class Tls {
   /** Null while nothing uses TLS. */
   private loaded: Loaded | null
   private timer: NodeJS.Timeout | undefined
+  private reminder: NodeJS.Timeout | undefined
   /** Why changed files could not be used at the last attempt; it is logged once. */
   private failure: string
 
@@ -44,6 +49,7 @@ export class Tls {
     this.ports = new Set()
     this.loaded = null
     this.timer = undefined
+    this.reminder = undefined
     this.failure = ''
     const current = (): Material => this.current()
     this.asClient = {
@@ -99,8 +105,19 @@ export class Tls {
       for (const warning of loaded.material.warnings) this.log.warning(warning)
       for (const port of this.ports) port.setSecureContext(loaded.material.options)
     }
+    const isNew = loaded !== this.loaded
     this.loaded = loaded
     this.failure = ''
+    if (isNew) this.remind()
+  }
+
+  /** Logs a certificate that expires soon, now and a few times a day. */
+  private remind(): void {
+    clearTimeout(this.reminder)
+    if (this.loaded === null) return
+    for (const { code, detail } of certificateFindings(this.certificates, Date.now()))
+      this.log.warning(`TLS: ${detail}. ${CONDITIONS[code].remedy}`)
+    this.reminder = setTimeout(() => this.remind(), REMINDER_MS).unref()
   }
 
   /** Certificates are usually renewed every few weeks, in the same files. */

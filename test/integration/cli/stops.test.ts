@@ -75,7 +75,10 @@ test.concurrent('all servers come back on other ports; then none can be promoted
   expect((await holdfast(...relocate)).code).toBe(0)
 
   await moved[1].kill9()
-  const accept = await named(() => sentinel.output, 'failover --accept-loss')
+  await expect.poll(() => sentinel.output, PATIENCE).toContain('no replica can be promoted')
+  // Only the operator knows that the primary will not return.
+  expect(sentinel.output + (await holdfast('status', at(sentinel))).out).not.toContain('accept-loss')
+  const accept = ['failover', at(sentinel), '--accept-loss']
   expect(await holdfast(...accept)).toMatchObject({ code: 0, out: expect.stringContaining(at(moved[0])) })
   expect(await ask(moved[0], 'SET again 1')).toBe('OK')
 })

@@ -64,7 +64,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   await shown('.refused').toContain('The figures of 1 node are missing')
 
   for (const replica of await last.replicas()) await replica.kill()
-  await shown('.summary').toMatch(/A shard takes no writes|A primary does not answer/)
+  await shown('.summary').toMatch(/The sync set has no leader|The primary is down|The cluster is down/)
   expect(await page.getByRole('button', { name: 'Fail over …' }).last().isDisabled()).toBe(true)
   await page.emulateMedia({ colorScheme: 'dark' })
   await page.setViewportSize({ width: 360, height: 740 })

@@ -28,19 +28,21 @@ async function seen() {
 
 const WELL = { readyz: 200, servingz: 200, reason: 'loaded', refused: 0, paused: 0 }
 
-async function expectRefusal(code, readyz = 503) {
+async function expectRefusal(code) {
   expect(await say('SET k w')).toMatch(new RegExp(`^-${code} `))
-  expect(await seen()).toEqual({ ...WELL, readyz, reason: expect.stringMatching(`^${code} `), refused: 1 })
+  expect(await seen()).toEqual({
+    ...WELL,
+    readyz: 503,
+    reason: expect.stringMatching(`^${code} `),
+    refused: 1,
+  })
   expect(await say('EXISTS k')).toBe(':1')
 }
 
-test.each([
-  ['noeviction', 503],
-  ['volatile-lru', 200],
-])('over maxmemory with %s and no key that expires', async (policy, readyz) => {
+test.each(['noeviction', 'volatile-lru'])('over maxmemory with %s and no key that expires', async policy => {
   await say('SET k v')
   await say(`CONFIG SET maxmemory-policy ${policy} maxmemory 1`)
-  await expectRefusal('OOM', readyz)
+  await expectRefusal('OOM')
   expect(await say('DEL k')).toBe(':1')
   await say('CONFIG SET maxmemory 0')
   expect(await seen()).toEqual(WELL)
@@ -69,7 +71,7 @@ test('after a failed save', async () => {
 
 test('at maxclients', async () => {
   await say('CONFIG SET maxclients 1')
-  expect(await seen()).toEqual(WELL)
+  expect(await seen()).toEqual({ ...WELL, readyz: 503, reason: 'all 1 of maxclients are in use' })
   await say('CONFIG SET maxclients 100')
 })
 

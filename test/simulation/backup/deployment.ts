@@ -1,7 +1,7 @@
 /* A deployment with a precious key, whose history outgrows its limit within seconds. */
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
-import { backupProblems } from '../../../cli/tools/status/backups.ts'
+import { backupFindings } from '../../../shared/health/backups.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'
 import { restored } from './restored.ts'
@@ -30,7 +30,8 @@ export function deployment(config = SMALL, count = 1) {
   world.run(1500)
   return {
     ...{ trio, world, servers, primary, ask, info, folder, churn, store: world.store },
-    problems: server => [...backupProblems('it', info(server))].map(({ code }) => code),
+    problems: server =>
+      [...backupFindings(info(server), server.node.server.keyspace.state.now)].map(({ code }) => code),
     precious: async (atMs = LATEST, more = {}) =>
       stringAt(await restored(world, atMs, { folder: folder(), ...more }), 'precious'),
     bytes: () => [...world.store.objects.values()].reduce((sum, { length }) => sum + length, 0),

@@ -74,17 +74,20 @@ test.each([
   expect(it.ask(it.owner(KEY)!, `GET ${KEY}`)).toBe(ONE)
 })
 
-test('a shard that is gone is named, with the command that gives it up, once the stop has lasted', () => {
+test('a shard that is silent is named, without a command that gives it up, once the stop has lasted', () => {
   const it = new Scene(3)
   const [other] = it.b
-  const command = `"holdfast cluster fix ${other.host}:${PORT} --accept-loss ${idOf(it.a[0]).slice(0, 10)}"`
+  const advice = `no replica has taken over from the primary ${it.a[0].host}:${PORT}`
   for (const server of it.a) server.kill()
   it.until(() => !clusterOf(other).topology.isUp)
   expect(it.ask(other, `GET ${KEY}`)).toBe('-CLUSTERDOWN The cluster is down')
   it.world.run(5000)
   expect(it.ask(other, `GET ${KEY}`)).toMatch(/^-CLUSTERDOWN The cluster is down: /)
-  expect(it.ask(other, `GET ${KEY}`)).toContain(command)
-  expect(it.world.trace.filter(line => line.includes(command))).toHaveLength(1)
+  expect(it.ask(other, `GET ${KEY}`)).toContain(advice)
+  expect(it.world.trace.join()).not.toContain('accept-loss')
+  expect(
+    it.world.trace.filter(line => line.includes(advice) && line.includes(` ${other.host} `)),
+  ).toHaveLength(1)
   it.heal()
   it.world.run(100)
   expect(clusterOf(other).topology.advice).toBe('')

@@ -6,6 +6,7 @@ import { listAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
+import { byNodes, VerdictChecker } from '../checkers/verdict.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { commandsWith } from '../cluster/commands.ts'
@@ -49,6 +50,8 @@ export class ShardRun {
   private readonly losses: Losses
   /** By shard. */
   private readonly damage: Damage[]
+  /** By list. */
+  private readonly verdicts: VerdictChecker[]
   private clients: SlotClient[] = []
   private healedAfterMs = 0
 
@@ -65,6 +68,14 @@ export class ShardRun {
     this.shards = shards
     this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
     this.losses = new Losses(this.allLists)
+    this.verdicts = this.lists.map(
+      list =>
+        new VerdictChecker(
+          () => byNodes(shards.servers, slotOf(list)),
+          this.journal.operations,
+          each => each.list === list || each.list === largeListOf(list),
+        ),
+    )
     const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
     this.damage = shards.keys.map(
       (_, shard) =>
@@ -186,6 +197,7 @@ export class ShardRun {
     const { shards } = this
     this.operator.attend(waitedMs)
     await shards.world.pass(STEP_MS)
+    for (const each of this.verdicts) each.check(shards.world.time.now)
     for (const [shard, damage] of this.damage.entries()) damage.look(shards.leaderOf(shard) ?? null)
   }
 

@@ -9,6 +9,7 @@ import { count } from '../checkers/excuses.ts'
 import { difference, illness } from '../checkers/health.ts'
 import { type AcceptedLoss, checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
+import { bySentinels, VerdictChecker } from '../checkers/verdict.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
@@ -45,6 +46,7 @@ export class QuorumRun extends Run {
   private readonly history = new History()
   private readonly lists: readonly string[]
   private readonly losses: Losses
+  private readonly verdicts: VerdictChecker
   private lastAcceptAt = 0
 
   constructor(plan: QuorumPlan, hooks: Hooks) {
@@ -54,6 +56,7 @@ export class QuorumRun extends Run {
     this.deployment = deployment
     this.lists = plan.documents ? [...LISTS, ...applianceSite(deployment).tags.map(witnessKeyOf)] : LISTS
     this.losses = new Losses(this.lists)
+    this.verdicts = new VerdictChecker(() => bySentinels(deployment), this.history.operations)
     const group = {
       servers: () => deployment.servers,
       syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
@@ -122,6 +125,7 @@ export class QuorumRun extends Run {
     const { deployment, history } = this
     const { world } = deployment
     world.run(STEP_MS)
+    this.verdicts.check(world.time.now)
     const { latest } = history
     const serving = latest !== null && world.time.now - latest.completedAt < SERVING_MS ? latest.server : null
     this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)

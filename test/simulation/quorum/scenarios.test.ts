@@ -1,14 +1,14 @@
 /* What clients and operators see of quorum writes, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
-import { ofQuorumWrites } from '../../../cli/tools/status/quorum-problems.ts'
+import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
 import { Trio } from './trio.ts'
 
 const NO_QUORUM =
-  '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members with their data; ' +
-  'if that is impossible, run "holdfast cli 10.0.1.1:6379 quorum accept-loss".'
+  '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members, or wait for those that ' +
+  'are busy: that loses nothing. If they are gone for good, see "Stops that need an operator" in the runbook.'
 
 describe('without a quorum', () => {
   test('an applied write ends with a closed connection, later ones are refused, and INFO answers', () => {

@@ -55,6 +55,7 @@ export abstract class Host {
   pauses = 0
   readonly world: Surroundings
   protected life: Life | null = null
+  private isClockHeld = false
 
   constructor(world: Surroundings, host: string) {
     this.world = world
@@ -88,6 +89,14 @@ export abstract class Host {
     this.life?.pause(ms)
   }
 
+  /** For a checker that calls the process's code: its readings do not advance the clock. */
+  unnoticed<T>(look: () => T): T {
+    this.isClockHeld = true
+    const seen = look()
+    this.isClockHeld = false
+    return seen
+  }
+
   protected beginLife(): Life {
     if (this.isRunning) throw new Error(`${this.host} is running`)
     this.world.network.plugIn(this.host)
@@ -116,7 +125,11 @@ export abstract class Host {
       clock: {
         wallMs: () => Math.floor(this.wallUs() / 1000),
         wallUs: () => this.wallUs(),
-        monotonicUs: () => (lastUs = Math.max((uptimeMs + world.time.now) * 1000, lastUs + US_PER_READING)),
+        monotonicUs: () => {
+          const us = Math.max((uptimeMs + world.time.now) * 1000, lastUs + US_PER_READING)
+          if (!this.isClockHeld) lastUs = us
+          return us
+        },
       },
       timers: life,
       random: new SeededRandom(world.random.below(2 ** 31)),

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { Mistake } from '../../../cli/mistake.ts'
 import { Refused } from '../../../cli/tools/failure.ts'
-import { isModeKnown, serverRow } from '../../../cli/tools/status/report.ts'
+import { isModeKnown, serverRow } from '../../../shared/health/report.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 
 const ANSWERS = {

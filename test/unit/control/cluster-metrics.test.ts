@@ -1,10 +1,10 @@
 /** The metrics and probes of cluster nodes, which run on virtual time. */
 import { Registry } from 'prom-client'
 import { expect, test } from 'vitest'
-import { conditionOf, serverReadiness, serverServing } from '../../../server/info/readiness.ts'
 import { SECTIONS } from '../../../server/info/sections.ts'
 import { Subject } from '../../../server/info/subject.ts'
 import { scrape } from '../../../shared/control/scrape.ts'
+import { readinessOf, servingOf } from '../../../shared/health/verdict.ts'
 import { clusterOf, idOf, Shards } from '../../simulation/cluster/shards.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
 import { parseExposition } from './exposition.ts'
@@ -70,10 +70,7 @@ test('open slots, and migrations by their outcome', async () => {
 })
 
 test('while the cluster is down its nodes are not ready but get clients; one without slots gets none', async () => {
-  const probes = (server: Machine) => [
-    serverReadiness(conditionOf(look(server))),
-    serverServing(look(server)),
-  ]
+  const probes = (server: Machine) => [readinessOf(look(server).checkup), servingOf(look(server).checkup)]
   expect(probes(first)).toMatchObject([{ ready: true }, { ready: true }])
   shards.isolate(third)
   shards.until(() => !clusterOf(first).topology.isUp && !clusterOf(replica).topology.isUp)

@@ -1,8 +1,8 @@
 /** The control plane's routes: probes by role, the token, one error shape, opening and closing the port. */
 import { connect } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
-import { type Condition, serverReadiness } from '../../../server/info/readiness.ts'
 import { type Control, createControl } from '../../../shared/control/control.ts'
+import { type Finding, readinessOf } from '../../../shared/health/verdict.ts'
 import {
   accessOf,
   ask,
@@ -61,56 +61,33 @@ test('healthz: 503 when the process says it is not well', async () => {
   expect(await get(control, '/healthz')).toMatchObject({ status: 503, json: { status: 'stuck' } })
 })
 
-const LINK = {
-  host: 'h',
-  port: 1,
-  lastIoSecondsAgo: 0,
-  syncInProgress: false,
-  offset: 1,
-  readOnly: true,
-  divergedAt: null,
-}
-const PRIMARY: Condition = {
-  outsideQuorum: null,
-  clusterDown: false,
-  role: 'master',
-  loading: false,
-  shuttingDown: false,
-  writesRefused: null,
-  paused: 'nothing',
-  servesStale: true,
-  primary: null,
-}
-const REPLICA: Condition = { ...PRIMARY, role: 'slave', primary: { ...LINK, linkUp: true } }
-
-test.each<[string, Condition, true | string]>([
-  ['a primary that takes writes', PRIMARY, true],
-  ['one that loads', { ...PRIMARY, loading: true }, 'loading the dataset in memory'],
-  ['one that ends', { ...PRIMARY, shuttingDown: true }, 'shutting down'],
-  ['one that refuses writes', { ...PRIMARY, writesRefused: 'NOREPLICAS' }, 'NOREPLICAS'],
-  ['one whose writes wait', { ...PRIMARY, paused: 'writes' }, 'writes are paused'],
-  ['one that is not elected', { ...PRIMARY, outsideQuorum: 'candidate' }, 'candidate'],
-  ['a replica in step', REPLICA, true],
-  ['one that does not count yet', { ...REPLICA, outsideQuorum: 'not caught up' }, 'not caught up'],
-  ['a replica where clients cannot write', { ...REPLICA, writesRefused: 'READONLY', paused: 'writes' }, true],
+test.each<[string, string, Finding[], true | string]>([
+  ['a primary that takes writes', 'master', [], true],
+  ['one that loads', 'master', [{ code: 'loading', detail: 'loading' }], 'loading'],
+  ['one that ends', 'master', [{ code: 'shutting-down', detail: 'shutting down' }], 'shutting down'],
+  ['one that refuses writes', 'master', [{ code: 'save-failed', detail: '', refusal: 'MISCONF' }], 'MISCONF'],
+  ['one that goes on without saves', 'master', [{ code: 'save-failed', detail: '', refusal: null }], true],
+  ['one whose writes wait', 'master', [{ code: 'writes-paused', detail: 'paused' }], 'paused'],
+  ['one that is not elected', 'master', [{ code: 'no-leader', detail: 'candidate' }], 'candidate'],
+  ['one with a warning', 'master', [{ code: 'certificate-expiring', detail: 'soon' }], true],
+  ['a replica in step', 'slave', [], true],
   [
-    'a replica without a link',
-    { ...REPLICA, primary: { ...LINK, linkUp: false } },
-    'link with MASTER is down',
+    'one that does not count yet',
+    'slave',
+    [{ code: 'not-intact', detail: 'not caught up' }],
+    'not caught up',
   ],
   [
-    'one that answers nothing then',
-    { ...REPLICA, servesStale: false, primary: { ...LINK, linkUp: false } },
-    "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
+    'a replica where clients cannot write',
+    'slave',
+    [{ code: 'aof-failed', detail: '', refusal: 'MISCONF' }],
+    true,
   ],
-  [
-    'a replica in its first sync',
-    { ...REPLICA, primary: { ...LINK, linkUp: false, syncInProgress: true } },
-    'MASTER <-> REPLICA sync in progress',
-  ],
-])('readiness of %s', (_, condition, expected) => {
-  const { ready, reason, role } = serverReadiness(condition)
-  expect([role, ready || reason]).toEqual([condition.role, expected])
+  ['a replica without a link', 'slave', [{ code: 'link-down', detail: 'no link' }], 'no link'],
+  ['a replica in its first sync', 'slave', [{ code: 'syncing', detail: 'sync' }], 'sync'],
+])('readiness of %s', (_, role, findings, expected) => {
+  const found = readinessOf({ role, findings, state: 'well' })
+  expect([found.role, found.ready || found.reason]).toEqual([role, expected])
 })
 
 test('readyz?role= answers for that role', async () => {
@@ -170,9 +147,10 @@ test('servingz: a replica gets clients while it answers reads with the data of i
 
   network.unplug(0)
   network.run(70_000)
-  expect(await probes()).toEqual([503, 200])
+  const reason = async () => (await get(onReplica, '/readyz')).json.reason
+  expect([await probes(), await reason()]).toEqual([[503, 200], 'link with MASTER is down'])
   replica.ask('CONFIG SET replica-serve-stale-data no')
-  expect(await probes()).toEqual([503, 503])
+  expect([await probes(), await reason()]).toEqual([[503, 503], expect.stringMatching(/^MASTERDOWN /)])
   replica.ask('CONFIG SET replica-serve-stale-data yes', 'CLIENT PAUSE 1000 ALL')
   expect(await probes()).toEqual([503, 503])
 

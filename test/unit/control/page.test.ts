@@ -1,78 +1,9 @@
-/** The topology page: its texts for a state and for an event, and its plots. */
+/** The topology page: its texts for an event, and its plots. */
 import { expect, test } from 'vitest'
 import { told } from '../../../sentinel/control/page/event-words.ts'
 import { aligned, nothingPlotted, withPoints } from '../../../sentinel/control/page/history.ts'
 import { bytes, short } from '../../../sentinel/control/page/numbers.ts'
 import { shortenPods } from '../../../sentinel/control/page/pod-names.ts'
-import { type Master, type SyncSet, verdictOf } from '../../../sentinel/control/page/topology.ts'
-
-const peer = (port: number, ...flags: string[]) => ({ address: `10.0.0.1:${port}`, run_id: `${port}`, flags })
-const replica = (port: number, ...flags: string[]) => {
-  return { ...peer(port, ...flags), offset: 1, priority: 100, link_up: true }
-}
-const WELL: Master = {
-  ...peer(6379, 'master'),
-  name: 'm',
-  status: 'ok',
-  quorum: 2,
-  ckquorum: { ok: true, message: '' },
-  config_epoch: 1,
-  failover_state: 'none',
-  silent_milliseconds: 100,
-  replicas: [replica(6380), replica(6381)],
-  sentinels: [peer(26380), peer(26381)],
-}
-const [one, other] = WELL.replicas as [Master['replicas'][0], Master['replicas'][0]]
-
-test.each<[string, string, Partial<Master>]>([
-  ['good', 'All is well', {}],
-  ['warning', 'Failing over', { failover_state: 'select_slave', status: 'odown' }],
-  ['bad', 'The primary is down', { status: 'odown' }],
-  ['bad', 'The primary does not answer', { status: 'sdown' }],
-  ['bad', 'No failover is possible', { ckquorum: { ok: false, message: 'NOQUORUM' } }],
-  ['warning', 'There is no replica', { replicas: [] }],
-  ['warning', 'A replica is missing', { replicas: [one, replica(6381, 's_down')] }],
-  ['bad', 'No replica follows', { replicas: [one, other].map(each => ({ ...each, link_up: false })) }],
-  ['warning', 'A sentinel is missing', { sentinels: [peer(26380), peer(26381, 's_down')] }],
-])('%s: %s', (level, title, change) => {
-  expect(verdictOf({ ...WELL, ...change }, false)).toMatchObject({ level, title })
-})
-
-const members = (...states: string[]) => states.map((state, at) => ({ address: `10.0.0.1:${at}`, state }))
-const SERVING: SyncSet = {
-  mode: 'receipt',
-  state: 'serving',
-  trouble: null,
-  generation: 1,
-  epoch: 1,
-  members: members('leader', 'online', 'online'),
-  needed: 2,
-  commit_offset: 1,
-  lease_milliseconds: 900,
-  wait_milliseconds: 0.2,
-}
-const FAILING: Partial<Master> = { failover_state: 'wait_promotion', status: 'odown' }
-
-test.each<[string, Partial<SyncSet>, Partial<Master>]>([
-  ['All is well', {}, {}],
-  ['The sync set is not complete', { members: members('leader', 'online', 'syncing') }, {}],
-  ['Writes are still asynchronous', { state: 'pending', members: [], trouble: 'few' }, {}],
-  ['Writes wait for a sync set', { state: 'forming', members: [], trouble: 'few' }, {}],
-  ['The servers have no leader', { state: 'leaderless', members: members('intact', 'intact', 'intact') }, {}],
-  ['Failing over', { state: 'leaderless', members: members('down', 'intact', 'intact') }, FAILING],
-  ['Writes have no quorum', { state: 'leaderless', members: members('down', 'down', 'intact') }, FAILING],
-  [
-    'Writes have stopped',
-    { state: 'halted', members: members('not-intact', 'not-intact', 'intact') },
-    FAILING,
-  ],
-])('with quorum writes: %s', (title, set, master) => {
-  expect(verdictOf({ ...WELL, ...master }, false, { ...SERVING, ...set }).title).toBe(title)
-})
-
-test('a sentinel in TILT says so before all that it may be wrong about', () => {
-  expect(verdictOf({ ...WELL, status: 'sdown' }, true).title).toBe('This sentinel is in TILT')
-})
 
 test.each([
   ['+sdown slave 10.0.0.2:6379 10.0.0.2 6379 @ m 10.0.0.1 6379', 'Replica 10.0.0.2:6379 does not answer'],

@@ -8,11 +8,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, alertRule } from '../../../grafana/source/build.ts'
+import { CONDITIONS, SENTINEL_CODES, SERVER_CODES } from '../../../shared/health/conditions.ts'
 import { grafanaDirectory, ruleFiles } from '../../support/dashboard-files.ts'
 import { type AlertCase, alertCases as commonCases, flat } from './alert-cases.ts'
 import { clusterCases, healthyCluster, leaderlessShard } from './cluster-cases.ts'
 
-const alertCases = { ...commonCases, ...clusterCases }
+const conditionCases = Object.fromEntries(
+  (['disk-stalled', 'writes-stalled', 'certificate-expiring', 'certificate-expired'] as const).map(code => {
+    const { alert, cause } = CONDITIONS[code]
+    const series = (value: number) => ({ [`holdfast_condition{@,code="${code}"}`]: flat(value) })
+    return [
+      alert,
+      { series: series(1), quiet: series(0), at: '6m', labels: { code }, summary: `${cause}: a:1 of JOB` },
+    ]
+  }),
+)
+const alertCases = { ...commonCases, ...clusterCases, ...conditionCases }
 const alerts = alertGroups.flatMap(group => group.rules)
 let directory: string
 
@@ -65,6 +76,14 @@ function inputsOf([name, given]: [string, AlertCase]) {
 
 test('every alert has its case', () => {
   expect(Object.keys(alertCases).toSorted()).toEqual(alerts.map(({ name }) => name).toSorted())
+})
+
+test('each condition that a process can report as critical has an alert', () => {
+  const rows = [...SERVER_CODES, ...SENTINEL_CODES].map(code => CONDITIONS[code])
+  const wanted = rows
+    .filter(({ severity, alert }) => severity !== 'warning' || alert)
+    .map(({ alert }) => alert)
+  expect(alerts.map(({ name }) => name)).toEqual(expect.arrayContaining(wanted))
 })
 
 function expectToPass(tests: object[]): void {

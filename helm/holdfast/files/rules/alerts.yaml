@@ -122,6 +122,48 @@ groups:
           summary: "{{ $value | humanizePercentage }} of replies of {{ $labels.instance }} are errors"
           description: "Clients get errors in numbers; the dashboard shows which."
           runbook_url: "docs/runbook.md#holdfasterrorreplies"
+  - name: "holdfast-conditions"
+    rules:
+      - alert: "HoldfastDiskStalled"
+        expr: "holdfast_condition{code=\"disk-stalled\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "A disk does not answer: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Repair the disk or its mount; if it is that of the primary, run \"holdfast failover\"."
+          runbook_url: "docs/runbook.md#holdfastdiskstalled"
+      - alert: "HoldfastWritesStalled"
+        expr: "holdfast_condition{code=\"writes-stalled\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "Writes are not confirmed: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Look for replicas that are busy, or have a slow disk or network."
+          runbook_url: "docs/runbook.md#holdfastwritesstalled"
+      - alert: "HoldfastCertificateExpiring"
+        expr: "holdfast_condition{code=\"certificate-expiring\"} == 1"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "A certificate expires within 30 days: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Replace the file, which is read within a minute; after init, \"holdfast init --renew\" makes new ones."
+          runbook_url: "docs/runbook.md#holdfastcertificateexpiring"
+      - alert: "HoldfastCertificateExpired"
+        expr: "holdfast_condition{code=\"certificate-expired\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "A certificate has expired: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Replace the file, which is read within a minute; after init, \"holdfast init --renew\" makes new ones."
+          runbook_url: "docs/runbook.md#holdfastcertificateexpired"
   - name: "holdfast-performance"
     rules:
       - alert: "HoldfastEventLoopLate"

@@ -1,11 +1,9 @@
-/** A survey as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
-import { type SyncSetSummary, summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
-import { Mistake } from '../../mistake.ts'
-import { addressText } from '../connect/address.ts'
-import { addressIn, type Fields, hasFlag, keyCount, listedReplicas, product } from '../connect/fields.ts'
-import { Refused } from '../failure.ts'
+/** An observation as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
+import { type SyncSetSummary, summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { type BackupRow, backupRow } from './backups.ts'
-import { type Asked, answerOf, infosOf, type Survey } from './survey.ts'
+import { type Fields, hasFlag, keyCount, listedReplicas, product } from './fields.ts'
+import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
+import { runsUnseen } from './process.ts'
 
 export interface ServerRow {
   readonly address: string
@@ -64,14 +62,15 @@ export function isModeKnown(set: SyncSetSummary | null, rows: readonly ServerRow
   return rows.some(({ role }) => role !== null) && rows.every(({ state }) => state !== 'unknown')
 }
 
-export function reportOf(survey: Survey): Report {
+export function reportOf(survey: Observation): Report {
   const { name, newest, servers } = survey
   const sentinels = survey.sentinels.map(sentinel => sentinelRow(survey, sentinel))
   const known = newest.sentinels.length + 1
   const configured = Number(newest.primary.quorum)
   const needed = Math.max(configured, Math.floor(known / 2) + 1)
   const down = newest.sentinels.filter(isDown).length
-  const usable = Math.min(known - down, sentinels.filter(({ state }) => state !== 'down').length)
+  const up = sentinels.filter(({ state }) => state !== 'down').length + (survey.unasked ?? 0)
+  const usable = Math.min(known - down, up)
   const primary = serverRow(servers[0]!, seenIn(newest.primary))
   const replicas = servers.slice(1).map(server => {
     const row = rowAt(newest.replicas, server.where)
@@ -96,7 +95,7 @@ export function isDown(row: Fields): boolean {
 }
 
 export function rowAt(rows: readonly Fields[], where: string): Fields | undefined {
-  return rows.find(row => addressText(addressIn(row)) === where)
+  return rows.find(row => whereIn(row) === where)
 }
 
 function numberOf(text: string | undefined): number | null {
@@ -115,11 +114,11 @@ function seenIn(row: Fields): Seen {
 }
 
 export function serverRow(
-  { where: address, answer: info }: Asked<Fields>,
+  { where: address, answer: info }: Heard<Fields>,
   seen: Seen | undefined,
 ): ServerRow {
-  if (info instanceof Mistake) {
-    const state = !(info instanceof Refused) && (seen === undefined || seen.isDown) ? 'down' : 'unknown'
+  if (info instanceof Error) {
+    const state = !runsUnseen(info) && (seen === undefined || seen.isDown) ? 'down' : 'unknown'
     return { address, role: null, state, version: null, keys: null, offset: null }
   }
   return {
@@ -134,8 +133,8 @@ export function serverRow(
 }
 
 export function replicaRow(
-  server: Asked<Fields>,
-  itsPrimary: Asked<Fields>,
+  server: Heard<Fields>,
+  itsPrimary: Heard<Fields>,
   seen: Seen | undefined,
   priority: number | null,
 ): ReplicaRow {
@@ -169,13 +168,13 @@ function linkOf(info: Fields | null, seen: Seen | undefined): ReplicaRow['link']
   return info.master_sync_in_progress === '1' ? 'syncing' : 'down'
 }
 
-function sentinelRow({ newest }: Survey, sentinel: Survey['sentinels'][number]): SentinelRow {
+function sentinelRow({ newest }: Observation, sentinel: Observation['sentinels'][number]): SentinelRow {
   const { where: address, answer: view } = sentinel
-  if (view instanceof Mistake) {
+  if (view instanceof Error) {
     const seen = rowAt(newest.sentinels, address)
     return {
       address,
-      state: !(view instanceof Refused) && (seen === undefined || isDown(seen)) ? 'down' : 'unknown',
+      state: !runsUnseen(view) && (seen === undefined || isDown(seen)) ? 'down' : 'unknown',
       version: null,
       primary: null,
     }
@@ -184,6 +183,6 @@ function sentinelRow({ newest }: Survey, sentinel: Survey['sentinels'][number]):
     address,
     state: view.info.sentinel_tilt === '1' ? 'tilt' : 'up',
     version: view.info.run_id === undefined ? null : product(view.info),
-    primary: addressText(addressIn(view.primary)),
+    primary: whereIn(view.primary),
   }
 }

@@ -1,16 +1,13 @@
 /** What is wrong with quorum writes, and what to do about it. */
 
-import {
-  byLatestData,
-  type ServerInfo,
-  type SyncSetSummary,
-} from '../../../shared/replication/sync-set-summary.ts'
-import { shellWord } from '../../hints.ts'
-import { keyCount } from '../connect/fields.ts'
-import { Refused } from '../failure.ts'
-import { count } from '../output.ts'
-import { critical, type Problems, warning } from './problem.ts'
-import { answerOf, type Survey } from './survey.ts'
+import { IF_GONE } from '../replication/remedies.ts'
+import { byLatestData, type ServerInfo, type SyncSetSummary } from '../replication/sync-set-summary.ts'
+import { acceptingWith } from './conditions.ts'
+import { keyCount } from './fields.ts'
+import { answerOf, infosOf, type Observation } from './observation.ts'
+import { runsUnseen } from './process.ts'
+import { type Problems, problem } from './verdict.ts'
+import { count, shellWord } from './words.ts'
 
 /** Why a member confirms no writes, by its state. */
 const ABSENCES = new Map([
@@ -47,7 +44,7 @@ export function replacedBackup(server: string, path: string): string {
 
 /** @param accept the command that accepts a loss */
 export function* ofQuorumWrites(
-  { servers }: Pick<Survey, 'servers'>,
+  { servers }: Pick<Observation, 'servers'>,
   set: SyncSetSummary | null,
   accept = 'holdfast failover --accept-loss',
 ): Problems {
@@ -57,57 +54,60 @@ export function* ofQuorumWrites(
   const primary = answerOf(servers[0]!)
   const named = (wanted: string) => members.filter(each => each.state === wanted).map(each => each.address)
   // A server that refuses to be asked may be the leader.
-  if (state !== 'serving' && servers.some(({ answer }) => answer instanceof Refused)) return
-  const dispute = disputeIn(servers.map(server => ({ address: server.where, info: answerOf(server) })))
-  if (dispute !== null) yield critical('rival-sync-sets', null, dispute)
+  if (state !== 'serving' && servers.some(({ answer }) => answer instanceof Error && runsUnseen(answer)))
+    return
+  const dispute = disputeIn(infosOf({ servers }))
+  if (dispute !== null) yield problem('rival-sync-sets', null, dispute, { remedy: '' })
   else if (state === 'serving') yield* whileServing(servers, set)
   else if (state === 'pending') {
-    yield warning('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)
+    yield problem('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)
   } else if (state === 'forming') {
-    const what = `Writes are refused until there is a sync set: ${trouble}`
     const isSmall = trouble?.includes('quorum-min-servers') || primary?.quorum_absent_servers
-    const remedy = isSmall ? ` Start the other servers; if there are none, run "${accept}".` : ''
-    yield critical('sync-set-forming', where, `${what}.${remedy}`)
+    const facts = `Writes are refused until there is a sync set: ${trouble}.`
+    yield problem('sync-set-forming', where, facts, isSmall ? {} : { remedy: '' })
   } else if (primary?.role === 'master' && primary.quorum_state === undefined) {
     const what = `The primary ${where} has quorum writes off, but other servers have a sync set`
     const holders = servers.filter(server => Number(answerOf(server)?.quorum_generation) > 0)
     const commands = holders.map(server => `"holdfast cli ${server.where} quorum leave"`)
-    const remedy = `If the primary has the right data, run ${commands.join(' and ')}`
-    yield critical('stale-sync-set', where, `${what}, and do not follow it. ${remedy}.`)
+    const remedy = `If the primary has the right data, run ${commands.join(' and ')}.`
+    yield problem('stale-sync-set', where, `${what}, and do not follow it.`, { remedy })
   } else if (state === 'halted') {
-    const what = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes`
-    yield critical('possible-loss', null, `${what}. "${accept}" goes on with the latest data that is left.`)
+    const facts = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes.`
+    const remedy = acceptingWith(accept)
+    yield problem('possible-loss', null, facts, { remedy })
   } else {
     const down = named('down')
     const lacking = down.length > 0 && named('intact').length + named('loading').length < needed
-    const remedy = lacking ? ` Start ${down.join(', ')}; if that is impossible, run "${accept}".` : ''
+    const remedy = lacking
+      ? `Start ${down.join(', ')}, or wait if they are busy: that loses nothing. ${IF_GONE}`
+      : ''
     const why = trouble === null ? '' : `: ${trouble}`
-    yield critical(
-      'no-leader',
-      null,
-      `Writes have stopped, because the sync set has no leader${why}.${remedy}`,
-    )
+    yield problem('no-leader', null, `Writes have stopped, because the sync set has no leader${why}.`, {
+      remedy,
+    })
   }
 }
 
-function* whileServing(servers: Survey['servers'], set: SyncSetSummary): Problems {
+function* whileServing(servers: Observation['servers'], set: SyncSetSummary): Problems {
   const { members, needed, leader, trouble } = set
   const missing = members.filter(({ state }) => ABSENCES.has(state))
   const left = `${members.length - missing.length} of ${members.length} confirm writes, and ${needed} must`
-  if (trouble !== null) yield warning('sync-set-trouble', leader, `The leader ${leader} says: ${trouble}.`)
+  if (trouble !== null)
+    yield problem('sync-set-trouble', leader, `The leader ${leader} says: ${trouble}.`, { remedy: '' })
   for (const { address, state } of missing) {
-    yield warning('member-missing', address, `The member ${address} ${ABSENCES.get(state)}; ${left}.`)
+    yield problem('member-missing', address, `The member ${address} ${ABSENCES.get(state)}; ${left}.`)
   }
   for (const server of servers) {
     const info = answerOf(server)
     const { where } = server
     if (info?.quorum_replaced_backup)
-      yield warning('backup-replaced', where, replacedBackup(where, info.quorum_replaced_backup))
+      yield problem('backup-replaced', where, replacedBackup(where, info.quorum_replaced_backup), {
+        remedy: '',
+      })
     if (info?.quorum_state !== 'follower' || info.loading === '1') continue
     if (info.quorum_trouble)
-      yield warning('sync-set-trouble', where, `${where} says: ${info.quorum_trouble}.`)
-    else if (info.quorum_intact === '0') {
-      yield warning('not-intact', where, `${where} does not count in elections until it has caught up.`)
-    }
+      yield problem('sync-set-trouble', where, `${where} says: ${info.quorum_trouble}.`, { remedy: '' })
+    else if (info.quorum_intact === '0')
+      yield problem('not-intact', where, `${where} does not count in elections.`)
   }
 }

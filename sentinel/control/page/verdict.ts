@@ -1,0 +1,25 @@
+/** The verdict as the API answers it. The pages judge nothing themselves. */
+import { rowOf } from '../../../shared/health/conditions.ts'
+import { type Verdict as Judged, type Problem, stopsWrites } from '../../../shared/health/verdict.ts'
+
+export type Verdict = Pick<Judged, 'status' | 'title' | 'problems'>
+export type Level = 'good' | 'warning' | 'bad'
+
+export const LEVELS: Record<Verdict['status'], Level> = {
+  healthy: 'good',
+  warning: 'warning',
+  critical: 'bad',
+}
+
+/** For a page whose own process has fallen silent. */
+export function silence(title: string, message: string): Verdict {
+  return { status: 'critical', title, problems: [{ severity: 'critical', code: '', address: null, message }] }
+}
+
+/** What writes meet under these problems; '' if they succeed. */
+export function stopOf(problems: readonly Problem[]): string {
+  const stop = problems.find(stopsWrites)
+  if (stop === undefined) return ''
+  if (stop.code === 'max-clients') return 'takes no new clients'
+  return rowOf(stop.code)!.writes === 'delayed' ? 'keeps writes waiting' : 'takes no writes'
+}

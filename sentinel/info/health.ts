@@ -1,0 +1,68 @@
+/** What a sentinel finds in itself, and what it has seen of a deployment. */
+import { certificateFindings } from '../../shared/health/certificates.ts'
+import { type Fields, hasFlag, parsePairs } from '../../shared/health/fields.ts'
+import { type Observation, type View, whereIn } from '../../shared/health/observation.ts'
+import type { Checkup, Finding } from '../../shared/health/verdict.ts'
+import type { Certificates } from '../../shared/ports/process.ts'
+import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
+import type { Instance, Master, SentinelState } from '../core/types.ts'
+
+function lackOfQuorum(state: SentinelState, name: string): string | null {
+  return (ckquorum(state, name) as { error?: string }).error ?? null
+}
+
+export function checkupOf(
+  state: SentinelState,
+  certificates: Certificates | null | undefined,
+  wallMs: number,
+): Checkup {
+  const findings: Finding[] = certificateFindings(certificates, wallMs)
+  if (state.masters.size === 0) findings.push({ code: 'unmonitored', detail: 'no master is monitored' })
+  for (const name of state.masters.keys()) {
+    const lack = lackOfQuorum(state, name)
+    if (lack !== null) findings.push({ code: 'no-quorum', detail: `${name}: ${lack}` })
+  }
+  if (state.tilt) findings.push({ code: 'tilt', detail: 'it watches, and does not act' })
+  return { role: 'sentinel', findings, state: `${state.masters.size} monitored, quorum can be reached` }
+}
+
+interface Sources {
+  /** This sentinel: host:port, and the fields of its INFO health. */
+  readonly where: string
+  readonly info: Fields
+  readonly now: number
+  readonly infoOf: (server: Instance) => Fields | Error
+}
+
+/** As `holdfast status` would find it, if it could ask no other sentinel. */
+export function observe(
+  state: SentinelState,
+  master: Master,
+  { where, info, now, infoOf }: Sources,
+): Observation {
+  const rowOf = (instance: Instance): Fields => parsePairs(fieldsOf(state, master, instance, now))
+  const replicas = [...master.replicas.values()]
+  const newest: View = {
+    info: { ...info, sentinel_tilt: state.tilt ? '1' : '0' },
+    primary: rowOf(master.primary),
+    replicas: replicas.map(rowOf),
+    sentinels: [...master.sentinels.values()].map(rowOf),
+    noQuorum: lackOfQuorum(state, master.name),
+  }
+  const silent = newest.sentinels.filter(row => hasFlag(row, 's_down'))
+  // From the promotion on, clients are sent to the replica.
+  const named = replicas.find(each => whereIn(rowOf(each)) === whereIn(newest.primary)) ?? master.primary
+  return {
+    name: master.name,
+    newest,
+    sentinels: [
+      { where, answer: newest },
+      ...silent.map(row => ({ where: whereIn(row), answer: new Error('It does not answer this one.') })),
+    ],
+    unasked: newest.sentinels.length - silent.length,
+    servers: [named, ...replicas.filter(each => each !== named)].map(server => ({
+      where: whereIn(rowOf(server)),
+      answer: infoOf(server),
+    })),
+  }
+}

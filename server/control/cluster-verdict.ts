@@ -1,0 +1,53 @@
+/** The verdict on a cluster, from this node's table and the INFO of all nodes. */
+import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { ofCluster, type SeenShard } from '../../shared/health/cluster.ts'
+import type { Fields } from '../../shared/health/fields.ts'
+import { type Heard, LAG_LIMITS } from '../../shared/health/observation.ts'
+import { reports } from '../../shared/health/process.ts'
+import { replicaRow, type Seen, serverRow } from '../../shared/health/report.ts'
+import { type Problem, problem, type Verdict, verdictOf } from '../../shared/health/verdict.ts'
+import { count } from '../../shared/health/words.ts'
+import { giveUpShards } from '../../shared/replication/remedies.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { NodeFlag } from '../cluster/cluster-node.ts'
+import { isEmptied, whereIs } from '../cluster/core/advice.ts'
+import type { Member } from '../cluster/core/state.ts'
+import { nameOf } from './cluster-events.ts'
+
+export function clusterVerdict(
+  { state, topology }: Cluster,
+  infoOf: (node: Member) => Fields | Error,
+): Verdict {
+  const { myself } = topology
+  const nodes = [...state.members.values()].filter(node => !node.has(NodeFlag.handshake))
+  const heard = (node: Member): Heard<Fields> => ({ where: nameOf(node), answer: infoOf(node) })
+  const seen = (node: Member): Seen => ({
+    isDown: node !== myself && (node.isFailing || !node.outbound?.isOpen),
+    isLinked: null,
+  })
+  const shardOf = (primary: Member): SeenShard => ({
+    slotCount: primary.slotCount,
+    servers: [primary, ...primary.replicas].map(heard),
+    primary: serverRow(heard(primary), seen(primary)),
+    replicas: [...primary.replicas].map(node =>
+      replicaRow(heard(node), heard(primary), seen(node), node.has(NodeFlag.noFailover) ? 0 : null),
+    ),
+    givingUp: giveUpShards(whereIs(myself), [primary.id]),
+    isEmptied: isEmptied(primary),
+  })
+  const isDown = (node: Member): boolean => {
+    const info = infoOf(node)
+    return node === myself ? !topology.isUp : !(info instanceof Error) && reports(info, 'cluster-down')
+  }
+  const primaries = nodes.filter(node => node.isPrimary)
+  const unassigned = SLOT_COUNT - primaries.reduce((sum, { slotCount }) => sum + slotCount, 0)
+  const cluster = { shards: primaries.map(shardOf), down: nodes.filter(isDown).map(nameOf) }
+  const idle = (node: Member): Problem =>
+    seen(node).isDown
+      ? problem('replica-down', nameOf(node), `${nameOf(node)} is down, and has no slots.`)
+      : problem('no-slots', nameOf(node), `The primary ${nameOf(node)} has no slots.`)
+  return verdictOf([
+    ...ofCluster(cluster, count(unassigned, 'slot'), LAG_LIMITS),
+    ...primaries.filter(node => node.slotCount === 0).map(idle),
+  ])
+}

@@ -1,0 +1,183 @@
+/**
+ * The conditions of shared/health/conditions.ts that hold for this server. They are found when somebody asks.
+ * What refuses writes is asked of the checks that a request passes, so errors and the verdict agree.
+ */
+import { certificateFindings } from '../../shared/health/certificates.ts'
+import { SERVER_CODES } from '../../shared/health/conditions.ts'
+import type { Checkup, Finding } from '../../shared/health/verdict.ts'
+import { size } from '../../shared/health/words.ts'
+import type { Certificates } from '../../shared/ports/process.ts'
+import { errors } from '../../shared/resp/errors.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import type { Gates } from '../engine/admission/gates.ts'
+import { evictionPolicy } from '../engine/import-mode.ts'
+import type { Server } from '../engine/server.ts'
+import { shownExpiring } from '../keyspace/table/slot-table.ts'
+import type { Persistence } from '../persistence/persistence.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { conditionOf, troubleOf } from '../quorum/trouble.ts'
+import type { Replication } from '../replication/replication.ts'
+import { Progress } from './progress.ts'
+
+/** A disk or a majority that takes this long is a condition. */
+const STALLED_MS = 2000
+
+type Findings = Generator<Finding, void>
+
+interface Parts {
+  readonly server: Server
+  readonly gates: Gates
+  readonly replication: Replication
+  readonly persistence: Persistence
+  readonly quorum: Quorum
+  readonly cluster: Cluster | null
+}
+
+export class Health {
+  private readonly parts: Parts
+  private readonly progress: Progress
+
+  constructor(parts: Parts) {
+    this.parts = parts
+    this.progress = new Progress(parts.server, parts.persistence.aof)
+  }
+
+  tick(): void {
+    this.progress.tick(this.parts.quorum.state === 'leader')
+  }
+
+  /** @param more findings of the parts above this one */
+  checkup(certificates: Certificates | null | undefined, wallMs: number, more: Iterable<Finding>): Checkup {
+    const { gates, replication, server } = this.parts
+    const isReplica = replication.isReplica()
+    const findings = [
+      ...this.ofProcess(),
+      ...certificateFindings(certificates, wallMs),
+      ...this.ofDisk(),
+      ...(isReplica ? this.ofReplica() : this.ofPrimary()),
+      ...this.ofQuorum(),
+      ...more,
+    ]
+    const refusal = isReplica || findings.some(each => each.refusal) ? null : gates.writesRefused()
+    if (refusal !== null) findings.push({ code: 'writes-refused', detail: refusal, refusal })
+    // All replicas lose their link when the primary dies; replica-serve-stale-data says whether reads go on.
+    const wasInSync = replication.link.downSince !== 0 && replication.history.known
+    return {
+      role: isReplica ? 'slave' : 'master',
+      findings: findings.sort((a, b) => SERVER_CODES.indexOf(a.code) - SERVER_CODES.indexOf(b.code)),
+      state: isReplica ? 'link with MASTER is up' : 'loaded',
+      servesStale: server.settings.replicaServeStaleData && wasInSync,
+    }
+  }
+
+  private *ofProcess(): Findings {
+    const { cluster, server } = this.parts
+    const { maxclients } = server.settings
+    if (server.shuttingDown) yield { code: 'shutting-down', detail: 'shutting down' }
+    if (server.loading) yield { code: 'loading', detail: 'loading the dataset in memory' }
+    if (server.pauses.all) yield { code: 'paused', detail: 'all commands are paused' }
+    if (server.busy !== null) yield { code: 'busy', detail: 'requests get BUSY', refusal: server.busy }
+    if (cluster?.topology.isUp === false) yield { code: 'cluster-down', detail: 'the cluster is down' }
+    if (server.clients.byId.size >= maxclients)
+      yield { code: 'max-clients', detail: `all ${maxclients} of maxclients are in use` }
+  }
+
+  private *ofDisk(): Findings {
+    const { persistence } = this.parts
+    const { aof, saver } = persistence
+    const { misconf } = aof
+    const { diskWaitMs } = this.progress
+    if (misconf !== null) yield { code: 'aof-failed', detail: misconf, refusal: misconf }
+    else if (!aof.rewriter.history.lastOk)
+      yield { code: 'aof-failed', detail: 'its last rewrite failed', isMinor: true }
+    if (!saver.lastOk) {
+      const refusal = misconf === null ? persistence.diskError() : null
+      yield {
+        code: 'save-failed',
+        detail: refusal ? 'writes get MISCONF' : 'its log has the reason',
+        refusal,
+      }
+    }
+    if (diskWaitMs >= STALLED_MS)
+      yield {
+        code: 'disk-stalled',
+        detail: `the append only file has waited ${seconds(diskWaitMs)} for the disk`,
+      }
+  }
+
+  private *ofPrimary(): Findings {
+    const { cluster, gates, server } = this.parts
+    const { pauses, settings } = server
+    if (pauses.until > 0 && !pauses.all) yield { code: 'writes-paused', detail: 'writes are paused' }
+    const full = server.memoryError()
+    if (full !== null && !this.mayEvict()) {
+      const detail =
+        full === errors.oom ? `it is above its maxmemory of ${size(settings.maxmemoryBytes)}` : full
+      yield { code: 'out-of-memory', detail, refusal: full }
+    }
+    const refusal = gates.checks.noReplicas()
+    if (refusal !== null)
+      yield {
+        code: 'too-few-replicas',
+        detail: 'it refuses writes because of min-replicas-to-write',
+        refusal,
+      }
+    if (cluster?.topology.myself.slotCount === 0)
+      yield { code: 'no-slots', detail: 'it has no slots, and follows no primary' }
+  }
+
+  private mayEvict(): boolean {
+    const { server } = this.parts
+    const policy = evictionPolicy(server)
+    const isVolatile = policy.startsWith('volatile-')
+    return (
+      policy !== 'noeviction' &&
+      server.keyspace.databases.some(db => (isVolatile ? shownExpiring(db) : db.table.shown) > 0)
+    )
+  }
+
+  private *ofReplica(): Findings {
+    const { replication, server } = this.parts
+    const { link } = replication
+    const { command } = server.divergence
+    if (link.payloadRefused) yield { code: 'sync-refused', detail: 'the last full sync failed' }
+    if (command !== null)
+      yield { code: 'replica-diverged', detail: `could not apply the command '${command}' of MASTER` }
+    if (link.waitsForDisk)
+      yield { code: 'link-down', detail: 'not following MASTER while the disk refuses writes' }
+    else if (link.phase === 'transfer')
+      yield { code: 'syncing', detail: 'MASTER <-> REPLICA sync in progress' }
+    else if (link.phase !== 'connected') {
+      const detail = server.settings.replicaServeStaleData ? 'link with MASTER is down' : errors.masterDown
+      yield { code: 'link-down', detail }
+    }
+  }
+
+  private *ofQuorum(): Findings {
+    const { gates, quorum } = this.parts
+    if (quorum.state === 'off') return
+    const status = quorum.status()
+    const { state } = status
+    const trouble = troubleOf(status)
+    const refusal = gates.quorum?.writesRefused() ?? null
+    if (state === 'pending') yield { code: 'sync-set-pending', detail: trouble! }
+    else if (state === 'leader' && status.rival === null) {
+      const waitMs = this.progress.unconfirmedMs
+      const missing = status.members.filter(each => each.state !== 'leader' && each.state !== 'online').length
+      if (refusal !== null || waitMs >= STALLED_MS) {
+        const detail = `a write has waited ${seconds(waitMs)} for a majority`
+        yield { code: 'writes-stalled', detail, refusal }
+      }
+      if (missing > 0)
+        yield { code: 'member-missing', detail: `${missing} of ${status.members.length} confirm no writes` }
+      if (trouble !== null) yield { code: 'sync-set-trouble', detail: trouble }
+    } else if (trouble !== null || !status.intact) {
+      const detail = `quorum state ${state}: ${trouble ?? 'it has not caught up with the leader'}`
+      yield { code: conditionOf(status), detail, refusal }
+    }
+  }
+}
+
+function seconds(ms: number): string {
+  return `${Math.floor(ms / 1000)} s`
+}

@@ -1,0 +1,23 @@
+/** INFO health, and the metrics that follow from the server's conditions. */
+import { SERVER_CODES } from '../../shared/health/conditions.ts'
+import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
+import { healthFields } from '../../shared/info/health.ts'
+import type { Subject } from './subject.ts'
+
+/** A replica refuses writes by its role, which is no condition. */
+function refusesWrites({ checkup, context }: Subject): boolean {
+  if (checkup.role === 'slave') return context.engine.writesRefused() !== null
+  return checkup.findings.some(({ refusal }) => refusal)
+}
+
+export const HEALTH: readonly InfoField<Subject>[] = [
+  ...healthFields<Subject>(SERVER_CODES),
+  metricOnly(
+    refusesWrites,
+    gauge('holdfast_writes_refused', '1 while a client that writes is answered with an error.'),
+  ),
+  metricOnly(
+    s => s.server.pauses.until > 0,
+    gauge('holdfast_writes_paused', '1 while CLIENT PAUSE or a failover makes writes wait.'),
+  ),
+]

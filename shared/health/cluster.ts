@@ -1,0 +1,102 @@
+/** What is wrong with the slots and shards of a cluster, for `holdfast status` and for the page of a node. */
+
+import { SLOT_COUNT } from '../bytes/key-slot.ts'
+import { IF_GONE } from '../replication/remedies.ts'
+import { summarizeSyncSet } from '../replication/sync-set-summary.ts'
+import { ofReplica } from './deployment.ts'
+import type { Fields } from './fields.ts'
+import { answerOf, type Heard, infosOf, type LagLimits } from './observation.ts'
+import { ofProcess, ofSilence, withStops } from './process.ts'
+import type { ReplicaRow, ServerRow } from './report.ts'
+import { ofQuorumWrites } from './sync-set.ts'
+import { type Problems, problem } from './verdict.ts'
+
+/** With fewer, the primaries that are left after a failure are no majority. A sync set needs no votes. */
+const SHARDS_FOR_FAILOVER = 3
+
+export interface SeenShard {
+  readonly slotCount: number
+  /** The primary is the first. */
+  readonly servers: readonly Heard<Fields>[]
+  readonly primary: ServerRow
+  readonly replicas: readonly ReplicaRow[]
+  /** The command that goes on without the data that the shard has lost. */
+  readonly givingUp: string
+  /** Whether blank nodes answer at the addresses of all that do not answer. */
+  readonly isEmptied: boolean
+}
+
+export interface SeenCluster {
+  readonly shards: readonly SeenShard[]
+  /** The nodes that answer CLUSTERDOWN. */
+  readonly down: readonly string[]
+  /** More exact than those of the table. */
+  readonly remedies?: { readonly unassigned?: string | undefined; readonly down?: string | undefined }
+}
+
+export function listed(names: readonly string[]): string {
+  const first = names.slice(0, 3).join(', ')
+  return names.length > 3 ? `${first} and ${names.length - 3} more` : first
+}
+
+/** @param unassigned the slots without an owner, in words */
+export function* ofCluster(cluster: SeenCluster, unassigned: string, limits: LagLimits): Problems {
+  const { shards, down, remedies } = cluster
+  const owned = shards.reduce((sum, { slotCount }) => sum + slotCount, 0)
+  if (owned < SLOT_COUNT) {
+    const create = 'Name a node of the cluster, or run "holdfast cluster create <nodes>".'
+    const remedy = owned === 0 ? create : remedies?.unassigned
+    yield problem('slots-unassigned', null, `No node has ${unassigned}.`, { remedy })
+  }
+  if (down.length > 0)
+    yield problem('cluster-down', null, `Requests get CLUSTERDOWN from ${listed(down)}.`, {
+      remedy: remedies?.down,
+    })
+  const voters = shards.filter(({ slotCount }) => slotCount > 0).length
+  const modes = shards.flatMap(({ servers }) => servers.map(server => answerOf(server)?.quorum_mode ?? 'no'))
+  if (voters > 0 && voters < SHARDS_FOR_FAILOVER && modes.every(mode => mode === 'no')) {
+    const facts = `An automatic failover needs ${SHARDS_FOR_FAILOVER} shards, or quorum writes.`
+    yield problem('too-few-shards', null, facts, { remedy: '' })
+  }
+  for (const shard of shards) {
+    const found = [...ofShard(shard, limits)]
+    yield* shard.slotCount > 0 ? withStops(shard.servers[0]!, found) : found
+  }
+}
+
+function* ofShard(shard: SeenShard, limits: LagLimits): Problems {
+  const { servers, replicas: rows } = shard
+  const [primary, ...replicas] = servers
+  const { where, answer } = primary!
+  const hasSlots = shard.slotCount > 0
+  yield* ofProcess(primary!, hasSlots)
+  if (answer instanceof Error && shard.primary.state === 'unknown') yield ofSilence(where, answer, hasSlots)
+  else if (answer instanceof Error && hasSlots) {
+    const facts = `The primary ${where} is down. ${answer.message}`
+    yield problem('primary-down', where, facts, { remedy: remedyOf(shard) })
+  }
+  if (hasSlots) {
+    if (!rows.some(({ promotable, state }) => promotable || state === 'unknown')) {
+      const why = replicas.length === 0 ? 'has no replica' : 'has no replica that can be promoted'
+      const remedy =
+        replicas.length === 0 ? '"holdfast cluster add-replica" gives it one.' : 'Start its replicas.'
+      yield problem('nobody-promotable', where, `The primary ${where} ${why}, so a failover would fail.`, {
+        remedy,
+      })
+    }
+    for (const each of ofQuorumWrites(shard, summarizeSyncSet(infosOf(shard)), shard.givingUp))
+      yield { ...each, address: each.address ?? where }
+  }
+  for (const [at, replica] of replicas.entries()) {
+    // INFO is a moment older than the table of nodes.
+    if (rows[at]!.role !== 'primary') yield* ofReplica(replica, rows[at]!, primary!, limits)
+    yield* ofProcess(replica, false)
+  }
+}
+
+function remedyOf({ servers, isEmptied, givingUp }: SeenShard): string {
+  if (isEmptied) return `It has come back without its data. If no replica takes over, run "${givingUp}".`
+  if (servers.some(answerOf))
+    return `If no replica takes over, start the missing nodes with their data. ${IF_GONE}`
+  return `No node of its shard answers: start them with their data. ${IF_GONE}`
+}

@@ -1,0 +1,386 @@
+/**
+ * Everything that can be wrong with a deployment, by its code. INFO, the probes, `holdfast status`, the
+ * pages, the metrics, the alerts and the table in docs/runbook.md are made from these rows.
+ *
+ * A condition is critical if writes fail or may be lost, or if a failover would not work.
+ */
+
+import { IF_GONE } from '../replication/remedies.ts'
+
+export type Severity = 'critical' | 'warning'
+
+export interface Row {
+  /** `by role`: critical on a primary, a warning on a replica. */
+  readonly severity: Severity | 'by role'
+  /** A headline. */
+  readonly cause: string
+  /** `<server>` stands for the address of the process. */
+  readonly remedy: string
+  /** What a client's write meets while the condition is critical. */
+  readonly writes?: 'refused' | 'delayed'
+  /** /readyz is 503. So it is for any condition that a primary answers writes with. */
+  readonly unready?: true
+  /**
+   * /servingz is 503: always, on a replica, or on a replica that may not answer with old data. That takes a
+   * pod out of its Service, so it is only for a process whose clients are better off with another. A full
+   * memory, a hung storage system or an expired certificate would take out all of them at once.
+   */
+  readonly sheds?: 'always' | 'replica' | 'stale'
+  /** The alert for a condition that a process reports of itself. */
+  readonly alert?: string
+}
+
+/** The remedy for a loss that is known. */
+export function acceptingWith(command: string): string {
+  return `"${command}" goes on with the latest data that is left.`
+}
+
+const RENEW =
+  'Replace the file, which is read within a minute; after init, "holdfast init --renew" makes new ones.'
+const WAIT = 'It ends by itself.'
+
+/** The order is that of the reasons of a probe: the first that holds is given. */
+const OF_A_PROCESS = {
+  'shutting-down': {
+    severity: 'by role',
+    cause: 'A server is shutting down',
+    remedy: 'Start it again when it has ended.',
+    writes: 'delayed',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastNotReady',
+  },
+  loading: {
+    severity: 'by role',
+    cause: 'A server is loading its data',
+    remedy: WAIT,
+    writes: 'refused',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastNotReady',
+  },
+  'certificate-expired': {
+    severity: 'critical',
+    cause: 'A certificate has expired',
+    remedy: RENEW,
+    unready: true,
+    alert: 'HoldfastCertificateExpired',
+  },
+  paused: {
+    severity: 'by role',
+    cause: 'All commands are paused',
+    remedy: 'It ends with the timeout of CLIENT PAUSE.',
+    writes: 'delayed',
+    unready: true,
+    sheds: 'replica',
+    alert: 'HoldfastWritesPaused',
+  },
+  'cluster-down': {
+    severity: 'critical',
+    cause: 'The cluster is down',
+    remedy: 'Start the nodes that are down, and let them reach each other.',
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastClusterDown',
+  },
+  'writes-paused': {
+    severity: 'by role',
+    cause: 'Writes are paused',
+    remedy: 'Unless a failover is under way, run "holdfast cli <server> client unpause".',
+    writes: 'delayed',
+    unready: true,
+    alert: 'HoldfastWritesPaused',
+  },
+  busy: {
+    severity: 'by role',
+    cause: 'A script keeps a server busy',
+    remedy: 'Wait for it, or run "holdfast cli <server> script kill".',
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastWritesRefused',
+  },
+  'out-of-memory': {
+    severity: 'by role',
+    cause: 'The memory is full',
+    remedy: 'Delete keys, or run "holdfast cli <server> config set maxmemory <more>".',
+    writes: 'refused',
+    alert: 'HoldfastWritesRefused',
+  },
+  'aof-failed': {
+    severity: 'by role',
+    cause: 'The append only file cannot be written',
+    remedy: 'Free or repair the disk.',
+    writes: 'refused',
+    alert: 'HoldfastAppendFailed',
+  },
+  'save-failed': {
+    severity: 'by role',
+    cause: 'The last save failed',
+    remedy: 'Free or repair the disk, and run "holdfast cli <server> bgsave".',
+    writes: 'refused',
+    alert: 'HoldfastSaveFailed',
+  },
+  'too-few-replicas': {
+    severity: 'by role',
+    cause: 'Too few replicas are in step',
+    remedy: 'Start a replica, or run "holdfast cli <server> config set min-replicas-to-write 0".',
+    writes: 'refused',
+    alert: 'HoldfastWritesRefused',
+  },
+  'disk-stalled': {
+    severity: 'by role',
+    cause: 'A disk does not answer',
+    remedy: 'Repair the disk or its mount; if it is that of the primary, run "holdfast failover".',
+    writes: 'delayed',
+    unready: true,
+    alert: 'HoldfastDiskStalled',
+  },
+  'replica-diverged': {
+    severity: 'critical',
+    cause: "A replica's data differs",
+    remedy: 'Remove the cause that its log names; a full sync then repairs it.',
+    unready: true,
+    sheds: 'stale',
+    alert: 'HoldfastReplicaDiverged',
+  },
+  syncing: {
+    severity: 'warning',
+    cause: 'A replica is in a full sync',
+    remedy: WAIT,
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastReplicaSyncStuck',
+  },
+  'link-down': {
+    severity: 'warning',
+    cause: 'A replica has no link to its primary',
+    remedy: 'Its log says why.',
+    unready: true,
+    sheds: 'stale',
+    alert: 'HoldfastReplicaLinkDown',
+  },
+  'sync-refused': {
+    severity: 'warning',
+    cause: "A replica cannot load its primary's data",
+    remedy: 'Its log says why.',
+    alert: 'HoldfastReplicaLinkDown',
+  },
+  'rival-sync-sets': {
+    severity: 'critical',
+    cause: 'Two sync sets have confirmed writes',
+    remedy: 'Send QUORUM ACCEPT-LOSS to the server whose data counts.',
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastNoLeader',
+  },
+  'possible-loss': {
+    severity: 'critical',
+    cause: 'Most members may have lost writes',
+    remedy: acceptingWith('holdfast failover --accept-loss'),
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastNoLeader',
+  },
+  'outside-sync-set': {
+    severity: 'critical',
+    cause: 'A primary has lost its sync set',
+    remedy: 'Start the other members, and let it reach them; it follows the one that leads.',
+    writes: 'refused',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastNoLeader',
+  },
+  'no-leader': {
+    severity: 'critical',
+    cause: 'The sync set has no leader',
+    remedy: `Start the missing members, or wait for those that are busy: that loses nothing. ${IF_GONE}`,
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastNoLeader',
+  },
+  'sync-set-forming': {
+    severity: 'critical',
+    cause: 'Writes wait for a sync set',
+    remedy: `Start the other servers. ${IF_GONE}`,
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastNoSyncSet',
+  },
+  'not-intact': {
+    severity: 'warning',
+    cause: 'A member does not count in elections',
+    remedy: 'That ends when it has caught up with the leader.',
+    unready: true,
+    alert: 'HoldfastMemberNotIntact',
+  },
+  'writes-stalled': {
+    severity: 'critical',
+    cause: 'Writes are not confirmed',
+    remedy: 'Look for replicas that are busy, or have a slow disk or network.',
+    writes: 'delayed',
+    unready: true,
+    alert: 'HoldfastWritesStalled',
+  },
+  'writes-refused': {
+    severity: 'critical',
+    cause: 'Writes are refused',
+    remedy: 'Remove the cause that the error names.',
+    writes: 'refused',
+    alert: 'HoldfastWritesRefused',
+  },
+  'max-clients': {
+    severity: 'by role',
+    cause: 'New connections are refused',
+    remedy: 'Close idle connections, or raise maxclients.',
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastConnectionsRejected',
+  },
+  'no-slots': {
+    severity: 'warning',
+    cause: 'A primary has no slots',
+    remedy: '"holdfast cluster add-shard" gives it some.',
+    sheds: 'always',
+  },
+  'member-missing': {
+    severity: 'warning',
+    cause: 'The sync set is not complete',
+    remedy: 'Restart no other member until it is back.',
+    alert: 'HoldfastMemberDown',
+  },
+  'sync-set-pending': {
+    severity: 'warning',
+    cause: 'Writes are still asynchronous',
+    remedy: 'Add, repair or upgrade the servers that the sync set lacks.',
+    alert: 'HoldfastNoSyncSet',
+  },
+  'sync-set-trouble': {
+    severity: 'warning',
+    cause: 'The sync set is in trouble',
+    remedy: 'Remove the cause that the server names.',
+  },
+  'certificate-expiring': {
+    severity: 'warning',
+    cause: 'A certificate expires within 30 days',
+    remedy: RENEW,
+    alert: 'HoldfastCertificateExpiring',
+  },
+  'backup-failing': {
+    severity: 'warning',
+    cause: 'Backups fail',
+    remedy: 'Repair the store, or the way to it.',
+  },
+  'backup-behind': {
+    severity: 'warning',
+    cause: 'Backups are a minute behind',
+    remedy: "The archiver's log says why.",
+  },
+  'backup-gap': {
+    severity: 'warning',
+    cause: 'Backups got a gap in the last hour',
+    remedy: '"holdfast backups" lists what can be restored.',
+  },
+  'backup-window-short': {
+    severity: 'warning',
+    cause: 'Backups do not go back far enough',
+    remedy: 'Raise backup-max-size and let them grow, or lower backup-retention.',
+  },
+} as const satisfies Record<string, Row>
+
+const OF_A_SENTINEL = {
+  unmonitored: {
+    severity: 'warning',
+    cause: 'A sentinel monitors nothing',
+    remedy: 'SENTINEL MONITOR gives it a primary.',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastNotReady',
+  },
+  'no-quorum': {
+    severity: 'critical',
+    cause: 'Too few sentinels are left for a failover',
+    remedy: 'Start the sentinels that are down.',
+    unready: true,
+    alert: 'HoldfastQuorumLost',
+  },
+  tilt: {
+    severity: 'warning',
+    cause: 'A sentinel is in TILT',
+    remedy: 'It acts again 30 s after its clock or its machine has last stalled.',
+    alert: 'HoldfastSentinelTilt',
+  },
+} as const satisfies Record<string, Row>
+
+const critical = (cause: string, remedy: string): Row => ({ severity: 'critical', cause, remedy })
+const warning = (cause: string, remedy: string): Row => ({ severity: 'warning', cause, remedy })
+const stop = (cause: string, remedy: string): Row => ({ ...critical(cause, remedy), writes: 'refused' })
+
+const NETWORK = 'Check the network and the passwords between them.'
+
+/** These show only to one who compares several processes. */
+const OF_A_DEPLOYMENT = {
+  'primary-down': stop('The primary is down', 'If no replica takes over, start it with its data.'),
+  'primary-is-replica': stop('The primary is a replica', 'If no failover follows, run "holdfast relocate".'),
+  'two-primaries': critical('There are two primaries', 'Let the sentinels reach both.'),
+  'nobody-promotable': critical('No replica could take over', 'Start a replica with a priority above 0.'),
+  'stale-sync-set': critical(
+    'Replicas have a sync set that the primary lacks',
+    'If the primary has the right data, send them QUORUM LEAVE.',
+  ),
+  'sentinels-disagree': critical('The sentinels name different primaries', NETWORK),
+  'slots-unassigned': stop('Slots have no owner', 'Bring their owner back.'),
+  'too-few-shards': critical('No automatic failover is possible', 'Add shards, or switch quorum writes on.'),
+  failover: warning('Failing over', WAIT),
+  'primary-suspected': warning('Sentinels do not reach the primary', NETWORK),
+  'replica-down': warning('A replica is missing', 'Start it.'),
+  'replica-suspected': warning('The sentinels do not reach a replica', NETWORK),
+  'replica-errors': warning(
+    'A replica of Redis or Valkey has skipped commands',
+    'Its log names them, and CONFIG RESETSTAT clears the count.',
+  ),
+  'wrong-primary': warning('A server does not follow the primary', 'If that lasts, send it REPLICAOF.'),
+  lag: warning('A replica is behind', 'Look at its load, its disk and its network.'),
+  unreachable: warning('A process cannot be asked', 'Its state is unknown until it can.'),
+  'sentinel-down': warning('A sentinel is missing', 'Start it.'),
+  'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
+  'quorums-differ': warning('The sentinels have different quorums', 'SENTINEL SET makes them alike.'),
+  'users-differ': warning('The servers have different users', '"holdfast user set" makes them alike.'),
+  'settings-differ': warning(
+    'The servers have different settings',
+    '"holdfast config set" makes them alike.',
+  ),
+  'backup-differs': warning('A replica has another backup-to', 'Give all servers the same.'),
+  'backup-replaced': warning(
+    'A server has started from a backup that the others did not get',
+    '"holdfast restore --replace" gives it to all; removing the file ends the warning.',
+  ),
+  'open-slots': warning(
+    'Slots are open',
+    'If no reshard is running, "holdfast cluster fix" finishes their move.',
+  ),
+  'node-replaced': warning('Another node answers at the address of a member', 'Run "holdfast cluster fix".'),
+  'nodes-moved': warning('Nodes have old addresses of each other', 'Run "holdfast cluster fix" with all.'),
+  'node-suspected': warning('Nodes do not reach another', NETWORK),
+  'nodes-disagree': warning('The nodes disagree', 'If that lasts, check the cluster bus between them.'),
+} satisfies Record<string, Row>
+
+export type Code = keyof typeof OF_A_PROCESS | keyof typeof OF_A_SENTINEL | keyof typeof OF_A_DEPLOYMENT
+
+export const CONDITIONS: Readonly<Record<Code, Row>> = {
+  ...OF_A_PROCESS,
+  ...OF_A_SENTINEL,
+  ...OF_A_DEPLOYMENT,
+}
+
+/** Those that each kind of process can report of itself, in the table's order. */
+export const SERVER_CODES = Object.keys(OF_A_PROCESS) as Code[]
+export const SENTINEL_CODES = [
+  'certificate-expired',
+  ...Object.keys(OF_A_SENTINEL),
+  'certificate-expiring',
+] as Code[]
+
+/** A later release may report a code that this one lacks. */
+export function rowOf(code: string): Row | undefined {
+  return Object.hasOwn(CONDITIONS, code) ? CONDITIONS[code as Code] : undefined
+}

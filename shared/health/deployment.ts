@@ -1,0 +1,181 @@
+/** The verdict on a deployment with sentinels: what its processes report, and what only an observer sees. */
+import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
+import { type Fields, hasFlag, isOurs } from './fields.ts'
+import {
+  answerOf,
+  type Heard,
+  isSameServer,
+  LAG_LIMITS,
+  type LagLimits,
+  type Observation,
+  unknownPrimary,
+  whereIn,
+} from './observation.ts'
+import { ofProcess, ofSilence, withStops } from './process.ts'
+import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
+import { ofQuorumWrites } from './sync-set.ts'
+import { type Problems, problem, type Verdict, verdictOf } from './verdict.ts'
+import { count, size } from './words.ts'
+
+export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIMITS): Verdict {
+  const report = reportOf(seen)
+  const [primary, ...replicas] = seen.servers
+  // Causes come before their effects.
+  const found = [
+    ...seen.servers.flatMap(server => [...ofProcess(server, server === primary)]),
+    ...ofPrimary(seen, report),
+    ...ofQuorumWrites(seen, report.quorumWrites),
+    ...ofFailover(report),
+    ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
+    ...ofSentinels(seen, report),
+  ]
+  return verdictOf(withStops(primary!, found))
+}
+
+/** What ends the lack of a primary, if the sentinels will not. */
+function remedyOf(seen: Observation, { replicas, quorum, quorumWrites }: Report): string {
+  const { servers } = seen
+  const real = unknownPrimary(seen)
+  const known = servers.filter(answerOf).map(({ where }) => where)
+  if (real !== undefined) return `If ${real} is the primary, run "holdfast ${relocateTo(real, known)}".`
+  if (!servers.some(answerOf))
+    return `No server answers. Start them; if they have new addresses, run "holdfast ${RELOCATE}".`
+  // A sync set without a majority has a problem of its own.
+  const intact = quorumWrites?.members.filter(({ state }) => state === 'intact').length ?? 0
+  const hasSet = (quorumWrites?.generation ?? 0) > 0
+  if (hasSet && quorumWrites!.leader === null && intact < quorumWrites!.needed) return ''
+  if (!quorum.reachable && replicas.some(({ promotable }) => promotable))
+    return 'Too few sentinels are left to replace it. Start them, or run "holdfast failover".'
+  return `If no replica takes over, start the missing servers with their data. ${IF_GONE}`
+}
+
+function* ofPrimary(seen: Observation, report: Report): Problems {
+  const { servers, sentinels } = seen
+  const { primary } = report
+  const remedy = remedyOf(seen, report)
+  const { where, answer } = servers[0]!
+  const views = sentinels.map(answerOf).filter(view => view !== null)
+  const seeing = (flag: string) => views.filter(view => hasFlag(view.primary, flag)).length
+  if (answer instanceof Error && primary.state === 'down') {
+    yield problem('primary-down', where, `The primary is down. ${answer.message}`, { remedy })
+  } else if (answer instanceof Error) {
+    const silence = ofSilence(where, answer, true)
+    yield silence
+    if (silence.code === 'unreachable' && seeing('s_down') > 0) {
+      const facts = `${seeing('s_down')} of ${views.length} sentinels count the primary ${where} as down.`
+      yield problem('primary-down', where, facts, { remedy: 'Check their auth-pass.' })
+    }
+  } else if (primary.role === 'replica') {
+    const follows = `${answer.master_host}:${answer.master_port}`
+    const facts = `The sentinels name ${where}, but it is a replica of ${follows}.`
+    yield problem('primary-is-replica', where, facts, { remedy })
+  } else if (seeing('s_down') + seeing('disconnected') > 0) {
+    const who = `${Math.max(seeing('s_down'), seeing('disconnected'))} of ${views.length} sentinels`
+    const unled = !['leader', 'pending', undefined].includes(answer.quorum_state)
+    const text = unled ? `has no quorum, so ${who} count it as down` : `answers here, but not to ${who}`
+    yield problem('primary-suspected', where, `The primary ${where} ${text}.`, unled ? { remedy: '' } : {})
+  }
+  if (seeing('failover_in_progress') > 0) yield problem('failover', null, 'A failover is in progress.')
+}
+
+function* ofFailover({ replicas }: Report): Problems {
+  if (replicas.some(({ promotable }) => promotable)) return
+  const why = replicas.length === 0 ? 'The sentinels know no replica' : 'No replica can be promoted'
+  yield problem('nobody-promotable', null, `${why}, so a failover would fail.`)
+}
+
+export function* ofReplica(
+  { where, answer: info }: Heard<Fields>,
+  row: ReplicaRow,
+  primary: Heard<Fields>,
+  { maxLag, maxLagBytes }: LagLimits,
+): Problems {
+  const replica = `The replica ${where}`
+  const ofPrimary = answerOf(primary)
+  if (info instanceof Error) {
+    if (row.state === 'down') yield problem('replica-down', where, `${replica} is down. ${info.message}`)
+    else yield ofSilence(where, info, false)
+    if (row.link === 'down') yield problem('link-down', where, `${replica} has no link to its primary.`)
+  } else {
+    yield* ofLink(where, info, row, primary)
+    const [own, wanted] = [info, ofPrimary].map(each => each?.backup_location ?? 'none')
+    if (ofPrimary !== null && isOurs(info) && isOurs(ofPrimary) && own !== wanted)
+      yield problem('backup-differs', where, `backup-to is ${own} on ${where}, and ${wanted} on its primary.`)
+    // Redis and Valkey go on after such an error, and acknowledge what they have not applied.
+    const failed = isOurs(info) ? 0 : Number(info.unexpected_error_replies)
+    if (failed > 0) {
+      const what = `has failed to apply ${count(failed, 'command')} of a primary or an append only file`
+      yield problem('replica-errors', where, `${replica} ${what}, so its data may differ.`)
+    }
+  }
+  if ((row.lagSeconds ?? 0) > maxLag) {
+    yield problem('lag', where, `${replica} has acknowledged nothing for ${row.lagSeconds} s.`)
+  } else if ((row.lagBytes ?? 0) > maxLagBytes) {
+    yield problem('lag', where, `${replica} is ${size(row.lagBytes!)} behind.`)
+  }
+}
+
+function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fields>): Problems {
+  const replica = `The replica ${where}`
+  const ofPrimary = answerOf(primary)
+  const follows = `${info.master_host}:${info.master_port}`
+  if (row.role === 'primary') {
+    // Of the members of a sync set, only the leader takes writes.
+    if (ofPrimary?.role === 'master' && !(Number(info.quorum_generation) > 0)) {
+      yield problem('two-primaries', where, `Both ${primary.where} and ${where} are primaries.`)
+    } else {
+      const facts = `${where} is a primary, but the sentinels name ${primary.where}.`
+      yield problem('wrong-primary', where, facts, { remedy: 'Let the sentinels reach both.' })
+    }
+  } else if (info.master_diverged === '1') {
+    const what = `could not apply the command ${info.master_diverged_command} of its primary`
+    yield problem('replica-diverged', where, `${replica} ${what}, and its data differs.`)
+  } else if (info.master_sync_refused === '1') {
+    yield problem('sync-refused', where, `${replica} could not load its primary's data.`)
+  } else if (row.link === 'syncing') yield problem('syncing', where, `${replica} is in a full sync.`)
+  else if (row.link === 'down') {
+    const why = info.master_link_waits_for_disk === '1' ? ', because its disk refuses writes' : ''
+    yield problem('link-down', where, `${replica} has no link to ${follows}${why}.`)
+  } else if (ofPrimary !== null && info.master_replid !== ofPrimary.master_replid) {
+    yield problem('wrong-primary', where, `${replica} follows ${follows}, not ${primary.where}.`)
+  }
+}
+
+function* ofSentinels({ sentinels, newest }: Observation, report: Report): Problems {
+  const { usable, known, needed, reachable } = report.quorum
+  if (!reachable) {
+    const have = `${usable} of ${known} sentinels are usable, and a failover needs ${needed}`
+    yield problem('no-quorum', null, `There is no quorum: ${have}.`)
+  }
+  for (const { address, state } of report.replicas) {
+    if (state !== 'up' || !isDown(rowAt(newest.replicas, address) ?? {})) continue
+    yield problem(
+      'replica-suspected',
+      address,
+      `The replica ${address} answers here, but not to the sentinels.`,
+    )
+  }
+  const answering = sentinels.filter(sentinel => answerOf(sentinel) !== null).length
+  for (const [at, { where, answer: view }] of sentinels.entries()) {
+    const sentinel = `The sentinel ${where}`
+    const { state } = report.sentinels[at]!
+    if (view instanceof Error) {
+      if (state === 'down') yield problem('sentinel-down', where, `${sentinel} is down. ${view.message}`)
+      else yield ofSilence(where, view, false)
+      continue
+    }
+    yield* ofProcess({ where, answer: view.info }, false)
+    if (state === 'tilt') yield problem('tilt', where, `${sentinel} is in TILT mode, and does not act.`)
+    if (!isSameServer(view.primary, newest.primary)) {
+      const names = `${whereIn(view.primary)} as the primary, not ${report.primary.address}`
+      yield problem('sentinels-disagree', where, `${sentinel} names ${names}.`)
+    } else if (view.primary.quorum !== newest.primary.quorum) {
+      const has = `a quorum of ${view.primary.quorum}, another one of ${newest.primary.quorum}`
+      yield problem('quorums-differ', where, `${sentinel} has ${has}.`)
+    }
+    const peers = view.sentinels.filter(peer => !hasFlag(peer, 's_down')).length
+    if (peers < answering - 1) {
+      yield problem('sentinel-cut-off', where, `${sentinel} sees ${peers} of the ${answering - 1} others.`)
+    }
+  }
+}

@@ -1,0 +1,123 @@
+/** From the conditions that hold to what is shown: problems, the verdict, and the answers of the probes. */
+import { CONDITIONS, type Code, rowOf, type Severity } from './conditions.ts'
+
+/** A condition as a process finds it in itself. */
+export interface Finding {
+  readonly code: Code
+  /** The facts, as a phrase. */
+  readonly detail: string
+  /** The error that a client's write gets for it. */
+  readonly refusal?: string | null
+  /** It is only a warning here, whatever its row says. */
+  readonly isMinor?: boolean
+}
+
+/** A condition as an operator reads it. */
+export interface Problem {
+  readonly severity: Severity
+  readonly code: string
+  readonly address: string | null
+  /** The facts, and then the remedy. */
+  readonly message: string
+}
+
+export type Problems = Generator<Problem, void>
+
+export interface Verdict {
+  readonly status: 'healthy' | Severity
+  /** The cause of the worst problem. */
+  readonly title: string
+  readonly takesWrites: boolean
+  /** The worst first. */
+  readonly problems: readonly Problem[]
+}
+
+export function severityOf(code: Code, isPrimary: boolean, isMinor = false): Severity {
+  const { severity } = CONDITIONS[code]
+  if (isMinor) return 'warning'
+  return severity !== 'by role' ? severity : isPrimary ? 'critical' : 'warning'
+}
+
+export function remedyOf(code: Code, address: string | null): string {
+  return CONDITIONS[code].remedy.replace('<server>', () => address ?? '<server>')
+}
+
+interface Particulars {
+  /** In place of the row's, where the facts allow a more exact one. */
+  readonly remedy?: string | undefined
+  readonly isMinor?: boolean
+}
+
+/** @param facts whole sentences */
+export function problem(code: Code, address: string | null, facts: string, given: Particulars = {}): Problem {
+  const message = [facts, given.remedy ?? remedyOf(code, address)].filter(Boolean).join(' ')
+  return { severity: severityOf(code, true, given.isMinor), code, address, message }
+}
+
+export function verdictOf(found: Iterable<Problem>): Verdict {
+  const problems = [...found].sort(
+    (a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'),
+  )
+  const [worst] = problems
+  return {
+    status: worst?.severity ?? 'healthy',
+    title: worst === undefined ? 'All is well' : (rowOf(worst.code)?.cause ?? worst.code),
+    takesWrites: !problems.some(stopsWrites),
+    problems,
+  }
+}
+
+export function stopsWrites({ severity, code }: Pick<Problem, 'severity' | 'code'>): boolean {
+  return severity === 'critical' && rowOf(code)?.writes !== undefined
+}
+
+/** All that a process finds in itself. */
+export interface Checkup {
+  /** The role's name in INFO and ROLE: master, slave, sentinel. */
+  readonly role: string
+  readonly findings: readonly Finding[]
+  /** What the probes say if nothing is wrong. */
+  readonly state: string
+  /** Of a replica: whether it answers reads without its link, with data that it had from its primary. */
+  readonly servesStale?: boolean
+}
+
+/** The reply to a probe. */
+export interface Readiness {
+  ready: boolean
+  role: string
+  /** Why the process is not ready; if it is, a description of its state. */
+  reason: string
+}
+
+export function ownSeverity({ role }: Checkup, { code, isMinor }: Finding): Severity {
+  return severityOf(code, role !== 'slave', isMinor)
+}
+
+export function ownVerdict(checkup: Checkup): Verdict {
+  return verdictOf(
+    checkup.findings.map(finding => ({
+      ...problem(finding.code, null, `${CONDITIONS[finding.code].cause}: ${finding.detail}.`),
+      severity: ownSeverity(checkup, finding),
+    })),
+  )
+}
+
+/** /readyz: whether the process can do all the work of its role. */
+export function readinessOf({ role, findings, state }: Checkup): Readiness {
+  const bar = findings.find(({ code, refusal }) => CONDITIONS[code].unready || (refusal && role === 'master'))
+  return { ready: bar === undefined, role, reason: bar?.refusal ?? bar?.detail ?? state }
+}
+
+/** /servingz: whether it should get clients. */
+export function servingOf(checkup: Checkup): Readiness {
+  const { role, findings, servesStale } = checkup
+  const bar = findings.find(({ code }) => {
+    const { sheds } = CONDITIONS[code]
+    return (
+      sheds === 'always' || (role === 'slave' && (sheds === 'replica' || (sheds === 'stale' && !servesStale)))
+    )
+  })
+  if (bar === undefined) return { ...readinessOf(checkup), ready: true }
+  return { ready: false, role, reason: bar.refusal ?? bar.detail }
+}

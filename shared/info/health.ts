@@ -1,0 +1,61 @@
+/** INFO health and its metrics, for a server or a sentinel. shared/health/process.ts reads these lines. */
+import { firstExpiry } from '../health/certificates.ts'
+import type { Code } from '../health/conditions.ts'
+import { type Checkup, type Finding, ownSeverity, readinessOf } from '../health/verdict.ts'
+import type { Certificates } from '../ports/process.ts'
+import { field, gauge, type InfoField, metricOnly, rows } from './field.ts'
+
+interface Examined {
+  readonly checkup: Checkup
+  readonly process: { readonly certificates?: Certificates | null }
+}
+
+const STATUSES = ['healthy', 'warning', 'critical']
+
+function statusOf({ checkup }: Examined): string {
+  return STATUSES[Math.max(0, ...checkup.findings.map(each => STATUSES.indexOf(ownSeverity(checkup, each))))]!
+}
+
+/** Clients split the value of such a line at these. */
+const plain = (text: string): string => text.replaceAll(',', ';').replaceAll('=', ' ')
+
+/** @param codes those that the process can report */
+export function healthFields<Subject extends Examined>(codes: readonly Code[]): InfoField<Subject>[] {
+  return [
+    field(
+      'health_status',
+      statusOf,
+      gauge(
+        'holdfast_health_status',
+        'The worst condition: 0 none, 1 a warning, 2 critical.',
+        (status: string) => STATUSES.indexOf(status),
+      ),
+    ),
+    rows<Subject, Finding & { severity: string }>({
+      read: ({ checkup }) =>
+        checkup.findings.map(each => ({ ...each, severity: ownSeverity(checkup, each) })),
+      line: ({ code, severity, detail }, index) =>
+        `health_condition${index}:code=${code},severity=${severity},detail=${plain(detail)}`,
+      labels: ({ code }) => ({ code }),
+      metrics: [],
+    }),
+    rows<Subject, { code: Code; holds: boolean }>({
+      read: ({ checkup }) =>
+        codes.map(code => ({ code, holds: checkup.findings.some(each => each.code === code) })),
+      labels: ({ code }) => ({ code }),
+      metrics: [gauge('holdfast_condition', '1 while the condition holds.', ({ holds }) => Number(holds))],
+    }),
+    metricOnly(
+      (s: Subject) => readinessOf(s.checkup).ready,
+      gauge('holdfast_ready', '1 while the process can do the work of its role, as /readyz says.'),
+    ),
+    metricOnly(
+      (s: Subject) => firstExpiry(s.process.certificates)?.at ?? null,
+      gauge(
+        'holdfast_certificate_expiry_timestamp_seconds',
+        "When the first of its certificates, or its CA's, expires.",
+        (ms: number) => ms / 1000,
+      ),
+    ),
+  ]
+}

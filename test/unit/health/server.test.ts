@@ -1,0 +1,108 @@
+/* The conditions that real servers report of themselves, in virtual time, and what the probes make of them. */
+import { expect, test } from 'vitest'
+import { Subject } from '../../../server/info/subject.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
+import { ofProcess } from '../../../shared/health/process.ts'
+import { readinessOf, servingOf, verdictOf } from '../../../shared/health/verdict.ts'
+import { infoAt } from '../../simulation/quorum/status.ts'
+import { Trio } from '../../simulation/quorum/trio.ts'
+import type { Machine } from '../../simulation/world/machine.ts'
+
+function seen(server: Machine) {
+  const { checkup } = new Subject(server.node.engine.ctx)
+  const info = parseInfo(infoAt(server))
+  const { problems, takesWrites } = verdictOf(
+    ofProcess({ where: 'a:1', answer: info }, info.role === 'master'),
+  )
+  return {
+    status: info.health_status,
+    codes: problems.map(({ code }) => code),
+    takesWrites,
+    ready: readinessOf(checkup).ready,
+    serving: servingOf(checkup).ready,
+  }
+}
+
+const WELL = { status: 'healthy', codes: [], takesWrites: true, ready: true, serving: true }
+/** A primary keeps its clients. */
+const stopped = (code: string) => ({
+  status: 'critical',
+  codes: [code],
+  takesWrites: false,
+  ready: false,
+  serving: true,
+})
+
+test.each([
+  ['out-of-memory', 'CONFIG SET maxmemory 1', 'CONFIG SET maxmemory 0'],
+  ['out-of-memory', 'CONFIG SET maxmemory-policy volatile-lru maxmemory 1', 'CONFIG SET maxmemory 0'],
+  ['too-few-replicas', 'CONFIG SET min-replicas-to-write 3', 'CONFIG SET min-replicas-to-write 0'],
+  ['writes-paused', 'CLIENT PAUSE 60000 WRITE', 'CLIENT UNPAUSE'],
+  ['max-clients', 'CONFIG SET maxclients 1', 'CONFIG SET maxclients 100'],
+])('%s after %s', (code, cause, remedy) => {
+  const it = new Trio('')
+  const [a] = it.servers
+  const client = it.connect(a)
+  client.ask('SET k v')
+  expect(seen(a)).toEqual(WELL)
+  client.ask(cause)
+  const writer = it.connect(a)
+  writer.send('SET k w')
+  it.world.run(100)
+  expect(client.ask('GET k')).toBe('$1\r\nv')
+  expect(seen(a)).toEqual(stopped(code))
+  client.ask(remedy)
+  expect(seen(a)).toEqual(WELL)
+})
+
+test.each(['always', 'everysec'])('a disk that hangs, with appendfsync %s', policy => {
+  const it = new Trio(`appendfsync ${policy}`)
+  const [a, b] = it.servers
+  for (const { disk } of [a, b]) disk.slowestMs = 1e9
+  it.connect(a).send('SET k v')
+  it.world.run(3500)
+  expect(seen(a)).toEqual(stopped('disk-stalled'))
+  if (policy === 'everysec')
+    expect(seen(b)).toEqual({ ...stopped('disk-stalled'), status: 'warning', takesWrites: true })
+})
+
+test('a disk that is slow, and a process that was stopped, are no condition', () => {
+  const it = new Trio('appendfsync always')
+  const [a] = it.servers
+  a.disk.slowestMs = 400
+  const client = it.connect(a)
+  for (let n = 0; n < 30; n++) {
+    client.send(`SET k ${n}`)
+    if (n === 10) a.pause(5000)
+    it.world.run(n === 10 ? 5001 : 200)
+    expect(seen(a)).toEqual(WELL)
+  }
+})
+
+test('a full disk', () => {
+  const it = new Trio('')
+  const [a] = it.servers
+  a.disk.room = 0
+  it.ask(a, 'SET k v')
+  expect(it.ask(a, 'SET k w')).toMatch(/^-MISCONF/)
+  expect(seen(a)).toEqual(stopped('aof-failed'))
+})
+
+test('replicas that answer, but confirm nothing', () => {
+  const it = new Trio('quorum-writes fsync\nquorum-timeout 60000')
+  const [a, ...replicas] = it.servers
+  expect(it.servers.map(seen)).toEqual([WELL, WELL, WELL])
+  for (const { disk } of replicas) disk.slowestMs = 1e9
+  it.connect(a).send('SET k v')
+  it.world.run(2500)
+  expect(seen(a)).toEqual(stopped('writes-stalled'))
+})
+
+test('a primary that has lost its sync set gets no clients, and its replicas keep theirs', () => {
+  const it = new Trio()
+  const [a, b] = it.servers
+  it.isolate(a)
+  it.world.run(3000)
+  expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: false })
+  expect(seen(b)).toMatchObject({ status: 'critical', ready: false, serving: true })
+})
